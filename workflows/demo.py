@@ -12,15 +12,15 @@ from sqlalchemy.orm import Session
 
 from workflows import install
 from workflows.calendar import BANGKOK, shipped_calendar
+from workflows.calendar_steps import CALENDAR
 from workflows.content.assignments.assign_parts import assign
+from workflows.core.models import Setting
 from workflows.errors import DomainError
 from workflows.files.store import FileStore
 from workflows.organization.geography import NATION
 from workflows.plans import commands
-from workflows.plans.models import Setting
 from workflows.plans.schedule.cycles import NewCycle, UnitOfCycle
 from workflows.plans.states import CycleKind
-from workflows.plans.steps import CALENDAR
 from workflows.replay import demo_book, demo_data, fy2570, hearing, writing
 from workflows.replay.cast import LOCAL, NU1, PROVINCES, agency_of, district_of, office_holder, seed
 from workflows.replay.clock import ScriptClock

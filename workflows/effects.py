@@ -19,6 +19,7 @@ from sqlalchemy import select
 import engine
 from engine import TaskFilter
 from workflows.calendar import end_of
+from workflows.calendar_steps import CALENDAR_NAMES
 from workflows.content.offers.queries import counting, offers_to
 from workflows.organization.models import Holding, Position
 from workflows.organization.roles import unit_of
@@ -29,7 +30,7 @@ from workflows.plans.models import Carrying, ClusterInput, Cycle, CycleDue, Cycl
 from workflows.plans.schedule.cycles import due_row, find_cycle, get_cycle
 from workflows.plans.schedule.imposed_dates import date_to_be_back, last_return
 from workflows.plans.states import CarriedBy, DocumentState, Level, ReviewStage, StepState
-from workflows.plans.steps import ANSWERS_REJECTION, CALENDAR_NAMES, CLOSING
+from workflows.plans.steps import ANSWERS_REJECTION, CLOSING
 
 if TYPE_CHECKING:
     from engine import Actor, Task, UnitOfWork

@@ -14,3 +14,9 @@ class DomainError(Exception):
         self.message = message or (type(self).__doc__ or "").strip().splitlines()[0]
         self.facts = facts
         super().__init__(self.message)
+
+
+class ValueRefused(DomainError):
+    """Expected a value of the planning domain, but got something else."""
+
+    code = "value_refused"

@@ -44,9 +44,10 @@ from workflows.content.projects.project_index import seal_and_index
 from workflows.content.queries import changed_by
 from workflows.content.results import ResultSource, results_from
 from workflows.content.sealing import checked_by, resolved_by
+from workflows.core.process_ids import SHIPPED
 from workflows.data.releases.listeners import on_release
 from workflows.data_requests.expiry_tasks import ExpiryTasks
-from workflows.definitions import SHIPPED, basis_of, bundle, messages, stage_of
+from workflows.definitions import basis_of, bundle, messages, stage_of
 from workflows.deploy_rules.added_roles import added_roles
 from workflows.deploy_rules.added_steps import steps_on_one_way
 from workflows.deploy_rules.default_outcomes import default_outcomes

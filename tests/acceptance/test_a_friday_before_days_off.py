@@ -14,7 +14,8 @@ from tests.support.product import Product
 from web.notifications.channels import transports_of
 from web.notifications.worker import Courier
 from workflows.calendar import BANGKOK
-from workflows.notifications import Channel, unread_count
+from workflows.notifications.channels import Channel
+from workflows.notifications.messages import unread_count
 from workflows.organization.models import Person
 
 SITE = "https://plans.example.go.th"

@@ -11,7 +11,7 @@ from tests.acceptance.conftest import EveryDayWorks, begun_story, days_between
 from tests.acceptance.story import Story
 from tests.integration.clocks.conftest import Office
 from workflows.arrivals import ArrivalKeeper, Arrivals
-from workflows.notifications import page
+from workflows.notifications.messages import page
 
 
 @pytest.fixture

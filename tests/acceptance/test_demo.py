@@ -32,6 +32,7 @@ from workflows.content.checks.blocking_rules import examined
 from workflows.content.checks.cited_baselines import baseline_findings
 from workflows.content.copying import can_carry_over
 from workflows.content.kinds import Project
+from workflows.content.public_editions import find_sealed
 from workflows.content.queries import working_copy
 from workflows.content.sealing import files_of_content
 from workflows.data.models import Batch, Measure
@@ -39,15 +40,14 @@ from workflows.data.releases.queries import find_release
 from workflows.data_requests.models import DataRequest
 from workflows.files.store import DirectoryStore
 from workflows.monitoring.releases.queries import released_promises
-from workflows.opinions.models import Effect
-from workflows.opinions.public import find_sealed, public_round
+from workflows.opinions.public import public_round
 from workflows.opinions.receipts import find_opinion
 from workflows.opinions.sending import get_own
 from workflows.organization.capacities import capacities_of_any
 from workflows.organization.geography import NATION
 from workflows.papers.models import Printing
 from workflows.plans.editions.documents import get_document
-from workflows.plans.models import CycleDue, Document, Observation, Opinion, Step
+from workflows.plans.models import CycleDue, Document, Effect, Observation, Opinion, Step
 from workflows.plans.states import Disposition, Sector, StepState, Way
 from workflows.plans.visibility import Sight
 from workflows.replay import demo_action_plan, fy2570

@@ -21,9 +21,10 @@ from web.core.encryption import sealer_of
 from web.notifications.channels import transports_of
 from web.notifications.http_transports import new_webhook_secret
 from web.notifications.worker import Courier
-from workflows.notifications import Channel, Message, MessageKind
-from workflows.notifications.channels import OUTWARD
+from workflows.notifications.channels import OUTWARD, Channel
 from workflows.notifications.dispatch import sent, take
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Message
 from workflows.notifications.own_settings import add_address, save_wishes
 from workflows.notifications.preferences import Quiet, Wishes
 from workflows.organization.models import Person

@@ -15,12 +15,13 @@ from tests.support.by_forms import Clerks, Page, words
 from tests.support.product import NESDC, Product
 from tests.support.turns import IN_FULL
 from workflows import install
+from workflows.organization.bodies import Body
 from workflows.plans import commands
 from workflows.plans.decisions import About, observe
 from workflows.plans.editions.documents import get_document
 from workflows.plans.models import Cycle
 from workflows.plans.schedule.cycles import NewCycle
-from workflows.plans.states import Body, CycleKind
+from workflows.plans.states import CycleKind
 
 CYCLE, NEXT_CYCLE = "FY2569-REV", "FY2570-REV"
 LATE, RETURNED, POSTPONED, REJECTED, UNCHANGED = "TH-50", "TH-51", "NU1", "TH-52", "TH-58"

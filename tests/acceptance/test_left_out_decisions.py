@@ -22,12 +22,13 @@ from engine import (
 )
 from tests.acceptance.conftest import EveryDayWorks, begun_story, days_between
 from tests.acceptance.story import LETTER, MEETING, Story
+from workflows.organization.bodies import Outcome
 from workflows.plans import decisions
 from workflows.plans.queries import CellState, board, plan_page
 from workflows.plans.queries.path import StageState
 from workflows.plans.queries.registers import decisions_of
 from workflows.plans.signing.decision_steps import BodiesDecide
-from workflows.plans.states import DocumentState, Outcome
+from workflows.plans.states import DocumentState
 
 ANN, BOB = Actor("ann"), Actor("bob")
 BASIS = "พ.ร.ฎ. ว่าด้วยการบริหารงานเชิงพื้นที่แบบบูรณาการ พ.ศ. 2565"

@@ -25,9 +25,9 @@ from workflows.content.live.drafting import add_task_answers, draft_data_chapter
 from workflows.content.live.plan_blocks import PLAN_QUERIES
 from workflows.content.live.series import DATA_QUERIES
 from workflows.content.models import ContentChange
+from workflows.content.public_editions import find_sealed
 from workflows.content.values import Kind, Link, Money, Party, Place, Stage
 from workflows.data.releases.commands import withdraw
-from workflows.opinions.public import find_sealed
 from workflows.plans.commands import begin_edition
 from workflows.plans.editions.documents import get_document
 from workflows.richtext.blocks import Block, Run

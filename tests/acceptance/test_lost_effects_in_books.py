@@ -15,10 +15,11 @@ from workflows.content.kinds import Project
 from workflows.opinions.effects import name_effect
 from workflows.opinions.errors import EffectsLost
 from workflows.opinions.lost_effects import explain_losses
-from workflows.opinions.models import Effect, LossReason
+from workflows.opinions.models import LossReason
 from workflows.opinions.report import rows_of
 from workflows.opinions.rounds import get_round
 from workflows.plans.commands import attach_file
+from workflows.plans.models import Effect
 from workflows.plans.states import FileRole
 
 

@@ -37,11 +37,12 @@ from tests.acceptance.story import LETTER, MEETING, Story
 from tests.acceptance.test_left_out_decisions import ANN, BASIS, BOB, WHY, leave_out
 from tests.support.turns import in_turn
 from workflows.deploy_rules.required_steps import lawful_steps
+from workflows.organization.bodies import Outcome
 from workflows.plans.handlers import Handlers
 from workflows.plans.models import Consultation, Decision, Document, LeftOutStep, Step
 from workflows.plans.queries.registers import decisions_of
 from workflows.plans.signing.decision_steps import BodiesDecide
-from workflows.plans.states import DocumentState, Outcome
+from workflows.plans.states import DocumentState
 from workflows.plans.steps import usual_calendar
 
 BODIES = BodiesDecide(lawful_steps)

@@ -16,7 +16,7 @@ from workflows.approvals.lifecycle import RequestAnswered
 from workflows.approvals.models import ApprovalRequest
 from workflows.calendar import day_of
 from workflows.errors import DomainError
-from workflows.notifications import MessageKind
+from workflows.notifications.kinds import MessageKind
 from workflows.notifications.models import Notification
 from workflows.organization.capacities import filled
 from workflows.organization.second_person import SecondPersonNeeded

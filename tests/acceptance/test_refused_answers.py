@@ -7,8 +7,8 @@ import datetime as dt
 import pytest
 
 from tests.acceptance.story import MEETING, Story
-from workflows.errors import DomainError
-from workflows.plans.errors import CalendarRefused, NoticeTooShort, PlanNotFound, ReasonRequired, ValueRefused
+from workflows.errors import DomainError, ValueRefused
+from workflows.plans.errors import CalendarRefused, NoticeTooShort, PlanNotFound, ReasonRequired
 from workflows.plans.steps import usual_calendar
 
 

@@ -16,13 +16,14 @@ from sqlalchemy.orm import Session
 
 from engine import Actor
 from tests.acceptance.story import A_PDF, LETTER, MEETING, Story
+from workflows.organization.bodies import Outcome
 from workflows.plans import commands
 from workflows.plans.editions.documents import files_of, get_document, get_edition, hash_of
 from workflows.plans.errors import EditionFrozen, ReasonRequired
 from workflows.plans.handover.seal_on_send import standing_return
 from workflows.plans.handover.shown_content import ShownChanged, ensure_shown, shown_by
 from workflows.plans.models import Decision, Document, Edition, PlanFile, Sending
-from workflows.plans.states import EditionState, FileRole, Outcome
+from workflows.plans.states import EditionState, FileRole
 
 LAMPANG = "TH-52"
 PLANNER = Actor("planner", "province_strategy@TH-52")

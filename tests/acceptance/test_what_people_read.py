@@ -16,7 +16,8 @@ from tests.support.bodies import Bodies
 from tests.support.product import NESDC, Product
 from tests.support.reading import alike, lines_of, words_of
 from workflows.clocks.models import Clock
-from workflows.notifications import Message, MessageKind, mark_all_read, page
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Message, mark_all_read, page
 from workflows.organization import geography
 from workflows.plans.models import CycleDue, Step
 

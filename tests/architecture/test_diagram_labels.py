@@ -11,7 +11,7 @@ from typing import NamedTuple
 import pytest
 from lxml import etree
 
-from workflows.definitions import ORDER
+from workflows.core.process_ids import ORDER
 
 FOLDER = Path(__file__).resolve().parents[2] / "workflows" / "definitions"
 DI = "{http://www.omg.org/spec/BPMN/20100524/DI}"

@@ -10,7 +10,8 @@ from lxml import etree
 
 from engine.validation import Known, validate
 from web.task_forms import parse_form
-from workflows.definitions import ORDER, bundle, stages
+from workflows.core.process_ids import ORDER
+from workflows.definitions import bundle, stages
 from workflows.install import rules
 from workflows.plans.commands import REISSUED
 from workflows.plans.joining import PLANS_JOINED, UNITS_JOINED

@@ -1,7 +1,7 @@
 """The manual's page on what may be changed agrees with the declarations."""
 
 from web.release import what_may_change
-from workflows.definitions import SHIPPED
+from workflows.core.process_ids import SHIPPED
 
 
 def test_the_page_is_current():

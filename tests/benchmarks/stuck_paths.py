@@ -14,7 +14,8 @@ from engine.validation.stuck.constraints import solve
 from engine.validation.stuck.findings import find_stuck
 from engine.validation.stuck.symbols import substituted
 from tests.support.stuck import joined_before, strict_engine, without_layout
-from workflows.definitions import ORDER, bundle
+from workflows.core.process_ids import ORDER
+from workflows.definitions import bundle
 
 
 def injected(process_id):

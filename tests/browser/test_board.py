@@ -11,7 +11,8 @@ from playwright.sync_api import Page, expect
 from engine import SYSTEM
 from tests.support.browser import Complaints, flaws, sign_in
 from tests.support.product import Product
-from workflows.notifications import MessageKind, Notice, notify
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Notice, notify
 
 pytestmark = [pytest.mark.browser, pytest.mark.usefixtures("product")]
 

@@ -17,7 +17,8 @@ from tests.support.turns import has_turn
 from tests.support.web import Office
 from web.processes.editor.remedies import REMEDIES, with_remedies
 from web.processes.text.findings import told_all
-from workflows.definitions import ORDER, messages
+from workflows.core.process_ids import ORDER
+from workflows.definitions import messages
 from workflows.deploy_rules.added_steps import steps_on_one_way
 from workflows.deploy_rules.declared_steps import DECLARED_STEP_RULES
 from workflows.deploy_rules.gate import DOMAIN_RULES, known_offices

@@ -13,8 +13,9 @@ from tests.support.web import Office
 from web.processes.drafts.new_diagram import new_diagram
 from web.processes.editor.pieces import READY
 from workflows import definitions
+from workflows.calendar_steps import CALENDAR
+from workflows.core.process_ids import ORDER
 from workflows.organization.roles import ROLES
-from workflows.plans.steps import CALENDAR
 
 pytestmark = pytest.mark.browser
 DRAWN = """(labels) => {
@@ -47,7 +48,7 @@ DRAWN = """(labels) => {
 def _labels() -> list[str]:
     """Return what the shipped processes call their steps, with the roles and the dates of the calendar."""
     found = {role.name_th for role in ROLES.values()} | {str(step.name) for step in CALENDAR}
-    files = [*map(definitions.bundle, definitions.ORDER), *map(definitions.ready_piece, READY)]
+    files = [*map(definitions.bundle, ORDER), *map(definitions.ready_piece, READY)]
     for content in (content for bundle in files for name, content in bundle.items() if name.endswith(".bpmn")):
         found |= set(re.findall(r' name="([^"]*[\u0e00-\u0e7f][^"]*)"', content.decode()))
     return sorted(found)

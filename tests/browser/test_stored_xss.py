@@ -31,7 +31,8 @@ from web.accounts.demo import create_demo_accounts
 from web.core.config.settings import Settings
 from web.core.people_directory import OrganizationDirectory
 from workflows import install
-from workflows.notifications import MessageKind, Notice, notify
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Notice, notify
 from workflows.replay import fy2570
 from workflows.replay.cast import office_holder
 

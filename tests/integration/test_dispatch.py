@@ -14,7 +14,7 @@ from sqlalchemy.orm import Session
 from engine import Actor, open_database
 from workflows.calendar import BANGKOK, Change, Hours, change_calendar, seed_holidays
 from workflows.jobs.backoff import DEFAULT_BACKOFF
-from workflows.notifications import Channel, MessageKind, Notice, notify
+from workflows.notifications.channels import Channel
 from workflows.notifications.delivery_log import (
     DeliveryNotFound,
     LogFilter,
@@ -35,6 +35,8 @@ from workflows.notifications.dispatch import (
     sent,
     take,
 )
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Notice, notify
 from workflows.notifications.own_settings import save_wishes
 from workflows.notifications.preferences import Quiet, Wishes
 from workflows.notifications.states import DeliveryState

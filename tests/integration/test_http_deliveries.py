@@ -25,7 +25,7 @@ from web.core.encryption import sealer_of
 from web.core.outbound import http_client
 from web.notifications.http_transports import new_webhook_secret
 from web.notifications.push import public_key
-from workflows.notifications import Channel
+from workflows.notifications.channels import Channel
 from workflows.notifications.own_settings import add_address, addresses_of
 
 LOOPBACK = frozenset({"127.0.0.1"})

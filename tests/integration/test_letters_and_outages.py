@@ -4,7 +4,7 @@ from engine import DatabaseUnavailable
 from tests.support.post_office import post_office
 from tests.support.sending import Sending
 from web.notifications import worker
-from workflows.notifications import Channel
+from workflows.notifications.channels import Channel
 
 
 def test_an_arrival_is_written_down_when_the_database_is_back(sqlite_url, tmp_path, monkeypatch):

@@ -17,7 +17,9 @@ from web.core.encryption import sealer_of
 from web.notifications.http_transports import new_webhook_secret
 from web.notifications.line_api import LineApi, in_external_browser
 from web.text.truncation import truncate, utf16_length
-from workflows.notifications import Channel, MessageKind, Notice, notify, page
+from workflows.notifications.channels import Channel
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Notice, notify, page
 from workflows.notifications.own_settings import add_address, save_wishes
 from workflows.notifications.preferences import Wishes
 

@@ -13,7 +13,7 @@ from tests.support.hosts import looked_up, nobody
 from tests.support.mail_clerk import Clerk, mail_clerk
 from tests.support.sending import Sending
 from web.core.smtp import MailUnavailable, check, read_address
-from workflows.notifications import Channel
+from workflows.notifications.channels import Channel
 
 EMAIL = Channel.EMAIL
 ANN = "ann@example.go.th"

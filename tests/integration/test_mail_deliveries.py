@@ -19,7 +19,7 @@ from tests.support.sending import SITE, Sending
 from web.core.smtp import MailUnavailable, check, read_address, send
 from web.notifications import worker as courier
 from web.notifications.worker import Courier
-from workflows.notifications import Channel
+from workflows.notifications.channels import Channel
 from workflows.notifications.dispatch import TOO_OLD
 from workflows.notifications.own_settings import mute
 from workflows.organization.models import Person

@@ -9,9 +9,10 @@ import pytest
 from sqlalchemy.orm import Session
 
 from tests.integration.test_dispatch import at, inside, office, took
-from workflows.notifications import Arrival, MessageKind, Notice, mark_all_read, notify, unread_count
 from workflows.notifications.delivery_log import LogFilter, find_deliveries
 from workflows.notifications.dispatch import sent
+from workflows.notifications.kinds import Arrival, MessageKind
+from workflows.notifications.messages import Notice, mark_all_read, notify, unread_count
 from workflows.notifications.own_settings import mute, save_wishes, wishes_of
 from workflows.notifications.preferences import NewTasks, Wishes
 

@@ -10,15 +10,8 @@ from sqlalchemy import select, text
 from sqlalchemy.orm import Session
 
 from engine import open_database
-from workflows.notifications import (
-    MessageKind,
-    Notice,
-    mark_all_read,
-    mark_read,
-    notify,
-    page,
-    unread_count,
-)
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Notice, mark_all_read, mark_read, notify, page, unread_count
 from workflows.notifications.models import Delivery, Mute
 from workflows.organization.models import Person
 

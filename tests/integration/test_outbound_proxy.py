@@ -22,7 +22,7 @@ from web.core.outbound.http_client import AddressForbidden, NoAnswer, NotReached
 from web.core.outbound.proxies import proxy_url_for
 from web.core.smtp.oauth import OAuthClient, new_token
 from web.notifications.http_transports import new_webhook_secret
-from workflows.notifications import Channel
+from workflows.notifications.channels import Channel
 
 HOST = "service.example"
 URL = f"https://{HOST}/a?b=c"

@@ -16,8 +16,9 @@ from sqlalchemy import select, text, update
 from engine import Actor, HistoryFilter, InboxFilter, TaskList
 from tests.support.explained_country import ADMIN, MINISTRY, NOW, PLANNER, Country
 from web.cli.bench.throwaway_postgres import Postgres
-from workflows import install, notifications
+from workflows import install
 from workflows.clocks.models import Clock
+from workflows.notifications import messages as notifications
 from workflows.organization.people_search import INDEX, INDEX_OF_POSTGRESQL, Among, Others, find_people
 from workflows.plans.commands import open_cycle
 from workflows.plans.schedule.cycles import NewCycle

@@ -17,7 +17,7 @@ from tests.support.web_push import Subscriber, write_push_key
 from web.core.encryption import sealer_of
 from web.core.outbound.http_client import AddressForbidden, NotReached, post
 from web.notifications.http_transports import new_webhook_secret
-from workflows.notifications import Channel
+from workflows.notifications.channels import Channel
 from workflows.notifications.own_settings import add_address
 
 HOST = "service.example.go.th"

@@ -26,9 +26,8 @@ from workflows.monitoring.signals import commands
 from workflows.monitoring.signals.queries import scores_of
 from workflows.monitoring.signals.recompute import RecomputeSignals, recompute
 from workflows.monitoring.year_end.commands import release, settle
-from workflows.opinions.models import Effect
 from workflows.organization.geography import provinces
-from workflows.plans.models import Consultation, Document, Opinion, OpinionGroup
+from workflows.plans.models import Consultation, Document, Effect, Opinion, OpinionGroup
 
 DUE = dt.date(2027, 4, 20)
 

@@ -15,7 +15,7 @@ from web.cli.doctor.mail import mail
 from web.cli.doctor.report_mail import send_findings
 from web.core.config.settings import Settings, SettingsError
 from web.core.smtp import MailUnavailable, check, oauth
-from workflows.notifications import Channel
+from workflows.notifications.channels import Channel
 from workflows.notifications.delivery_log import refusals
 
 

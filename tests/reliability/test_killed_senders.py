@@ -17,7 +17,7 @@ from web import create_app
 from web.core.smtp import LONGEST_HAND_IN
 from web.notifications.channels import transports_of
 from web.notifications.worker import Courier
-from workflows.notifications import Channel
+from workflows.notifications.channels import Channel
 from workflows.notifications.dispatch import LEASE
 
 PEOPLE = 40

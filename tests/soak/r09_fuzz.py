@@ -20,7 +20,8 @@ from tests.soak.harness.site import Site
 from tests.soak.harness.staff import ADMINISTRATORS
 from tests.support.mutants import RICH, mutated, rearranged
 from tests.support.turns import rounds
-from workflows.definitions import ORDER, bundle
+from workflows.core.process_ids import ORDER
+from workflows.definitions import bundle
 from workflows.install import open_engine
 
 WHAT = "fuzz of uploads"

@@ -11,12 +11,13 @@ from engine import SYSTEM, Actor
 from tests.support.walls import CYCLE, PDF, Walls
 from web.tasks.drafts import save_draft
 from workflows.organization.appointments import appoint, register_person
+from workflows.organization.bodies import Body
 from workflows.organization.capacities import holders_of
 from workflows.plans import commands
 from workflows.plans.editions import files
 from workflows.plans.handover import file_copies
 from workflows.plans.models import Cycle, Document, Observation, Step
-from workflows.plans.states import Body, FileRole, ObservationState, StepState
+from workflows.plans.states import FileRole, ObservationState, StepState
 
 CANARIES: Final = {"TH-52": "ขมิ้นน้อย", "TH-51": "กระจาบทอง", "TH-57": "เงือกกรามช้าง", "TH-81": "แร้งพญา"}
 """Of Lampang, of its neighbour in the cluster, of another cluster of the region, of another region."""

@@ -23,6 +23,7 @@ from workflows.approvals import requests
 from workflows.approvals.commands import Attachment
 from workflows.files.store import DirectoryStore
 from workflows.organization.appointments import appoint, register_person
+from workflows.organization.bodies import Body, Outcome
 from workflows.organization.roles import UnitKind
 from workflows.organization.scope import serve
 from workflows.organization.units import add_unit
@@ -34,7 +35,7 @@ from workflows.plans import commands
 from workflows.plans.editions.documents import get_document
 from workflows.plans.handover.shown_content import shown_by, write_shown
 from workflows.plans.schedule.cycles import NewCycle
-from workflows.plans.states import Body, CycleKind, FileRole, Outcome
+from workflows.plans.states import CycleKind, FileRole
 from workflows.plans.steps import usual_calendar
 
 ADOPTED = dt.date(2026, 11, 24)

@@ -67,12 +67,14 @@ from workflows.install import units_for_cycle
 from workflows.lists.findings import Place
 from workflows.lists.staff import StaffLine, StaffList
 from workflows.monitoring.releases.commands import release_year
-from workflows.notifications import MessageKind, Notice, notify
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Notice, notify
 from workflows.notifications.models import Delivery, Notification
 from workflows.notifications.own_settings import add_address
 from workflows.opinions import receipts
 from workflows.organization.acting import ActingKind, make_order
 from workflows.organization.appointments import appoint, end_holding, register_person
+from workflows.organization.bodies import Body
 from workflows.organization.models import Absence, Holding
 from workflows.organization.roles import IN_PROVINCES, ROLES, group
 from workflows.organization.second_person import save_rule
@@ -83,7 +85,7 @@ from workflows.plans.editions.documents import get_document
 from workflows.plans.editions.required_files import STEPS, Demand
 from workflows.plans.handover import file_copies
 from workflows.plans.models import Consultation, DataReturn, Document, Observation, Opinion, OpinionGroup, ReturnFile
-from workflows.plans.states import Body, DocumentState, EditionState, FileRole, ObservationState
+from workflows.plans.states import DocumentState, EditionState, FileRole, ObservationState
 from workflows.repairs import ask_for_repair
 from workflows.service_accounts.commands import AddServiceAccount, add_as_operator
 

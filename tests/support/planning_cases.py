@@ -26,6 +26,7 @@ from workflows.approvals.commands import Attachment
 from workflows.calendar import day_of
 from workflows.files.store import DirectoryStore
 from workflows.organization.appointments import appoint, register_person
+from workflows.organization.bodies import Body, Outcome
 from workflows.organization.models import Person
 from workflows.organization.roles import ADMIN, UnitKind
 from workflows.organization.scope import serve
@@ -37,7 +38,7 @@ from workflows.plans import commands
 from workflows.plans.editions.documents import committee_of, drafters_of, get_document, last_number
 from workflows.plans.joining import proposed_dates
 from workflows.plans.schedule.cycles import NewCycle, get_cycle
-from workflows.plans.states import Body, CycleKind, FileRole, Outcome
+from workflows.plans.states import CycleKind, FileRole
 from workflows.plans.steps import usual_calendar
 
 PROVINCE, NEIGHBOUR, LATECOMER = "TH-55", "TH-54", "TH-56"

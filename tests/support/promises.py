@@ -9,7 +9,7 @@ from workflows.content import commands
 from workflows.content.values import Money
 from workflows.opinions.effects import name_effect
 from workflows.opinions.lost_effects import explain_losses
-from workflows.opinions.models import Effect
+from workflows.plans.models import Effect
 
 BEFORE, PROMISED = 2_000_000, 10_800_000
 WHY = "กรอบวงเงินถูกปรับลด"

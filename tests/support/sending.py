@@ -10,8 +10,9 @@ from tests.support.web import PLANNERS, Office
 from web.core.config.settings import Settings
 from web.notifications.channels import transports_of
 from web.notifications.worker import Courier
-from workflows.notifications import MessageKind, Notice, notify
 from workflows.notifications.delivery_log import LogFilter, find_deliveries
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Notice, notify
 from workflows.notifications.own_settings import save_wishes
 from workflows.notifications.preferences import Wishes
 from workflows.organization.models import Person

@@ -20,7 +20,7 @@ from web.core.people_directory import OrganizationDirectory
 from web.notifications.channels import transports_of
 from web.notifications.worker import Courier
 from workflows import install
-from workflows.notifications import Channel
+from workflows.notifications.channels import Channel
 from workflows.organization.appointments import appoint, register_person
 
 SITE = "https://plans.example.go.th"

@@ -19,9 +19,8 @@ from workflows.monitoring.national.commands import record_report, set_targets
 from workflows.monitoring.national.figures import Figures
 from workflows.monitoring.national.targets import Slot
 from workflows.monitoring.signals.recompute import recompute
-from workflows.opinions.models import Effect
 from workflows.organization.geography import clusters, provinces
-from workflows.plans.models import Consultation, Opinion, OpinionGroup
+from workflows.plans.models import Consultation, Effect, Opinion, OpinionGroup
 from workflows.project_changes import commands
 from workflows.project_changes.proposals import Edit, Request
 

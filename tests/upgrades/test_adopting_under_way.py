@@ -8,7 +8,8 @@ from pathlib import Path
 from tests.support import paper_records
 from tests.support.paper_records import LoneOffice, decided
 from workflows import install
-from workflows.definitions import ORDER, bundle
+from workflows.core.process_ids import ORDER
+from workflows.definitions import bundle
 from workflows.plans.models import Document
 
 RELEASED = Path(__file__).parents[1] / "fixtures/releases/7c84de6d/files"

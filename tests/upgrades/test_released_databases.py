@@ -21,7 +21,7 @@ from tests.support.letters import letters_of_all
 from tests.upgrades import filling, planning
 from tests.upgrades.conftest import EARLY, ON_POSTGRESQL, ON_SQLITE, Released
 from tests.upgrades.story import Stage
-from workflows.definitions import ORDER
+from workflows.core.process_ids import ORDER
 from workflows.install import open_engine, rules
 
 

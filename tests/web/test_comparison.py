@@ -23,10 +23,10 @@ from workflows.content.history.point_in_time import as_it_stood
 from workflows.content.kinds import Activity, Issue, ProjectSet, Target
 from workflows.content.sealing import contents_of
 from workflows.content.values import Money
+from workflows.organization.bodies import Body
 from workflows.plans.decisions import About, observe
 from workflows.plans.editions.documents import get_document
 from workflows.plans.models import Cycle, Edition, FileRead
-from workflows.plans.states import Body
 
 SENTENCES = "//*[@data-sentences]/li"
 EDITS = "//del | //ins"

@@ -18,7 +18,8 @@ from web.task_forms import BoundForm, TaskForm, parse_form
 from web.task_forms import told as in_words
 from web.task_forms.values import show_value
 from workflows import definitions
-from workflows.plans.steps import CALENDAR, usual_calendar
+from workflows.calendar_steps import CALENDAR
+from workflows.plans.steps import usual_calendar
 from workflows.replay.fy2570 import _CALENDAR as REAL
 
 FOLDER = Path(definitions.__file__).parent

@@ -16,7 +16,7 @@ from tests.support.charts import map_classes
 from tests.support.product import Product
 from tests.support.web import Browser
 from workflows.clocks.models import Clock
-from workflows.notifications import page
+from workflows.notifications.messages import page
 
 CYCLE = "FY2571-NEW"
 NESDC, HEAD, PLANNER, NEIGHBOUR, AUDITOR = (

@@ -18,7 +18,8 @@ from engine import SYSTEM
 from tests.support.product import Product
 from tests.support.turns import in_turn
 from tests.support.web import Browser
-from workflows.notifications import MessageKind, Notice, notify
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Notice, notify
 from workflows.notifications.models import Delivery
 from workflows.notifications.states import DeliveryState
 from workflows.organization.geography import clusters, provinces

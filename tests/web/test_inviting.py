@@ -23,7 +23,7 @@ from web.core.config.providers import Provider
 from web.core.people_directory import OrganizationDirectory
 from web.notifications.channels import transports_of
 from web.notifications.worker import Courier
-from workflows.notifications import Channel
+from workflows.notifications.channels import Channel
 from workflows.notifications.models import Delivery
 from workflows.notifications.own_settings import save_wishes, wishes_of
 from workflows.organization.appointments import appoint, register_person

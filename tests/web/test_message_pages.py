@@ -16,9 +16,11 @@ from tests.support.product import Product
 from tests.support.web import Browser
 from web.notifications.mail_rendering import write_letter
 from web.text.notifications import MESSAGE_TEXTS
-from workflows.notifications import Channel, Message, MessageKind, Notice, notify
+from workflows.notifications.channels import Channel
 from workflows.notifications.custom_texts import newest_wording
 from workflows.notifications.dispatch import Parcel, put_off, take
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Message, Notice, notify
 from workflows.organization.models import Person
 
 PLANNER, KEY = "province_strategy@TH-52", "FY2571-NEW/TH-52"

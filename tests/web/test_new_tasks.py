@@ -6,7 +6,7 @@ import pytest
 
 from tests.support.web import Office
 from tests.web.test_notifications import OVER, tell
-from workflows.notifications import MessageKind
+from workflows.notifications.kinds import MessageKind
 
 NEW = MessageKind.NEW_TASK
 

@@ -11,7 +11,9 @@ import pytest
 from engine import SYSTEM
 from tests.support.product import Product
 from tests.support.web import Browser
-from workflows.notifications import Channel, MessageKind, Notice, notify
+from workflows.notifications.channels import Channel
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Notice, notify
 from workflows.notifications.own_settings import mutes_of, save_language, wishes_of
 from workflows.notifications.preferences import NewTasks, Quiet
 from workflows.organization.models import Person

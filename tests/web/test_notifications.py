@@ -6,7 +6,8 @@ import pytest
 
 from engine import SYSTEM, Task
 from tests.support.web import GOVERNOR, LAMPHUN, PLANNERS, Office
-from workflows.notifications import MessageKind, Notice, notify, page
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Notice, notify, page
 
 DUE = "2026-11-26T16:59:59+00:00"  # Thursday
 TODAY = "2026-11-24T16:59:59+00:00"

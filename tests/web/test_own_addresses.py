@@ -21,7 +21,8 @@ from tests.support.web import Browser
 from web.notifications.settings import LINE_CODE_LIVES
 from workflows.calendar import day_of, end_of_business
 from workflows.clocks.orders import Order, Orders
-from workflows.notifications import Channel, MessageKind
+from workflows.notifications.channels import Channel
+from workflows.notifications.kinds import MessageKind
 from workflows.notifications.own_settings import MOST_ADDRESSES, add_address, addresses_of, wishes_of
 from workflows.organization.areas import areas_of
 

@@ -17,7 +17,8 @@ from tests.support.web import Browser
 from web.processes.text.diagram_values import read_who
 from web.processes.text.result_roles import read_by_result, who_of
 from workflows import install
-from workflows.definitions import ORDER, bundle
+from workflows.core.process_ids import ORDER
+from workflows.definitions import bundle
 from workflows.deploy_rules.gate import NOT_APPROVED
 from workflows.matters import Matter, offices_for, start_matter
 from workflows.organization.doers import PLANNING

@@ -18,8 +18,9 @@ from tests.support.product import Product
 from tests.support.web import Browser
 from web.cli import cli
 from workflows import install
-from workflows.definitions import ORDER, bundle
-from workflows.notifications import MessageKind
+from workflows.core.process_ids import ORDER
+from workflows.definitions import bundle
+from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import page
 
 ADMIN, STRATEGY, GOVERNOR = "system_admin@TH", "province_strategy@TH-52", "governor@TH-52"

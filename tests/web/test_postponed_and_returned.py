@@ -14,7 +14,8 @@ from tests.support.bodies import MEETING, Bodies, fields_of
 from tests.support.product import NESDC
 from tests.web.test_what_bodies_record import bodies, correct, corrections, once_screened, text_of
 from workflows.calendar import day_of
-from workflows.notifications import MessageKind, page
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import page
 from workflows.organization.appointments import appoint
 from workflows.plans.errors import NotTheEndingBody
 from workflows.plans.models import Cycle, Observation

@@ -14,7 +14,8 @@ from tests.support.bpmn import process
 from tests.support.product import Product
 from tests.support.web import Browser
 from tests.support.with_law import files_of
-from workflows.notifications import MessageKind, page
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import page
 from workflows.organization.capacities import holders_of_any
 from workflows.organization.roles import ADMIN
 

@@ -14,7 +14,8 @@ from tests.web.cli.test_init import Machine
 from web.processes.text.choices import choices_of
 from web.processes.versions import overview
 from workflows import definitions, install
-from workflows.definitions import ORDER, PROCESSES_BY_AREA, SHIPPED, bundle
+from workflows.core.process_ids import ORDER, PROCESSES_BY_AREA, SHIPPED
+from workflows.definitions import bundle
 from workflows.shipped.commands import upgrade_all
 
 ADMIN = "system_admin@TH"

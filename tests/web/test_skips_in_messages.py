@@ -19,9 +19,10 @@ from tests.web.test_audit_report import report
 from tests.web.test_left_out_pages import BASIS, BOTH, FIRST, SECOND, _to_invitation, _token
 from tests.web.test_plan_pages import words
 from web.notifications.mail_rendering import write_letter
-from workflows.notifications import Channel, MessageKind
-from workflows.notifications import page as messages
+from workflows.notifications.channels import Channel
 from workflows.notifications.dispatch import Parcel
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import page as messages
 
 LEFT_OUT_CELLS = '//td[contains(@class, "cell-left-out")]/a'
 BARE = '//*[not(contains(@class, "visually-hidden"))]/text()[normalize-space() = "ข้าม" or . = "skipped"]'

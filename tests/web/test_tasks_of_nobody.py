@@ -18,7 +18,8 @@ from tests.support.with_law import FIRST, SECOND, files_of, lawful
 from web.accounts.models import Account
 from web.accounts.owners import set_closed
 from workflows.matters import Matter, start_matter
-from workflows.notifications import MessageKind, page
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import page
 from workflows.organization.appointments import appoint, end_holding
 from workflows.organization.models import Holding
 

@@ -16,9 +16,10 @@ from web.task_forms import TaskForm, parse_form
 from web.task_forms.translation import translated_form
 from workflows import definitions
 from workflows.calendar.seed import shipped_holidays
+from workflows.calendar_steps import CALENDAR_NAMES
 from workflows.clocks.ladders import read_ladders
-from workflows.notifications import Channel
-from workflows.plans.steps import CALENDAR_NAMES, STAGE_NAMES
+from workflows.notifications.channels import Channel
+from workflows.plans.steps import STAGE_NAMES
 from workflows.translations.catalogue import SHIPPED, has_thai
 from workflows.translations.custom import check_translation, save_translations
 from workflows.translations.sources import source_texts

@@ -14,7 +14,7 @@ from tests.support.bodies import Bodies, fields_of
 from tests.support.product import NESDC
 from tests.web.test_what_bodies_record import bodies, correct, corrections, once_screened, text_of
 from workflows.calendar import day_of
-from workflows.notifications import mark_all_read
+from workflows.notifications.messages import mark_all_read
 from workflows.plans.models import CycleDue, Document, Step
 from workflows.plans.queries.remarks import observations, remarks_in
 from workflows.plans.tracking.plan_status import is_overdue

@@ -14,7 +14,8 @@ from tests.support.product import Product
 from tests.support.web import DECIDE_FILE, GOVERNOR
 from tests.support.with_law import FIRST, SECOND, files_of, lawful
 from tests.web.test_four_eyes import revision
-from workflows.notifications import MessageKind, page
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import page
 from workflows.organization.appointments import end_holding
 from workflows.organization.models import Holding
 

@@ -19,8 +19,8 @@ from tests.web.test_what_bodies_record import (
     text_of,
 )
 from workflows.calendar import day_of
-from workflows.notifications import MessageKind, Notice, mark_all_read, notify
-from workflows.notifications.messages import overtake_arrivals
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Notice, mark_all_read, notify, overtake_arrivals
 from workflows.plans.review import agendas
 
 __all__ = ["bodies"]

@@ -17,10 +17,10 @@ from tests.web.test_plan_files import files_of, send
 from workflows.content.assignments.assign_parts import offices_to_ask
 from workflows.content.kinds import Activity, Indicator, Issue, Need, Project, Section
 from workflows.content.values import Baseline, Money, Stage, Typed, YearValue
+from workflows.organization.bodies import Body
 from workflows.plans.decisions import About, observe
 from workflows.plans.editions.documents import get_document
 from workflows.plans.models import Cycle, Document, Edition
-from workflows.plans.states import Body
 
 
 def writer(product: Product):

@@ -40,7 +40,7 @@ from web.core.route_guards import is_background
 from web.core.users.identity import Capacity, SignedIn
 from web.text.ladders import note_role_names
 from web.text.names import load_translations
-from workflows.notifications import ask_unread_ahead, unread_count
+from workflows.notifications.messages import ask_unread_ahead, unread_count
 from workflows.organization.closed_accounts import know_closed
 from workflows.organization.last_administrator import keep_administrator
 from workflows.organization.second_person import set_single_administrator

@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 from web.accounts.invitees import wanted
 from web.accounts.links import Purpose
 from web.accounts.models import OneTimeLink
-from workflows.notifications import MessageKind
+from workflows.notifications.kinds import MessageKind
 from workflows.notifications.models import Delivery
 from workflows.notifications.states import DeliveryState
 

@@ -17,8 +17,8 @@ from web.accounts.models import Account
 from web.accounts.names import names_of, new_names, spoken
 from web.core.config.settings import Settings
 from workflows.calendar import day_of, moment_of, read_calendar
-from workflows.notifications import MessageKind
 from workflows.notifications.enclosing import take_back_enclosed
+from workflows.notifications.kinds import MessageKind
 from workflows.organization.geography import NATION
 from workflows.organization.models import Person
 from workflows.organization.staff import first_days

@@ -11,8 +11,8 @@ from web.accounts.invitations import Admission
 from web.accounts.links import Purpose, address_of
 from web.core.config.settings import Settings
 from web.core.encryption import sealer_of
-from workflows.notifications import MessageKind
 from workflows.notifications.enclosing import Enclosed, purpose_of, send_enclosed
+from workflows.notifications.kinds import MessageKind
 
 
 def has_mail(settings: Settings) -> bool:

@@ -14,8 +14,8 @@ from web.accounts.account_log import Deed, keep_acts
 from web.accounts.models import Account
 from web.accounts.unattended import tell_of_left_tasks
 from workflows.approvals.change_queries import approver_of
-from workflows.notifications import MessageKind, Notice, notify
-from workflows.notifications.kinds import WayIn
+from workflows.notifications.kinds import MessageKind, WayIn
+from workflows.notifications.messages import Notice, notify
 from workflows.organization.second_person import guard
 
 

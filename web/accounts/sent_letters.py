@@ -13,8 +13,9 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from web.text.notifications import DELIVERY_STATES, MESSAGE_KINDS, trouble_in_words
-from workflows.notifications import OF_ACCOUNTS, Channel, MessageKind
+from workflows.notifications.channels import Channel
 from workflows.notifications.delivery_log import facts_of
+from workflows.notifications.kinds import OF_ACCOUNTS, MessageKind
 from workflows.notifications.models import Delivery
 from workflows.notifications.states import DeliveryState
 

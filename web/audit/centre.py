@@ -13,12 +13,13 @@ from sqlalchemy import or_, select
 from engine import HistoryEntry
 from web.audit.lines import lines_of
 from web.core.composition import Reading
+from workflows.organization.bodies import SIGNERS, Body, Outcome
 from workflows.plans.editions.required_files import SIGNING, SIGNINGS
 from workflows.plans.models import Document, Step
 from workflows.plans.queries import LeftOutView, PlanPage
 from workflows.plans.queries.circulars import Circular, circulars_to
 from workflows.plans.queries.registers import DecisionView, last_word
-from workflows.plans.states import NATIONAL, SIGNERS, Body, Outcome, StepState
+from workflows.plans.states import NATIONAL, StepState
 from workflows.plans.values import mapping
 
 _WENT_ON: Final = (Outcome.SIGN, Outcome.SKIPPED)

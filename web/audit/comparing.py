@@ -25,12 +25,13 @@ from web.text import labels
 from web.text.formatting import date_time
 from workflows.content.images import damage_with_images
 from workflows.files.intact import Damage, damage_of
+from workflows.organization.bodies import Outcome
 from workflows.plans.editions.required_files import SIGNINGS
 from workflows.plans.models import Document, LeftOutStep
 from workflows.plans.queries import LeftOutView, PlanPage
 from workflows.plans.queries.registers import DecisionView
 from workflows.plans.signing.document_evidence import DECIDED, SENT, SUPERSEDED_BY
-from workflows.plans.states import WRITTEN, EditionState, Outcome
+from workflows.plans.states import WRITTEN, EditionState
 from workflows.plans.values import day, mapping, rows, text
 
 _REPAIRED: Final = "instance_repaired"

@@ -29,11 +29,11 @@ from web.core.route_guards import requires_role
 from web.plans.edition_panel import committee_skipped, last_resolved, sent_unresolved
 from web.plans.page import build_view, visible_document
 from workflows.organization.authority import AUDITOR
+from workflows.organization.bodies import Outcome
 from workflows.plans.access.read_log import editions_holding
 from workflows.plans.editions.required_files import INVITING
 from workflows.plans.models import FileRead, PlanFile
 from workflows.plans.schedule.cycles import plan_key
-from workflows.plans.states import Outcome
 from workflows.registration.audit import matches_trail
 
 MOST_READERS: Final = 1_000

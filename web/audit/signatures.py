@@ -19,6 +19,7 @@ from web.core.users.former_names import NamesThen
 from web.plans.edition_panel import last_resolution
 from web.text.formatting import date_time
 from workflows.approvals.authors import staffing_requests_at
+from workflows.organization.bodies import Outcome
 from workflows.organization.roles import ADMIN
 from workflows.plans.editions.required_files import SIGNING
 from workflows.plans.queries import PlanPage
@@ -27,7 +28,6 @@ from workflows.plans.queries.registers import DecisionView, FileView, SendingVie
 from workflows.plans.signing.account_access import RECENT, Opening
 from workflows.plans.signing.authority_evidence import Given, Warrant, read_warrant, warrant_of
 from workflows.plans.signing.document_evidence import AUTHORITY
-from workflows.plans.states import Outcome
 from workflows.plans.steps import CORRECTING
 from workflows.plans.values import mapping
 

@@ -12,11 +12,12 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import HistoryEntry, RepairAct
+from workflows.organization.bodies import Body, Outcome
 from workflows.plans.editions.required_files import INVITING
 from workflows.plans.models import Document, Step
 from workflows.plans.queries import PlanPage
 from workflows.plans.queries.registers import DecisionView
-from workflows.plans.states import Body, DocumentState, Outcome, StepState, Subject
+from workflows.plans.states import DocumentState, StepState, Subject
 from workflows.plans.values import mapping, rows, text
 
 _UNCHANGED: Final = "sign_unchanged"

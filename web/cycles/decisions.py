@@ -14,13 +14,13 @@ from web.core.partners import under_key
 from web.core.route_guards import signed_in
 from web.core.visibility import sight
 from web.cycles.views import blueprint, frame_of, read_board
+from workflows.organization.bodies import Body, Outcome
 from workflows.plans.meeting_numbers import meeting_number
 from workflows.plans.queries.answers import answer_to_rejection
 from workflows.plans.queries.circulars import circular_of, circulars_to
 from workflows.plans.queries.meetings import Listed, decided_in_cycle
 from workflows.plans.queries.open_remarks import standings_by_decision
 from workflows.plans.schedule.cycles import get_cycle, plan_key
-from workflows.plans.states import Body, Outcome
 
 PAGE: Final = 100
 

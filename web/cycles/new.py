@@ -29,6 +29,7 @@ from web.text import labels
 from web.text.formatting import fiscal_year
 from web.text.names import translated
 from workflows.install import units_for_cycle
+from workflows.organization.bodies import Body, Outcome
 from workflows.organization.capacities import filled
 from workflows.organization.geography import NATION
 from workflows.organization.roles import CYCLE_DESK
@@ -40,7 +41,7 @@ from workflows.plans.queries import CycleSummary, cycles
 from workflows.plans.schedule.cycle_permissions import may_open_cycle
 from workflows.plans.schedule.cycles import NewCycle, find_cycle
 from workflows.plans.schedule.periods import nearest_period
-from workflows.plans.states import Body, CycleKind, CycleState, Level, Outcome
+from workflows.plans.states import CycleKind, CycleState, Level
 
 PLAN_YEARS = 5
 PERIOD_START = 2566

@@ -20,10 +20,10 @@ from web.cycles.views import blueprint
 from web.task_forms import BoundForm
 from web.text.formatting import date_time, short_date
 from web.text.names import translated
+from workflows.calendar_steps import CALENDAR_NAMES
 from workflows.effects import of_reissue
 from workflows.plans.models import Cycle, CycleDue, CycleReissue
 from workflows.plans.queries import CyclePage
-from workflows.plans.steps import CALENDAR_NAMES
 from workflows.plans.withdrawals import Came, DateFollowed, Followed, latest_reissues, withdraw_reissue
 
 

@@ -17,8 +17,9 @@ from web.notifications.new_task_texts import say_reason
 from web.text import labels
 from web.text.formatting import came_late_done_words, came_late_words, short_date
 from web.text.names import translated
+from workflows.organization.bodies import Outcome
 from workflows.plans.queries import BoardCell, BoardRow, CellState, Standing
-from workflows.plans.states import DocumentState, Outcome
+from workflows.plans.states import DocumentState
 from workflows.plans.steps import STAGE_NAMES
 from workflows.plans.tracking.plan_status import DEFERRED, REFUSED, REVIEW, SET_BACK
 

@@ -17,8 +17,9 @@ from web.notifications.worker import Courier
 from web.operations.models import WorkerSign
 from workflows.calendar import day_of, read_calendar
 from workflows.clocks.models import LADDERED, Clock
-from workflows.notifications import Channel, MessageKind
+from workflows.notifications.channels import Channel
 from workflows.notifications.dispatch import earliest
+from workflows.notifications.kinds import MessageKind
 from workflows.notifications.models import Notification
 from workflows.organization.geography import NATION
 

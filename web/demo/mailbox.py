@@ -15,7 +15,7 @@ from sqlalchemy import select
 from web.core.composition import Reading, composition, directory
 from web.core.preferences import own_page
 from web.core.users.identity import Capacity
-from workflows.notifications import MessageKind
+from workflows.notifications.kinds import MessageKind
 from workflows.notifications.models import Notification
 from workflows.organization.models import Person
 

@@ -11,10 +11,10 @@ from web.core.composition import Reading
 from web.findings.changes import is_untouched
 from web.task_forms.checks import QUESTIONS, question
 from web.task_forms.decisions import DECISION, PINNED
+from workflows.organization.bodies import Outcome
 from workflows.plans.editions.documents import has_content
 from workflows.plans.pins import pinned_in
 from workflows.plans.queries.remarks import RemarkStanding, remarks_in
-from workflows.plans.states import Outcome
 
 _PLAIN: Final = (Outcome.APPROVE, Outcome.AGREE, Outcome.AGREE_IN_PRINCIPLE, Outcome.NOTE)
 

@@ -15,17 +15,8 @@ from web.task_forms import TaskForm
 from web.task_forms.schema import FormSchema
 from web.text.ladders import AUDIENCES, CHANNELS, UNTIL, present_names, role_words
 from workflows.clocks.errors import LadderRefused
-from workflows.clocks.ladder import (
-    FURTHEST,
-    MOST_TIMES,
-    POSITION,
-    ROLE,
-    Act,
-    Audience,
-    Deed,
-    Rung,
-    Until,
-)
+from workflows.clocks.ladder import FURTHEST, MOST_TIMES, POSITION, ROLE, Act, Deed, Rung, Until
+from workflows.notifications.kinds import Audience
 
 TOLD_ROLES: Final = ("province_office_head", "governor", "cluster_office", "cluster_head", "nesdc", "policy_committee")
 """Roles that stand in the list of a rung; any other position is typed."""

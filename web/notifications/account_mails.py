@@ -19,9 +19,9 @@ from web.core.encryption import present_sealer
 from web.notifications.mail_rendering import Letter, reader_of
 from web.notifications.template_language import Part, Text, fill, parts_of, text_of
 from web.text.formatting import long_date, weekday_date
-from workflows.notifications import MessageKind
 from workflows.notifications.dispatch import Parcel
 from workflows.notifications.enclosing import purpose_of
+from workflows.notifications.kinds import MessageKind
 from workflows.organization.authority import administers
 
 WHY: Final[Mapping[MessageKind, LazyString]] = {

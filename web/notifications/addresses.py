@@ -28,7 +28,7 @@ from web.notifications.http_transports import new_webhook_secret
 from web.notifications.line_account import address_of, answer, hear
 from web.notifications.settings import LINE_CODE, Fresh, choose, settings_page
 from web.notifications.transports import SEALED_FOR
-from workflows.notifications import Channel
+from workflows.notifications.channels import Channel
 from workflows.notifications.models import Address
 from workflows.notifications.own_settings import (
     MOST_ADDRESSES,

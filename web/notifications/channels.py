@@ -9,7 +9,7 @@ from web.core.config.settings import Settings
 from web.notifications.http_transports import Line, Webhook
 from web.notifications.push import Push
 from web.notifications.transports import Mail, Transport
-from workflows.notifications import Channel
+from workflows.notifications.channels import Channel
 
 _READY: Final[Mapping[Channel, tuple[Callable[[Settings], bool], Callable[[Settings], Transport]]]] = {
     Channel.EMAIL: (lambda settings: bool(settings.smtp_url), Mail),

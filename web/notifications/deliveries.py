@@ -26,8 +26,7 @@ from web.task_forms import BoundForm, Hits
 from web.task_forms.schema import FormSchema
 from web.text.names import translated
 from web.text.notifications import DELIVERY_STATES, MESSAGE_KINDS, trouble_in_words
-from workflows.notifications import OF_ACCOUNTS, Channel, MessageKind
-from workflows.notifications.channels import OUTWARD
+from workflows.notifications.channels import OUTWARD, Channel
 from workflows.notifications.delivery_log import (
     DeliveryNotFound,
     LogFilter,
@@ -39,6 +38,7 @@ from workflows.notifications.delivery_log import (
     refusals,
     send_again,
 )
+from workflows.notifications.kinds import OF_ACCOUNTS, MessageKind
 from workflows.notifications.models import Delivery
 from workflows.notifications.states import DeliveryState
 from workflows.organization.roles import ADMINISTRATOR

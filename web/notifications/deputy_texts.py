@@ -19,8 +19,8 @@ from web.core.partners import veil_for
 from web.text.formatting import date_time, long_date, period
 from web.text.names import translated
 from web.text.template_texts import language
-from workflows.notifications import OF_PROCESSES, Message, MessageKind
-from workflows.notifications.kinds import WayIn
+from workflows.notifications.kinds import OF_PROCESSES, MessageKind, WayIn
+from workflows.notifications.messages import Message
 from workflows.organization.acting import ActingKind, signing_kind
 from workflows.organization.capacities import split_capacity
 from workflows.organization.models import ActingOrder

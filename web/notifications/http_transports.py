@@ -22,7 +22,7 @@ from web.notifications.mail_rendering import Letter
 from web.notifications.new_task_texts import reason_of
 from web.notifications.transports import SEALED_FOR, Deliver, Refused, Target, Unreachable
 from web.text.truncation import truncate, utf16_length
-from workflows.notifications import Channel
+from workflows.notifications.channels import Channel
 from workflows.notifications.line_quota import QUOTA_EXHAUSTED
 
 _SECRET_BYTES: Final = 32

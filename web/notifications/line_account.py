@@ -18,7 +18,7 @@ from web.core.config.settings import Settings
 from web.notifications.feeds import lookup_of
 from web.notifications.line_api import LineApi, LineError
 from web.notifications.settings import LINE_CODE, LINE_CODE_LIVES, choose
-from workflows.notifications import Channel
+from workflows.notifications.channels import Channel
 from workflows.notifications.models import Address
 from workflows.notifications.own_settings import add_address, wishes_of
 

@@ -10,7 +10,7 @@ from flask_babel import ngettext
 
 from web.notifications.new_task_texts import with_number
 from web.notifications.sentences import Said
-from workflows.notifications import Message
+from workflows.notifications.messages import Message
 
 LONGEST_LIST: Final = 100
 """So many lines a letter has; of what follows it says how much there is."""

@@ -25,9 +25,10 @@ from web.text.formatting import bangkok_date, long_date
 from web.text.names import load_translations
 from web.text.truncation import truncate, utf16_length
 from workflows.matters import read_key
-from workflows.notifications import OF_PROCESSES, Arrival, Message, MessageKind
 from workflows.notifications.custom_texts import MESSAGE
 from workflows.notifications.dispatch import Parcel
+from workflows.notifications.kinds import OF_PROCESSES, Arrival, MessageKind
+from workflows.notifications.messages import Message
 from workflows.notifications.template_syntax import DIGEST, NEW_TASKS
 
 

@@ -27,7 +27,6 @@ from web.text.typed_text import whole
 from workflows.approvals.lifecycle import RequestOutdated
 from workflows.approvals.stored_forms import StoredForm, converts
 from workflows.configuration.message_texts import ChangeMessageText
-from workflows.notifications import OF_ACCOUNTS, OF_PROCESSES, MessageKind
 from workflows.notifications.custom_texts import (
     MESSAGE,
     WordingChanged,
@@ -35,6 +34,7 @@ from workflows.notifications.custom_texts import (
     newest_wording,
     wording_versions,
 )
+from workflows.notifications.kinds import OF_ACCOUNTS, OF_PROCESSES, MessageKind
 from workflows.notifications.template_syntax import DIGEST, LANGUAGES, NEW_TASKS, InvalidTemplate, check_template
 from workflows.organization.roles import ADMINISTRATOR
 

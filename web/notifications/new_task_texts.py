@@ -13,7 +13,8 @@ from flask_babel import lazy_gettext as _l
 
 from web.text.formatting import due_day
 from web.text.truncation import truncate
-from workflows.notifications import Arrival, Message
+from workflows.notifications.kinds import Arrival
+from workflows.notifications.messages import Message
 
 LONGEST_REASON: Final = 160
 """Of a reason so much stands in a list, with a sign that it goes on; the letter has all of it."""

@@ -19,10 +19,11 @@ from web.notifications.template_language import Text
 from web.text.areas import area_name
 from web.text.ladders import role_words
 from workflows.calendar import day_of, read_calendar
-from workflows.notifications import OF_ACCOUNTS, OF_PROCESSES, Channel, Message, MessageKind
+from workflows.notifications.channels import Channel
 from workflows.notifications.custom_texts import MESSAGE
 from workflows.notifications.dispatch import Parcel
-from workflows.notifications.kinds import WayIn
+from workflows.notifications.kinds import OF_ACCOUNTS, OF_PROCESSES, MessageKind, WayIn
+from workflows.notifications.messages import Message
 from workflows.notifications.template_syntax import DIGEST, NEW_TASKS
 from workflows.organization.geography import NATION
 from workflows.organization.roles import ADMIN

@@ -19,7 +19,7 @@ from web.notifications.http_delivery import LONGEST, Asker, expect_taken, tell_e
 from web.notifications.mail_rendering import Letter
 from web.notifications.transports import SEALED_FOR, Deliver, Refused, Target, Unreachable
 from web.text.truncation import truncate
-from workflows.notifications import Channel
+from workflows.notifications.channels import Channel
 
 LONGEST_TEXT: Final = 500
 _LONGEST_TITLE: Final = 300  # both fit into the four kilobytes that a push service takes

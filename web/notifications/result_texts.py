@@ -11,8 +11,9 @@ from flask_babel import lazy_gettext as _l
 from web.notifications.new_task_texts import in_short, say_reason
 from web.text import labels
 from web.text.formatting import weekday_date
+from workflows.organization.bodies import Body, Outcome
 from workflows.plans.notices.decision_notices import Beside, Closed, Next
-from workflows.plans.states import Body, DocumentState, InputState, Outcome
+from workflows.plans.states import DocumentState, InputState
 from workflows.plans.values import day, number, rows, text
 
 _WITHOUT_A_BODY: dict[str, LazyString] = {

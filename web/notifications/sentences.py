@@ -29,7 +29,9 @@ from web.notifications.new_task_texts import name_new_task, name_new_tasks, say_
 from web.notifications.result_texts import name_result, say_result
 from web.text.formatting import bangkok_date, came_late_words, due_day, weekday_date
 from web.text.notifications import LINE_QUOTA_ADVICE
-from workflows.notifications import Channel, Message, MessageKind
+from workflows.notifications.channels import Channel
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Message
 
 OWNER = "owner"
 WITH_A_REASON = frozenset(

@@ -23,7 +23,9 @@ from web.notifications.push import public_key
 from web.notifications.sentences import CHANNELS
 from web.text.notifications import MESSAGE_KINDS
 from workflows.calendar import day_of
-from workflows.notifications import OF_ACCOUNTS, OF_PROCESSES, Channel, MessageKind, page
+from workflows.notifications.channels import Channel
+from workflows.notifications.kinds import OF_ACCOUNTS, OF_PROCESSES, MessageKind
+from workflows.notifications.messages import page
 from workflows.notifications.models import Address
 from workflows.notifications.own_settings import (
     LONGEST_REASON,

@@ -12,7 +12,7 @@ from typing import Final, Protocol
 from web.core.config.settings import Settings
 from web.core.smtp import LONGEST_HAND_IN, MailRefused, MailUnavailable, connected, write
 from web.notifications.mail_rendering import Letter
-from workflows.notifications import Channel
+from workflows.notifications.channels import Channel
 
 
 @dataclass(frozen=True, slots=True)

@@ -23,17 +23,9 @@ from web.core.visibility import opens_task
 from web.notifications.deputy_texts import with_names
 from web.notifications.sentences import Said, act_of, is_owner, say, say_together, still_waiting
 from web.text.formatting import bangkok_date
-from workflows.notifications import (
-    OF_ACCOUNTS,
-    OF_PROCESSES,
-    Channel,
-    Message,
-    MessageKind,
-    gathered_with,
-    mark_all_read,
-    mark_read,
-    page,
-)
+from workflows.notifications.channels import Channel
+from workflows.notifications.kinds import OF_ACCOUNTS, OF_PROCESSES, MessageKind
+from workflows.notifications.messages import Message, gathered_with, mark_all_read, mark_read, page
 from workflows.organization.authority import administers
 from workflows.organization.roles import ADMIN
 from workflows.plans.notices.decision_notices import Next

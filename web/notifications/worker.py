@@ -22,8 +22,7 @@ from web.notifications.mail_rendering import Letter, write_letter
 from web.notifications.transports import Deliver, Refused, Target, Transport, Unreachable
 from workflows.jobs.backoff import Backoff
 from workflows.jobs.runner import Runner
-from workflows.notifications import Channel
-from workflows.notifications.channels import OUTWARD
+from workflows.notifications.channels import OUTWARD, Channel
 from workflows.notifications.delivery_log import trouble_of
 from workflows.notifications.dispatch import (
     Parcel,

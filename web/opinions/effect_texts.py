@@ -8,8 +8,8 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from workflows.opinions.effect_status import EffectStatus, Standing
-from workflows.opinions.effects import EffectKind
 from workflows.opinions.report import Row
+from workflows.plans.states import EffectKind
 
 NO_TOPIC: Final = _l("Opinions on the draft plan")
 EFFECTS: Final = {

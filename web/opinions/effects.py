@@ -20,19 +20,18 @@ from web.opinions.queue import open_next, task_of
 from web.opinions.topic_forms import sent_number, sent_text
 from workflows.content.kinds import Project
 from workflows.opinions.effect_status import current_edition
-from workflows.opinions.effects import Drafts, EffectKind, drop_effect, effects_of, name_effect, without_effect
+from workflows.opinions.effects import Drafts, drop_effect, effects_of, name_effect, without_effect
 from workflows.opinions.groups import get_group
 from workflows.opinions.listing import as_id
 from workflows.opinions.lost_effects import explain_losses, losses_in, revision_of
-from workflows.opinions.models import Effect
 from workflows.opinions.report import index_of, rows_of
 from workflows.opinions.rounds import Round
 from workflows.plans.consultation.consultations import TAKEN
 from workflows.plans.editions.documents import last_edition
 from workflows.plans.editions.required_files import PUBLISHING
 from workflows.plans.handover.seal_on_send import sent_last
-from workflows.plans.models import OpinionGroup
-from workflows.plans.states import FINAL_STATES
+from workflows.plans.models import Effect, OpinionGroup
+from workflows.plans.states import FINAL_STATES, EffectKind
 
 _CHOICES: Final = 20
 

@@ -31,12 +31,13 @@ from web.paper_records.letter_fields import (
 from web.text.formatting import long_date
 from web.text.labels import BODIES, label
 from web.text.names import translated
+from workflows.organization.bodies import Body, Outcome
 from workflows.paper_records.errors import PaperIncomplete
 from workflows.paper_records.external_decisions import RecordDecisions, ReportedDecision, bodies_ahead, outcomes_of
 from workflows.paper_records.recording import DATE, NUMBER
 from workflows.plans.editions.documents import get_document
 from workflows.plans.models import Document
-from workflows.plans.states import FORWARD, Body, Outcome
+from workflows.plans.states import FORWARD
 from workflows.plans.values import as_day, day, text
 
 _PARTS = ("outcome", "date", "observations", "reason", "meeting")

@@ -11,6 +11,7 @@ from engine import Task, TaskState
 from web.core.composition import Reading
 from web.core.task_slots import Contribution
 from web.core.visibility import sight
+from workflows.organization.bodies import Body, Outcome
 from workflows.organization.roles import split_group
 from workflows.plans.editions.documents import find_document
 from workflows.plans.handover.shown_content import shown_by
@@ -18,7 +19,7 @@ from workflows.plans.queries.answers import answer_to_rejection, explanation_sin
 from workflows.plans.queries.checks import checks_of
 from workflows.plans.queries.dossiers import Dossier, criteria_decisions, dossiers_of, plan_in_force
 from workflows.plans.schedule.cycles import find_cycle
-from workflows.plans.states import Body, FileRole, Outcome
+from workflows.plans.states import FileRole
 from workflows.plans.tracking.waiting_for import REVIEW
 from workflows.plans.visibility import seen_plans
 

@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from typing import Final
 
 from engine import Task
+from workflows.organization.bodies import SIGNERS, Body, Outcome
 from workflows.plans.consultation.consultations import TAKEN
 from workflows.plans.consultation.unamended_drafts import with_the_draft_of
 from workflows.plans.editions.required_files import DECIDING, SIGNING
@@ -15,7 +16,7 @@ from workflows.plans.queries import PlanPage
 from workflows.plans.queries.notice import MeetingNotice
 from workflows.plans.queries.registers import DecisionView, EditionView, SendingView, last_word
 from workflows.plans.queries.rounds import ConsultationView
-from workflows.plans.states import NATIONAL, SIGNERS, Body, Outcome, Sector, Subject, uninvited
+from workflows.plans.states import NATIONAL, Sector, Subject, uninvited
 from workflows.plans.steps import CORRECTING
 
 _COMMITTEES: Final = frozenset({Body.PROVINCE_COMMITTEE, Body.CLUSTER_COMMITTEE})

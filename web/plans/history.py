@@ -11,13 +11,14 @@ from flask_babel import gettext as _
 from web.text import labels
 from web.text.formatting import long_date, short_date
 from web.text.names import translated
+from workflows.organization.bodies import Outcome
 from workflows.plans.editions.required_files import SIGNINGS
 from workflows.plans.queries import DueView, HandedIn, LeftOutView, PlanPage
 from workflows.plans.queries.answers import ANSWERS
 from workflows.plans.queries.checks import Check
 from workflows.plans.queries.circulars import Circular
 from workflows.plans.queries.registers import SendingView
-from workflows.plans.states import Outcome, StepState, Subject
+from workflows.plans.states import StepState, Subject
 
 
 @dataclass(frozen=True, slots=True)

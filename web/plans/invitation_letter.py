@@ -21,6 +21,7 @@ from web.core.task_slots import Contribution
 from web.plans.page import visible_document
 from web.plans.views import blueprint
 from web.tasks.kept import given_in
+from workflows.organization.bodies import Outcome
 from workflows.papers.letter_facts import printed_number
 from workflows.papers.letter_kinds import LetterKind
 from workflows.papers.letters import wording_of
@@ -33,7 +34,7 @@ from workflows.plans.paper_source import is_before_adoption
 from workflows.plans.queries.letters import Called, called_in, invitation_signed_in
 from workflows.plans.queries.rounds import ConsultationView
 from workflows.plans.schedule.cycles import plan_key
-from workflows.plans.states import Outcome, Sector
+from workflows.plans.states import Sector
 from workflows.plans.values import rows, text
 
 _SIGNING: Final = (MEETING.process_id, INVITING)

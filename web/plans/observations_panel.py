@@ -11,12 +11,12 @@ from web.core.composition import Reading
 from web.core.task_slots import Contribution
 from web.core.visibility import sight
 from workflows.definitions import stage_of
+from workflows.organization.bodies import Body
 from workflows.organization.roles import split_group
 from workflows.plans.editions.documents import drafts_for, find_document
 from workflows.plans.editions.required_files import SENDING_STEPS
 from workflows.plans.editions.task_edition import editions_before
 from workflows.plans.queries.remarks import RemarkStanding, remarks_in
-from workflows.plans.states import Body
 from workflows.plans.values import mapping, rows, text
 from workflows.plans.visibility import seen_plans
 

@@ -7,10 +7,11 @@ from dataclasses import dataclass
 
 from web.core.composition import Reading
 from web.text import labels
+from workflows.organization.bodies import Outcome
 from workflows.plans.queries import PlanPage
 from workflows.plans.queries.answers import ANSWERS, answer_to_rejection, done_in
 from workflows.plans.queries.registers import last_word
-from workflows.plans.states import NATIONAL, DocumentState, Outcome
+from workflows.plans.states import NATIONAL, DocumentState
 from workflows.plans.values import mapping, text
 
 

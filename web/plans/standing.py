@@ -14,9 +14,10 @@ from web.text import labels
 from web.text.formatting import bangkok_date, came_late_words, clock_time, long_date, weekday_date
 from web.text.names import translated
 from workflows.calendar import came_late, how_pressing
+from workflows.organization.bodies import Body
 from workflows.plans.queries import PlanPage, StepView
 from workflows.plans.queries.registers import last_word
-from workflows.plans.states import Body, DocumentState, InputState
+from workflows.plans.states import DocumentState, InputState
 from workflows.plans.tracking.plan_status import INTAKE, REVIEW, WINDOW
 
 DaysBetween = Callable[[dt.datetime, dt.datetime], int]

@@ -34,6 +34,7 @@ from web.task_forms.translation import translated_option
 from web.text.names import translated
 from workflows.calendar import day_of
 from workflows.opinions.rounds import find_round_of_run
+from workflows.organization.bodies import Outcome
 from workflows.plans.consultation.consultations import BEFORE, TAKEN
 from workflows.plans.consultation.unamended_drafts import unamended_in
 from workflows.plans.editions.documents import drafters_of, find_document, get_document, newest_draft
@@ -51,7 +52,7 @@ from workflows.plans.queries.spoken import spoken_in
 from workflows.plans.review.national_review import intake_now
 from workflows.plans.review.remark_answers import remarks_to_answer
 from workflows.plans.schedule.cycles import find_cycle
-from workflows.plans.states import FileRole, InputState, Outcome
+from workflows.plans.states import FileRole, InputState
 from workflows.plans.steps import ANSWERS_POSTPONEMENT, ANSWERS_REJECTION
 from workflows.plans.tracking.waiting_for import REVIEW
 from workflows.plans.values import mapping, text

@@ -7,7 +7,8 @@ from typing import TYPE_CHECKING, Final
 
 from web.processes.text.fixed_steps import requirement_words
 from web.release.parts import ROOT
-from workflows.definitions import PROCESSES_BY_AREA, required_by
+from workflows.core.process_ids import PROCESSES_BY_AREA
+from workflows.definitions import required_by
 from workflows.process_contracts import Contract, shipped_process
 from workflows.processes import CONTRACTS
 from workflows.translations.catalogue import SHIPPED

@@ -19,14 +19,16 @@ from web.tasks.following import about_to_begin
 from web.tasks.holders import NAMED, holders_of, with_the_rest
 from web.text import labels
 from web.text.names import translated
+from workflows.calendar_steps import CALENDAR_NAMES
 from workflows.effects import Effects
+from workflows.organization.bodies import Outcome
 from workflows.plans.editions.documents import find_document
 from workflows.plans.editions.edition_status import last_rejection
 from workflows.plans.handover.shown_content import Shown
 from workflows.plans.models import Document
 from workflows.plans.review.agendas import going_on_from
-from workflows.plans.states import DocumentState, Outcome
-from workflows.plans.steps import ANSWERS_POSTPONEMENT, ANSWERS_REJECTION, CALENDAR_NAMES
+from workflows.plans.states import DocumentState
+from workflows.plans.steps import ANSWERS_POSTPONEMENT, ANSWERS_REJECTION
 from workflows.plans.tracking.plan_status import REVIEW, pending_of
 
 _DONE_MEANWHILE: Final = 20  # tasks of one run that others may finish in the same moment

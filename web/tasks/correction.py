@@ -38,6 +38,7 @@ from web.tasks.views import blueprint
 from web.text import labels
 from web.text.names import translated
 from workflows.organization.authority import CORRECTS
+from workflows.organization.bodies import Outcome
 from workflows.plans.errors import NotCorrectable, ObservationRequired, ReasonRequired
 from workflows.plans.models import Cycle, Decision
 from workflows.plans.queries.registers import DecisionView, decision_views
@@ -45,7 +46,6 @@ from workflows.plans.review.corrections import correct, goes_the_same_way
 from workflows.plans.review.recalls import can_recall, recall
 from workflows.plans.review.recorded_decisions import recorded_in
 from workflows.plans.schedule.reference_dates import DAYS_BEFORE, ON_PAPER, PLAN_DAY, PlanDay
-from workflows.plans.states import Outcome
 from workflows.plans.values import text
 
 _LONGEST_ID: Final = 18

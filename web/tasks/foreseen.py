@@ -13,11 +13,11 @@ from web.tasks.enclosures import chosen_edition, reason_given
 from web.tasks.newer_drafts import NewerDraftUntold, ensure_seen, ensure_told
 from workflows.claiming import can_work_on
 from workflows.errors import DomainError
+from workflows.organization.bodies import Outcome
 from workflows.plans.editions.documents import find_document, find_edition
 from workflows.plans.editions.required_files import SIGNING, SendingStep
 from workflows.plans.handover.seal_on_send import hindrances, stays_in_consultation
 from workflows.plans.handover.shown_content import Shown, changed_since, read_shown, shown_by
-from workflows.plans.states import Outcome
 
 
 def foreseen(read: Reading, task: Task, form: BoundForm | None, mark: str) -> list[DomainError]:

@@ -21,12 +21,13 @@ from web.core.users.former_names import NamesThen
 from web.tasks.holders import NAMED, told_positions
 from web.text import labels
 from web.text.names import translated
+from workflows.organization.bodies import Outcome
 from workflows.organization.capacities import split_capacity
 from workflows.plans.editions.task_edition import editions_before
 from workflows.plans.models import Decision, Document
 from workflows.plans.provenance import paper_ids_of
 from workflows.plans.review.agendas import UNITED, WHY_UNITED
-from workflows.plans.states import NATIONAL, Outcome
+from workflows.plans.states import NATIONAL
 from workflows.plans.tracking.waiting_for import REVIEW
 from workflows.plans.values import mapping, text
 

@@ -14,11 +14,11 @@ from engine import SYSTEM
 from web.text.names import translated
 from web.text.template_texts import language
 from workflows.calendar import Unit
+from workflows.calendar_steps import CALENDAR_NAMES
 from workflows.plans.queries.registers import DecisionView
 from workflows.plans.review.agendas import UNITED, WHY_UNITED
 from workflows.plans.schedule.cycle_dates import CycleDate
 from workflows.plans.states import UPLOADED, Level
-from workflows.plans.steps import CALENDAR_NAMES
 from workflows.plans.tracking.plan_status import Pending
 from workflows.translations.catalogue import has_thai
 

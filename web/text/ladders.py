@@ -14,7 +14,8 @@ from sqlalchemy.orm import Session
 
 from web.text.names import translated
 from web.text.template_texts import language
-from workflows.clocks.ladder import POSITION, ROLE, Act, Audience, Deed, Rung, Until
+from workflows.clocks.ladder import POSITION, ROLE, Act, Deed, Rung, Until
+from workflows.notifications.kinds import Audience
 from workflows.organization.lanes import present_name, with_present_names
 from workflows.organization.role_names import SHIPPED, RoleNames, role_names
 from workflows.translations.sources import translate_diagram

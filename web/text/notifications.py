@@ -5,7 +5,7 @@ from __future__ import annotations
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from workflows.notifications import MessageKind
+from workflows.notifications.kinds import MessageKind
 from workflows.notifications.states import DeliveryState
 
 MESSAGE_KINDS: dict[MessageKind, LazyString] = {

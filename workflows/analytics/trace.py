@@ -12,7 +12,7 @@ from engine import Element, ElementKind, read_variables
 from workflows.analytics.diagrams import Diagrams
 from workflows.analytics.results import StepKind, Subset
 from workflows.analytics.sources import ACTIONS, MIGRATIONS, WAIT_ENDINGS, Entry, Source
-from workflows.plans.states import Outcome
+from workflows.organization.bodies import Outcome
 from workflows.plans.steps import CLOSING
 
 _ENDED: Final = {"completed": Subset.COMPLETED, "cancelled": Subset.CANCELLED}

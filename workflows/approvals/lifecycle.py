@@ -14,7 +14,7 @@ from sqlalchemy.orm import Session
 from engine import Actor, InvalidArgument, NotAuthorized
 from workflows.approvals.models import Request, RequestState
 from workflows.errors import DomainError
-from workflows.notifications import MessageKind
+from workflows.notifications.kinds import MessageKind
 from workflows.notifications.proposals import approvers, settle_proposal, tell_of_proposal
 from workflows.organization.authority import administers
 from workflows.organization.capacities import Directory

@@ -19,10 +19,10 @@ from workflows.arrivals.models import Happening
 from workflows.arrivals.nobodys import persons_of, tell_of_closed, tell_of_nobodys
 from workflows.arrivals.starters import is_back, notices_of_matters
 from workflows.arrivals.unsignable import is_barred, tell_of_unsignable
-from workflows.clocks import Positions
-from workflows.clocks.positions import Remembered
+from workflows.clocks.positions import Positions, Remembered
 from workflows.matters import is_matter
-from workflows.notifications import Arrival, Notice, tell
+from workflows.notifications.kinds import Arrival
+from workflows.notifications.messages import Notice, tell
 from workflows.notifications.models import ARRIVED, Notification
 from workflows.notifications.muting import take_back
 

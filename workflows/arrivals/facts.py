@@ -6,8 +6,8 @@ import datetime as dt
 
 from engine import Task
 from workflows.calendar import day_of
-from workflows.clocks import Audience
-from workflows.notifications import Arrival, MessageKind, Notice
+from workflows.notifications.kinds import Arrival, Audience, MessageKind
+from workflows.notifications.messages import Notice
 from workflows.organization.roles import unit_of
 
 

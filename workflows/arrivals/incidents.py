@@ -9,7 +9,8 @@ from sqlalchemy import Row
 
 from engine import IncidentState
 from workflows.arrivals.models import Happening
-from workflows.notifications import MessageKind, Notice
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Notice
 from workflows.organization.capacities import holders_of
 from workflows.organization.roles import ADMIN
 

@@ -12,8 +12,8 @@ from sqlalchemy.orm import Session
 
 from engine import HistoryFilter, TaskState
 from workflows.arrivals.facts import key_of
-from workflows.notifications import MessageKind, Notice
-from workflows.notifications.kinds import Loss
+from workflows.notifications.kinds import Loss, MessageKind
+from workflows.notifications.messages import Notice
 from workflows.notifications.models import Delivery, Notification
 from workflows.notifications.states import DeliveryState
 

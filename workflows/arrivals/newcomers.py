@@ -12,7 +12,8 @@ from sqlalchemy import and_, func, or_, select
 
 from workflows.arrivals.facts import key_of, notice
 from workflows.arrivals.unsignable import is_barred, tell_of_unsignable
-from workflows.notifications import Arrival, notify
+from workflows.notifications.kinds import Arrival
+from workflows.notifications.messages import notify
 from workflows.notifications.orders import tell_of_order
 from workflows.organization.models import NEW, ActingOrder, Holding, covers
 

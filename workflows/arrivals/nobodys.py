@@ -11,7 +11,8 @@ from sqlalchemy.orm import Session
 
 from workflows.arrivals.unsignable import tell_of_unsignable
 from workflows.calendar import day_of
-from workflows.notifications import MessageKind, Notice, notify
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Notice, notify
 from workflows.organization.authority import appointing
 from workflows.organization.barring import signs
 from workflows.organization.capacities import active_among, filled, holders_of_any

@@ -10,7 +10,8 @@ from sqlalchemy import Row
 from engine import SYSTEM
 from workflows.arrivals.models import Happening
 from workflows.matters import is_matter
-from workflows.notifications import MessageKind, Notice
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Notice
 
 if TYPE_CHECKING:
     from engine import HistoryEntry, Instance, Task, UnitOfWork

@@ -11,7 +11,7 @@ from engine import Prepared
 from workflows.arrivals.batch import REASONS, Batch, Returns
 from workflows.arrivals.models import PUT_OFF, ArrivalEvent
 from workflows.arrivals.newcomers import NEWCOMERS, welcome
-from workflows.clocks import Positions
+from workflows.clocks.positions import Positions
 from workflows.duties import TimedDuty
 
 if TYPE_CHECKING:

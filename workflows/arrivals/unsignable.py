@@ -7,7 +7,8 @@ from typing import TYPE_CHECKING, Final
 
 from engine import Actor
 from workflows.calendar import day_of
-from workflows.notifications import MessageKind, Notice, notify
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Notice, notify
 from workflows.organization.absences import away
 from workflows.organization.authority import OwnWork
 from workflows.organization.barring import signs

@@ -3,9 +3,6 @@
 from __future__ import annotations
 
 from workflows.errors import DomainError
-from workflows.lists.errors import FileUnreadable
-
-__all__ = ["FileUnreadable", "HolidayNotFound", "HolidayRefused", "PeriodTooLong", "YearUnknown"]
 
 
 class PeriodTooLong(DomainError):

@@ -13,14 +13,13 @@ from itertools import islice
 from typing import Final
 
 from workflows.calendar.entries import read_entries, unfolded
-from workflows.calendar.errors import FileUnreadable
 from workflows.calendar.holiday_lists.context import Context
 from workflows.calendar.holiday_lists.headings import FIELDS, field_of, tables_of
 from workflows.calendar.holiday_lists.lines import AreaOf, ReadLine, Trouble, kind_named
 from workflows.calendar.holiday_lists.rows import HolidayReader
 from workflows.calendar.seed import NATION, is_worked
 from workflows.calendar.workbooks import dated_sheets, sheets_of_text, text_of_workbook
-from workflows.lists.errors import Reason
+from workflows.lists.errors import FileUnreadable, Reason
 from workflows.lists.findings import Finding
 from workflows.lists.formats.delimited_text import read_text
 from workflows.lists.formats.format_detection import open_file, text_of

@@ -9,7 +9,7 @@ from __future__ import annotations
 from workflows.clocks.counts import keep_counts
 from workflows.clocks.escalation import LadderSweep
 from workflows.clocks.explanation import Explanation, explain
-from workflows.clocks.ladder import Audience, Ladder, Rung
+from workflows.clocks.ladder import Ladder, Rung
 from workflows.clocks.ladder_actions import Deeds
 from workflows.clocks.ladders import read_ladders
 from workflows.clocks.listener import ClockKeeper
@@ -18,7 +18,6 @@ from workflows.clocks.queries import ClockLine, ClockView, find_clock, is_paused
 from workflows.clocks.states import ClockEventKind, ClockState
 
 __all__ = [
-    "Audience",
     "ClockEventKind",
     "ClockKeeper",
     "ClockLine",

@@ -8,8 +8,9 @@ from typing import Any, Final
 
 from sqlalchemy import Row
 
-from workflows.clocks.ladder import POSITION, ROLE, Audience
+from workflows.clocks.ladder import POSITION, ROLE
 from workflows.clocks.positions import Remembered
+from workflows.notifications.kinds import Audience
 
 _PARTS: Final = (Audience.OWNER, Audience.SUPERIOR, Audience.SECOND_SUPERIOR)
 _LEVELS: Final = {Audience.GROUP: 0, **{part: level for level, part in enumerate(_PARTS)}}

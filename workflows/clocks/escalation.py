@@ -20,7 +20,7 @@ from sqlalchemy.orm import Session
 from engine import SYSTEM, EngineError, Prepared
 from workflows.calendar import AreasOf, DaysOff, came_late, day_of, late_from, read_calendar
 from workflows.clocks.audience import Ownership, Told, groups_of_all, ownership_of, people_of
-from workflows.clocks.ladder import Audience, Ladder, Planned, Step, Until, next_step
+from workflows.clocks.ladder import Ladder, Planned, Step, Until, next_step
 from workflows.clocks.ladder_actions import put_deeds
 from workflows.clocks.ladders import read_ladders
 from workflows.clocks.listener import line
@@ -29,7 +29,8 @@ from workflows.clocks.positions import Positions, Remembered
 from workflows.clocks.states import TASK_OPENED, ClockEventKind
 from workflows.clocks.told import key_of_rung
 from workflows.duties import TimedDuty
-from workflows.notifications import MessageKind, Notice, overtake, overtake_arrivals, tell
+from workflows.notifications.kinds import Audience, MessageKind
+from workflows.notifications.messages import Notice, overtake, overtake_arrivals, tell
 
 if TYPE_CHECKING:
     from engine import UnitOfWork

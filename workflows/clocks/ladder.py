@@ -22,15 +22,6 @@ MOST_RUNGS: Final = 20
 MOST_TIMES: Final = 60
 
 
-class Audience(StrEnum):
-    """In which part somebody is told; beside these a ladder may name a role (`role:governor`) or a position."""
-
-    OWNER = "owner"  # who has the task, else all who may take it
-    GROUP = "group"  # all who may take it
-    SUPERIOR = "superior"  # the holders of the position above
-    SECOND_SUPERIOR = "second_superior"  # and of the one above that
-
-
 ROLE: Final = "role:"
 """Begins an audience that is a role of the task's unit, or of the province, cluster or nation around it."""
 POSITION: Final = "position:"

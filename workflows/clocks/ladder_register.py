@@ -20,7 +20,6 @@ from workflows.clocks.ladder import (
     POSITION,
     ROLE,
     Act,
-    Audience,
     Deed,
     Ladder,
     Rung,
@@ -30,7 +29,8 @@ from workflows.clocks.ladder import (
 from workflows.clocks.ladders import Book, Use, forget, read_ladders
 from workflows.clocks.models import Clock, LadderRevision, LadderUse, LadderVersion
 from workflows.clocks.states import ClockState
-from workflows.notifications import Channel
+from workflows.notifications.channels import Channel
+from workflows.notifications.kinds import Audience
 from workflows.organization.role_names import role_names
 from workflows.organization.roles import find_role, split_group
 from workflows.organization.second_person import guard

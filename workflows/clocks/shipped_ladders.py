@@ -5,7 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final
 
-from workflows.clocks.ladder import ROLE, Audience, Ladder, Rung
+from workflows.clocks.ladder import ROLE, Ladder, Rung
+from workflows.notifications.kinds import Audience
 from workflows.organization.doers import COMMITTEE_MEETING, PARTNER_COMMITMENT, PARTNERSHIP, SUPPORT_OFFER
 
 DEFAULT: Final = "default"

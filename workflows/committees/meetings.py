@@ -24,11 +24,11 @@ from workflows.committees.permissions import secretary_of, signer_of, writable_m
 from workflows.committees.process import CALL, HOLD, MEETING, check_notice, meeting_at
 from workflows.committees.rules import Presence
 from workflows.committees.seats import MAX_LINE, committee_name, copy_seats
+from workflows.organization.bodies import Body
 from workflows.organization.geography import areas_or_nation
 from workflows.organization.scope import planner_of
 from workflows.plans.meeting_numbers import meeting_number
 from workflows.plans.models import Decision, Document
-from workflows.plans.states import Body
 from workflows.process_contracts import Action
 from workflows.stakeholders.permissions import access_of
 from workflows.thai import BUDDHIST_ERA

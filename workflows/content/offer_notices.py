@@ -8,7 +8,8 @@ from collections.abc import Sequence
 from sqlalchemy.orm import Session
 
 from workflows.content.models import Offer
-from workflows.notifications import MessageKind, Notice, notify
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Notice, notify
 from workflows.organization.capacities import holders_of_any
 from workflows.plans.editions.documents import drafters_of, get_document
 from workflows.plans.models import Document

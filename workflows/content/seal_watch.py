@@ -11,7 +11,8 @@ from sqlalchemy import select
 from engine import DatabaseUnavailable
 from workflows.content.images import damage_with_images
 from workflows.files.store import FileStore
-from workflows.notifications import MessageKind, Notice, notify
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Notice, notify
 from workflows.notifications.proposals import approvers
 from workflows.organization.roles import ADMIN
 from workflows.plans.models import Document, Edition, PlanFile

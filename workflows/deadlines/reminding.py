@@ -9,7 +9,6 @@ from sqlalchemy import insert, select
 
 from workflows.calendar import came_late, day_of
 from workflows.clocks.audience import Ownership, Told, people_of
-from workflows.clocks.ladder import Audience
 from workflows.clocks.listener import line
 from workflows.clocks.models import RUNNING, Clock, ClockEvent
 from workflows.clocks.positions import OrganizationPositions, Remembered
@@ -19,7 +18,8 @@ from workflows.deadlines.board import DaysOffOf, Lateness
 from workflows.deadlines.errors import AlreadyReminded, DeadlineNotFound, NobodyToRemind
 from workflows.deadlines.extent import Extent
 from workflows.deadlines.worklist import WorkItem, find_item
-from workflows.notifications import MessageKind, Notice, notify
+from workflows.notifications.kinds import Audience, MessageKind
+from workflows.notifications.messages import Notice, notify
 from workflows.organization.authority import Authority
 from workflows.organization.capacities import Directory
 

@@ -7,9 +7,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Final
 
 from engine import Problem, Rule, Severity
+from workflows.decision_tasks import deciding_bodies
+from workflows.organization.bodies import SIGNERS
 from workflows.organization.roles import find_role
-from workflows.plans.signing.decision_authority import deciding_bodies
-from workflows.plans.states import SIGNERS
 
 if TYPE_CHECKING:
     from engine import Definitions, Element, Process

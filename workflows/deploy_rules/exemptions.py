@@ -7,7 +7,8 @@ from functools import cache
 from typing import TYPE_CHECKING
 
 from engine import validate
-from workflows.definitions import ORDER, bundle
+from workflows.core.process_ids import ORDER
+from workflows.definitions import bundle
 from workflows.deploy_rules.lost_results import names_read
 from workflows.deploy_rules.ways import Line, Ways
 

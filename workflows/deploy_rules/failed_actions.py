@@ -8,11 +8,11 @@ from functools import partial
 
 from engine import DecidedByOthers, HandlerContext, Process, TaskHandler
 from workflows.bindings.missing_steps import missing_step_message
+from workflows.decision_tasks import SAYS, tasks_deciding
 from workflows.definitions import bundle
 from workflows.deploy_rules.case_paths import CasePaths
 from workflows.deploy_rules.declared_steps import order_breach
 from workflows.errors import DomainError
-from workflows.plans.signing.decision_steps import SAYS, tasks_deciding
 from workflows.process_contracts import Action, Contract, Required, shipped_process
 
 

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Final
 
 from engine import DefinitionRule, ElementKind, Problem, Rule, Severity
 from workflows.calendar import BUDDHIST_ERA
+from workflows.calendar_steps import CALENDAR_NAMES
 from workflows.deploy_rules.added_steps import STEP_ON_ONE_WAY
 from workflows.deploy_rules.answer_roles import (
     ANSWER_WITHOUT_ROLE,
@@ -37,7 +38,6 @@ from workflows.organization.doers import OWN_WORK, kinds_of, roles_at_values
 from workflows.organization.roles import WITHOUT_TASKS, find_role, is_added, role_of, split_group
 from workflows.organization.vacancies import existing
 from workflows.plans.schedule.cycle_dates import read_cycle_date
-from workflows.plans.steps import CALENDAR_NAMES
 from workflows.process_contracts import Contract
 
 if TYPE_CHECKING:

@@ -12,8 +12,8 @@ from enum import StrEnum
 from typing import TYPE_CHECKING, Any, Final
 
 from engine import ElementKind, Expression, FeelError, Rule, Severity, compile_expression, link_targets, walk_from
-from workflows.plans.signing.decision_steps import SAYS
-from workflows.plans.states import Outcome
+from workflows.decision_tasks import SAYS
+from workflows.organization.bodies import Outcome
 
 if TYPE_CHECKING:
     from engine import Element, Process

@@ -12,9 +12,9 @@ from sqlalchemy.orm import Session
 from workflows.budget.models import BudgetYear, YearActivity, YearProject
 from workflows.budget.states import State
 from workflows.monitoring.reports.status import Status
-from workflows.opinions.effects import NEEDS_EFFECT, EffectKind
-from workflows.opinions.models import Effect
-from workflows.plans.models import Consultation, Cycle, Document, OpinionGroup
+from workflows.plans.consultation.consultations import NEEDS_EFFECT
+from workflows.plans.models import Consultation, Cycle, Document, Effect, OpinionGroup
+from workflows.plans.states import EffectKind
 from workflows.thai import BUDDHIST_ERA
 
 

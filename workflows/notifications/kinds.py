@@ -169,3 +169,12 @@ OF_OFFICE_HOURS: Final = frozenset(
 
 OF_ACCOUNTS: Final = frozenset({MessageKind.INVITATION, MessageKind.NEW_PASSWORD})
 """The kinds that enclose something for their reader: nobody chooses how they are told of these."""
+
+
+class Audience(StrEnum):
+    """In which part somebody is told; beside these a ladder may name a role (`role:governor`) or a position."""
+
+    OWNER = "owner"  # who has the task, else all who may take it
+    GROUP = "group"  # all who may take it
+    SUPERIOR = "superior"  # the holders of the position above
+    SECOND_SUPERIOR = "second_superior"  # and of the one above that

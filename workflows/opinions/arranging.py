@@ -11,11 +11,10 @@ from workflows.lists.values.digests import compared
 from workflows.opinions.errors import AnswerRefused, GroupChanged
 from workflows.opinions.groups import LONGEST_NAME, as_topic, get_group, make_group, regroup, sort_into
 from workflows.opinions.listing import SUBJECT
-from workflows.opinions.models import Effect
 from workflows.opinions.owners import end_idle_tasks
 from workflows.opinions.register import LONGEST
 from workflows.opinions.rounds import Round, begin_work, check_drafter, lock, note
-from workflows.plans.models import IS_IN, Opinion, OpinionGroup
+from workflows.plans.models import IS_IN, Effect, Opinion, OpinionGroup
 from workflows.plans.states import Disposition
 from workflows.thai import tidy
 

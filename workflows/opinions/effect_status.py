@@ -18,13 +18,13 @@ from workflows.content.errors import SealBroken
 from workflows.content.live.withdrawals import measures_in
 from workflows.content.tree import Content
 from workflows.opinions.changed_lines import Line, differences, lines_of, lost_lines, money_line
-from workflows.opinions.effects import Drafts, EffectKind
-from workflows.opinions.models import Effect, LossReason
+from workflows.opinions.effects import Drafts
+from workflows.opinions.models import LossReason
 from workflows.opinions.public import approved_edition, sealed_hash
 from workflows.opinions.rounds import Round
 from workflows.plans.handover.seal_on_send import sent_last
-from workflows.plans.models import Document, Observation, OpinionGroup
-from workflows.plans.states import ObservationState
+from workflows.plans.models import Document, Effect, Observation, OpinionGroup
+from workflows.plans.states import EffectKind, ObservationState
 from workflows.thai import canonical
 
 

@@ -4,47 +4,34 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
-from enum import StrEnum
 from functools import cached_property
 from typing import TYPE_CHECKING, Final
 
-from sqlalchemy import ColumnElement, delete, exists, select
+from sqlalchemy import ColumnElement, delete, select
 from sqlalchemy.orm import Session
 
 from workflows.content.at_hand import content_of
 from workflows.content.diff.comparison import changes_between
 from workflows.content.kinds import Project
 from workflows.content.live.resolving import resolve_content
+from workflows.content.public_editions import find_sealed
 from workflows.content.tree import Content
 from workflows.errors import DomainError
 from workflows.opinions.changed_lines import Line, changed_lines, money_line
 from workflows.opinions.errors import AnswersFinal, EffectsMissing
 from workflows.opinions.groups import get_group
-from workflows.opinions.models import Effect
-from workflows.opinions.public import find_sealed
 from workflows.opinions.rounds import Round, check_drafter, lock, note
-from workflows.plans.consultation.consultations import TAKEN
+from workflows.plans.consultation.consultations import NEEDS_EFFECT, TAKEN
 from workflows.plans.editions.documents import last_edition
-from workflows.plans.models import IS_IN, Edition, Opinion, OpinionGroup, PlanFile
-from workflows.plans.states import EditionState, FileRole
+from workflows.plans.models import Edition, Effect, OpinionGroup, PlanFile
+from workflows.plans.states import EditionState, EffectKind, FileRole
 from workflows.thai import tidy
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-HAS_OPINIONS: Final = exists().where(Opinion.group_id == OpinionGroup.id, IS_IN).correlate(OpinionGroup)
-NEEDS_EFFECT: Final = OpinionGroup.disposition.in_(TAKEN) & HAS_OPINIONS
 LONGEST_TEXT: Final = 1000
 _MOST: Final = 20
-
-
-class EffectKind(StrEnum):
-    """What shows that an opinion was accepted."""
-
-    CHANGED = "changed"  # an object that says something else than in the edition heard
-    PROJECT = "project"  # one whose budget for a year is new or changed
-    BOOK = "book"  # a named place in an uploaded plan that is another file now
-    OBSERVATION = "observation"  # which the next edition has to answer
 
 
 class EffectRefused(DomainError):

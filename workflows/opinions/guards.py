@@ -21,6 +21,7 @@ from workflows.opinions.register import LONGEST
 from workflows.opinions.rounds import find_round_of_run
 from workflows.opinions.settling import close_answers, ensure_publishable, open_rounds, settle_plan
 from workflows.opinions.window import ensure_closed
+from workflows.organization.bodies import Outcome
 from workflows.plans.editions.required_files import (
     ANNOUNCING,
     ANSWERING,
@@ -32,7 +33,7 @@ from workflows.plans.editions.required_files import (
     SIGNING,
 )
 from workflows.plans.handover.seal_on_send import sent_last
-from workflows.plans.states import Outcome, Subject
+from workflows.plans.states import Subject
 from workflows.plans.values import mapping, number, rows, text
 
 GATED: Final = frozenset({COMMITTEE, SIGNING, ANNOUNCING})

@@ -12,13 +12,13 @@ from sqlalchemy.orm import Session
 
 from workflows.opinions import contacts
 from workflows.opinions.effect_status import EffectCheck, EffectStatus, current_edition
-from workflows.opinions.effects import LONGEST_TEXT, EffectKind, effects_of
+from workflows.opinions.effects import LONGEST_TEXT, effects_of
 from workflows.opinions.errors import EffectsLost, LossChanged, LossReasonRefused
-from workflows.opinions.models import Effect, LossReason
+from workflows.opinions.models import LossReason
 from workflows.opinions.rounds import Round, check_drafter, lock, note
 from workflows.plans.editions.documents import get_edition
-from workflows.plans.models import Consultation, Document, OpinionGroup
-from workflows.plans.states import FINAL_STATES
+from workflows.plans.models import Consultation, Document, Effect, OpinionGroup
+from workflows.plans.states import FINAL_STATES, EffectKind
 from workflows.thai import tidy
 
 if TYPE_CHECKING:

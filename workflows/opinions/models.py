@@ -1,4 +1,4 @@
-"""The tables beside the register (opinion_*); opinions and their groups stand with the plans."""
+"""The tables beside the register (opinion_*); opinions, their groups and their effects are with the plans."""
 
 from __future__ import annotations
 
@@ -46,22 +46,6 @@ class Contact(Base):
     told_at: Mapped[Moment | None]  # or refused for good
     follows_plan: Mapped[bool] = mapped_column(server_default=false())  # Its sender was told that it may be kept.
     changed_at: Mapped[Moment | None]  # When an effect of its opinion was last lost or restored.
-
-
-class Effect(Base):
-    """What an accepted group has changed."""
-
-    __tablename__ = "opinion_effect"
-
-    id: Mapped[Key]
-    group_id: Mapped[Ref] = mapped_column(ForeignKey("plan_opinion_group.id"), index=True)  # read with its group
-    kind: Mapped[Txt]
-    uid: Mapped[Txt | None]
-    year: Mapped[int | None]
-    observation_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("plan_observation.id"))
-    text: Mapped[Txt]
-    proof: Mapped[Txt | None]  # JSON: what showed it when it was published
-    reported_loss: Mapped[Txt | None]  # `EffectStatus.loss` at the last hand-over; None before the first.
 
 
 class LossReason(Base):

@@ -8,17 +8,14 @@ from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
-from sqlalchemy import ColumnElement, bindparam, func, select
+from sqlalchemy import ColumnElement, func, select
 from sqlalchemy.orm import Session
 
-from engine import Cache
 from workflows.calendar import day_of
 from workflows.content.diff.block_text import block_lines
 from workflows.content.images import sealed_images
 from workflows.content.kinds import Body, Section
-from workflows.content.live.withdrawals import without_withdrawn
-from workflows.content.rows import from_file
-from workflows.content.sealing import sealed_bytes
+from workflows.content.public_editions import find_sealed, sealed_files
 from workflows.content.tree import Content
 from workflows.content.values import Place
 from workflows.lists.values.areas import full_name
@@ -43,18 +40,8 @@ if TYPE_CHECKING:
 
 _MOST_LISTED: Final = 100  # years of a unit, rounds of a plan
 _RELEASED: Final = IS_IN & (Opinion.public_text != "")
-_SEALED_FILES: Final = (
-    select(PlanFile)
-    .join(Edition, Edition.id == PlanFile.edition_id)
-    .where(Edition.document_id == bindparam("document"), Edition.number == bindparam("number"))
-    .where(Edition.state != EditionState.DRAFT, PlanFile.role == bindparam("role"))
-    .order_by(PlanFile.id)
-)
 _LEADS_IN: Final = re.compile(r"://|\w\.\w+/|meeting id|passcode|password|รหัส", re.IGNORECASE)
 """Of what was typed as the place of a meeting: it may hold the way into its online room."""
-_MOST_BYTES: Final = 8_000_000
-"""The size of the cache, in bytes of content files."""
-_contents: Final = Cache[str, tuple[int, Content]](_MOST_BYTES, weigh=lambda one: one[0])
 
 
 class EarlyClosing(NamedTuple):
@@ -282,31 +269,22 @@ def shows_image(session: Session, round_: Round, sha256: str) -> bool:
 
 def draft_books(session: Session, round_: Round) -> list[PlanFile]:
     """Return the uploaded plan books of that edition; none of its other files is public."""
-    return _sealed_files(session, round_.document, _shown_edition(round_), FileRole.PLAN)
+    return sealed_files(session, round_.document, _shown_edition(round_), FileRole.PLAN)
 
 
 def books_to_show(session: Session, round_: Round) -> list[PlanFile]:
     """Return the plan books that would be public if the window opened now."""
-    return _sealed_files(session, round_.document, round_.consultation.edition_number, FileRole.PLAN)
+    return sealed_files(session, round_.document, round_.consultation.edition_number, FileRole.PLAN)
 
 
 def approved_books(session: Session, plan: PublicPlan) -> list[PlanFile]:
     """Return those of the edition that was approved."""
-    return _sealed_files(session, plan.document, plan.approved, FileRole.PLAN)
+    return sealed_files(session, plan.document, plan.approved, FileRole.PLAN)
 
 
 def sealed_hash(session: Session, document: Document, number: int | None) -> str | None:
     """Return the hash of the content that `find_sealed` would read."""
-    return next((file.sha256 for file in _sealed_files(session, document, number, FileRole.CONTENT)), None)
-
-
-def find_sealed(session: Session, document: Document, number: int | None) -> Content | None:
-    """Return the content of an edition if it is sealed, without withdrawn data; it is read once for many callers."""
-    file = next(iter(_sealed_files(session, document, number, FileRole.CONTENT)), None)
-    if file is None:
-        return None
-    content = _contents.get_or_load(file.sha256, lambda: (file.size, from_file(sealed_bytes(session, file.sha256))))[1]
-    return without_withdrawn(session, file, content)
+    return next((file.sha256 for file in sealed_files(session, document, number, FileRole.CONTENT)), None)
 
 
 def passages_of(body: Body) -> list[str]:
@@ -385,9 +363,3 @@ def _is_open(round_: Round, now: dt.datetime) -> bool:
 
 def _shown_edition(round_: Round) -> int | None:
     return round_.consultation.edition_number if round_.consultation.window_opens_at else None
-
-
-def _sealed_files(session: Session, document: Document, number: int | None, role: FileRole) -> list[PlanFile]:
-    found = session.scalars(_SEALED_FILES, {"document": document.id, "number": number, "role": role})
-    # A spreadsheet filed as the plan is more likely a list of people.
-    return [file for file in found if not file.withheld and "spreadsheet" not in file.media_type]

@@ -11,14 +11,15 @@ from sqlalchemy import update
 from sqlalchemy.orm import Session
 
 from engine import Actor, attest
-from workflows.opinions.effects import HAS_OPINIONS, NEEDS_EFFECT, Drafts, EffectKind, effects_of
-from workflows.opinions.models import Effect, OpinionAct
+from workflows.opinions.effects import Drafts, effects_of
+from workflows.opinions.models import OpinionAct
 from workflows.opinions.report import rows_of, written
 from workflows.opinions.rounds import Round
 from workflows.plans.carrying import PROMISED_IN, due_year
+from workflows.plans.consultation.consultations import NEEDS_EFFECT
 from workflows.plans.editions.documents import drafters_of
-from workflows.plans.models import Cycle, Observation, OpinionGroup
-from workflows.plans.states import ObservationState
+from workflows.plans.models import HAS_OPINIONS, Cycle, Effect, Observation, OpinionGroup
+from workflows.plans.states import EffectKind, ObservationState
 
 PUBLISHED: Final = "answers_published"
 

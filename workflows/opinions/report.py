@@ -16,13 +16,13 @@ from sqlalchemy.orm import Session
 from engine import mended
 from workflows.opinions.changed_lines import Line
 from workflows.opinions.effect_status import EffectCheck, EffectStatus
-from workflows.opinions.effects import HAS_OPINIONS, Drafts, Proof, effects_of
-from workflows.opinions.models import Effect, OpinionAct
+from workflows.opinions.effects import Drafts, Proof, effects_of
+from workflows.opinions.models import OpinionAct
 from workflows.opinions.rounds import Round
 from workflows.personal_data.masking import PUBLIC, PUBLIC_ANSWER
 from workflows.plans.access.partner_masking import veil_of
 from workflows.plans.consultation.consultations import TAKEN
-from workflows.plans.models import IS_IN, Opinion, OpinionGroup
+from workflows.plans.models import HAS_OPINIONS, IS_IN, Effect, Opinion, OpinionGroup
 from workflows.plans.states import Disposition
 from workflows.plans.tracking.skipped_reviews import finished_with_skips
 

@@ -11,10 +11,11 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from workflows.calendar import day_of
+from workflows.organization.bodies import SIGNERS, Outcome
 from workflows.plans.models import Consultation, Cycle, Decision, Document, Step
 from workflows.plans.provenance import Provenance, provenance_in
 from workflows.plans.schedule.cycles import due_row
-from workflows.plans.states import NATIONAL, SIGNERS, DocumentState, Level, Outcome, StepState
+from workflows.plans.states import NATIONAL, DocumentState, Level, StepState
 from workflows.plans.tracking.skipped_reviews import CONSULTATION_SKIPPED, skipped_decisions
 
 

@@ -9,9 +9,9 @@ from typing import Final
 from sqlalchemy.orm import Session
 
 from workflows.content.kinds import Activity, Body, Indicator, Issue, Project, Section
+from workflows.content.public_editions import find_sealed
 from workflows.content.tree import Item
 from workflows.lists.values.digests import compared
-from workflows.opinions.public import find_sealed
 from workflows.opinions.rounds import Round
 from workflows.thai import canonical
 

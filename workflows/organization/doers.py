@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterator, Mapping
 from typing import TYPE_CHECKING, Final
 
 from engine import ElementKind, walk_from
-from workflows.definitions import SHIPPED
+from workflows.core.process_ids import SHIPPED
 from workflows.organization.roles import IN_PROVINCES, UnitKind, find_role, group, role_of, split_group
 
 if TYPE_CHECKING:

@@ -13,6 +13,7 @@ from typing_extensions import override
 from engine import Task
 from workflows.approvals.commands import Attachment, Command, Target
 from workflows.approvals.models import ApprovalRequest
+from workflows.organization.bodies import Outcome
 from workflows.organization.scope import adopted_on
 from workflows.paper_records import recording
 from workflows.paper_records.errors import (
@@ -27,7 +28,7 @@ from workflows.plans import commands
 from workflows.plans.editions.documents import drafters_of, files_of, get_document, hash_of, last_edition, last_number
 from workflows.plans.families import kind_of, plans_in_family
 from workflows.plans.models import Consultation, Cycle, Decision, Document, PaperKind, PaperRecord, Step
-from workflows.plans.states import CycleKind, DocumentState, FileRole, Level, Outcome, StepState, Subject
+from workflows.plans.states import CycleKind, DocumentState, FileRole, Level, StepState, Subject
 from workflows.plans.steps import Stage, stages_of
 
 if TYPE_CHECKING:

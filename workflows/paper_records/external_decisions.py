@@ -14,6 +14,7 @@ from typing_extensions import override
 from engine import HandlerContext
 from workflows.approvals.commands import Attachment, Command, Target
 from workflows.approvals.models import ApprovalRequest
+from workflows.organization.bodies import Body, Outcome
 from workflows.organization.geography import NATION
 from workflows.organization.roles import group
 from workflows.paper_records import recording
@@ -28,7 +29,7 @@ from workflows.plans.paper_source import RECORD_LETTER, paper_of_latest
 from workflows.plans.queries.letters import submission_letters
 from workflows.plans.review.national_review import message_of
 from workflows.plans.sources import ensure_said_by
-from workflows.plans.states import CONSENTING, FORWARD, NATIONAL, Body, Outcome, ReviewStage
+from workflows.plans.states import CONSENTING, FORWARD, NATIONAL, ReviewStage
 from workflows.plans.values import mapping, number, rows, text
 
 if TYPE_CHECKING:

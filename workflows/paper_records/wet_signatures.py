@@ -14,6 +14,7 @@ from engine import Actor, NotAuthorized, Task
 from workflows.approvals.commands import Target
 from workflows.approvals.models import ApprovalRequest
 from workflows.calendar import day_of
+from workflows.organization.bodies import Body, Outcome
 from workflows.organization.capacities import holders_of, may_act_in
 from workflows.organization.roles import group
 from workflows.paper_records import recording
@@ -25,7 +26,7 @@ from workflows.plans.editions.required_files import INVITING, SIGNINGS
 from workflows.plans.handover.shown_content import ensure_shown, read_shown
 from workflows.plans.models import Document, PaperKind, WetSignatureConsent
 from workflows.plans.schedule.reference_dates import PlanDay, TaskDays
-from workflows.plans.states import Body, Level, Outcome
+from workflows.plans.states import Level
 from workflows.plans.values import text
 
 if TYPE_CHECKING:

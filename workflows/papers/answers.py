@@ -11,7 +11,6 @@ from sqlalchemy.orm import Session
 
 from workflows.opinions.changed_lines import Line
 from workflows.opinions.effect_status import EffectStatus, Standing
-from workflows.opinions.effects import EffectKind
 from workflows.opinions.gate import tally
 from workflows.opinions.public import early_closings, skips_of
 from workflows.opinions.report import Row, rows_of
@@ -19,7 +18,7 @@ from workflows.opinions.rounds import Round
 from workflows.papers.occasions import WORDS, day_words
 from workflows.papers.sheets import NOTHING, SMALL, Cell, Sheet, Table
 from workflows.plans.models import Consultation, Document, Edition
-from workflows.plans.states import Level
+from workflows.plans.states import EffectKind, Level
 
 TITLE: Final = "สรุปความเห็นและผลการพิจารณา"
 CLOSED_EARLY: Final = "ปิดรับความเห็นก่อนกำหนด"

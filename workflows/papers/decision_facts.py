@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 
 from workflows.calendar import day_of
+from workflows.organization.bodies import Body, Outcome
 from workflows.organization.models import Unit
 from workflows.papers.letter_kinds import REVIEWING, LetterKind
 from workflows.papers.occasions import (
@@ -27,7 +28,7 @@ from workflows.plans.editions.submission_package import names_in, package_of
 from workflows.plans.meeting_numbers import meeting_number
 from workflows.plans.models import Consultation, Decision, Observation, Sending
 from workflows.plans.models.decision import STANDS
-from workflows.plans.states import NATIONAL, Body, FileRole, Level, Outcome, Subject
+from workflows.plans.states import NATIONAL, FileRole, Level, Subject
 from workflows.plans.steps import ANSWERS_POSTPONEMENT
 from workflows.plans.values import day, lines, number, points_of, rows, text, time_of_day, without_marker
 from workflows.thai import BUDDHIST_ERA, MONTHS

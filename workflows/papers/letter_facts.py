@@ -16,6 +16,7 @@ from workflows.content.projects.budget_totals import totals_of
 from workflows.content.rows import from_file
 from workflows.content.sealing import file_of, sealed_bytes
 from workflows.data_requests.selection import VARIABLE, requested_names
+from workflows.organization.bodies import Body
 from workflows.organization.capacities import holders_of
 from workflows.organization.models import Unit
 from workflows.organization.name_order import name_order
@@ -43,7 +44,7 @@ from workflows.plans.editions.documents import find_edition
 from workflows.plans.editions.required_files import INVITING, SIGNINGS
 from workflows.plans.models import Cycle, Document, Edition, Step
 from workflows.plans.schedule.cycles import due_row
-from workflows.plans.states import Body, EditionState, Level
+from workflows.plans.states import EditionState, Level
 from workflows.plans.values import day, lines, text
 from workflows.thai import canonical
 

@@ -17,6 +17,7 @@ from sqlalchemy.orm import Session
 from engine import Actor, HistoryEntry, Task, TaskState
 from workflows.content.errors import SealBroken
 from workflows.files.intact import Damage
+from workflows.organization.bodies import Outcome
 from workflows.papers.forms import printed_letter
 from workflows.papers.letter_facts import facts_of
 from workflows.papers.letter_kinds import SORTS, STEPS, Audience, LetterKind, Said, kinds_at
@@ -34,7 +35,7 @@ from workflows.plans.models.decision import STANDS
 from workflows.plans.paper_source import RECORDED_FROM_PAPER
 from workflows.plans.review.remark_answers import remarks_to_answer
 from workflows.plans.signing.document_evidence import LETTER_KEPT, PRINTED
-from workflows.plans.states import NATIONAL, Outcome, StepState
+from workflows.plans.states import NATIONAL, StepState
 from workflows.plans.steps import ANSWERS_POSTPONEMENT
 from workflows.plans.tracking.waiting_for import REVIEW
 from workflows.plans.values import mapping, rows, text

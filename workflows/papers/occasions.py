@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
 from engine import Actor, Task
+from workflows.organization.bodies import Body, Outcome
 from workflows.organization.corrections import called
 from workflows.organization.signatures import posts_of
 from workflows.papers.letter_kinds import LetterKind, Said
@@ -15,7 +16,7 @@ from workflows.papers.style import Digits, Style
 from workflows.plans.consultation import consultations
 from workflows.plans.editions.task_edition import editions_before, sent_until
 from workflows.plans.models import Decision, Document
-from workflows.plans.states import NATIONAL, Body, Level, Outcome
+from workflows.plans.states import NATIONAL, Level
 from workflows.plans.steps import ANSWERS_POSTPONEMENT
 from workflows.plans.values import number
 

@@ -18,6 +18,7 @@ from workflows.content.projects.budget_totals import Totals, totals_of
 from workflows.content.rows import from_file
 from workflows.content.sealing import bytes_of
 from workflows.files.intact import Damage
+from workflows.organization.bodies import Outcome
 from workflows.papers.books import book_beside
 from workflows.papers.forms import BookFormat, Format
 from workflows.papers.manuscripts import Manuscript, manuscript_of
@@ -26,7 +27,6 @@ from workflows.papers.orders import CODE, papers_of
 from workflows.plans.editions.edition_status import Verdict, signature_on, verdicts_on
 from workflows.plans.handover.seal_on_send import sent_last
 from workflows.plans.models import STANDS, Decision, Document, Edition, PlanFile
-from workflows.plans.states import Outcome
 
 _MOST_EDITIONS: Final = 20
 

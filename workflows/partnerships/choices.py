@@ -10,6 +10,7 @@ from sqlalchemy.orm import Session
 from workflows.budget.models import BudgetYear, YearProject
 from workflows.budget.states import State
 from workflows.content.kinds import Issue, Project
+from workflows.content.public_editions import find_sealed
 from workflows.content.queries import copy_of
 from workflows.data.permissions import OWNER_ROLES
 from workflows.opinions import public
@@ -37,7 +38,7 @@ def targets_of(session: Session, unit: str) -> dict[str, Target]:
             found.setdefault(one.uid, Target(one.name, fiscal_year=year.fiscal_year))
             found.setdefault(one.issue_uid, Target(one.issue_name, is_issue=True))
     for plan in list(public.plans_of(session, session.get_one(Unit, unit)).values())[:_RECENT]:
-        content = public.find_sealed(session, plan, public.approved_edition(session, plan)) or copy_of(session, plan)
+        content = find_sealed(session, plan, public.approved_edition(session, plan)) or copy_of(session, plan)
         for item in content.items.values():
             if isinstance(item.body, Issue | Project):
                 found.setdefault(item.uid, Target(item.body.called, isinstance(item.body, Issue)))
@@ -47,7 +48,7 @@ def targets_of(session: Session, unit: str) -> dict[str, Target]:
 def approved_project(session: Session, unit: Unit, uid: str) -> str | None:
     """Return the name of a project in one of a unit's approved plans."""
     for plan in public.plans_of(session, unit).values():
-        content = public.find_sealed(session, plan, public.approved_edition(session, plan))
+        content = find_sealed(session, plan, public.approved_edition(session, plan))
         if content and (item := content.items.get(uid)) and isinstance(item.body, Project):
             return item.body.called
     return None

@@ -9,10 +9,11 @@ from sqlalchemy import ColumnElement, exists, or_, select
 from sqlalchemy.orm import Session
 
 from engine import Actor
+from workflows.organization.bodies import Outcome
 from workflows.plans.errors import ObservationClosed, ObservationNotDue, ReasonRequired
 from workflows.plans.families import kind_of, remarks_in_family
 from workflows.plans.models import Carrying, Cycle, Decision, Document, Observation
-from workflows.plans.states import FINAL_STATES, CarriedBy, ObservationState, Outcome
+from workflows.plans.states import FINAL_STATES, CarriedBy, ObservationState
 
 PROMISED_IN: Final = "consultation"
 """The `body` of a remark that records a promise from a consultation report."""

@@ -10,6 +10,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import Actor, attest
+from workflows.organization.bodies import SIGNERS, Body, Outcome
 from workflows.plans.carrying import due_year, open_again
 from workflows.plans.editions.documents import drafters_of, files_of, hash_of, hold, seal
 from workflows.plans.editions.required_files import COMMITTEE, SIGNING
@@ -25,12 +26,9 @@ from workflows.plans.states import (
     FORWARD,
     NATIONAL,
     NEEDS_REASON,
-    SIGNERS,
-    Body,
     DocumentState,
     EditionState,
     ObservationState,
-    Outcome,
     Subject,
 )
 from workflows.plans.values import as_one_text, code, day, lines, mapping, text

@@ -8,13 +8,14 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 import engine
+from workflows.organization.bodies import Outcome
 from workflows.organization.roles import group
 from workflows.plans.carrying import carry_the_rest
 from workflows.plans.consultation.parties import Parties
 from workflows.plans.inputs import carry_over_the_rest
 from workflows.plans.models import Decision, Document
 from workflows.plans.notices.decision_notices import tell_ended
-from workflows.plans.states import FINAL_STATES, CarriedBy, DocumentState, Outcome
+from workflows.plans.states import FINAL_STATES, CarriedBy, DocumentState
 from workflows.plans.steps import ANSWERS_REJECTION
 
 _WHY = {DocumentState.ANNOUNCED: CarriedBy.ANNOUNCEMENT, DocumentState.UNCHANGED: CarriedBy.NO_CHANGE}

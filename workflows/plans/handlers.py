@@ -9,6 +9,7 @@ from sqlalchemy.orm import Session
 
 from engine import BpmnError, HandlerContext, TaskHandler
 from workflows.arrivals import sent_back
+from workflows.organization.bodies import Body, Outcome
 from workflows.plans import decisions, endings, inputs
 from workflows.plans.consultation.parties import Parties
 from workflows.plans.editions import documents
@@ -20,7 +21,7 @@ from workflows.plans.review import national_review as review
 from workflows.plans.schedule import cycles
 from workflows.plans.signing.decision_authority import ensure_review_recorded, one_plan_per_position
 from workflows.plans.sources import as_decided, ensure_decided, ensure_once, ensure_said_by
-from workflows.plans.states import Body, DocumentState, Level, Outcome, Subject
+from workflows.plans.states import DocumentState, Level, Subject
 from workflows.plans.values import code, mapping, number, rows, text
 
 Answer = Mapping[str, object] | None

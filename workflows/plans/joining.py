@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 
 from engine import InstanceState
 from workflows.calendar import end_of
+from workflows.calendar_steps import CalendarStep
 from workflows.organization.geography import NATION
 from workflows.plans.errors import CalendarRefused, CycleOutdated, CycleRefused
 from workflows.plans.models import Cycle, CycleDue, Document
@@ -19,7 +20,7 @@ from workflows.plans.schedule import cycles
 from workflows.plans.schedule.cycle_permissions import ensure_served, managing
 from workflows.plans.schedule.local_calendar import proposed_calendar
 from workflows.plans.states import CycleState
-from workflows.plans.steps import CalendarStep, calendar_row, steps_of
+from workflows.plans.steps import calendar_row, steps_of
 from workflows.plans.tracking.waiting_for import REVIEW
 from workflows.plans.values import as_day, day, rows, text
 

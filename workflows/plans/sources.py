@@ -9,13 +9,14 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import Actor, DecidedByOthers, HandlerContext
+from workflows.decision_tasks import SAYS, tasks_deciding
+from workflows.organization.bodies import Body, Outcome
 from workflows.plans.decisions import About
 from workflows.plans.editions.documents import signer_of
 from workflows.plans.editions.task_edition import sent_until
 from workflows.plans.models import Cycle, CycleUnit, Decision, Document, LeftOutStep, Step
 from workflows.plans.signing.decision_authority import has_authority, position_of
-from workflows.plans.signing.decision_steps import SAYS, tasks_deciding
-from workflows.plans.states import FORWARD, Body, Outcome, StepState, Subject
+from workflows.plans.states import FORWARD, StepState, Subject
 from workflows.plans.values import mapping, text
 from workflows.plans.visibility import NATION
 

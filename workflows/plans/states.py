@@ -6,6 +6,8 @@ from collections.abc import Collection, Mapping
 from enum import StrEnum
 from typing import Final
 
+from workflows.organization.bodies import Body, Outcome
+
 
 class CycleKind(StrEnum):
     """What a cycle makes."""
@@ -75,42 +77,8 @@ class ReviewStage(StrEnum):
     REGISTERED = "registered"  # it was reviewed before its unit adopted the installation
 
 
-class Body(StrEnum):
-    """Who decides."""
-
-    PROVINCE_COMMITTEE = "province_committee"
-    CLUSTER_COMMITTEE = "cluster_committee"
-    GOVERNOR = "governor"
-    CLUSTER_HEAD = "cluster_head"
-    CENTRAL_TEAM = "central_team"
-    REGIONAL_SUBCOMMITTEE = "regional_subcommittee"
-    POLICY_COMMITTEE = "policy_committee"
-    CABINET = "cabinet"
-
-
 NATIONAL: Final = frozenset({Body.CENTRAL_TEAM, Body.REGIONAL_SUBCOMMITTEE, Body.POLICY_COMMITTEE, Body.CABINET})
 """The bodies of the national review."""
-
-
-class Outcome(StrEnum):
-    """The verbs of resolutions."""
-
-    APPROVE = "approve"
-    APPROVE_WITH_OBSERVATIONS = "approve_with_observations"
-    AGREE = "agree"
-    AGREE_IN_PRINCIPLE = "agree_in_principle"
-    NOTE = "note"
-    DISAGREE = "disagree"  # passed on with a negative opinion, to the body that decides
-    RETURN = "return"
-    REJECT = "reject"
-    DEFER = "defer"
-    REVISE = "revise"
-    NO_CHANGE = "no_change"
-    OBJECT = "object"  # a unit asks a body to look at a plan again that it has not approved
-    END = "end"  # a unit lets its plan end that was not approved
-    SIGN = "sign"
-    RECALLED = "recalled"  # a body has taken back what it had recorded, and decides again
-    SKIPPED = "skipped"  # nobody has decided: the plan goes on without that, by a law or rule
 
 
 AGAINST: Final = frozenset(
@@ -123,7 +91,6 @@ CONSENTING: Final = frozenset(Outcome) - AGAINST - {Outcome.REVISE, Outcome.NO_C
 ENDING: Final = frozenset({Outcome.REJECT, Outcome.END})
 """The outcomes with which a plan does not come again unless its unit wants it to."""
 
-SIGNERS: Final = frozenset({Body.GOVERNOR, Body.CLUSTER_HEAD})
 FORWARD: Final = frozenset(
     {
         Outcome.APPROVE,
@@ -272,3 +239,12 @@ class StepState(StrEnum):
     OPEN = "open"
     DONE = "done"
     CANCELLED = "cancelled"
+
+
+class EffectKind(StrEnum):
+    """What shows that an opinion was accepted."""
+
+    CHANGED = "changed"  # an object that says something else than in the edition heard
+    PROJECT = "project"  # one whose budget for a year is new or changed
+    BOOK = "book"  # a named place in an uploaded plan that is another file now
+    OBSERVATION = "observation"  # which the next edition has to answer

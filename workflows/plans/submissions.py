@@ -9,6 +9,8 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 import engine
+from workflows.calendar_steps import CALENDAR
+from workflows.organization.bodies import Outcome
 from workflows.plans.consultation.consultations import consulted_in, put_before
 from workflows.plans.decisions import About, ensure_complete, ensure_may_end, record
 from workflows.plans.editions.documents import (
@@ -46,8 +48,7 @@ from workflows.plans.schedule.local_calendar import required_steps
 from workflows.plans.schedule.reference_dates import first_meeting_day
 from workflows.plans.signing.decision_authority import ensure_may_decide
 from workflows.plans.signing.document_evidence import DECIDED, by_what_right, papers_of
-from workflows.plans.states import CONSENTING, ENDING, Outcome
-from workflows.plans.steps import CALENDAR
+from workflows.plans.states import CONSENTING, ENDING
 from workflows.plans.values import as_day, code, day, number, rows, text
 
 Values = Mapping[str, object]

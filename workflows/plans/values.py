@@ -10,7 +10,7 @@ from enum import StrEnum
 from typing import TypeVar
 
 from workflows.calendar import day_of
-from workflows.plans.errors import ValueRefused
+from workflows.errors import ValueRefused
 from workflows.thai import trimmed
 
 E = TypeVar("E", bound=StrEnum)

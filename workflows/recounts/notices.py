@@ -10,11 +10,12 @@ from sqlalchemy import Row, select
 from sqlalchemy.orm import Session
 
 from workflows.calendar.models import CalendarRevision
-from workflows.clocks import Audience, Positions
+from workflows.clocks import Positions
 from workflows.clocks.audience import Told, groups_of_all, ownership_of, people_of
 from workflows.clocks.models import Clock
 from workflows.clocks.positions import Remembered
-from workflows.notifications import MessageKind, Notice, notify
+from workflows.notifications.kinds import Audience, MessageKind
+from workflows.notifications.messages import Notice, notify
 from workflows.recounts.models import Recount, RecountedClock
 
 _TOGETHER: Final = 500

@@ -8,11 +8,10 @@ from typing import TYPE_CHECKING
 from sqlalchemy import select
 
 from workflows.opinions import groups
-from workflows.opinions.effects import Drafts, EffectKind, name_effect, without_effect
-from workflows.opinions.models import Effect
+from workflows.opinions.effects import Drafts, name_effect, without_effect
 from workflows.opinions.rounds import get_round
-from workflows.plans.models import IS_IN, Opinion
-from workflows.plans.states import Disposition
+from workflows.plans.models import IS_IN, Effect, Opinion
+from workflows.plans.states import Disposition, EffectKind
 from workflows.plans.values import code, text
 
 if TYPE_CHECKING:

@@ -14,10 +14,10 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from workflows import install
+from workflows.calendar_steps import CALENDAR
 from workflows.plans import commands
 from workflows.plans.schedule.cycles import NewCycle, UnitOfCycle
 from workflows.plans.states import CycleKind
-from workflows.plans.steps import CALENDAR
 from workflows.replay import writing
 from workflows.replay.cast import LOCAL, NU1, PROVINCES, agency_of, district_of, office_holder
 from workflows.replay.clock import ScriptClock

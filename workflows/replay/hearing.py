@@ -12,16 +12,15 @@ from sqlalchemy import ColumnElement, select
 
 from workflows.calendar import day_of
 from workflows.opinions import admitting, groups, keying, owners, receipts, releasing, sending
-from workflows.opinions.effects import EffectKind, name_effect
+from workflows.opinions.effects import name_effect
 from workflows.opinions.floods import Doubt, Source
-from workflows.opinions.models import Effect
 from workflows.opinions.public import find_draft
 from workflows.opinions.register import NewOpinion
 from workflows.opinions.rounds import Round, get_round
 from workflows.personal_data.masking import SCREENING
 from workflows.plans.editions.required_files import AMENDING, ANSWERING
-from workflows.plans.models import Opinion
-from workflows.plans.states import Disposition, Way
+from workflows.plans.models import Effect, Opinion
+from workflows.plans.states import Disposition, EffectKind, Way
 from workflows.replay.cast import agency_of
 from workflows.replay.invented import Said, invented_uid, said_in
 from workflows.replay.script import Reissue, Scene, Writing

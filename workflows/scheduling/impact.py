@@ -10,7 +10,8 @@ from sqlalchemy import select
 
 from engine import Bundle, Process, UnitOfWork, walk_from
 from workflows.calendar import day_of, read_calendar
-from workflows.definitions import ORDER
+from workflows.calendar_steps import CALENDAR_NAMES
+from workflows.core.process_ids import ORDER
 from workflows.organization.areas import areas_of
 from workflows.organization.doers import ACTION_CYCLE, ACTION_PLAN
 from workflows.organization.geography import NATION, provinces
@@ -20,7 +21,6 @@ from workflows.plans.models import Cycle
 from workflows.plans.schedule.cycles import USUAL_NOTICE_DAYS
 from workflows.plans.schedule.local_calendar import proposed_calendar
 from workflows.plans.states import CycleKind, CycleState
-from workflows.plans.steps import CALENDAR_NAMES
 from workflows.plans.values import day
 from workflows.plans.visibility import Sight
 from workflows.scheduling.choices import Diagram

@@ -10,7 +10,7 @@ from graphlib import TopologicalSorter
 from typing import Final
 
 from engine import Element, ElementKind, EventKind, Expression, Process, SequenceFlow, Variables
-from workflows.definitions import ORDER
+from workflows.core.process_ids import ORDER
 from workflows.scheduling import statutory
 from workflows.scheduling.choices import Diagram, results_of
 from workflows.scheduling.context import UNKNOWN, Context

@@ -10,13 +10,13 @@ from sqlalchemy import Row, bindparam, or_, select
 
 from engine import Base, Element, InstanceState, Process, StateUnreadable, UnitOfWork
 from workflows.calendar import day_of, read_calendar
+from workflows.calendar_steps import CALENDAR_NAMES
 from workflows.organization.areas import areas_of
 from workflows.organization.doers import CYCLES
 from workflows.organization.geography import NATION
 from workflows.plans.models import Cycle, Document
 from workflows.plans.schedule.due_dates import NOTICE_OF, UNAFFECTED_BY_RETURN
 from workflows.plans.schedule.imposed_dates import dates_to_be_back
-from workflows.plans.steps import CALENDAR_NAMES
 from workflows.plans.values import day, mapping
 from workflows.plans.visibility import Sight
 from workflows.scheduling.context import Context, CycleCalendars

@@ -6,7 +6,7 @@ import datetime as dt
 from collections.abc import Iterator, Mapping
 
 from engine import walk_from
-from workflows.plans.steps import CALENDAR_NAMES
+from workflows.calendar_steps import CALENDAR_NAMES
 from workflows.scheduling.nodes import Node
 from workflows.scheduling.passes import Timing
 from workflows.scheduling.results import CriticalPath, Milestone, Schedule, Source, StepDates

@@ -14,13 +14,13 @@ from typing_extensions import override
 from engine import Actor, Base, DecidedByOthers, Instance, NotAuthorized, NotFound, Process, Task, Tenancy
 from workflows.deploy_rules.required_steps import lawful_steps
 from workflows.organization.authority import HEADS, Authority
+from workflows.organization.bodies import Body
 from workflows.organization.doers import OFFICE, OWN_WORK, UNIT, first_positions
 from workflows.organization.geography import NATION
 from workflows.organization.models import Unit
 from workflows.organization.roles import split_group
 from workflows.organization.tenants import unit_of_instance
 from workflows.plans.signing.decision_steps import BodiesDecide
-from workflows.plans.states import Body
 from workflows.service_accounts import statutory
 from workflows.service_accounts.callers import ACTOR_PREFIX, Caller, caller_of, is_service, sees, units_of
 from workflows.service_accounts.statutory import STATUTORY, is_statutory

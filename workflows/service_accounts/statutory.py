@@ -10,7 +10,8 @@ from typing import Final
 from lxml import etree
 
 from engine import EventKind, Expression, Process
-from workflows.definitions import SHIPPED, bundle
+from workflows.core.process_ids import SHIPPED
+from workflows.definitions import bundle
 from workflows.organization.doers import OWN_WORK
 
 _QUOTED: Final = re.compile(r'"([^"]+)"')

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Final
 
 from engine import SYSTEM, Actor, DraftState
 from workflows import definitions
+from workflows.core.process_ids import SHIPPED
 from workflows.shipped.history import Files, Update, mark_shipped, updates_of, version_in_force
 
 if TYPE_CHECKING:
@@ -77,7 +78,7 @@ def upgrade(uow: UnitOfWork, process_id: str, release: Files) -> Deployment | Ke
 
 
 def _shipped() -> Iterator[tuple[str, Files]]:
-    for process_id in definitions.SHIPPED:
+    for process_id in SHIPPED:
         yield process_id, definitions.bundle(process_id)
 
 

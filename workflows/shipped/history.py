@@ -9,7 +9,7 @@ from functools import cache
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from workflows.plans.models import Setting
+from workflows.core.models import Setting
 
 if TYPE_CHECKING:
     from engine import Draft, ProcessDefinition, UnitOfWork

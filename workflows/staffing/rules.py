@@ -11,6 +11,7 @@ from sqlalchemy import select
 from engine import Actor, NotAuthorized
 from workflows.organization.appointments import get_person
 from workflows.organization.authority import Authority, administers, appoints_outside, orders_outside, reaches_own_rank
+from workflows.organization.bodies import Body
 from workflows.organization.capacities import Directory, capacities_of, split_capacity
 from workflows.organization.geography import NATION
 from workflows.organization.models import ActingOrder, Holding, Person, overlaps
@@ -20,7 +21,6 @@ from workflows.organization.staff import terms_of
 from workflows.organization.staff_lists.people import differs
 from workflows.organization.staff_lists.proposal import Proposal
 from workflows.organization.staff_lists.term import Change
-from workflows.plans.states import Body
 from workflows.staffing.accounts import account_users
 
 if TYPE_CHECKING:

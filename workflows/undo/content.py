@@ -31,8 +31,7 @@ from workflows.imports.undo import (
     NothingToUndo,
     Use,
 )
-from workflows.opinions.models import Effect
-from workflows.plans.models import Consultation, Document, Edition, OpinionGroup
+from workflows.plans.models import Consultation, Document, Edition, Effect, OpinionGroup
 from workflows.plans.states import EditionState
 from workflows.undo.command import UndoImport, label, record_of
 from workflows.undo.listing import target_of

@@ -14,7 +14,7 @@ from tests.support.driver import Driver
 from workflows.arrivals import ArrivalKeeper, Arrivals
 from workflows.calendar import DueDates
 from workflows.clocks import ClockKeeper, LadderSweep
-from workflows.notifications import Message, page, unread_count
+from workflows.notifications.messages import Message, page, unread_count
 
 
 class Desk:

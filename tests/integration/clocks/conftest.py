@@ -18,7 +18,7 @@ from tests.support.driver import Driver
 from workflows.calendar import DueDates, moment_of
 from workflows.clocks import ClockKeeper, ClockView, Deeds, LadderSweep, find_clock
 from workflows.clocks.revisions import revisions_of
-from workflows.notifications import Message, page
+from workflows.notifications.messages import Message, page
 from workflows.organization.geography import areas_or_nation
 
 PLANNER = "planner@TH-52"

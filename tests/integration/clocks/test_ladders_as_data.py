@@ -14,8 +14,8 @@ from workflows.clocks.errors import LadderRefused
 from workflows.clocks.ladder import Act, Deed, Rung, Until
 from workflows.clocks.ladder_register import assign_ladder, save_ladder
 from workflows.clocks.ladders import Use
+from workflows.organization.bodies import Body
 from workflows.organization.roles import DECIDING
-from workflows.plans.states import Body
 
 ADMIN = Actor("admin", "system_admin@TH")
 PLUS_1, PLUS_2, PLUS_3, PLUS_4 = (dt.date(2026, 1, day) for day in (20, 21, 22, 23))

@@ -12,7 +12,8 @@ from engine import DiagramSteps
 from tests.support.diagram_edits import DiagramEdit, deploy_without_contracts
 from tests.support.planning_cases import PlanningCase, Route
 from workflows.bindings.missing_steps import missing_step_in
-from workflows.definitions import ORDER, bundle
+from workflows.core.process_ids import ORDER
+from workflows.definitions import bundle
 from workflows.deploy_rules.declared_steps import DeclaredSteps, step_name
 from workflows.plans.states import CycleKind
 from workflows.process_contracts import shipped_process

@@ -16,7 +16,7 @@ from tests.support.writing import chapter
 from tests.upgrades.office import ACTION_PLAN, PLAN, Office
 from workflows.budget.models import YearProject
 from workflows.content import commands as content
-from workflows.definitions import ORDER, SHIPPED
+from workflows.core.process_ids import ORDER, SHIPPED
 from workflows.plans.models import Document
 from workflows.process_contracts import shipped_process
 

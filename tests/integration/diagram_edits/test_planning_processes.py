@@ -10,7 +10,8 @@ import pytest
 from tests.support.diagram_edits import APPROVAL, edits_of, is_accepted
 from tests.support.planning_cases import CLUSTER, LATECOMER, NATION, NEIGHBOUR, PROVINCE, PlanningCase, Route
 from tests.support.turns import in_turn
-from workflows.definitions import ORDER
+from workflows.core.process_ids import ORDER
+from workflows.organization.bodies import Body
 from workflows.plans.editions.documents import committee_of, signer_of
 from workflows.plans.models import (
     ClusterInput,
@@ -23,7 +24,7 @@ from workflows.plans.models import (
     Invitation,
     Opinion,
 )
-from workflows.plans.states import Body, CycleKind, CycleState, DocumentState, InputState, Level, ReviewStage, Subject
+from workflows.plans.states import CycleKind, CycleState, DocumentState, InputState, Level, ReviewStage, Subject
 
 _NO_CHANGE = {"decide_review": ("no_change", "no_change")}
 _RETURNS = {"committee_resolution": ("return",), "record_letter": ("defer", "return")}

@@ -26,7 +26,7 @@ from web.cli.doctor.website import website
 from web.cli.init.administrator import Newcomer, make_administrator
 from web.cli.serve.application import make_application
 from web.core.config.settings import Settings
-from workflows.notifications import Channel
+from workflows.notifications.channels import Channel
 
 REJECTED = 'password authentication failed for user "plans"'
 

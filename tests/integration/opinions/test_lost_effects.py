@@ -45,7 +45,7 @@ from workflows.opinions.gate import tally
 from workflows.opinions.held import due_on
 from workflows.opinions.keying import Heard
 from workflows.opinions.lost_effects import explain_losses
-from workflows.opinions.models import Effect, LossReason
+from workflows.opinions.models import LossReason
 from workflows.opinions.reminding import Reminder
 from workflows.opinions.report import STRUCK, Row, rows_of
 from workflows.opinions.striking import strike
@@ -55,7 +55,7 @@ from workflows.papers import answers
 from workflows.plans.commands import attach_file
 from workflows.plans.editions.documents import get_edition
 from workflows.plans.handover.shown_content import shown_by, write_shown
-from workflows.plans.models import Opinion
+from workflows.plans.models import Effect, Opinion
 from workflows.plans.states import FileRole
 
 pytestmark = pytest.mark.repeats_sql
@@ -313,7 +313,7 @@ def test_the_report_does_not_read_editions_again_that_are_too_large_to_cache(hea
     explain(hearing, group, 3)
     submit(hearing, 3)
 
-    monkeypatch.setattr("workflows.opinions.public._contents", Cache(0))
+    monkeypatch.setattr("workflows.content.public_editions._contents", Cache(0))
     monkeypatch.delattr("workflows.opinions.public.from_file")
 
     assert WHY in shown(hearing, REPORT)

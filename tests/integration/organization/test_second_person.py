@@ -9,7 +9,7 @@ from tests.support.bpmn import process
 from tests.support.walls import A_FORM
 from workflows.approvals.lifecycle import RequestAnswered, RequestNotFound
 from workflows.approvals.models import RequestState
-from workflows.notifications import Message, page
+from workflows.notifications.messages import Message, page
 from workflows.organization.capacities import holders_of
 from workflows.organization.roles import ADMIN
 from workflows.organization.second_person import SecondPersonNeeded, save_rule

@@ -11,7 +11,8 @@ from engine import SYSTEM, Actor, ProcessEngine
 from tests.integration.organization.conftest import CLERK, NOW
 from tests.support.bpmn import process
 from tests.support.clock import ManualClock
-from workflows.notifications import MessageKind, page
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import page
 from workflows.organization.absences import absences_of, away, go_away
 from workflows.organization.acting import ActingKind, make_order
 from workflows.organization.appointments import appoint, end_holding, register_person

@@ -13,7 +13,7 @@ from tests.support.bpmn import process
 from workflows.calendar import Change, DueDates, Hours, Kind, SeedHoliday, end_of, moment_of
 from workflows.calendar.errors import HolidayNotFound, HolidayRefused
 from workflows.clocks.orders import Order, Orders
-from workflows.notifications import MessageKind
+from workflows.notifications.kinds import MessageKind
 from workflows.organization.errors import UnknownUnit
 from workflows.plans.schedule.due_dates import CycleDueDates
 from workflows.recounts import preview, recounting

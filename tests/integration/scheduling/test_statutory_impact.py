@@ -10,7 +10,8 @@ from sqlalchemy import delete
 from engine import SYSTEM, DiagramSteps
 from tests.integration.scheduling.support import impact_of, milestones, new_draft, noon, play, with_review
 from workflows.calendar import DaysOff
-from workflows.definitions import ORDER, bundle
+from workflows.core.process_ids import ORDER
+from workflows.definitions import bundle
 from workflows.organization.scope import serve
 from workflows.plans.models import CycleDue
 from workflows.plans.schedule.local_calendar import proposed_calendar

@@ -8,7 +8,8 @@ from tests.benchmarks.stuck_paths import injected
 from tests.support.bpmn import process
 from tests.support.stuck import NO, YES, alternatives, choice, form, strict_engine, stuck_in
 from tests.unit.decisions.models import decision, dmn, table
-from workflows.definitions import ORDER, bundle
+from workflows.core.process_ids import ORDER
+from workflows.definitions import bundle
 
 JOIN, CASE = [("join_never_fires", "join")], [("case_missing", "g")]
 AMOUNT = {"type": "number", "key": "n", "validate": {"required": True, "min": 1}}

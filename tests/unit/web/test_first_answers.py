@@ -12,7 +12,8 @@ from web.processes.text import step_order
 from web.processes.text.first_answers import first_answer
 from web.processes.text.known_values import KnownValue, KnownValues
 from web.processes.text.step_order import StepOrder, steps_before
-from workflows.definitions import ORDER, bundle
+from workflows.core.process_ids import ORDER
+from workflows.definitions import bundle
 
 OUTCOME = KnownValue("outcome", "ผล", "choice", (("approve", "เห็นชอบ"), ("reject", "ไม่เห็นชอบ"), ("x", "ส่งกลับ")))
 STEPS = (

@@ -3,7 +3,8 @@
 import pytest
 
 from engine.validation import validate
-from workflows.definitions import ORDER, bundle
+from workflows.core.process_ids import ORDER
+from workflows.definitions import bundle
 from workflows.deploy_rules.decision_roles import decision_roles
 
 

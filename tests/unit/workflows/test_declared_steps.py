@@ -6,7 +6,8 @@ import pytest
 
 from engine import DiagramSteps, EventKind, validate
 from tests.support.diagram_edits import DiagramEdit
-from workflows.definitions import SHIPPED, bundle
+from workflows.core.process_ids import SHIPPED
+from workflows.definitions import bundle
 from workflows.deploy_rules.conditions import holds
 from workflows.deploy_rules.declared_steps import DeclaredSteps
 from workflows.process_contracts import ACTION, shipped_process

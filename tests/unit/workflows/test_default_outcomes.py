@@ -9,7 +9,8 @@ from engine import DiagramSteps
 from tests.support.deletions import without
 from tests.support.stuck import joined_before
 from workflows import install
-from workflows.definitions import ORDER, bundle
+from workflows.core.process_ids import ORDER
+from workflows.definitions import bundle
 from workflows.step_edits import NewStep, insert_step
 
 PLAN, FILE = bundle("provincial-plan"), "provincial-plan.bpmn"

@@ -9,7 +9,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from workflows.calendar import BANGKOK
-from workflows.notifications import Channel, MessageKind
+from workflows.notifications.channels import Channel
+from workflows.notifications.kinds import MessageKind
 from workflows.notifications.planning import after_quiet, next_morning, plan
 from workflows.notifications.preferences import NOWHERE, NewTasks, Quiet, Reach, Wishes
 

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import pytest
 
+from workflows.calendar_steps import CALENDAR
 from workflows.lists.pasted import place, read_lines, without_name
-from workflows.plans.steps import CALENDAR
 
 NAMES = ["รวบรวมข้อมูล", "ยกร่างแผนจังหวัด", "ยกร่างแผนกลุ่มจังหวัด", "มติ ก.บ.จ. / ก.บ.ก."]
 

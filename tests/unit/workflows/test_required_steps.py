@@ -15,7 +15,8 @@ from engine import DiagramSteps, Limits, Process
 from engine.bpmn.reader import read
 from tests.support.bpmn_xml import flow, line
 from tests.support.turns import in_turn
-from workflows.definitions import ORDER, bundle, required_by
+from workflows.core.process_ids import ORDER
+from workflows.definitions import bundle, required_by
 from workflows.deploy_rules.added_steps import steps_on_one_way
 from workflows.deploy_rules.exempting_answers import exempting_answers
 from workflows.deploy_rules.required_steps import NEED_GROUNDS, laws_of, required_steps

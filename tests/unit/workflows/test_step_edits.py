@@ -12,7 +12,8 @@ from engine.bpmn.layout.drawn import PLANE, Drawn
 from engine.bpmn.layout.routes import crosses
 from tests.support.turns import in_turn
 from workflows import install
-from workflows.definitions import ORDER, bundle
+from workflows.core.process_ids import ORDER
+from workflows.definitions import bundle
 from workflows.deploy_rules.added_steps import bypasses
 from workflows.step_edits import CORRECTION, NewStep, Outline, StepEditRefused, insert_step, remove_step, unused_forms
 

@@ -9,7 +9,7 @@ from tests.support.api_models import DESK, OTHER, OWN, files, post, search, star
 from tests.support.bpmn import bundle, process
 from tests.support.customising import without_contracts
 from web.api.v2.keys import Kind, key_of
-from workflows import definitions
+from workflows.core.process_ids import SHIPPED
 from workflows.plans.schedule.cycles import NewCycle
 from workflows.plans.states import CycleKind
 from workflows.service_accounts.statutory import STATUTORY, key_refusal, shipped_events
@@ -66,7 +66,7 @@ def test_a_running_cycle_is_only_read(api):
 
 def test_no_shipped_process_is_started_replaced_or_called(api):
     client = api.client()
-    for name in definitions.SHIPPED:
+    for name in SHIPPED:
         assert "statutory" in post(client, "process-instances", 403, processDefinitionId=name)["detail"]
     for name in STATUTORY:
         assert "on the pages" in refusal(client, bundle(own(name).end()))

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from tests.support.bpmn import process
 from tests.support.command import Command
-from workflows.definitions import SHIPPED
+from workflows.core.process_ids import SHIPPED
 from workflows.install import open_engine
 from workflows.organization.roles import ROLES
 

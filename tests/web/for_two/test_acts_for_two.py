@@ -19,7 +19,8 @@ from workflows.approvals.change_queries import find_changes
 from workflows.approvals.changes import submit
 from workflows.calendar.queries import holidays_of
 from workflows.configuration.message_texts import ChangeMessageText
-from workflows.notifications import MessageKind, page
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import page
 from workflows.organization.capacities import holders_of
 from workflows.organization.models import Holding, Person
 from workflows.organization.people_search import Among, Others, find_choosable

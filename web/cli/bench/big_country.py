@@ -20,11 +20,12 @@ from web.cli.bench.country_people import PARTNERS, populate
 from web.cli.bench.country_scale import FULL, Scale
 from web.cli.bench.country_sql import Sql
 from web.core.diagrams import steps_of
-from workflows.definitions import ORDER, stage_of
+from workflows.calendar_steps import CALENDAR
+from workflows.core.process_ids import ORDER
+from workflows.definitions import stage_of
 from workflows.organization.geography import clusters, provinces, regions
 from workflows.plans.models import Cycle, CycleDue, CycleUnit, Document
 from workflows.plans.states import CycleKind, CycleState, DocumentState, Level, ReviewStage
-from workflows.plans.steps import CALENDAR
 from workflows.replay.fresh import NotFresh, holds_work
 
 if TYPE_CHECKING:

@@ -14,9 +14,10 @@ from web.core.users.former_names import NamesThen
 from web.text import labels
 from web.text.formatting import long_date
 from workflows.approvals.queries import may_read
+from workflows.organization.bodies import Body
 from workflows.plans.models import PaperKind
 from workflows.plans.provenance import Provenance, paper_ids_of, provenance_around
-from workflows.plans.states import Body, Level
+from workflows.plans.states import Level
 
 _CACHE: Final = "provenance"
 

@@ -14,12 +14,12 @@ from web.core.display import provenance
 from web.core.display.acting_orders import order_with_authors
 from web.core.display.skipped_tasks import skipped_decision, skipped_words
 from web.text.template_texts import language
+from workflows.organization.bodies import Outcome
 from workflows.organization.capacities import split_capacity
 from workflows.organization.models import ActingOrder
 from workflows.organization.signatures import posts_of
 from workflows.plans.queries.left_out import LeftOutView
 from workflows.plans.queries.registers import DecisionView
-from workflows.plans.states import Outcome
 
 
 @dataclass(frozen=True, slots=True)

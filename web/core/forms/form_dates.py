@@ -16,11 +16,11 @@ from web.task_forms.date_limits import Days, KnownDay
 from web.text.formatting import bangkok_date, weekday_date
 from web.text.names import translated
 from workflows.calendar import read_calendar
+from workflows.calendar_steps import CALENDAR_NAMES
 from workflows.organization.geography import NATION, areas_or_nation
 from workflows.organization.roles import unit_of
 from workflows.plans.schedule.cycle_dates import CYCLE_DUE
 from workflows.plans.schedule.reference_dates import PLAN_DAY, PlanDay, TaskDays
-from workflows.plans.steps import CALENDAR_NAMES
 
 _PLAN_DAYS: Final[dict[PlanDay, LazyString]] = {
     PlanDay.CIRCULAR: _l("the date of the circular that started the cycle"),

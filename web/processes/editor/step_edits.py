@@ -23,11 +23,11 @@ from web.processes.text.diagram_values import CYCLE
 from web.text.ladders import note_role_names, present_names, role_words
 from web.text.names import translated
 from workflows.calendar.durations import read_duration
+from workflows.calendar_steps import ACTION_CALENDAR, CALENDAR
 from workflows.organization.added_roles import RoleInvalid, add_role
 from workflows.organization.doers import ACTION_PLAN, BOTH_LEVELS, PLANNING
 from workflows.organization.role_names import RoleNameTaken
 from workflows.organization.roles import ADMINISTRATOR, WITHOUT_TASKS
-from workflows.plans.steps import ACTION_CALENDAR, CALENDAR
 from workflows.step_edits import (
     CORRECTION,
     MAX_DAYS,

@@ -10,13 +10,13 @@ from engine import Task
 from web.core.composition import Reading, composition, directory
 from web.text import labels
 from web.text.formatting import short_date
+from workflows.organization.bodies import Outcome
 from workflows.organization.roles import split_group
 from workflows.paper_records.external_decisions import bodies_ahead
 from workflows.plans.editions.documents import get_document
 from workflows.plans.editions.task_edition import editions_before
 from workflows.plans.paper_source import RECORD_LETTER
 from workflows.plans.queries.registers import DecisionView, decisions_of, last_word
-from workflows.plans.states import Outcome
 
 
 def taken_by(read: Reading, tasks: Sequence[Task]) -> list[str]:

@@ -19,7 +19,7 @@ from web.processes.runs.added_work import added_answers, added_steps, of_the_off
 from web.processes.text.repairs import done_words
 from web.processes.text.run_data import ToldData, ToldLine, told_data, words_in
 from web.text.labels import history_words
-from workflows.definitions import ORDER
+from workflows.core.process_ids import ORDER
 from workflows.matters import is_done_by_several
 
 MOST_SHOWN: Final = 50

@@ -26,11 +26,11 @@ from web.processes.text.repairs import done_words, history_details
 from web.processes.text.run_data import ToldData, ToldLine, told_data
 from web.text import labels
 from web.text.formatting import date_time
+from workflows.organization.bodies import Outcome
 from workflows.organization.capacities import split_capacity
 from workflows.plans.access.masked_variables import masked_variables
 from workflows.plans.provenance import paper_ids_in
 from workflows.plans.signing.document_evidence import DECIDED
-from workflows.plans.states import Outcome
 
 _QUIET: Final = frozenset({"lines", "outcome", "comment", "reason", "task", "words", "job", "incident", "child"})
 """What stands in the line itself, and numbers of rows, which tell people nothing."""

@@ -17,14 +17,15 @@ from web.text.areas import area_choices
 from web.text.labels import PROCESS_MESSAGES, label
 from web.text.ladders import present_names, role_words
 from web.text.names import translated
+from workflows.calendar_steps import EVERY_STEP
 from workflows.clocks.ladders import read_ladders
 from workflows.clocks.listener import BASIS
-from workflows.definitions import ORDER, SHIPPED, legal_bases, messages
+from workflows.core.process_ids import ORDER, SHIPPED
+from workflows.definitions import legal_bases, messages
 from workflows.install import known_work
 from workflows.organization.doers import FEATURE_PROCESSES, OFFICE
 from workflows.organization.geography import clusters, provinces, regions
 from workflows.organization.roles import IN_PROVINCES, WITHOUT_TASKS, UnitKind, find_role, role_of
-from workflows.plans.steps import EVERY_STEP
 
 MOST_CHOICES: Final = 500
 WORK: Final[dict[str, LazyString]] = {

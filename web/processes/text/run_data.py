@@ -13,7 +13,7 @@ from engine import Bundle
 from web.core.variables import Variable, described, feel_text
 from web.processes.text.known_values import KnownValue, KnownValues
 from web.text.formatting import date_time, long_date
-from workflows.plans.states import Outcome
+from workflows.organization.bodies import Outcome
 
 _LONGEST_YEAR = 9999
 

@@ -27,10 +27,10 @@ from web.text.areas import area_name
 from web.text.labels import PROCESS_MESSAGES, cycle_date_words
 from web.text.ladders import role_words
 from web.text.names import translated
+from workflows.calendar_steps import CALENDAR_NAMES
 from workflows.organization.doers import OFFICE, role_at_level
 from workflows.organization.roles import UnitKind, find_role
 from workflows.plans.schedule.cycle_dates import CYCLE_DUE, read_cycle_date
-from workflows.plans.steps import CALENDAR_NAMES
 from workflows.process_contracts import ACTION
 from workflows.processes import CONTRACTS
 

@@ -14,7 +14,7 @@ from web.core.composition import Reading
 from web.core.pagination import CursorPage, cursor_page
 from web.processes.versions.page import VersionLine, version_lines
 from web.text.names import translated
-from workflows.definitions import PROCESSES_BY_AREA, SHIPPED, Area
+from workflows.core.process_ids import PROCESSES_BY_AREA, SHIPPED, Area
 
 OWN_PROCESSES_OF_PAGE: Final = 50
 _TITLES: Final[Mapping[Area, LazyString]] = {

@@ -22,7 +22,8 @@ from workflows.content.ownership.assigned_parts import NOBODY, Assigned
 from workflows.content.ownership.contract import CONTRACT, HAND_IN
 from workflows.content.ownership.office_shares import Share
 from workflows.content.tree import Content
-from workflows.notifications import MessageKind, Notice, notify
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Notice, notify
 from workflows.organization.capacities import holders_of_any
 from workflows.plans.editions.documents import drafters_of
 from workflows.plans.models import Document

@@ -18,11 +18,12 @@ from workflows.content.sealing import file_of
 from workflows.content.tree import Content, Item
 from workflows.content.values import Kind, YearValue
 from workflows.content.working_copy import Act
+from workflows.organization.bodies import Body as DecidingBody
+from workflows.organization.bodies import Outcome
 from workflows.plans.editions.documents import find_edition, get_edition
 from workflows.plans.handover.file_copies import edition_in_force
 from workflows.plans.models import STANDS, Consultation, Decision, Document, Edition
-from workflows.plans.states import CONSENTING, EditionState, Outcome, Subject
-from workflows.plans.states import Body as DecidingBody
+from workflows.plans.states import CONSENTING, EditionState, Subject
 from workflows.richtext.walk import cell_text
 
 MEASURED: Final = frozenset({Kind.TARGET, Kind.ISSUE, Kind.GUIDELINE})

@@ -21,7 +21,8 @@ from workflows.content.ownership.office_shares import Share
 from workflows.content.tree import Content
 from workflows.content.working_copy import POLICY
 from workflows.errors import DomainError
-from workflows.notifications import MessageKind, Notice, notify
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Notice, notify
 from workflows.notifications.proposals import settle_proposal
 from workflows.organization.capacities import Holder, holders_of_any, may_act_in
 from workflows.plans.editions.documents import drafters_of, ensure_at_work, get_document

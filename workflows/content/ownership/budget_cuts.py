@@ -16,7 +16,8 @@ from workflows.content.ownership.office_shares import Share
 from workflows.content.rows import item_of
 from workflows.content.tree import Content, Frame, Item
 from workflows.content.values import Kind, Stage
-from workflows.notifications import MessageKind, Notice, notify
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Notice, notify
 from workflows.organization.capacities import holders_of_any
 from workflows.organization.roles import split_group
 from workflows.thai import shortened

@@ -11,13 +11,11 @@ from sqlalchemy.orm import Session
 
 from workflows.calendar.moments import day_of, end_of
 from workflows.content.kinds import Activity, Project, ProjectSet
+from workflows.content.public_editions import find_sealed
 from workflows.monitoring.signals.models import Signal, SignalItem
 from workflows.monitoring.signals.states import Rule
-from workflows.opinions.effects import EffectKind
-from workflows.opinions.models import Effect
-from workflows.opinions.public import find_sealed
-from workflows.plans.models import IS_IN, Consultation, Document, Opinion, OpinionGroup
-from workflows.plans.states import Disposition
+from workflows.plans.models import IS_IN, Consultation, Document, Effect, Opinion, OpinionGroup
+from workflows.plans.states import Disposition, EffectKind
 
 MIN_OPINIONS: Final = 20
 _MAX_AGE: Final = dt.timedelta(days=730)

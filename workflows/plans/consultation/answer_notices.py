@@ -8,7 +8,8 @@ from collections import Counter
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.notifications import MessageKind, Notice, notify
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Notice, notify
 from workflows.notifications.muting import withdraw
 from workflows.organization.capacities import holders_of_any
 from workflows.plans.access.partner_masking import Veil, veil_of

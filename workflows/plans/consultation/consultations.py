@@ -4,13 +4,23 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Iterable, Mapping, Sequence
+from typing import Final
 
 from sqlalchemy import delete, func, select, update
 from sqlalchemy.orm import Session
 
 from workflows.organization.roles import group
 from workflows.plans.errors import ReasonRequired
-from workflows.plans.models import IS_IN, Attendance, Consultation, Document, Invitation, Opinion
+from workflows.plans.models import (
+    HAS_OPINIONS,
+    IS_IN,
+    Attendance,
+    Consultation,
+    Document,
+    Invitation,
+    Opinion,
+    OpinionGroup,
+)
 from workflows.plans.states import Disposition, Presence, Sector
 from workflows.plans.values import code, day, mapping, rows, text
 
@@ -21,6 +31,7 @@ BEFORE = "before"
 
 TAKEN = (Disposition.ACCEPTED, Disposition.PARTLY)
 """The answers for which the draft is amended."""
+NEEDS_EFFECT: Final = OpinionGroup.disposition.in_(TAKEN) & HAS_OPINIONS
 SECTOR_NAMES = {
     Sector.CENTRAL: "ราชการส่วนกลาง",
     Sector.REGIONAL: "ราชการส่วนภูมิภาค",

@@ -11,12 +11,13 @@ from sqlalchemy import bindparam, func, select
 from sqlalchemy.orm import Session
 
 from engine import Actor, Prepared
+from workflows.organization.bodies import Body
 from workflows.organization.scope import adopt
 from workflows.plans.editions.generated_files import write_out
 from workflows.plans.editions.printed_documents import order_papers
 from workflows.plans.errors import EditionFrozen, PlanClosed, PlanNotFound
 from workflows.plans.models import Document, Edition, PlanFile
-from workflows.plans.states import FINAL_STATES, Body, DocumentState, EditionState, FileRole, Level
+from workflows.plans.states import FINAL_STATES, DocumentState, EditionState, FileRole, Level
 from workflows.plans.values import day, mapping, text
 from workflows.read_cache import once_per_reading
 

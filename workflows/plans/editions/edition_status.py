@@ -9,8 +9,9 @@ from typing import Final
 from sqlalchemy import bindparam, func, select
 from sqlalchemy.orm import Session
 
+from workflows.organization.bodies import SIGNERS, Body, Outcome
 from workflows.plans.models import STANDS, Decision, Document, Edition
-from workflows.plans.states import NATIONAL, SIGNERS, Body, DocumentState, Outcome
+from workflows.plans.states import NATIONAL, DocumentState
 
 _OUTCOMES: Final = (
     select(Decision.edition_number, Decision.body, Decision.outcome)

@@ -8,10 +8,11 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.definitions import stages
+from workflows.organization.bodies import Outcome
 from workflows.plans.editions.documents import drafters_of
 from workflows.plans.editions.required_files import AMENDING, DECIDING, SENDING_STEPS
 from workflows.plans.models import Document, Step
-from workflows.plans.states import Outcome, StepState
+from workflows.plans.states import StepState
 
 _WRITING: Final = frozenset(SENDING_STEPS) - {AMENDING}
 _PROCESSES: Final = frozenset(step.process_id for step in SENDING_STEPS)

@@ -10,13 +10,14 @@ from sqlalchemy.orm import Session
 
 import engine
 from workflows.errors import DomainError
+from workflows.organization.bodies import Outcome
 from workflows.plans.editions.documents import files_of, last_edition, last_number, seal
 from workflows.plans.editions.generated_files import objections_to
 from workflows.plans.editions.printed_documents import stand_ins
 from workflows.plans.editions.required_files import COMMITTEE, RANKING, RESOLVING, SendingStep
 from workflows.plans.handover.seal_on_send import send_on, sent_last
 from workflows.plans.models import Document, Edition, Step
-from workflows.plans.states import EditionState, FileRole, Outcome, StepState
+from workflows.plans.states import EditionState, FileRole, StepState
 
 _NOT_APPROVED: Final = frozenset({Outcome.RETURN, Outcome.DEFER})
 

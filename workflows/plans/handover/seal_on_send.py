@@ -12,6 +12,7 @@ from sqlalchemy.orm import Session
 import engine
 from workflows.errors import DomainError
 from workflows.files.errors import FileRefused
+from workflows.organization.bodies import Outcome
 from workflows.plans.editions.documents import files_of, find_edition, has_content, hold, seal
 from workflows.plans.editions.duplicate_files import NamedTwice, named_twice
 from workflows.plans.editions.generated_files import objections_to
@@ -28,7 +29,7 @@ from workflows.plans.errors import NothingSent, ReasonRequired
 from workflows.plans.handover.custom_steps import is_sent_back
 from workflows.plans.models import STANDS, Decision, Document, Edition, Observation, PlanFile, Sending, Step
 from workflows.plans.signing.document_evidence import SENT, papers_of
-from workflows.plans.states import DocumentState, EditionState, FileRole, Outcome, StepState, Subject
+from workflows.plans.states import DocumentState, EditionState, FileRole, StepState, Subject
 from workflows.plans.values import points_of, text
 from workflows.read_cache import once_per_reading
 

@@ -83,12 +83,3 @@ class CycleReissue(Base):
     capacity: Mapped[Txt]
     at: Mapped[Moment]
     withdraws: Mapped[int | None] = mapped_column(BIG)  # the re-issue that was taken back by this one
-
-
-class Setting(Base):
-    """A named value of the installation, such as the mark of a demo database."""
-
-    __tablename__ = "plan_setting"
-
-    name: Mapped[Txt] = mapped_column(primary_key=True)
-    value: Mapped[Txt]

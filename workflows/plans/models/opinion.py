@@ -1,10 +1,10 @@
-"""What was said on a draft, and the groups in which it is answered."""
+"""What was said on a draft, the groups in which it is answered, and what the answers changed."""
 
 from __future__ import annotations
 
 from typing import Final
 
-from sqlalchemy import ForeignKey, Index
+from sqlalchemy import ForeignKey, Index, exists
 from sqlalchemy.orm import Mapped, mapped_column
 
 from engine import Base
@@ -73,7 +73,24 @@ class Opinion(Base):
     group_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("plan_opinion_group.id"), index=True)  # its members
 
 
+class Effect(Base):
+    """What an accepted group has changed."""
+
+    __tablename__ = "opinion_effect"
+
+    id: Mapped[Key]
+    group_id: Mapped[Ref] = mapped_column(ForeignKey("plan_opinion_group.id"), index=True)  # read with its group
+    kind: Mapped[Txt]
+    uid: Mapped[Txt | None]
+    year: Mapped[int | None]
+    observation_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("plan_observation.id"))
+    text: Mapped[Txt]
+    proof: Mapped[Txt | None]  # JSON: what showed it when it was published
+    reported_loss: Mapped[Txt | None]  # `EffectStatus.loss` at the last hand-over; None before the first.
+
+
 IS_IN: Final = Opinion.state == OpinionState.IN
 """Of opinions: it is to be answered."""
 IS_COUNTED: Final = Opinion.state.in_((OpinionState.IN, OpinionState.HELD))
 """The opinions in a round's total. A held opinion counts as unanswered."""
+HAS_OPINIONS: Final = exists().where(Opinion.group_id == OpinionGroup.id, IS_IN).correlate(OpinionGroup)

@@ -12,8 +12,10 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import Actor
-from workflows.notifications import MessageKind, Notice, notify
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Notice, notify
 from workflows.notifications.muting import withdraw
+from workflows.organization.bodies import Body, Outcome
 from workflows.organization.capacities import holders_of_any, split_capacity
 from workflows.organization.roles import group
 from workflows.plans.editions.documents import drafters_of, signer_of
@@ -29,7 +31,7 @@ from workflows.plans.models import (
     PaperKind,
     PaperRecord,
 )
-from workflows.plans.states import NATIONAL, Body, CarriedBy, DocumentState, InputState, Level, Outcome, Subject
+from workflows.plans.states import NATIONAL, CarriedBy, DocumentState, InputState, Level, Subject
 from workflows.plans.tracking.skipped_reviews import finished_with_skips
 
 

@@ -8,8 +8,10 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 import engine
-from workflows.notifications import MessageKind, Notice, notify
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Notice, notify
 from workflows.notifications.muting import withdraw
+from workflows.organization.bodies import SIGNERS, Outcome
 from workflows.organization.capacities import holders_of_any, split_capacity
 from workflows.organization.roles import group, split_group
 from workflows.plans.editions.documents import signer_of
@@ -17,7 +19,6 @@ from workflows.plans.editions.required_files import INVITING, SIGNING, SIGNINGS
 from workflows.plans.models import Document, PaperKind, PaperRecord, Step
 from workflows.plans.notices.decision_notices import Next
 from workflows.plans.paper_source import paper_of_task
-from workflows.plans.states import SIGNERS, Outcome
 
 
 def tell_of_signing(session: Session, event: object, now: dt.datetime) -> None:

@@ -13,6 +13,7 @@ from sqlalchemy import BindParameter, Executable, bindparam, case, exists, func,
 from sqlalchemy.orm import Session, aliased
 
 from workflows.calendar import came_late, late_from, moment_of
+from workflows.organization.bodies import Body, Outcome
 from workflows.plans.models import Cycle, CycleDue, CycleUnit, Decision, Document, PaperKind, Step
 from workflows.plans.provenance import Provenance, provenance_in
 from workflows.plans.queries.left_out import (
@@ -22,7 +23,7 @@ from workflows.plans.queries.left_out import (
     left_out_by_stage,
     left_out_under,
 )
-from workflows.plans.states import NATIONAL, Body, Level, Outcome, StepState, Subject
+from workflows.plans.states import NATIONAL, Level, StepState, Subject
 from workflows.plans.steps import ANSWERS_REJECTION
 from workflows.plans.tracking.plan_status import WITH_SKIPS, Pending, pending_of, standings_of
 from workflows.plans.tracking.progress import WorkingDays

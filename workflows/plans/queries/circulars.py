@@ -7,8 +7,9 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
+from workflows.organization.bodies import Body
 from workflows.plans.queries.registers import DecisionView
-from workflows.plans.states import FORWARD, Body
+from workflows.plans.states import FORWARD
 from workflows.plans.values import mapping, text
 
 if TYPE_CHECKING:

@@ -11,6 +11,7 @@ from typing import Final, NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from workflows.organization.bodies import Body, Outcome
 from workflows.personal_data.masking import STAFF
 from workflows.plans.access.edition_access import KNOWS_SPEAKERS, read_by, reader_of
 from workflows.plans.access.partner_masking import veil_of
@@ -40,7 +41,7 @@ from workflows.plans.queries.left_out import (
 from workflows.plans.queries.notice import MeetingNotice, notices_of
 from workflows.plans.queries.registers import DecisionView, decision_views, last_word
 from workflows.plans.queries.since import Answer, LaterFile, answers_since, later_files
-from workflows.plans.states import Body, DocumentState, FileRole, Outcome, Subject
+from workflows.plans.states import DocumentState, FileRole, Subject
 
 MOST_OF_A_PLAN: Final = 500
 """So many rows of a register are read for each plan."""

@@ -10,9 +10,10 @@ from typing import Final
 from sqlalchemy import Executable, bindparam, exists, select
 from sqlalchemy.orm import Session, aliased
 
+from workflows.organization.bodies import Outcome
 from workflows.plans.models import Consultation, Cycle, Decision, Document, LeftOutStep, Step
 from workflows.plans.queries.left_out import CONSULTING, LeftOutView, instead_of_body, left_out_by_key, view_of
-from workflows.plans.states import FINAL_STATES, CycleKind, Outcome, StepState
+from workflows.plans.states import FINAL_STATES, CycleKind, StepState
 
 _DRAFTING: Final = "draft"  # in which the unit says whether the substance changes
 _RESOLVING: Final = "committee_resolution"  # the step after the consultation

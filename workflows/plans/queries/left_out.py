@@ -10,9 +10,10 @@ from typing import Final
 from sqlalchemy import BindParameter, ColumnElement, Select, bindparam, exists, or_, select
 from sqlalchemy.orm import Session
 
+from workflows.organization.bodies import Outcome
 from workflows.plans.models import Consultation, Cycle, Decision, Document, LeftOutStep, Step
 from workflows.plans.paper_source import RECORD_LETTER
-from workflows.plans.states import NATIONAL, Outcome
+from workflows.plans.states import NATIONAL
 from workflows.read_cache import once_per_reading
 
 CONSULTING: Final = "consult"  # the step of a plan that calls its consultation

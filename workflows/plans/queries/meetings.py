@@ -11,11 +11,12 @@ from typing import Final
 from sqlalchemy import ColumnElement, or_, select, true
 from sqlalchemy.orm import Session
 
+from workflows.organization.bodies import Body, Outcome
 from workflows.organization.roles import split_group
 from workflows.plans.meeting_numbers import meeting_number
 from workflows.plans.models import STANDS, Cycle, CycleUnit, Decision, Document
 from workflows.plans.queries.registers import DecisionView, decision_views
-from workflows.plans.states import Body, CycleState, Outcome, Subject
+from workflows.plans.states import CycleState, Subject
 from workflows.plans.visibility import Sight
 
 _MOST_OF_A_TASK: Final = 200  # all provinces and clusters are fewer

@@ -10,6 +10,7 @@ from typing import Final
 from sqlalchemy import bindparam, select
 from sqlalchemy.orm import Session
 
+from workflows.organization.bodies import Body, Outcome
 from workflows.organization.name_order import name_order
 from workflows.plans.editions.duplicate_files import rival_books
 from workflows.plans.editions.edition_status import Verdict, verdicts_on
@@ -31,7 +32,7 @@ from workflows.plans.models import (
     Sending,
 )
 from workflows.plans.queries.left_out import LeftOutView, instead_of, left_out_of
-from workflows.plans.states import AGAINST, Body, DocumentState, FileRole, InputState, Outcome, Subject
+from workflows.plans.states import AGAINST, DocumentState, FileRole, InputState, Subject
 from workflows.plans.values import points_of
 from workflows.read_cache import once_per_reading
 

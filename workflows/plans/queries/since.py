@@ -7,10 +7,10 @@ from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass
 
+from workflows.organization.bodies import Outcome
 from workflows.plans.editions.files import Upload, upload_of
 from workflows.plans.models import Decision, PlanFile, Sending
 from workflows.plans.queries.registers import DecisionView
-from workflows.plans.states import Outcome
 
 
 @dataclass(frozen=True, slots=True)

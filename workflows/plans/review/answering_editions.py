@@ -10,10 +10,11 @@ from dataclasses import dataclass
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from workflows.organization.bodies import Outcome
 from workflows.plans.editions.edition_status import Verdict, verdicts_on
 from workflows.plans.models import Cycle, Decision, Document, Edition, Observation
 from workflows.plans.queries.remarks import ObservationView
-from workflows.plans.states import FINAL_STATES, DocumentState, Outcome
+from workflows.plans.states import FINAL_STATES, DocumentState
 
 
 @dataclass(frozen=True, slots=True)

@@ -14,13 +14,14 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import Actor
+from workflows.organization.bodies import Body, Outcome
 from workflows.organization.geography import regions
 from workflows.plans.editions.edition_status import last_outcomes
 from workflows.plans.models import STANDS, Cycle, Decision, Document, Step
 from workflows.plans.notices.decision_notices import tell_intake_closed, withdraw_intake_closed
 from workflows.plans.review.national_review import Answers, agenda_items, documents_of, record_outcomes
 from workflows.plans.schedule.cycles import units_of
-from workflows.plans.states import Body, Outcome, ReviewStage, StepState
+from workflows.plans.states import ReviewStage, StepState
 from workflows.plans.steps import ANSWERS_POSTPONEMENT
 from workflows.plans.values import code, mapping, number, rows, text
 

@@ -13,17 +13,19 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import Task, TaskNotActive
+from workflows.errors import ValueRefused
 from workflows.organization.authority import CORRECTS
+from workflows.organization.bodies import Body, Outcome
 from workflows.plans.decisions import About, ensure_complete, observe
 from workflows.plans.editions.documents import find_edition
-from workflows.plans.errors import NotCorrectable, ReasonRequired, ValueRefused
+from workflows.plans.errors import NotCorrectable, ReasonRequired
 from workflows.plans.meeting_numbers import meeting_number
 from workflows.plans.models import Carrying, Cycle, Decision, Edition, Observation, Step
 from workflows.plans.notices.decision_notices import tell_decided
 from workflows.plans.review.postponements import ask_anew
 from workflows.plans.review.recorded_decisions import Recorded, recorded_in, steps_after
 from workflows.plans.signing.document_evidence import DECIDED, decided_on
-from workflows.plans.states import FORWARD, Body, ObservationState, Outcome, StepState, Subject
+from workflows.plans.states import FORWARD, ObservationState, StepState, Subject
 from workflows.plans.values import as_one_text, code, day, lines, points_of, text
 
 if TYPE_CHECKING:

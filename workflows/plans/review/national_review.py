@@ -12,6 +12,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import Actor
+from workflows.organization.bodies import Body, Outcome
 from workflows.organization.geography import NATION
 from workflows.organization.scope import served
 from workflows.plans.decisions import About, record
@@ -22,7 +23,7 @@ from workflows.plans.editions.submission_package import SIGNED_LETTER
 from workflows.plans.models import Cycle, Decision, Document, Edition
 from workflows.plans.notices.decision_notices import tell_meeting, tell_objected
 from workflows.plans.schedule.cycles import units_of
-from workflows.plans.states import CONSENTING, FORWARD, NATIONAL, Body, DocumentState, Outcome, ReviewStage, Subject
+from workflows.plans.states import CONSENTING, FORWARD, NATIONAL, DocumentState, ReviewStage, Subject
 from workflows.plans.tracking.plan_status import DEFERRED, REFUSED, WITH_SKIPS, standings_of
 from workflows.plans.tracking.skipped_reviews import skipped_decisions
 from workflows.plans.values import code, mapping, number, rows, text

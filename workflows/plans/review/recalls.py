@@ -8,12 +8,13 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from engine import RepairAct, RepairPlan, RepairStep, Task, TimeChoice
+from workflows.organization.bodies import Body, Outcome
 from workflows.plans.carrying import close_again
 from workflows.plans.errors import NotCorrectable
 from workflows.plans.models import Cycle, Decision, Document
 from workflows.plans.review import agendas, bundles
 from workflows.plans.review.corrections import add_version, hold_open, open_after
-from workflows.plans.states import FORWARD, Body, DocumentState, Outcome, ReviewStage
+from workflows.plans.states import FORWARD, DocumentState, ReviewStage
 from workflows.plans.tracking.waiting_for import REVIEW
 from workflows.plans.values import mapping
 

@@ -10,8 +10,9 @@ from typing import Final
 from sqlalchemy import ColumnElement, Select, select
 from sqlalchemy.orm import Session
 
+from workflows.organization.bodies import Outcome
 from workflows.plans.models import Decision, Document, Step
-from workflows.plans.states import FINAL_STATES, DocumentState, Outcome, StepState, Subject
+from workflows.plans.states import FINAL_STATES, DocumentState, StepState, Subject
 
 MOST: Final = 5_000
 """Rows that are read for one task: far more than all plans of a cycle, each corrected many times."""

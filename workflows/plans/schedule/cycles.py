@@ -11,14 +11,16 @@ from sqlalchemy.orm import Session
 
 from engine import Actor, describe_subjects
 from workflows.calendar import DaysOff, end_of, read_calendar
+from workflows.calendar_steps import CALENDAR_NAMES
 from workflows.organization.areas import areas_of
+from workflows.organization.bodies import Body, Outcome
 from workflows.organization.roles import UnitKind
 from workflows.organization.units import cluster_at, get_unit
 from workflows.plans.errors import CalendarRefused, CycleRefused, PlanNotFound, ReasonRequired
 from workflows.plans.models import Cycle, CycleDue, CycleReissue, CycleUnit, Document
 from workflows.plans.schedule.local_calendar import required_steps
-from workflows.plans.states import Body, CycleKind, CycleState, DocumentState, Level, Outcome, ReviewStage
-from workflows.plans.steps import CALENDAR_NAMES, calendar_row, steps_of
+from workflows.plans.states import CycleKind, CycleState, DocumentState, Level, ReviewStage
+from workflows.plans.steps import calendar_row, steps_of
 from workflows.plans.values import as_day, day, mapping, rows, text
 from workflows.read_cache import once_per_reading
 

@@ -9,8 +9,9 @@ from typing import Final
 from sqlalchemy import bindparam, select
 from sqlalchemy.orm import Session
 
+from workflows.organization.bodies import Outcome
 from workflows.plans.models import STANDS, Cycle, Decision, Document
-from workflows.plans.states import NATIONAL, DocumentState, Outcome
+from workflows.plans.states import NATIONAL, DocumentState
 
 _RETURN_DATES: Final = (
     select(Document.plan_key, Decision.fix_by)

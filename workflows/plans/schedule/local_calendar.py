@@ -10,10 +10,11 @@ from typing import Final
 from sqlalchemy.orm import Session
 
 from workflows.calendar import DaysOff
+from workflows.calendar_steps import CALENDAR, CalendarStep
 from workflows.organization.geography import NATION, clusters
 from workflows.organization.scope import served_at
 from workflows.plans.models import Cycle
-from workflows.plans.steps import CALENDAR, CalendarStep, calendar_row, steps_of
+from workflows.plans.steps import calendar_row, steps_of
 
 _EXTERNAL: Final = frozenset({"central_screening", "regional_review", "policy_committee", "cabinet"})
 _ALWAYS: Final = frozenset({"cluster_inputs", "notification", "announcement"})

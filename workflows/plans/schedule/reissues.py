@@ -10,13 +10,14 @@ from sqlalchemy import Select, or_, select
 from sqlalchemy.orm import Session
 
 from workflows.calendar import Period, due_of, end_of, read_calendar
+from workflows.calendar_steps import CALENDAR_NAMES
 from workflows.organization.areas import areas_of
 from workflows.plans.errors import CalendarRefused
 from workflows.plans.models import Cycle, CycleDue, CycleUnit, Document, Step
 from workflows.plans.schedule.cycle_dates import CYCLE_DUE, read_cycle_date
 from workflows.plans.schedule.cycles import due_row
 from workflows.plans.states import CycleState, StepState
-from workflows.plans.steps import CALENDAR_NAMES, steps_of
+from workflows.plans.steps import steps_of
 
 
 @dataclass(frozen=True, slots=True)

@@ -7,65 +7,27 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Mapping, Sequence
-from typing import Final
 
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM, Actor, DecidedByOthers, Process
+from engine import SYSTEM, Actor, DecidedByOthers
+from workflows.decision_tasks import SHIPPED_DECISIONS
+from workflows.organization.bodies import Body
 from workflows.organization.capacities import Directory, split_capacity
 from workflows.organization.geography import NATION
 from workflows.organization.models import Person
 from workflows.organization.roles import split_group
 from workflows.plans.models import CycleUnit, Decision, Document, Step
 from workflows.plans.paper_source import RECORD_LETTER
-from workflows.plans.signing.decision_steps import SAYS, tasks_deciding
-from workflows.plans.states import FORWARD, NATIONAL, SIGNERS, Body, Subject
+from workflows.plans.states import FORWARD, NATIONAL, Subject
 from workflows.plans.values import text
-
-_SHIPPED_DECISIONS: Final[Mapping[tuple[str, str], frozenset[Body]]] = {
-    (process, element): frozenset(bodies)
-    for process, elements, bodies in (
-        ("provincial-plan", ("decide_review", "committee_resolution"), [Body.PROVINCE_COMMITTEE]),
-        ("provincial-plan", ("sign_unchanged", "sign_submission"), [Body.GOVERNOR]),
-        ("cluster-plan", ("decide_review", "committee_resolution"), [Body.CLUSTER_COMMITTEE]),
-        ("cluster-plan", ("sign_unchanged", "sign_submission"), [Body.CLUSTER_HEAD]),
-        ("action-plan", ("committee_resolution",), [Body.PROVINCE_COMMITTEE, Body.CLUSTER_COMMITTEE]),
-        ("action-plan", ("sign_submission",), [*SIGNERS]),
-        ("consultation", ("sign_invitation",), [*SIGNERS]),
-        ("national-review", ("screen",), [Body.CENTRAL_TEAM]),
-        ("national-review", ("regional_review",), [Body.REGIONAL_SUBCOMMITTEE]),
-        ("national-review", ("policy_resolution",), [Body.POLICY_COMMITTEE]),
-        ("national-review", ("cabinet_resolution",), [Body.CABINET]),
-        ("planning-cycle", ("criteria_resolution",), [Body.POLICY_COMMITTEE]),
-        ("planning-cycle", ("cabinet_criteria",), [Body.CABINET]),
-    )
-    for element in elements
-}
-_SIGNER_OF: Final = {"provincial-plan": {Body.GOVERNOR}, "cluster-plan": {Body.CLUSTER_HEAD}}
 
 
 class NoAuthority(DecidedByOthers):
     """Expected a person who acts for the deciding body, but the task was given to somebody else."""
 
     code = "no_authority"
-
-
-def deciding_bodies(process: Process) -> dict[str, frozenset[Body]]:
-    """Map each decision task of a diagram to the bodies that have the authority for it."""
-    found: dict[str, frozenset[Body]] = {}
-    for step in process.elements.values():
-        if step.work is None:
-            continue
-        if (kind := SAYS.get(step.work.type.text)) == "decision":
-            named = step.work.headers.get("body", Body.CENTRAL_TEAM)  # only the screening has no such header
-            bodies = frozenset(body for body in Body if body == named)
-        elif kind in {"signature", "invitation"}:
-            bodies = frozenset(_SIGNER_OF.get(process.id, SIGNERS))
-        else:
-            continue
-        found |= {task: bodies.union(found.get(task, ())) for task in tasks_deciding(process, step.id)}
-    return found | {task: bodies for (owner, task), bodies in _SHIPPED_DECISIONS.items() if owner == process.id}
 
 
 def position_of(session: Session, body: Body, document: Document | None) -> str:
@@ -105,7 +67,7 @@ def ensure_may_decide(session: Session, task_id: str, element: tuple[str, str], 
     Raises:
         NoAuthority: The actor neither acts for the deciding body nor has a paper record.
     """
-    bodies = _SHIPPED_DECISIONS.get(element)
+    bodies = SHIPPED_DECISIONS.get(element)
     if bodies is None or (step := session.scalar(select(Step).where(Step.task_id == task_id))) is None:
         return
     if step.document_id is None:

@@ -6,7 +6,6 @@ They are known by what the work of the product takes as the word of a body (`SAY
 from __future__ import annotations
 
 import datetime as dt
-import re
 from collections.abc import Callable, Collection, Mapping
 from typing import Final
 
@@ -22,31 +21,18 @@ from engine import (
     RepairRefused,
     RepairVerdict,
     Variables,
-    walk_from,
 )
-from workflows.notifications import MessageKind, Notice, notify
+from workflows.decision_tasks import IDENTIFIER, decision_variables, last_steps_before
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Notice, notify
+from workflows.organization.bodies import Body, Outcome
 from workflows.organization.capacities import holders_of_any
 from workflows.plans.models import Document, LeftOutStep, Step
 from workflows.plans.paper_source import RECORD_LETTER
-from workflows.plans.states import Body, DocumentState, Outcome
+from workflows.plans.states import DocumentState
 from workflows.plans.steps import ANSWERS_REJECTION
 from workflows.plans.subjects import messages_of, subjects_of
 from workflows.plans.values import mapping, rows, text
-
-SAYS: Final[Mapping[str, str]] = {
-    "cycle.record_decision": "decision",
-    "plan.record_decision": "decision",
-    "plan.submit": "signature",
-    "plan.keep_unchanged": "signature",
-    "plan.note_outcome": "review",
-    "plan.announce": "announcement",
-    "review.log_arrival": "submission",
-    "consultation.invite": "invitation",
-    "review.record_screening": "decision",
-    "review.record": "decision",
-    "review.record_letter": "letter",
-}
-"""By type of work: the input that is a resolution, a signature, a result of a screening or an announcement."""
 
 MESSAGES: Final = frozenset({"plan-submitted", "review-outcome", "bundle-formed"})
 """The messages between processes that hand on such a word, or lay plans before a body."""
@@ -55,7 +41,6 @@ _ISSUES: Final = "cycle.issue"
 _HANDS_IN: Final = "plan-submitted"
 _TELLS: Final = "review-outcome"
 _THROWS: Final = frozenset({ElementKind.INTERMEDIATE_THROW_EVENT, ElementKind.END_EVENT, ElementKind.SEND_TASK})
-_NAME: Final = re.compile(r"[^\W\d]\w*")
 _ROLES: Final = frozenset(map(str, Body))
 _BODIES: Final = tuple(f'"{body}@' for body in Body)
 
@@ -70,7 +55,7 @@ class BodiesDecide:
 
     def steps(self, process: Process) -> Mapping[str, Collection[str]]:
         """Return the steps of a version in which a body decides, each with the variables that only it writes."""
-        said = {name for names in _taken(process).values() for name in names}
+        said = {name for names in decision_variables(process).values() for name in names}
         found, required = {}, self._required(process)
         for element in process.elements.values():
             groups = element.user_task.candidate_groups if element.user_task is not None else None
@@ -79,7 +64,9 @@ class BodiesDecide:
                 found[element.id] = written
             elif said and not element.outputs and groups is not None and any(body in groups.text for body in _BODIES):
                 found[element.id] = said  # what its form asks becomes variables by the same names
-            elif element.id in required and groups is not None and not _ROLES.isdisjoint(_NAME.findall(groups.text)):
+            elif (
+                element.id in required and groups is not None and not _ROLES.isdisjoint(IDENTIFIER.findall(groups.text))
+            ):
                 found[element.id] = set()
         return found
 
@@ -87,15 +74,17 @@ class BodiesDecide:
         """Return what in a version keeps the word of a body or sends it out, each with the steps that say it."""
         steps = self.steps(process)
         found = {
-            work: _leading_to(process, work, [step for step, written in steps.items() if not names.isdisjoint(written)])
-            for work, names in _taken(process).items()
+            work: last_steps_before(
+                process, work, [step for step, written in steps.items() if not names.isdisjoint(written)]
+            )
+            for work, names in decision_variables(process).items()
         }
         found = _sent_out(process, steps) | found
         return {work: deciding for work, deciding in found.items() if deciding}
 
     def subjects(self, process: Process) -> Collection[str]:
         """Return the variables that say which body decides on what; none in a version in which no body decides."""
-        if not (keeping := _taken(process)):
+        if not (keeping := decision_variables(process)):
             return ()
         telling = (one.id for one in process.elements.values() if messages_of(one) & MESSAGES)
         return subjects_of(process, self.steps(process), [*keeping, *telling])
@@ -143,30 +132,11 @@ class BodiesDecide:
         }
 
 
-def tasks_deciding(process: Process, work: str) -> list[str]:
-    """Return the tasks whose decision a service task may record. A task inserted after a decision does not hide it."""
-    names = _taken(process).get(work, set())
-    tasks = [one for one in process.elements.values() if one.user_task is not None]
-    writers = [one.id for one in tasks if any(output.target.partition(".")[0] in names for output in one.outputs)]
-    return _leading_to(process, work, writers or [one.id for one in tasks])
-
-
 def _ensure_plan_gets_result(left_out: LeftOut) -> None:
     """Refuse to skip the call of a review by letter, because only the called process tells the plan to continue."""
     run = left_out.instance
     if run.process_id == RECORD_LETTER[0] and run.parent_id and left_out.element_id == run.parent_element_id:
         raise RepairRefused(RepairVerdict(run.parent_id, 0, (Obstacle(ObstacleCode.SKIP_INSIDE, left_out.element_id),)))
-
-
-def _taken(process: Process) -> dict[str, set[str]]:
-    """Return the work that takes the word of a body, each with the variables from which it does."""
-    return {
-        element.id: set(_NAME.findall(given.source.text))
-        for element in process.elements.values()
-        if element.work is not None
-        for given in element.inputs
-        if given.target == SAYS.get(element.work.type.text)
-    }
 
 
 def _sent_out(process: Process, deciding: Collection[str]) -> dict[str, list[str]]:
@@ -175,25 +145,14 @@ def _sent_out(process: Process, deciding: Collection[str]) -> dict[str, list[str
     tasks = [*deciding, *(one.id for one in elements if one.user_task is not None and one.id not in deciding)]
     issuing = (one for one in elements if one.work is not None and one.work.type.text == _ISSUES)
     handing_in = (one for one in elements if one.kind in _THROWS and _HANDS_IN in messages_of(one))
-    return {one.id: _leading_to(process, one.id, tasks) for one in (*issuing, *handing_in)}
+    return {one.id: last_steps_before(process, one.id, tasks) for one in (*issuing, *handing_in)}
 
 
 def _adopting(process: Process) -> list[str]:
     """Return the tasks that write criteria together with their circular: no body decides on them afterwards."""
     tasks = (one for one in process.elements.values() if one.user_task is not None)
     adopting = [one.id for one in tasks if {"criteria", "circular"} <= {output.target for output in one.outputs}]
-    return adopting if adopting and _taken(process) else []
-
-
-def _leading_to(process: Process, work: str, steps: Collection[str]) -> list[str]:
-    """Return those of some steps that are the last on a way to a work; all where no flows lead from one to it."""
-
-    def before(here: str) -> list[str]:
-        is_last = here in steps and here != work
-        return [] if is_last else [flow.source for flow in process.flows.values() if flow.target == here]
-
-    seen = set(walk_from([work], before))
-    return [step for step in steps if step in seen] or list(steps)
+    return adopting if adopting and decision_variables(process) else []
 
 
 def _known(left_out: LeftOut) -> Mapping[str, object]:

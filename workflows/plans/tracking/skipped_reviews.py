@@ -11,8 +11,9 @@ from typing import Final
 from sqlalchemy import ColumnElement, and_, exists, or_, select
 from sqlalchemy.orm import Session
 
+from workflows.organization.bodies import Outcome
 from workflows.plans.models import Consultation, Decision, Document, LeftOutStep
-from workflows.plans.states import DocumentState, Outcome, ReviewStage, Subject
+from workflows.plans.states import DocumentState, ReviewStage, Subject
 
 _NEXT: Final = Decision.__table__.alias("next_decision").c
 _STILL_SKIPPED: Final = and_(

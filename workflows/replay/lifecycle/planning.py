@@ -15,6 +15,7 @@ from workflows.approvals.commands import Attachment
 from workflows.content.copying import carry_over
 from workflows.evaluation.next_plan import answer_lesson, lessons_for
 from workflows.install import units_for_cycle
+from workflows.organization.bodies import Body, Outcome
 from workflows.organization.roles import ADMIN
 from workflows.organization.scope import serve
 from workflows.paper_records.external_decisions import RecordDecisions, ReportedDecision
@@ -22,7 +23,7 @@ from workflows.paper_records.recording import Letter
 from workflows.plans.commands import open_cycle
 from workflows.plans.editions.documents import get_document
 from workflows.plans.schedule.cycles import NewCycle
-from workflows.plans.states import Body, CycleKind, Outcome
+from workflows.plans.states import CycleKind
 from workflows.plans.steps import usual_calendar
 from workflows.replay import fy2570
 from workflows.replay.demo_action_plan import propose

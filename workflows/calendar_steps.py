@@ -1,0 +1,46 @@
+"""The steps of a cycle's calendar, which diagrams name in their due dates."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Final
+
+
+@dataclass(frozen=True, slots=True)
+class CalendarStep:
+    """A step that has a due date in the calendar of a cycle; `days` from the circular when nobody says otherwise."""
+
+    code: str
+    name: str
+    days: int
+    after: str = ""  # the step without whose result this one cannot be: the law, or the matter, leaves no other order
+    revises: bool = False  # only where an edition is revised, not where a new plan is made
+
+
+CALENDAR: Final = (
+    CalendarStep("review_decision", "พิจารณาว่าทบทวนแผนหรือไม่", 7, revises=True),
+    CalendarStep("work_plan", "วางแผนงานและมอบหมาย", 7),
+    CalendarStep("data_returns", "หน่วยงานส่งข้อมูล", 21),
+    CalendarStep("analysis", "วิเคราะห์พื้นที่", 28),
+    CalendarStep("survey", "สำรวจความคิดเห็นประชาชน", 30),
+    CalendarStep("cluster_inputs", "ส่งข้อมูลให้กลุ่มจังหวัด (วันปิดรับ)", 30),
+    CalendarStep("draft", "ยกร่างแผนจังหวัด", 40),
+    CalendarStep("cluster_draft", "ยกร่างแผนกลุ่มจังหวัด", 45),
+    CalendarStep("consultation", "ประชุมรับฟังความคิดเห็น", 55),
+    CalendarStep("committee", "มติ ก.บ.จ. / ก.บ.ก.", 63, after="consultation"),
+    CalendarStep("submission", "ส่งแผนถึง สศช.", 70, after="committee"),
+    CalendarStep("central_screening", "ทีมบูรณาการกลางกลั่นกรอง", 90, after="submission"),
+    CalendarStep("regional_review", "อ.ก.น.บ. ภาคพิจารณา", 120, after="central_screening"),
+    CalendarStep("policy_committee", "ก.น.บ. พิจารณา", 150, after="regional_review"),
+    CalendarStep("cabinet", "คณะรัฐมนตรีพิจารณา", 180, after="policy_committee"),
+    CalendarStep("notification", "แจ้งมติเป็นหนังสือเวียน", 187, after="cabinet"),
+    CalendarStep("announcement", "ประกาศและเผยแพร่แผน", 210, after="cabinet"),
+)
+ACTION_CALENDAR: Final = (
+    CalendarStep("proposals", "หน่วยงานเสนอโครงการ", 30),
+    CalendarStep("ranking", "จัดลำดับโครงการ", 50, after="proposals"),
+    CalendarStep("committee", "มติ ก.บ.จ. / ก.บ.ก.", 63, after="ranking"),
+    *CALENDAR[10:],
+)
+EVERY_STEP: Final = (*ACTION_CALENDAR[:2], *CALENDAR)
+CALENDAR_NAMES: Final = {step.code: step.name for step in EVERY_STEP}

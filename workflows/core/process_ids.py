@@ -1,0 +1,49 @@
+"""The IDs of the shipped processes, grouped for pages and ordered for deployment."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from enum import StrEnum
+from typing import Final
+
+
+class Area(StrEnum):
+    """The part of a province's year to which a shipped process belongs."""
+
+    STATUTORY_PLAN = "statutory-plan"
+    PLAN = "plan"
+    BUDGET = "budget"
+    MONITORING = "monitoring"
+    PARTICIPATION = "participation"
+    DATA = "data"
+
+
+PROCESSES_BY_AREA: Final[Mapping[Area, tuple[str, ...]]] = {
+    Area.STATUTORY_PLAN: (
+        "provincial-plan",
+        "cluster-plan",
+        "consultation",
+        "planning-cycle",
+        "national-review",
+        "external-review",
+    ),
+    Area.PLAN: ("plan-part", "opinion-answers", "plan-registration"),
+    Area.BUDGET: ("action-plan", "action-cycle", "agency-objection", "follow-up-year", "project-change"),
+    Area.MONITORING: ("progress-report", "warning-action", "visit-follow-up", "completion-check"),
+    Area.PARTICIPATION: ("committee-meeting", "partnership", "partner-commitment", "support-offer"),
+    Area.DATA: ("data-update",),
+}
+"""Every shipped process, in the order in which pages list them."""
+ORDER: Final = (
+    "consultation",
+    "provincial-plan",
+    "cluster-plan",
+    "external-review",
+    "national-review",
+    "planning-cycle",
+    "action-plan",
+    "action-cycle",
+)
+"""The processes of a planning cycle. Called processes come before their callers."""
+SHIPPED: Final = (*ORDER, *(key for keys in PROCESSES_BY_AREA.values() for key in keys if key not in ORDER))
+"""Every shipped process, in the order in which they are deployed."""
