@@ -19,6 +19,7 @@ from tests.support.identities import ANONYMOUS, NO_POSITION, Identity, identitie
 from tests.support.turns import IN_FULL, counts, in_turn, one_of_each
 from tests.support.wall_requests import address_of, form_of
 from tests.support.walls import Walls
+from tests.support.web_areas import ROUTES, routes_by_key
 from web.core.access_terms import (
     CYCLE_DESK,
     EVERYBODY,
@@ -33,7 +34,6 @@ from web.core.access_terms import (
     Thing,
 )
 from web.core.route_guards import Kind, access_of
-from web.rights.table import ROUTES, routes_by_key
 
 ANSWERS = {401: Answer.SIGN_IN, 403: Answer.FORBIDDEN, 404: Answer.UNKNOWN, 409: Answer.CONFLICT, 422: Answer.CHECKED}
 CIRCLES = dict.fromkeys(GUESTS, "partners") | dict.fromkeys((NATION | REGION) - OVERSEERS - CYCLE_DESK, "bodies")

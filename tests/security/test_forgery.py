@@ -14,9 +14,9 @@ from tests.support.identities import Identity, identities
 from tests.support.turns import in_turn
 from tests.support.wall_requests import address_of, form_of
 from tests.support.walls import LAMPANG, Walls
+from tests.support.web_areas import ROUTES
 from tests.support.word_files import document, p
 from web.core.access_terms import Answer, Route, Thing
-from web.rights.table import ROUTES
 from workflows.plans.models import FileRead
 
 MOST_ABLE: Final = (

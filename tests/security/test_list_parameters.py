@@ -5,8 +5,8 @@ import pytest
 from tests.security.test_access_table import rule_of
 from tests.support.identities import identities
 from tests.support.wall_requests import address_of
+from tests.support.web_areas import ROUTES
 from web.core.access_terms import Answer
-from web.rights.table import ROUTES
 
 PARAMETERS = ("page", "after", "before", "start", "versions_after", "runs_after", "people", "done", "sets", "offers")
 QUERIES = (

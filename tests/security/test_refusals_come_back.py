@@ -14,9 +14,9 @@ from tests.support.identities import identities
 from tests.support.turns import one_of_each
 from tests.support.wall_requests import address_of
 from tests.support.walls import Walls
+from tests.support.web_areas import ROUTES
 from web.core.access_terms import Route
 from web.core.http.submitted_forms import SENT_FROM
-from web.rights.table import ROUTES
 from workflows.plans.errors import PlanClosed
 
 TYPED = "บรรทัดแรก <b>\nบรรทัดที่สอง"

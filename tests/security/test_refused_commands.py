@@ -15,8 +15,8 @@ from tests.support.identities import ANONYMOUS, Identity, identities
 from tests.support.turns import has_turn
 from tests.support.wall_requests import address_of, form_of
 from tests.support.walls import Walls
+from tests.support.web_areas import ROUTES
 from web.core.access_terms import Answer, Route
-from web.rights.table import ROUTES
 
 WITHOUT_A_FORM = {
     "picking.search",  # asked by a page's script

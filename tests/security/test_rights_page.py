@@ -8,8 +8,8 @@ from html import unescape
 import pytest
 
 from tests.support.walls import Walls
+from tests.support.web_areas import ROUTES
 from web.core.access_terms import EVERYBODY, IN_OFFICE, NATION, NO_POSITION, PROVINCE, SIGNED_IN, Answer
-from web.rights.table import ROUTES
 from web.rights.words import ANSWERS, HEADINGS, THINGS, standings, who_words
 
 LINES = [line for route in ROUTES for line in route.lines]

@@ -15,6 +15,7 @@ from tests.support.drafting import open_drafting, prepare_drafting
 from tests.support.driven_once import known_ways
 from tests.support.product import Product
 from tests.support.web import GOVERNOR, PLANNERS, Browser, Office
+from web import load_error_messages
 
 __all__ = ["known_ways"]
 
@@ -80,6 +81,7 @@ def stuck(office: Office) -> tuple[str, int]:
 @pytest.fixture
 def english() -> Iterator[None]:
     """A request in English, for what speaks without any page."""
+    load_error_messages()
     app = Flask(__name__)
     Babel(app, default_locale="en")
     with app.test_request_context():

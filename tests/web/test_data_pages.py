@@ -17,7 +17,7 @@ from engine import SYSTEM
 from tests.support.data import NOW, SOURCE, Catalogue, observations, record_values
 from tests.support.product import Product
 from web.data.pages import sentences, views
-from web.plans.measure_uses import MeasureUse
+from web.data.uses import MeasureUse
 from web.text.periods import period_label
 from workflows.data.decisions import undo
 from workflows.data.measures import Description, add_measure

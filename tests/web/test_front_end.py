@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 import web
+from tests.support.web_areas import PLACES
 from web.core.assets import DIST, manifest
 
 WEB = Path(web.__file__).parent
@@ -28,9 +29,9 @@ def test_templates_hold_no_inline_script_or_style(path: Path) -> None:
 
 def test_every_icon_that_a_page_shows_is_in_the_sprite() -> None:
     sprite = set(re.findall(r'symbol id="([^"]+)"', (DIST / manifest()["icons.svg"]).read_text("utf-8")))
-    texts = [path.read_text("utf-8") for path in (*TEMPLATES, WEB / "core/navigation.py", WEB / "text/formatting.py")]
+    texts = [path.read_text("utf-8") for path in (*TEMPLATES, WEB / "text/formatting.py")]
     named = {name for text in texts for name in re.findall(r'(?:icon|empty)\("([a-z0-9-]+)"', text)}
-    named |= set(re.findall(r'"([a-z0-9-]+)",\s+"Key[A-Z]"', texts[-2]))
+    named |= {place.icon for place in PLACES}
 
     assert named <= sprite
 

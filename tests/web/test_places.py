@@ -10,7 +10,8 @@ import pytest
 from lxml import html
 
 from tests.support.web import Office
-from web.core.navigation import MAX_ENTRIES, PLACES, _rail
+from tests.support.web_areas import PLACES
+from web.core.navigation import MAX_ENTRIES, _rail
 from workflows.organization.roles import ROLES
 
 

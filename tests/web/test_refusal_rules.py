@@ -12,7 +12,7 @@ import pytest
 import web
 from engine import EngineError
 from web.core.error_pages.error_handlers import status_of
-from web.core.error_pages.error_messages import RULES
+from web.core.error_pages.error_messages import ERROR_MESSAGES as RULES
 from web.core.error_pages.field_errors import refusal_of
 from workflows.errors import DomainError
 

@@ -58,14 +58,12 @@ BLUEPRINTS = (
 
 
 def install_accounts(app: Flask) -> None:
-    """Register the pages and tell Flask-Login how to find a signed-in person."""
+    """Tell Flask-Login how to find a signed-in person, and connect the accounts to the engine."""
     login_manager.user_loader(_load)
     login_manager.init_app(app, add_context_processor=False)
     # As a global it is looked up only where a template names it: error pages must not ask a database that is away.
     app.jinja_env.globals["current_user"] = current_user
     app.jinja_env.globals["office_accounts"] = lambda: bool(composition().settings.sign_in_providers)
-    for blueprint in BLUEPRINTS:
-        app.register_blueprint(blueprint)
     parts: Composition = app.extensions[EXTENSION]
     connect_accounts(parts.engine, StoredAccounts(parts.settings))
     keep_administrator(parts.engine, who_signs_in(demo=parts.settings.demo))

@@ -16,12 +16,12 @@ from werkzeug.wrappers import Response
 
 from engine import ConcurrentUpdate
 from web.approvals.descriptions import describe
+from web.approvals.refusals import mark_refusal
 from web.core.composition import Reading, composition, reading, transact, trying
-from web.core.error_pages.field_errors import fields_of
+from web.core.error_pages.field_errors import UNFIT, fields_of
 from web.core.forms.page_forms import mark
 from web.plans.uploads import receiving
 from web.task_forms import BoundForm, FormError, TaskForm
-from web.tasks.refusals import UNFIT, mark_refusal
 from workflows.approvals.commands import Attachment, Command, command_of
 from workflows.approvals.models import RequestState
 from workflows.approvals.queries import get_request, may_read

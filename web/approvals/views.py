@@ -9,11 +9,11 @@ from werkzeug.wrappers import Response
 
 from engine import NotAuthorized
 from web.approvals.descriptions import HEADINGS, describe
+from web.approvals.refusals import mark_refusal
 from web.core.composition import Reading, directory, reading, transact
 from web.core.pagination import CursorPage, int_cursor
 from web.core.route_guards import signed_in
-from web.plans.files import not_as_hashed, open_stored, send_bytes
-from web.tasks.refusals import mark_refusal
+from web.core.stored_files import not_as_hashed, open_stored, send_bytes
 from workflows.approvals import queries, requests
 from workflows.approvals.commands import command_of
 from workflows.approvals.lifecycle import RequestAnswered

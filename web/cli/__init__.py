@@ -57,6 +57,10 @@ NOUNS: Final = {
     "validate": "web.cli.validate",
     "worker": "web.cli.worker",
 }
+"""The module of each command.
+
+The areas do not declare their commands, because reading a declaration imports Flask and all pages of its area.
+"""
 INTERRUPTED: Final = 130
 _LEFT_LYING: Final = 10_000
 """Objects after which the garbage collector looks: what a command imports stays; this saves a tenth of the start."""

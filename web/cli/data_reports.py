@@ -12,6 +12,7 @@ from typing import NamedTuple
 import click
 from flask_babel import gettext as _
 
+from web import load_error_messages
 from web.cli.output import say
 from web.cli.read import finding_as_json
 from web.core.error_pages.field_errors import own_words
@@ -55,6 +56,7 @@ def refusal(file: str, error: DomainError) -> Report:
     elif isinstance(error, QuestionsOpen):
         words = _("Nothing was imported. Answer the question about the file first.")
     else:
+        load_error_messages()
         words = own_words(error) or error.message
     return Report(file, code=error.code, error=words)
 

@@ -6,6 +6,7 @@ from typing import TYPE_CHECKING
 
 import click
 
+from web import load_error_messages
 from web.cli.language import language_option, speaking
 from web.cli.output import say, say_json, table
 
@@ -71,6 +72,7 @@ def undo(*, import_id: int, dry_run: bool, as_json: bool, language: str | None) 
             if as_json:
                 found = [one._asdict() for one in error.dependencies] if isinstance(error, ImportInUse) else []
                 say_json({"id": import_id, "done": False, "code": error.code, "dependencies": found})
+            load_error_messages()
             raise click.ClickException(own_words(error) or error.message) from error
         if as_json:
             say_json({"id": import_id, "done": not dry_run, "changes": count})

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
+from web import load_error_messages
 from web.cli.choice_options import choice_options_without, question_lines
 from web.cli.language import speaking
 
@@ -159,6 +160,7 @@ def _refusal(error: DomainError) -> click.ClickException:
             lines = [lines[0], *(f"  --choose-indicators {answer}" for answer in answers)]
         click.echo("\n".join(lines), err=True)
     option = f"--{field.replace('_', '-')}: " if field else ""
+    load_error_messages()
     words = error_words(error) if "file_name" in error.facts else error.message
     remedy = f" To supersede it, add --supersedes {earlier}" if earlier else ""
     return click.ClickException(f"{option}{words}{remedy} [{error.code}]")

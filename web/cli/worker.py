@@ -1,4 +1,8 @@
-"""`saanphaen worker`: runs what is due until it is told to stop."""
+"""`saanphaen worker`: runs what is due until it is told to stop.
+
+The worker's parts are listed here and not in the declarations of the areas, because reading those imports all pages.
+The worker creates the application only when a job needs its templates.
+"""
 
 from __future__ import annotations
 

@@ -4,6 +4,5 @@ from __future__ import annotations
 
 from web.findings import above, around, compare, fixes, names, pins, rules, summary, views  # noqa: F401  # add routes
 from web.findings.beside_task import install_panels
-from web.findings.blueprint import blueprint
 
-__all__ = ["blueprint", "install_panels"]
+__all__ = ["install_panels"]

@@ -14,7 +14,7 @@ from werkzeug.wrappers import Response
 from web.core.changes import presentation_of, presents, submit_change, translate_rows, value_kind
 from web.core.composition import Reading, directory, trying
 from web.core.display.change_authors import by_command
-from web.core.error_pages.error_messages import RULES
+from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.error_pages.field_errors import own_words
 from web.core.pagination import offset_page
 from web.imports.importer import Importer
@@ -55,7 +55,7 @@ def confirmation_page(importer: Importer, import_id: int) -> str:
             context = {"waits": waits, "page": page, "rows": translate_rows(trial, page.slice(rows))}
             context["warnings"] = importer.undo_warnings(trial, stored)
         except ImportInUse as error:
-            context = {"refusal": RULES[error.code], "dependencies": dependency_sentences(error)}
+            context = {"refusal": ERROR_MESSAGES[error.code], "dependencies": dependency_sentences(error)}
         except DomainError as error:
             context = {"refusal": own_words(error)}
     return render_template("imports/undo.html", command=command, back=importer.url(import_id), **context)
@@ -79,7 +79,7 @@ def undo_status(read: Reading, stored: StoredImport) -> str:
     if stored.is_preview:
         return ""
     if stored.undo is None:
-        return str(RULES[UndoUnavailable.code])
+        return str(ERROR_MESSAGES[UndoUnavailable.code])
     if stored.state == ImportState.UNDONE:
         who = parse(stored.undo)
         name = (

@@ -30,7 +30,7 @@ from web.core.composition import Reading, directory, reading, transact
 from web.core.diagrams import standing_of, steps_of
 from web.core.display.instance_labels import element_names, stuck_elements
 from web.core.display.stuck_runs import rescue_url
-from web.core.error_pages.error_messages import RULES
+from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.forms.repair_fields import LONGEST_NAME, TypedRepair
 from web.core.pagination import int_cursor
 from web.core.route_guards import requires_role
@@ -103,7 +103,7 @@ def repair(incident_id: int) -> str | tuple[str, int] | Response:
         else:
             known.check(read, typed)
             if not typed.errors and not known.are_free(typed.changes):
-                typed.refuse("name", str(RULES["decided_by_others"]))
+                typed.refuse("name", str(ERROR_MESSAGES["decided_by_others"]))
     typed.check_reason()
     if not typed.errors:
         with reading() as read:

@@ -19,6 +19,5 @@ from web.opinions import (  # noqa: F401  # each adds its pages
     views,
 )
 from web.opinions.beside_task import install_panels
-from web.opinions.blueprint import blueprint
 
-__all__ = ["blueprint", "install_panels"]
+__all__ = ["install_panels"]

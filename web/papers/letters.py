@@ -14,11 +14,11 @@ from werkzeug.wrappers import Response
 from engine import NotAuthorized
 from web.core.composition import Reading, composition, reading, transact
 from web.core.route_guards import signed_in
+from web.core.stored_files import not_as_hashed
 from web.papers.letter_page import KNOWS_ALL, answer_letter, letters_page, my_reader, readable_letters
 from web.papers.page import trouble_words
 from web.papers.reports import ONE_AT_A_TIME
 from web.papers.views import blueprint
-from web.plans.files import not_as_hashed
 from web.plans.page import may_draft, visible_document
 from web.plans.workspace import place_of
 from web.task_forms import FormSchemaError

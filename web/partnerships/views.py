@@ -20,9 +20,9 @@ from web.core.composition import Reading, directory, present_user, reading, tran
 from web.core.http.request_limits import takes_files
 from web.core.pagination import PAGE_SIZE, CursorPage, cursor_page, int_cursor
 from web.core.route_guards import signed_in
+from web.core.stored_files import not_as_hashed, open_stored, send_bytes
 from web.core.users.identity import Capacity
 from web.partnerships import forms, words
-from web.plans.files import not_as_hashed, open_stored, send_bytes
 from web.stakeholders.layout import add_tab, unit_frame
 from web.tasks.other_positions import position_for
 from web.tasks.waiting import waiting_block, waiting_blocks

@@ -2,30 +2,26 @@
 
 from __future__ import annotations
 
-import io
 import json
 from collections.abc import Sequence
 from http import HTTPStatus
-from pathlib import PurePath
 from typing import BinaryIO
 
 import structlog
 from flask import Blueprint, flash, make_response, render_template, request, url_for
 from flask_babel import gettext as _
-from flask_babel import lazy_gettext as _l
 from flask_babel import ngettext
 from flask_login import current_user
-from werkzeug.exceptions import RequestedRangeNotSatisfiable
 from werkzeug.utils import redirect
 from werkzeug.wrappers import Response as AnyResponse
 
 from engine import NotAuthorized, UnitOfWork
 from web.core.composition import composition, reading, transact
-from web.core.error_pages.error_handlers import RETRY_AFTER, ErrorText, error_page
-from web.core.http import downloads
+from web.core.error_pages.error_handlers import RETRY_AFTER
 from web.core.http.request_limits import takes_files
 from web.core.preferences import local_address
 from web.core.route_guards import signed_in
+from web.core.stored_files import not_as_hashed, open_stored, send_bytes
 from web.plans.broken_seals import alarm
 from web.plans.page import build_view, may_draft, render_page, visible_document
 from web.plans.readable import readable_file
@@ -41,13 +37,8 @@ from web.plans.uploads import (
     told_refusal,
 )
 from web.text.names import translated
-from workflows.approvals.models import ApprovalFile
-from workflows.content import sealing
-from workflows.content.errors import SealBroken
 from workflows.files.errors import FileRefused
-from workflows.files.intact import is_intact
-from workflows.files.kinds import KIND_OF_TYPE, PDF
-from workflows.partnerships.models import ProofFile
+from workflows.files.kinds import PDF
 from workflows.plans import commands
 from workflows.plans.access.read_log import ReadingWay, keep_reading
 from workflows.plans.commands import Uploaded, Vacated
@@ -62,20 +53,11 @@ from workflows.plans.schedule.cycles import plan_key
 from workflows.plans.states import WITHHOLDABLE, WRITTEN, FileRole
 
 log = structlog.get_logger("web.plans")
-_DAMAGED = ErrorText(
-    _l("This file is missing from storage or has been altered"),
-    _l("It cannot be downloaded. The plan's other data is not affected."),
-    _l("Ask the operator to restore the file from a backup."),
-)
 files = Blueprint("files", __name__)
 files.add_app_template_global(kinds_in_words)
 files.add_app_template_global(largest_file)
 files.record_once(lambda state: state.app.jinja_env.globals.update(withholdable=WITHHOLDABLE))
 files.add_app_template_global(accepted_endings)
-PDF_POLICY = "default-src 'none'; object-src 'self'; style-src 'unsafe-inline'; frame-ancestors 'none'"
-"""For a PDF that the browser shows by itself: its viewer is an object in a page of the browser's own, so no sandbox."""
-SAVED_POLICY = "default-src 'none'; frame-ancestors 'none'; sandbox"
-"""For what is saved: should a browser show it all the same, nothing of it runs."""
 
 
 @files.post("/<cycle>/<unit>/files")
@@ -168,12 +150,6 @@ def damaged(file: PlanFile | ReturnFile) -> AnyResponse:
     return not_as_hashed(file.sha256)
 
 
-def not_as_hashed(sha256: str) -> AnyResponse:
-    """Answer the same of any bytes that are kept."""
-    log.error("stored_file_damaged", sha256=sha256)
-    return error_page(HTTPStatus.CONFLICT, _DAMAGED)
-
-
 def answer_file(file: PlanFile | ReturnFile) -> AnyResponse:
     """Answer the bytes of a file to somebody who may read it."""
     opened = open_stored(file)
@@ -193,27 +169,6 @@ def answer_bytes(file: PlanFile | ReturnFile, bytes_of: BinaryIO, size: int) -> 
         bytes_of.close()
         raise
     return send_bytes(file, bytes_of, size, name=name, shown=shown)
-
-
-def send_bytes(
-    file: PlanFile | ReturnFile | ApprovalFile | ProofFile, bytes_of: BinaryIO, size: int, *, name: str, shown: bool
-) -> AnyResponse:
-    """Answer such bytes under a name, whole or the part that is asked for."""
-    media_type, sha256 = file.media_type, file.sha256
-    suffix = KIND_OF_TYPE[media_type].ending if media_type in KIND_OF_TYPE else PurePath(name).suffix
-    answer = downloads.download(bytes_of, name, media_type, ascii_name=f"file-{file.id}{suffix}", inline=shown)
-    answer.set_etag(sha256)
-    answer.content_length = size
-    answer.headers["Content-Security-Policy"] = PDF_POLICY if shown else SAVED_POLICY
-    # A reader of PDF asks for pages out of order, and a line that broke goes on where it was.
-    try:
-        answer.make_conditional(request.environ, accept_ranges=True, complete_length=size)
-    except RequestedRangeNotSatisfiable:
-        answer.close()
-        raise
-    if request.method == "HEAD" or answer.status_code == HTTPStatus.NOT_MODIFIED:
-        answer.close()  # nobody will read to its end what is not sent
-    return answer
 
 
 @files.post("/<cycle>/<unit>/files/<int:file_id>/remove")
@@ -240,19 +195,6 @@ def remove(cycle: str, unit: str, file_id: int) -> AnyResponse:
         of_draft = _("“%(name)s” was removed from the draft.", name=name)
         flash(_("“%(name)s” was removed from the plan.", name=name) if of_the_plan else of_draft, "done")
     return redirect(_back(key), code=303)
-
-
-def open_stored(file: PlanFile | ReturnFile | ApprovalFile | ProofFile) -> tuple[BinaryIO, int] | None:
-    """Return the bytes of a file and how many they are; None where they are not those that its hash names."""
-    if isinstance(file, PlanFile) and file.role in WRITTEN:
-        try:
-            with reading() as read:
-                written = sealing.bytes_of(read.session, file)
-        except SealBroken:
-            return None
-        return io.BytesIO(written), len(written)
-    store = composition().files
-    return (store.open(file.sha256), file.size) if is_intact(store, file.sha256) else None
 
 
 def write_down(file: PlanFile | ReturnFile, way: ReadingWay, *, goes_on: bool) -> None:

@@ -11,7 +11,7 @@ from werkzeug.wrappers import Response
 
 from web.core.composition import composition
 from web.core.http.downloads import download
-from web.plans.files import not_as_hashed
+from web.core.stored_files import not_as_hashed
 from workflows.content.annual.requests import evidence_files
 from workflows.content.errors import SealBroken
 from workflows.content.image_uses import hashes_in

@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
-from dataclasses import dataclass
 from decimal import Decimal
 
 from flask import url_for
 from flask_login import current_user
 
 from web.core.composition import Reading
+from web.data.uses import MeasureUse
 from web.plans.content_words import name_of
 from web.plans.page import visible
 from web.plans.readable import readable_among
@@ -25,21 +25,6 @@ from workflows.data.queries.series import leading_series, parts_named
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.states import EditionState
-
-
-@dataclass(frozen=True, slots=True)
-class MeasureUse:
-    """An indicator in the newest readable edition of a plan."""
-
-    plan_title: str
-    indicator: str
-    url: str
-    is_draft: bool
-    edition: int
-    series_id: int | None
-    targets: dict[int, Decimal]  # by fiscal year
-    baseline: Decimal | None
-    baseline_year: int | None
 
 
 def measure_uses(read: Reading, measure: Measure) -> list[MeasureUse]:

@@ -12,7 +12,7 @@ from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, directory, reading, transact
-from web.core.error_pages.error_messages import RULES
+from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.pagination import CursorPage, int_cursor
 from web.core.route_guards import requires_role
 from web.processes.blueprint import blueprint
@@ -82,7 +82,7 @@ def _error(row: Row) -> str:
     try:
         custom.check_translation(row.source, row.english)
     except DomainError as error:
-        return str(RULES[error.code])
+        return str(ERROR_MESSAGES[error.code])
     return ""
 
 

@@ -14,7 +14,6 @@ from web.projects import (  # noqa: F401  # each adds its pages
     text,
     views,
 )
-from web.projects.blueprint import blueprint, sealed
 from web.projects.offer_panels import install_panels
 
-__all__ = ["blueprint", "install_panels", "sealed"]
+__all__ = ["install_panels"]

@@ -11,7 +11,8 @@ from flask_login import current_user
 
 from engine import NotAuthorized
 from web.core.composition import Reading, reading_at_hand
-from web.plans.files import open_stored, write_down
+from web.core.stored_files import open_stored
+from web.plans.files import write_down
 from web.plans.workspace import place_of
 from web.projects.blueprint import blueprint
 from web.projects.space import plan_for_lists

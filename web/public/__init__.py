@@ -16,7 +16,4 @@ from web.public import (  # noqa: F401 (they add their pages)
     survey,
     views,
 )
-from web.public.blueprint import blueprint
 from web.public.invitation import views as invitation_views  # noqa: F401
-
-__all__ = ["blueprint"]

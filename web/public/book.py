@@ -7,7 +7,8 @@ from werkzeug.wrappers import Response
 
 from web.core.composition import reading
 from web.core.route_guards import public
-from web.plans.files import damaged, open_stored, send_bytes
+from web.core.stored_files import open_stored, send_bytes
+from web.plans.files import damaged
 from web.public.blueprint import PLAN, blueprint
 from workflows.files.kinds import KIND_OF_TYPE
 from workflows.opinions import public as seen

@@ -14,6 +14,7 @@ from flask_login import current_user
 from werkzeug.exceptions import HTTPException
 
 from engine import NotAuthorized, NotFound
+from web.core.access_expectations import expected_routes, routes_by_key
 from web.core.error_pages.error_handlers import COMES_BACK, PROBLEM, TEXTS, WHY_SIGNED_OUT, ErrorText, error_page
 from web.core.error_pages.field_errors import refusal_of
 from web.core.error_pages.other_positions import fitting_positions, refused_page
@@ -23,7 +24,6 @@ from web.core.http.subrequests import inner_request
 from web.core.route_guards import Kind, access_of
 from web.refused.most_sent import most_sent
 from web.refused.refilling import WayOn, refilled
-from web.rights.table import routes_by_key
 from workflows.errors import DomainError
 
 log = structlog.get_logger("web")
@@ -105,7 +105,7 @@ def _upwards() -> Iterator[str]:
 def _is_read(address: str) -> bool:
     """Tell whether an address is one for reading, and that leaves no trace."""
     with inner_request(address):
-        route = routes_by_key().get(("GET", request.endpoint or ""))
+        route = routes_by_key(expected_routes()).get(("GET", request.endpoint or ""))
     return route is not None and route.trace is None
 
 

@@ -9,8 +9,8 @@ from itertools import groupby
 from flask import current_app
 from flask_babel import LazyString
 
+from web.core.access_expectations import expected_routes
 from web.core.access_terms import ANONYMOUS, EVERYBODY, Answer, Line, Route
-from web.rights.table import ROUTES
 from web.rights.words import ANSWERS, HEADINGS, THINGS, who_words
 
 METHODS = ("GET", "POST", "PUT", "PATCH", "DELETE")
@@ -63,11 +63,16 @@ def addresses() -> dict[tuple[str, str], str]:
     }
 
 
+def sorted_by_heading(routes: Sequence[Route]) -> tuple[Route, ...]:
+    """Return the routes in the order of the page's headings."""
+    return tuple(route for heading in HEADINGS for route in routes if route.heading == heading)
+
+
 def rooms(places: Mapping[tuple[str, str], str], who: str) -> list[Room]:
     """Return the table by room; with `who` only what that standing is answered."""
     return [
         Room(code, HEADINGS[code], [_page(route, places, who) for route in inside])
-        for code, inside in groupby(ROUTES, lambda route: route.heading)
+        for code, inside in groupby(sorted_by_heading(expected_routes()), lambda route: route.heading)
     ]
 
 

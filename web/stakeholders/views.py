@@ -31,7 +31,6 @@ blueprint.record_once(lambda state: state.app.jinja_env.globals.update(stakehold
 forms.add_routes(blueprint)
 imports.add_routes(blueprint)
 invitees.add_routes(blueprint)
-install_panels: Final = invitees.install_panels
 add_tab("stakeholders.register", _l("Stakeholders"), 10)
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from web.surveys import editing, exports, imports, invitees, views  # noqa: F401 (they add their pages)
-from web.surveys.blueprint import blueprint
 from web.surveys.task_page import install_panels
 
-__all__ = ["blueprint", "install_panels"]
+__all__ = ["install_panels"]

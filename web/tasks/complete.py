@@ -27,6 +27,7 @@ from engine import (
 from web.core.composition import Reading, composition, present_user, reading, unit_of_work
 from web.core.confirm_effects import NotShown
 from web.core.error_pages.error_handlers import status_of
+from web.core.error_pages.field_errors import UNFIT
 from web.core.forms.confirm_questions import GO_BACK, Questions, read_answers
 from web.core.http.request_limits import takes_long_form
 from web.core.kept_pages import keep_page
@@ -51,7 +52,7 @@ from web.tasks.page import (
     build_page,
     read_form,
 )
-from web.tasks.refusals import UNFIT, mark_refusal
+from web.tasks.refusals import mark_refusal
 from web.tasks.views import blueprint
 from web.tasks.way_back import back_sent, to_task
 from web.text import labels

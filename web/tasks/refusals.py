@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 from http import HTTPStatus
-from typing import Final
 
 from flask_babel import gettext as _
 from flask_babel import ngettext
 
-from engine import EngineError, ExpressionError, InvalidArgument, InvalidVariables, LimitExceeded
+from engine import EngineError, LimitExceeded
 from web.core.error_pages.error_handlers import TEXTS, status_of
 from web.core.error_pages.field_errors import fields_of, own_words
 from web.core.forms.page_forms import mark
@@ -25,9 +24,6 @@ from workflows.plans.editions.duplicate_files import NamedTwice
 from workflows.plans.editions.required_files import Demand, EnclosuresMissing
 from workflows.plans.errors import EditionCannotAnswer, PlanNotFound, ReasonRequired
 from workflows.plans.handover.shown_content import Difference, ShownChanged
-
-UNFIT: Final = (ExpressionError, InvalidArgument, InvalidVariables, LimitExceeded)
-"""What the engine says of answers that it cannot take."""
 
 
 def mark_refusal(refused: DomainError | EngineError, form: BoundForm | None) -> list[str]:

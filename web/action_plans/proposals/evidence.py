@@ -14,7 +14,7 @@ from web.action_plans.proposals.loading import blueprint, known_plan, proposals_
 from web.core.composition import Reading, composition, reading, reading_at_hand
 from web.core.http.downloads import download
 from web.core.route_guards import signed_in
-from web.plans.files import SAVED_POLICY, not_as_hashed
+from web.core.stored_files import SAVED_POLICY, not_as_hashed
 from web.plans.page import visible
 from web.plans.readable import readable_contents
 from workflows.content.annual.requests import evidence_files

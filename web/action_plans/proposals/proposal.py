@@ -14,7 +14,7 @@ from engine import UnitOfWork
 from web.action_plans.proposals.forms import Form, changed_fields, ministries_in
 from web.action_plans.proposals.loading import blueprint, key_to_write, proposals_of
 from web.core.composition import composition, reading, transact
-from web.core.error_pages.error_messages import RULES
+from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.http.request_limits import takes_files
 from web.core.route_guards import signed_in
 from web.findings.shown import waiting_in
@@ -53,9 +53,9 @@ def save(document_id: int, uid: str) -> Response | tuple[str, int]:
     try:
         _save_with_evidence(form, key, project, edit)
     except editing.AdministrationToMinistry as error:
-        form.refuse("ministry", str(RULES[error.code]))
+        form.refuse("ministry", str(ERROR_MESSAGES[error.code]))
     except editing.TooMuchEvidence as error:
-        form.refuse("evidence", str(RULES[error.code]))
+        form.refuse("evidence", str(ERROR_MESSAGES[error.code]))
     except FileRefused as error:
         form.refuse("evidence", told_refusal(error, ""))
     if form.errors:

@@ -12,9 +12,9 @@ from flask_babel import gettext as _
 from flask_wtf.csrf import CSRFError
 from werkzeug.exceptions import RequestEntityTooLarge
 
-from engine import EngineError
+from engine import EngineError, ExpressionError, InvalidArgument, InvalidVariables, LimitExceeded
 from web.core.error_pages.error_handlers import CSRF_TEXT, TEXTS, too_large
-from web.core.error_pages.error_messages import RULES
+from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.forms.form_dates import told_notice
 from web.core.forms.page_forms import last_administrator_words
 from web.text.formatting import long_date
@@ -26,6 +26,8 @@ from workflows.errors import DomainError
 from workflows.imports.undo import ImportInUse
 from workflows.plans.values import as_day
 
+UNFIT: Final = (ExpressionError, InvalidArgument, InvalidVariables, LimitExceeded)
+"""The errors that the engine raises for answers that it cannot accept."""
 _REASON: Final = ("comment", "answers", "outcomes", "reason", "note")
 _FIELDS: Final[Mapping[str, tuple[str, ...]]] = {
     "notice_too_short": ("meeting_date",),
@@ -86,7 +88,7 @@ def own_words(refused: DomainError | EngineError) -> str:
         )
         return str(counted)
     if isinstance(refused, ImportInUse):
-        return " ".join([str(RULES[refused.code]), *dependency_sentences(refused)])
+        return " ".join([str(ERROR_MESSAGES[refused.code]), *dependency_sentences(refused)])
     if refused.code == "administrator_needed":
         return last_administrator_words()
     if refused.code == "not_the_ending_body":
@@ -97,7 +99,7 @@ def own_words(refused: DomainError | EngineError) -> str:
             body=label(BODIES, body),
         )
         return closed_up(told, body)
-    rule, limit = str(RULES.get(refused.code, "")), refused.facts.get("limit")
+    rule, limit = str(ERROR_MESSAGES.get(refused.code, "")), refused.facts.get("limit")
     if "missing_step" in refused.facts:
         rule = rule.replace("%(step)s", translated(str(refused.facts["missing_step"])))
     if refused.code == "data_period_mismatch" and "nearest" in refused.facts:

@@ -12,7 +12,7 @@ from sqlalchemy import select
 from web.core.changes import value_kind
 from web.core.composition import Reading
 from web.data import words
-from web.plans.measure_uses import citing_uses
+from web.data.uses import citing_uses
 from workflows.data.models import Measure, Series, Value, is_current
 from workflows.data.releases.queries import count_releases, list_releases, released_values
 from workflows.imports.models import StoredImport

@@ -16,7 +16,7 @@ from web.core.pagination import int_cursor
 from web.data import words
 from web.data.pages import sentences
 from web.data.pages.selection import area_options, selected_period, series_options
-from web.plans.measure_uses import MeasureUse
+from web.data.uses import MeasureUse
 from workflows.charts import BarChart
 from workflows.data.errors import MeasureNotFound
 from workflows.data.models import Batch, Measure, Series

@@ -18,7 +18,7 @@ from web.data.pages import sentences
 from web.data.pages.exports import measure_sheet, series_sheet
 from web.data.pages.indicator import series_context
 from web.data.pages.selection import selected_period, selected_series, series_options
-from web.plans.measure_uses import measure_uses
+from web.data.uses import measure_uses
 from workflows.calendar import day_of
 from workflows.data.decisions import open_disagreements
 from workflows.data.expiry import is_expired

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from web.core.composition import transact
 from web.core.confirm_effects import sent_again
-from web.core.error_pages.error_messages import RULES
+from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.forms.page_forms import add_error
 from web.core.pagination import Page, offset_page
 from web.data.releases import words
@@ -42,13 +42,13 @@ class Submission:
         try:
             proposal, preview = propose(session, measure, typed[field], typed.get(f"unit{suffix}", ""), terms)
         except (InvalidField, MeasureExists, NothingToRelease, ReleaseTooLarge) as error:
-            add_error(self._form, field, f"{measure.name}: {RULES[error.code]}")
+            add_error(self._form, field, f"{measure.name}: {ERROR_MESSAGES[error.code]}")
             return
         if (
             self._proposals.setdefault((measure.catalogue, name_key(proposal.name, proposal.unit)), proposal)
             != proposal
         ):
-            add_error(self._form, field, str(RULES[MeasureExists.code]))
+            add_error(self._form, field, str(ERROR_MESSAGES[MeasureExists.code]))
         page = offset_page(f"page{suffix}", len(preview.values), values=request.form)
         self._previews.append((replace(preview, values=page.slice(preview.values)), page))
         # The confirmation carries the derived terms, so that sending it twice gives the same release.

@@ -16,7 +16,7 @@ from engine import TaskFilter
 from web.budget.layout import YearFrame, add_project_section, current_access
 from web.core.composition import Reading, composition, directory, reading, unit_of_work
 from web.core.cpu_slots import computing
-from web.core.error_pages.error_messages import RULES
+from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.forms.page_forms import add_error
 from web.core.http.request_limits import takes_files
 from web.core.pagination import cursor_page, int_cursor
@@ -72,7 +72,7 @@ def record(year_id: int, project_id: int) -> Response | tuple[str, int]:
                 visit_id = commands.record_visit(uow, year_id, project_id, forms.new_visit(bound))
                 return _saved(year_id, visit_id, _("The visit is saved."))
         except CheckNotOpen as error:
-            add_error(bound, "verdict", str(RULES[error.code]))
+            add_error(bound, "verdict", str(ERROR_MESSAGES[error.code]))
     with reading() as read:
         return _render("form", commands.site_of(read.session, year_id, project_id, site.access), bound=bound), 422
 
@@ -96,7 +96,7 @@ def correct(year_id: int, visit_id: int) -> Response | tuple[str, int]:
                 commands.correct_visit(uow, year_id, visit_id, forms.new_visit(bound))
                 return _saved(year_id, visit_id, _("The visit is saved."))
         except CheckNotOpen as error:
-            add_error(bound, "verdict", str(RULES[error.code]))
+            add_error(bound, "verdict", str(ERROR_MESSAGES[error.code]))
     return _correction(year_id, visit_id, bound), 422
 
 

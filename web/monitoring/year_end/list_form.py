@@ -5,7 +5,7 @@ from __future__ import annotations
 from flask import request
 from flask_babel import gettext as _
 
-from web.core.error_pages.error_messages import RULES
+from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.task_forms import FormError
 from web.text.lists import baht
 from workflows.budget.writing import MAX_SATANG, checked_text
@@ -42,7 +42,7 @@ class ListForm:
         """Put an error at its row, if it names one."""
         if "activity_id" in error.facts:
             name = f"reason-{error.facts['activity_id'] or 0}"
-        self.problems[name] = str(RULES[error.code])
+        self.problems[name] = str(ERROR_MESSAGES[error.code])
 
     def _read(self, row: Row) -> None:
         key = row.key or 0

@@ -33,7 +33,7 @@ from engine import (
 )
 from web.core.composition import Reading, reading, transact
 from web.core.display.instance_labels import element_names, picked_names
-from web.core.error_pages.error_messages import RULES
+from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.forms.repair_fields import reason_problem
 from web.core.http.double_submit import key_of
 from web.core.route_guards import requires_role
@@ -148,7 +148,7 @@ def undo_migration(instance_id: str) -> Response:
         transact(lambda uow: uow.migrations.undo(instance_id))
         flash(_("The case is back in the previous version, with all its dates."), "done")
     except VersionGetsStuck as error:
-        flash(str(RULES[error.code]), "late")
+        flash(str(ERROR_MESSAGES[error.code]), "late")
     except StateConflict:
         flash(_("The case has moved on since, or is back already: nothing was changed."), "late")
     return redirect(url_for("processes.instance", instance_id=instance_id), code=303)

@@ -11,7 +11,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from engine import Obstacle, ObstacleCode, RepairAct, RepairPlan
-from web.core.error_pages.error_messages import RULES
+from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.text.areas import area_name
 from web.text.formatting import short_date
 from web.text.labels import label
@@ -103,7 +103,7 @@ def obstacle_words(obstacle: Obstacle, names: Names) -> str:
     """Return why a repair cannot be done, and what can be done instead."""
     element = obstacle.element_id or obstacle.to
     if refusal := _OF_THE_GATE.get(obstacle.message.partition(":")[0]):
-        return str(RULES[refusal])
+        return str(ERROR_MESSAGES[refusal])
     return str(OBSTACLES[obstacle.code]) % {"step": names.get(element, element)}
 
 

@@ -10,7 +10,7 @@ from werkzeug import Response
 
 from engine import SYSTEM
 from web.core.composition import composition, reading, transact
-from web.core.error_pages.error_messages import RULES
+from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.extensions import csrf
 from web.core.qr_codes import picture_of
 from web.core.route_guards import public
@@ -62,7 +62,7 @@ def answer_invitation(code: str) -> Response:
     except MeetingClosed:
         return _page(code, form, HTTPStatus.CONFLICT)
     except (InvalidEntry, TooManyComments) as error:
-        form.errors[str(error.facts["field"])] = str(RULES[error.code])
+        form.errors[str(error.facts["field"])] = str(ERROR_MESSAGES[error.code])
     return _page(code, form, HTTPStatus.UNPROCESSABLE_ENTITY)
 
 

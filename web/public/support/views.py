@@ -15,7 +15,7 @@ from werkzeug import Response
 from engine import SYSTEM, UnitOfWork
 from web.accounts.throttle import network_of
 from web.core.composition import composition, reading, transact
-from web.core.error_pages.error_messages import RULES
+from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.extensions import csrf
 from web.core.route_guards import public
 from web.public.blueprint import blueprint, personal, shared
@@ -72,7 +72,7 @@ def offer_support(unit: str, about: str) -> Response:
             sent = transact(lambda uow: _store(uow, values), actor=SYSTEM)
             return redirect(url_for("public.support_project", unit=unit, about=about, sent=sent), HTTPStatus.SEE_OTHER)
         except TooManyOffers as error:
-            form.errors["text"] = str(RULES[error.code])
+            form.errors["text"] = str(ERROR_MESSAGES[error.code])
     return personal(_page(unit, about, form), HTTPStatus.UNPROCESSABLE_ENTITY)
 
 
@@ -103,7 +103,7 @@ def _answers(form: Form) -> dict[str, str | int]:
         form.errors["text"] = _("Describe what you can offer.")
     amount = typed_money(typed or "0") if len(typed) <= _LONGEST_LINE else None
     if amount is None or not 0 <= amount <= MAX_SATANG:
-        form.errors["amount"] = str(RULES[InvalidAmount.code])
+        form.errors["amount"] = str(ERROR_MESSAGES[InvalidAmount.code])
     return {"organisation": organisation, "contact": contact, "text": text, "amount": amount or 0}
 
 

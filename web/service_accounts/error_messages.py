@@ -1,4 +1,4 @@
-"""The messages for errors in what other systems submit."""
+"""The messages for the error codes of what other systems submit."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-SUBMISSION_RULES: Final = {
+MESSAGES: Final = {
     "invalid_submission": _l("The submission no longer fits the records. Ask the sender for a new one."),
     "submission_key_reused": _l("This key was used for another submission. Use a new key."),
     "too_many_submissions": _l("Too many submissions are waiting. Confirm or return them first."),

@@ -1,4 +1,4 @@
-"""The messages for refused commands on partnerships."""
+"""The messages for the error codes of partnerships."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-PARTNERSHIP_RULES: Final = {
+MESSAGES: Final = {
     "partnership_changed": _l(
         "This partnership or offer has changed. Check its page, and open the form again from there."
     ),

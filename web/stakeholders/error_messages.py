@@ -6,7 +6,7 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-STAKEHOLDER_RULES: Final = {
+MESSAGES: Final = {
     "invitees_fixed": _l(
         "The invitees can be chosen only while the meeting is being planned. Check the plan's status."
     ),

@@ -6,7 +6,7 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-INVITATION_RULES: Final = {
+MESSAGES: Final = {
     "invitation_meeting_closed": _l(
         "This meeting is recorded or has ended. To correct its attendance, reopen the task for the minutes."
     ),

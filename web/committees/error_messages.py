@@ -1,4 +1,4 @@
-"""The messages for refused commands of committees."""
+"""The messages for the error codes of committee meetings."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-MEETING_RULES: Final = {
+MESSAGES: Final = {
     "meeting_not_found": _l("This meeting or item does not exist. Open the list of meetings."),
     "meeting_entry_invalid": _l("This entry is missing, too long or not allowed. Correct it."),
     "meeting_seats_invalid": _l("A committee needs 3 to 200 seats. Enter one per line, in at most 300 characters."),

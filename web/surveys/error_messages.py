@@ -6,7 +6,7 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-SURVEY_RULES: Final = {
+MESSAGES: Final = {
     "survey_changed": _l("Someone else has changed this survey. Check it and save again."),
     "survey_settings_invalid": _l(
         "Enter a title of up to 200 characters, a note of up to 2,000, and a smallest group from 3 to 100."

@@ -1,0 +1,19 @@
+"""What the areas of the web application declare, for tests that need it before an application exists."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from web import installed_areas
+from web.core import access_expectations
+from web.core.access_terms import Route
+from web.core.web_area import declared_places, declared_routes
+from web.rights.page import sorted_by_heading
+
+PLACES: Final = declared_places(installed_areas())
+ROUTES: Final = sorted_by_heading(declared_routes(installed_areas()))
+
+
+def routes_by_key() -> dict[tuple[str, str], Route]:
+    """Return all access expectations by method and endpoint."""
+    return access_expectations.routes_by_key(ROUTES)

@@ -1,0 +1,1 @@
+"""The declarations of what each area contributes to the web application."""

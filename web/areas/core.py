@@ -1,0 +1,31 @@
+"""Declares the pages and request handling that all areas share to the web application."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from web.core.access import ROUTES as CORE_ACCESS
+from web.core.changes import register as install_changes
+from web.core.confirm_effects import register as install_confirm_effects
+from web.core.display.signers import register as install_signers
+from web.core.forms.confirm_questions import register as install_confirm_questions
+from web.core.navigation import blueprint as navigation_blueprint
+from web.core.people_picker import blueprint as people_picker_blueprint
+from web.core.preferences import install_preferences
+from web.core.web_area import Ordered, WebArea
+from web.help import blueprint as help_blueprint
+from web.help.access import ROUTES as HELP_ACCESS
+from web.refused import register as install_form_redisplay
+
+AREA: Final = WebArea(
+    blueprints=(navigation_blueprint, people_picker_blueprint, help_blueprint),
+    access=(Ordered(CORE_ACCESS, order=10), Ordered(HELP_ACCESS, order=310)),
+    set_up=(
+        install_preferences,
+        install_changes,
+        install_signers,
+        install_confirm_effects,
+        install_confirm_questions,
+        install_form_redisplay,
+    ),
+)

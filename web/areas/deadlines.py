@@ -1,0 +1,77 @@
+"""Declares due dates, escalation, holidays and analytics to the web application."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.analytics import blueprint as analytics_blueprint
+from web.analytics.access import ROUTES as ANALYTICS_ACCESS
+from web.clocks import blueprint as due_dates_blueprint
+from web.clocks.access import ROUTES as DUE_DATES_ACCESS
+from web.core.navigation import DATES, PLANNING, Place
+from web.core.web_area import Ordered, WebArea
+from web.deadlines import blueprint as deadlines_blueprint
+from web.deadlines.access import ROUTES as DEADLINES_ACCESS
+from web.deadlines.error_messages import MESSAGES as DEADLINES_MESSAGES
+from web.holidays import blueprint as holidays_blueprint
+from web.holidays.access import ROUTES as HOLIDAYS_ACCESS
+from web.ladders import blueprint as escalation_blueprint
+from web.ladders.access import ROUTES as ESCALATION_ACCESS
+
+AREA: Final = WebArea(
+    blueprints=(
+        deadlines_blueprint,
+        due_dates_blueprint,
+        escalation_blueprint,
+        holidays_blueprint,
+        analytics_blueprint,
+    ),
+    access=(
+        Ordered(DUE_DATES_ACCESS, order=90),
+        Ordered(DEADLINES_ACCESS, order=100),
+        Ordered(HOLIDAYS_ACCESS, order=520),
+        Ordered(ESCALATION_ACCESS, order=540),
+        Ordered(ANALYTICS_ACCESS, order=630),
+    ),
+    navigation=(
+        Place(
+            endpoint="deadlines.index",
+            label=_l("Deadlines"),
+            icon="calendar-check",
+            key="KeyT",
+            about=_l("What is late, why, and what may become late"),
+            group=PLANNING,
+            order=80,
+        ),
+        Place(
+            endpoint="analytics.index",
+            label=_l("Slow steps"),
+            icon="graph-up",
+            key="KeyZ",
+            about=_l("See which steps take the longest"),
+            group=PLANNING,
+            order=90,
+        ),
+        Place(
+            endpoint="holidays.index",
+            label=_l("Holidays"),
+            icon="calendar-event",
+            key="KeyH",
+            about=_l("Manage the holidays used to calculate due dates"),
+            group=PLANNING,
+            order=130,
+        ),
+        Place(
+            endpoint="ladders.index",
+            label=_l("Escalation policy"),
+            icon="megaphone",
+            key="KeyE",
+            about=_l("Who is notified before and after a due date"),
+            group=DATES,
+            order=230,
+        ),
+    ),
+    error_messages=(DEADLINES_MESSAGES,),
+)

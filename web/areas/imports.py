@@ -1,0 +1,16 @@
+"""Declares the shared import flow to the web application."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from web.core.web_area import Ordered, WebArea
+from web.imports.access import ROUTES as IMPORTS_ACCESS
+from web.imports.error_messages import MESSAGES as IMPORTS_MESSAGES
+from web.imports.views import blueprint as imports_blueprint
+
+AREA: Final = WebArea(
+    blueprints=(imports_blueprint,),
+    access=(Ordered(IMPORTS_ACCESS, order=530),),
+    error_messages=(IMPORTS_MESSAGES,),
+)

@@ -1,0 +1,62 @@
+"""Declares accounts, staffing and two-person approval to the web application."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.accounts import BLUEPRINTS as ACCOUNTS_BLUEPRINTS
+from web.accounts import install_accounts
+from web.accounts.access import ROUTES as ACCOUNTS_ACCESS
+from web.approvals import blueprint as approvals_blueprint
+from web.approvals.access import ROUTES as APPROVALS_ACCESS
+from web.approvals.error_messages import MESSAGES as APPROVALS_MESSAGES
+from web.core.navigation import PEOPLE, Place
+from web.core.web_area import Ordered, WebArea
+from web.staffing import blueprint as staffing_blueprint
+from web.staffing.access import ROUTES as STAFFING_ACCESS
+from web.staffing.error_messages import MESSAGES as ORGANIZATION_MESSAGES
+from web.substitutes import blueprint as substitutes_blueprint
+from web.substitutes.access import ROUTES as SUBSTITUTES_ACCESS
+
+AREA: Final = WebArea(
+    blueprints=(*ACCOUNTS_BLUEPRINTS, staffing_blueprint, substitutes_blueprint, approvals_blueprint),
+    access=(
+        Ordered(ACCOUNTS_ACCESS, order=20),
+        Ordered(APPROVALS_ACCESS, order=110),
+        Ordered(STAFFING_ACCESS, order=600),
+        Ordered(SUBSTITUTES_ACCESS, order=610),
+    ),
+    navigation=(
+        Place(
+            endpoint="staffing.offices",
+            label=_l("Offices and people"),
+            icon="people",
+            key="KeyO",
+            about=_l("Who works where, who holds which position, and who acts in it"),
+            group=PEOPLE,
+            order=240,
+        ),
+        Place(
+            endpoint="substitutes.index",
+            label=_l("Who may act for whom"),
+            icon="person-check",
+            key="KeyW",
+            about=_l("Who may be named in acting orders and for absences"),
+            group=PEOPLE,
+            order=250,
+        ),
+        Place(
+            endpoint="users.index",
+            label=_l("Accounts"),
+            icon="people",
+            key="KeyU",
+            about=_l("Accounts, sessions and two-factor authentication"),
+            group=PEOPLE,
+            order=280,
+        ),
+    ),
+    error_messages=(APPROVALS_MESSAGES, ORGANIZATION_MESSAGES),
+    set_up=(install_accounts,),
+)

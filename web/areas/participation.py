@@ -1,0 +1,89 @@
+"""Declares consultations, surveys, committees and partnerships to the web application."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.committees.access import ROUTES as COMMITTEES_ACCESS
+from web.committees.error_messages import MESSAGES as COMMITTEES_MESSAGES
+from web.committees.page import install_panels as install_committees_panels
+from web.committees.views import blueprint as committees_blueprint
+from web.core.navigation import PLANNING, Place
+from web.core.web_area import Ordered, WebArea
+from web.invitations import blueprint as invitations_blueprint
+from web.invitations import install_panels as install_invitations_panels
+from web.invitations.access import ROUTES as INVITATIONS_ACCESS
+from web.invitations.error_messages import MESSAGES as INVITATIONS_MESSAGES
+from web.opinions import install_panels as install_opinions_panels
+from web.opinions.access import ROUTES as OPINIONS_ACCESS
+from web.opinions.blueprint import blueprint as opinions_blueprint
+from web.opinions.error_messages import MESSAGES as OPINIONS_MESSAGES
+from web.partnerships.access import ROUTES as PARTNERSHIPS_ACCESS
+from web.partnerships.error_messages import MESSAGES as PARTNERSHIPS_MESSAGES
+from web.partnerships.panels import install_panels as install_partnerships_panels
+from web.partnerships.views import blueprint as partnerships_blueprint
+from web.stakeholders.access import ROUTES as STAKEHOLDERS_ACCESS
+from web.stakeholders.error_messages import MESSAGES as STAKEHOLDERS_MESSAGES
+from web.stakeholders.invitees import install_panels as install_stakeholders_panels
+from web.stakeholders.views import blueprint as stakeholders_blueprint
+from web.surveys import install_panels as install_surveys_panels
+from web.surveys.access import ROUTES as SURVEYS_ACCESS
+from web.surveys.blueprint import blueprint as surveys_blueprint
+from web.surveys.error_messages import MESSAGES as SURVEYS_MESSAGES
+
+AREA: Final = WebArea(
+    blueprints=(
+        opinions_blueprint,
+        stakeholders_blueprint,
+        invitations_blueprint,
+        surveys_blueprint,
+        committees_blueprint,
+        partnerships_blueprint,
+    ),
+    access=(
+        Ordered(OPINIONS_ACCESS, order=330),
+        Ordered(PARTNERSHIPS_ACCESS, order=360),
+        Ordered(COMMITTEES_ACCESS, order=370),
+        Ordered(STAKEHOLDERS_ACCESS, order=390),
+        Ordered(INVITATIONS_ACCESS, order=400),
+        Ordered(SURVEYS_ACCESS, order=410),
+    ),
+    navigation=(
+        Place(
+            endpoint="stakeholders.index",
+            label=_l("Participation"),
+            icon="people",
+            key="",
+            about=_l("Stakeholders, invitations, surveys, meetings and partnerships"),
+            group=PLANNING,
+            order=100,
+        ),
+        Place(
+            endpoint="opinions.index",
+            label=_l("Consultations"),
+            icon="megaphone",
+            key="KeyY",
+            about=_l("Opinions on drafts, and their answers"),
+            group=PLANNING,
+            order=110,
+        ),
+    ),
+    task_panels=(
+        Ordered(install_invitations_panels, order=10),
+        Ordered(install_surveys_panels, order=20),
+        Ordered(install_stakeholders_panels, order=70),
+        Ordered(install_opinions_panels, order=250),
+        Ordered(install_partnerships_panels, order=260),
+        Ordered(install_committees_panels, order=270),
+    ),
+    error_messages=(
+        OPINIONS_MESSAGES,
+        INVITATIONS_MESSAGES,
+        COMMITTEES_MESSAGES,
+        PARTNERSHIPS_MESSAGES,
+        STAKEHOLDERS_MESSAGES,
+        SURVEYS_MESSAGES,
+    ),
+)

@@ -1,0 +1,182 @@
+"""Declares plans, planning cycles and their content to the web application."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.core.navigation import PLANNING, SYSTEM, Place
+from web.core.panels import Panels
+from web.core.web_area import Ordered, WebArea
+from web.cycles import blueprint as cycles_blueprint
+from web.cycles.access import ROUTES as CYCLES_ACCESS
+from web.cycles.error_messages import MESSAGES as CYCLES_MESSAGES
+from web.data.requests.access import ROUTES as DATA_REQUESTS_ACCESS
+from web.data.requests.error_messages import MESSAGES as DATA_REQUESTS_MESSAGES
+from web.data.requests.task_page import install_panels as install_data_requests_panels
+from web.data.requests.views import blueprint as data_requests_blueprint
+from web.data.uses import citing_uses as citing_uses_hook
+from web.data.uses import measure_uses as measure_uses_hook
+from web.enclosures import blueprint as required_files_blueprint
+from web.enclosures.access import ROUTES as REQUIRED_FILES_ACCESS
+from web.findings import install_panels as install_checks_panels
+from web.findings.access import ROUTES as CHECKS_ACCESS
+from web.findings.blueprint import blueprint as checks_blueprint
+from web.findings.error_messages import MESSAGES as CHECKS_MESSAGES
+from web.paper_records import blueprint as paper_records_blueprint
+from web.paper_records import install_panels as install_paper_records_panels
+from web.paper_records.access import ROUTES as PAPER_RECORDS_ACCESS
+from web.paper_records.error_messages import MESSAGES as PAPER_RECORDS_MESSAGES
+from web.papers import blueprint as documents_blueprint
+from web.papers import install_panels as install_documents_panels
+from web.papers.access import ROUTES as DOCUMENTS_ACCESS
+from web.papers.error_messages import MESSAGES as DOCUMENTS_MESSAGES
+from web.plans.access import ROUTES as PLANS_ACCESS
+from web.plans.agendas import register as register_agendas
+from web.plans.circulars import circular_slots
+from web.plans.covering_letter import covering_letter_slots
+from web.plans.dossiers import dossier_rows, dossier_slots
+from web.plans.error_messages import MESSAGES as PLANS_MESSAGES
+from web.plans.invitation_letter import letter_slots, posting_slots
+from web.plans.measure_uses import citing_uses, measure_uses
+from web.plans.notice import notice_slots
+from web.plans.return_files import attached_slots
+from web.plans.routes import blueprint as plans_blueprint
+from web.plans.task_panels import register as register_task_panels
+from web.plans.texts_for_partners import register as register_texts_for_partners
+from web.projects import install_panels as install_projects_panels
+from web.projects.access import ROUTES as PROJECTS_ACCESS
+from web.projects.blueprint import blueprint as projects_blueprint
+from web.projects.blueprint import sealed as sealed_projects_blueprint
+from web.projects.error_messages import MESSAGES as PROJECTS_MESSAGES
+from web.references import blueprint as references_blueprint
+from web.references.access import ROUTES as REFERENCES_ACCESS
+from web.registration import blueprint as registration_blueprint
+from web.registration.access import ROUTES as REGISTRATION_ACCESS
+from web.registration.error_messages import MESSAGES as REGISTRATION_MESSAGES
+from web.writing import blueprint as writing_blueprint
+from web.writing import install_panels as install_writing_panels
+from web.writing.access import ROUTES as WRITING_ACCESS
+from web.writing.error_messages import MESSAGES as WRITING_MESSAGES
+
+
+def _install_plans_panels(panels: Panels) -> None:
+    """Add what the task page shows about a plan."""
+    register_task_panels(panels)
+    register_agendas(panels)
+    register_texts_for_partners(panels)
+    panels.contribute(dossier_slots, order=6)
+    panels.contribute(circular_slots, order=6)
+    panels.contribute(notice_slots, order=2)
+    panels.contribute(letter_slots, order=2)
+    panels.contribute(posting_slots, order=2)
+    panels.contribute(attached_slots, order=9)
+    panels.contribute(covering_letter_slots, order=9)
+    panels.add_row_notes(dossier_rows)
+
+
+AREA: Final = WebArea(
+    blueprints=(
+        plans_blueprint,
+        cycles_blueprint,
+        writing_blueprint,
+        projects_blueprint,
+        sealed_projects_blueprint,
+        checks_blueprint,
+        documents_blueprint,
+        required_files_blueprint,
+        data_requests_blueprint,
+        references_blueprint,
+        registration_blueprint,
+        paper_records_blueprint,
+    ),
+    access=(
+        Ordered(PLANS_ACCESS, order=40),
+        Ordered(WRITING_ACCESS, order=50),
+        Ordered(CYCLES_ACCESS, order=60),
+        Ordered(DATA_REQUESTS_ACCESS, order=130),
+        Ordered(CHECKS_ACCESS, order=290),
+        Ordered(PAPER_RECORDS_ACCESS, order=320),
+        Ordered(DOCUMENTS_ACCESS, order=340),
+        Ordered(PROJECTS_ACCESS, order=420),
+        Ordered(REGISTRATION_ACCESS, order=460),
+        Ordered(REQUIRED_FILES_ACCESS, order=500),
+        Ordered(REFERENCES_ACCESS, order=580),
+    ),
+    navigation=(
+        Place(
+            endpoint="plans.index",
+            label=_l("Plans"),
+            icon="journal-text",
+            key="KeyP",
+            about=_l("Every plan that you may see, with its documents"),
+            order=30,
+        ),
+        Place(
+            endpoint="cycles.index",
+            label=_l("Planning cycles"),
+            icon="kanban",
+            key="KeyB",
+            about=_l("Each cycle's progress and schedule"),
+            order=40,
+        ),
+        Place(
+            endpoint="project_search.index",
+            label=_l("Projects"),
+            icon="geo-alt",
+            key="KeyC",
+            about=_l("Find projects by name, location and budget"),
+            group=PLANNING,
+            order=120,
+        ),
+        Place(
+            endpoint="references.tree_form",
+            label=_l("National and regional goals"),
+            icon="diagram-3",
+            key="",
+            about=_l("Import the goals that plans link to"),
+            group=PLANNING,
+            order=140,
+        ),
+        Place(
+            endpoint="enclosures.index",
+            label=_l("File requirements"),
+            icon="file-earmark-text",
+            key="KeyQ",
+            about=_l("The files a plan needs at each step"),
+            group=SYSTEM,
+            order=170,
+        ),
+        Place(
+            endpoint="papers.index",
+            label=_l("Forms and letters"),
+            icon="file-earmark-text",
+            key="KeyJ",
+            about=_l("Form versions"),
+            group=SYSTEM,
+            order=180,
+        ),
+    ),
+    task_panels=(
+        Ordered(install_checks_panels, order=120),
+        Ordered(install_paper_records_panels, order=150),
+        Ordered(install_documents_panels, order=160),
+        Ordered(install_writing_panels, order=180),
+        Ordered(install_projects_panels, order=190),
+        Ordered(_install_plans_panels, order=200),
+        Ordered(install_data_requests_panels, order=210),
+    ),
+    error_messages=(
+        PAPER_RECORDS_MESSAGES,
+        PLANS_MESSAGES,
+        DATA_REQUESTS_MESSAGES,
+        CYCLES_MESSAGES,
+        WRITING_MESSAGES,
+        REGISTRATION_MESSAGES,
+        PROJECTS_MESSAGES,
+        CHECKS_MESSAGES,
+        DOCUMENTS_MESSAGES,
+    ),
+    provides=(measure_uses_hook.provided_by(measure_uses), citing_uses_hook.provided_by(citing_uses)),
+)

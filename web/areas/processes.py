@@ -1,0 +1,65 @@
+"""Declares the inbox, the task page and process administration to the web application."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.approvals.refusals import mark_refusal as mark_refusal_hook
+from web.core.navigation import PEOPLE, SYSTEM, Place
+from web.core.panels import Panels
+from web.core.web_area import Ordered, WebArea
+from web.processes.access import ROUTES as PROCESSES_ACCESS
+from web.processes.error_messages import MESSAGES as PROCESSES_MESSAGES
+from web.processes.routes import blueprint as processes_blueprint
+from web.processes.runs.earlier_answers import earlier_slots
+from web.processes.runs.matter_standing import standing_slots
+from web.processes.start import name_matters
+from web.tasks import blueprint as tasks_blueprint
+from web.tasks.access import ROUTES as TASKS_ACCESS
+from web.tasks.refusals import mark_refusal
+
+
+def _install_processes_panels(panels: Panels) -> None:
+    """Add what the task page shows about the processes that administrators have added."""
+    panels.add_subjects(name_matters)
+    panels.contribute(standing_slots, order=0)
+    panels.contribute(earlier_slots, order=1)
+
+
+AREA: Final = WebArea(
+    blueprints=(tasks_blueprint, processes_blueprint),
+    access=(Ordered(TASKS_ACCESS, order=30), Ordered(PROCESSES_ACCESS, order=70)),
+    navigation=(
+        Place(
+            endpoint="tasks.inbox",
+            label=_l("My work"),
+            icon="inbox",
+            key="KeyI",
+            about=_l("Tasks for you and your office"),
+            order=20,
+        ),
+        Place(
+            endpoint="processes.index",
+            label=_l("Processes"),
+            icon="diagram-3",
+            key="KeyD",
+            about=_l("Diagrams in use and their versions"),
+            group=SYSTEM,
+            order=160,
+        ),
+        Place(
+            endpoint="processes.roles",
+            label=_l("Role names"),
+            icon="pencil",
+            key="KeyN",
+            about=_l("Rename roles and see where they are used"),
+            group=PEOPLE,
+            order=270,
+        ),
+    ),
+    task_panels=(Ordered(_install_processes_panels, order=240),),
+    error_messages=(PROCESSES_MESSAGES,),
+    provides=(mark_refusal_hook.provided_by(mark_refusal),),
+)

@@ -1,0 +1,39 @@
+"""Asks where plans use a measure. The plans area provides the answers."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import dataclass
+from decimal import Decimal
+from typing import Final, TypeAlias
+
+from web.core.composition import Reading
+from web.core.hooks import Hook
+from workflows.data.models import Measure
+
+CitedValue: TypeAlias = tuple[int, str, Decimal | None]
+"""The series, period and number of a value."""
+
+
+@dataclass(frozen=True, slots=True)
+class MeasureUse:
+    """An indicator in the newest readable edition of a plan."""
+
+    plan_title: str
+    indicator: str
+    url: str
+    is_draft: bool
+    edition: int
+    series_id: int | None
+    targets: dict[int, Decimal]  # by fiscal year
+    baseline: Decimal | None
+    baseline_year: int | None
+
+
+measure_uses: Final[Hook[[Reading, Measure], list[MeasureUse]]] = Hook("measure_uses")
+"""Returns the indicators that use a measure, in the plans that the signed-in person may read."""
+
+citing_uses: Final[Hook[[Reading, str, Collection[int], Collection[CitedValue]], list[MeasureUse]]] = Hook(
+    "citing_uses"
+)
+"""Takes a catalogue, measure ids and values, and returns the indicators whose baseline cites one of the values."""

@@ -1,0 +1,14 @@
+"""Declares the public site to the web application."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from web.core.web_area import Ordered, WebArea
+from web.public.access import ROUTES as PUBLIC_ACCESS
+from web.public.blueprint import blueprint as public_blueprint
+
+AREA: Final = WebArea(
+    blueprints=(public_blueprint,),
+    access=(Ordered(PUBLIC_ACCESS, order=430),),
+)
