@@ -12,6 +12,8 @@ from decimal import Decimal
 from itertools import chain
 from typing import TYPE_CHECKING, Final, TypeAlias
 
+from workflows.core.numbers import format_plain
+
 if TYPE_CHECKING:
     from openpyxl import Workbook
     from openpyxl.cell import Cell, WriteOnlyCell
@@ -61,6 +63,8 @@ def unescape(text: str) -> str:
 def _escape(value: Value) -> Value:
     if isinstance(value, dt.date):
         return value.isoformat()
+    if isinstance(value, Decimal | float):
+        return format_plain(value)
     return f"'{value}" if isinstance(value, str) and value.startswith(_FORMULA_PREFIXES) else value
 
 

@@ -1,4 +1,4 @@
-"""Thai as it comes out of files: texts in one form, digits, months and the era."""
+"""Thai as it comes out of files: texts in one form, digits and months."""
 
 from __future__ import annotations
 
@@ -7,7 +7,6 @@ from typing import Final
 
 from engine import mended
 
-BUDDHIST_ERA: Final = 543
 MONTHS: Final = (
     "มกราคม",
     "กุมภาพันธ์",

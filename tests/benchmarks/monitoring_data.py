@@ -15,10 +15,10 @@ from workflows.budget.models import Line, Share, Statement
 from workflows.budget.states import Outcome
 from workflows.budget.writing import stamp
 from workflows.budget.years import ActivityRow, ProjectRow, activities_of, open_year, set_screening
-from workflows.calendar import day_of, fiscal_year
+from workflows.calendar import day_of
+from workflows.core.fiscal_years import fiscal_month_end, fiscal_year
 from workflows.monitoring.national.commands import record_report
 from workflows.monitoring.national.figures import Figures
-from workflows.monitoring.national.targets import month_end
 from workflows.monitoring.reports.models import Report
 from workflows.organization.geography import clusters, provinces
 
@@ -33,9 +33,9 @@ def build(engine, units=None):
             today = day_of(uow.now)
             year = fiscal_year(today) - age
             days = {
-                month: min(today, month_end(year, month))
+                month: min(today, fiscal_month_end(year, month))
                 for month in range(1, 13)
-                if month_end(year, month - 1) < today
+                if fiscal_month_end(year, month - 1) < today
             }
             speeds = {unit: chance.uniform(0.6, 1.2) for unit in units}
             for month, day in days.items():
@@ -67,7 +67,7 @@ def _year(uow, unit, year, quarters, chance):
         for rank in range(1, PROJECTS + 1)
     ]
     year_id = open_year(uow, unit, year, rows).id
-    activities, start = list(activities_of(uow.session, year_id).values()), month_end(year, 0)
+    activities, start = list(activities_of(uow.session, year_id).values()), fiscal_month_end(year, 0)
     speeds = {one: chance.uniform(0.3, 1.4) for one in activities[:-STANDBY]}
     results = {one.uid: (Outcome.Y1 if one in speeds else Outcome.Y2, one.requested) for one in activities}
     set_screening(uow, year_id, results, on=start)
@@ -80,7 +80,7 @@ def _year(uow, unit, year, quarters, chance):
             {
                 "project_id": one.project_id,
                 "percent": min(100, int(speed * month * 10)),
-                "expected_end": month_end(year, 11) + dt.timedelta(days=int(max(0, 0.7 - speed) * month * 40)),
+                "expected_end": fiscal_month_end(year, 11) + dt.timedelta(days=int(max(0, 0.7 - speed) * month * 40)),
             }
             for one, speed in speeds.items()
         ]

@@ -10,10 +10,11 @@ from tests.support.spending import register_indicators
 from workflows.budget.statements import NewLine, NewStatement, record_statement
 from workflows.budget.states import StatementKind
 from workflows.budget.years import ActivityRow, ProjectRow
-from workflows.calendar import day_of, fiscal_year
+from workflows.calendar import day_of
 from workflows.content.kinds import Indicator
 from workflows.content.tree import Item
 from workflows.content.values import YearValue
+from workflows.core.fiscal_years import fiscal_year
 from workflows.monitoring.indicators import plans_in_force
 from workflows.monitoring.national.commands import record_report, set_targets
 from workflows.monitoring.national.figures import Figures

@@ -25,11 +25,12 @@ from workflows.action_plans.screening.results import Result
 from workflows.charts import Bar, BarChart
 from workflows.content.annual_values import Evidence
 from workflows.content.rule_facts import Facts, Works
+from workflows.core.money import to_fixed_baht
 from workflows.organization.geography import provinces
 from workflows.papers.models import Paper, Printing
 from workflows.papers.press import Press
 from workflows.papers.reports.layout import PROVISIONAL
-from workflows.papers.reports.model import Column, Grid, Heading, Report, baht
+from workflows.papers.reports.model import Column, Grid, Heading, Report
 from workflows.papers.reports.printing import print_report
 from workflows.plans.models import Document
 from workflows.project_changes.models import ProjectChange
@@ -176,7 +177,7 @@ def test_a_year_without_a_plan_can_be_copied_by_its_offices(changes):
 
 
 def test_a_report_keeps_text_numbers_and_charts():
-    section = [Heading("งบ/ปี [1]"), Grid([Column("ชื่อ"), Column("บาท")], [[REASON, baht(-1)]])]
+    section = [Heading("งบ/ปี [1]"), Grid([Column("ชื่อ"), Column("บาท")], [[REASON, to_fixed_baht(-1)]])]
     blocks = [*section, *section, BarChart("งบ", (Bar("ก", Decimal(1)),))]
     report = Report(title="รายงาน", day=ADOPTED, blocks=blocks, compact=True)
     assert [[REASON, -0.01] in rows for rows in sheets(print_report(report, "xlsx")).values()] == [True, True]

@@ -17,7 +17,8 @@ from tests.support.progress import report
 from tests.support.promises import PROMISED, publish_effect, set_budget
 from tests.support.summary import LONG, crowded_year, record_control, record_spending
 from workflows.budget.years import ActivityRow, ProjectRow
-from workflows.calendar import day_of, fiscal_year
+from workflows.calendar import day_of
+from workflows.core.fiscal_years import fiscal_year
 from workflows.monitoring.promises import promises_of_group, promises_of_year
 from workflows.organization.geography import cluster_of
 from workflows.plans.models import Consultation

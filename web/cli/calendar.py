@@ -12,6 +12,7 @@ from typing_extensions import override
 from web.cli.choice_options import choice_options_without
 from web.cli.day_options import Day
 from web.cli.output import progress, say, say_json, table
+from workflows.core.fiscal_years import to_buddhist_year
 
 if TYPE_CHECKING:
     from collections.abc import Callable
@@ -26,10 +27,10 @@ class _Year(click.IntRange):
     @override
     def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> Any:
         """Read a year; 69 and 2026 are 2569."""
-        from workflows.thai import BUDDHIST_ERA, whole_year
+        from workflows.thai import whole_year
 
         year = whole_year(click.INT.convert(value, param, ctx))
-        return super().convert(year + BUDDHIST_ERA if year + BUDDHIST_ERA in _YEARS else year, param, ctx)
+        return super().convert(to_buddhist_year(year) if to_buddhist_year(year) in _YEARS else year, param, ctx)
 
 
 _YEARS: Final = range(2500, 2700)  # of the Buddhist era: one of the common era is none of them

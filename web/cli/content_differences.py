@@ -15,13 +15,13 @@ from web.findings.sentences import sentences
 from web.findings.substance import proposal
 from web.plans.content_words import name_of
 from web.text.content import ACT_WORDS, KINDS
-from web.text.lists import baht
 from workflows.content.diff.comparison import Change, asked_for
 from workflows.content.diff.file_comparison import Compared, side_by_side
 from workflows.content.diff.word_diff import Edit
 from workflows.content.projects.budget_totals import unread_amounts
 from workflows.content.queries import EditionContent
 from workflows.content.working_copy import Act
+from workflows.core.money import format_baht
 
 _MARKS: Final = {Edit.KEPT: "{}", Edit.REMOVED: "[-{}-]", Edit.ADDED: "{{+{}+}}"}
 
@@ -57,7 +57,7 @@ def tell_differences(old: EditionContent, new: EditionContent, settings: Setting
 
 
 def _show(compared: Compared, change: Change) -> None:
-    item, more = change.item, f" ({'+' * (change.satang > 0)}{baht(change.satang)})" if change.satang else ""
+    item, more = change.item, f" ({'+' * (change.satang > 0)}{format_baht(change.satang)})" if change.satang else ""
     say(f"\n{KINDS[item.body.kind]} · {ACT_WORDS[change.act]}: {' '.join(name_of(item).split())}{more}")
     for part in redlines(compared.old, compared.new, item.uid) if change.act in {Act.CHANGED, Act.MOVED} else ():
         of = "" if part.uid == item.uid else f"{' '.join(part.name.split())} · "

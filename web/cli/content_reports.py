@@ -17,7 +17,7 @@ from web.projects.import_page import cell_text
 from web.projects.text_page import CHAPTER_STATES, chapter_words, opening_words, told_of
 from web.text.content import KINDS, STATES, cell_words, gap_words, guess_words, lacking_words
 from web.text.finding_kinds import by_cause
-from web.text.lists import FIELDS_OF_PLANS, baht, place_words, year_words
+from web.text.lists import FIELDS_OF_PLANS, place_words, year_words
 from workflows.content.checks.findings import Finding, by_weight, findings_of
 from workflows.content.codec import plain
 from workflows.content.imports.chapters import TextProposal
@@ -27,6 +27,7 @@ from workflows.content.projects.budget_totals import unread_amounts
 from workflows.content.queries import EditionContent
 from workflows.content.tree import Content
 from workflows.content.values import Kind
+from workflows.core.money import format_baht
 from workflows.plans.states import DocumentState
 from workflows.registration.queries import Registered
 
@@ -124,7 +125,7 @@ def tell_edition(
     say(", ".join(f"{KINDS[kind]} {counts[kind]}" for kind in Kind if counts[kind]))
     if money := content.money():
         heads = [*map(year_words, money), str(FIELDS_OF_PLANS["total"])]
-        table("", heads, [list(map(baht, (*money.values(), sum(money.values()))))], right=heads)
+        table("", heads, [list(map(format_baht, (*money.values(), sum(money.values()))))], right=heads)
         if n := unread_amounts(content):
             say(
                 ngettext(

@@ -12,6 +12,7 @@ import click
 from web import load_error_messages
 from web.cli.choice_options import choice_options_without, question_lines
 from web.cli.language import speaking
+from workflows.core.fiscal_years import to_common_year
 
 if TYPE_CHECKING:
     from workflows.approvals.commands import Attachment
@@ -110,10 +111,8 @@ def register(
 
 
 def _date(text: str) -> dt.date:
-    from workflows.thai import BUDDHIST_ERA
-
     if text[:4].isdecimal() and int(text[:4]) in _BUDDHIST_YEARS:
-        meant = f"{int(text[:4]) - BUDDHIST_ERA}{text[4:]}"
+        meant = f"{to_common_year(int(text[:4]))}{text[4:]}"
         message = f"Expected a Gregorian year, but {text[:4]} is of the Buddhist era. Write {meant}."
         raise click.BadParameter(message, param_hint="--approved-on")
     try:

@@ -7,7 +7,8 @@ from collections.abc import Mapping, Sequence
 from flask_babel import gettext as _
 
 from web.cli.output import table
-from web.text.lists import baht, place_words
+from web.text.lists import place_words
+from workflows.core.money import format_baht
 from workflows.lists.budget.reader import BudgetLine
 from workflows.thai import canonical
 
@@ -21,5 +22,6 @@ def line_as_json(line: BudgetLine) -> Mapping[str, object]:
 def show_lines(lines: Sequence[BudgetLine]) -> None:
     """Print the lines and their total."""
     headings = [_("Row"), _("Baht"), _("Expense category"), _("Budget line")]
-    rows = [[place_words(one.at), baht(one.amount), one.category, one.text] for one in lines]
-    table("", headings, [*rows, [_("Total"), baht(sum(one.amount for one in lines)), "", ""]], right=headings[1:2])
+    rows = [[place_words(one.at), format_baht(one.amount), one.category, one.text] for one in lines]
+    total = format_baht(sum(line.amount for line in lines))
+    table("", headings, [*rows, [_("Total"), total, "", ""]], right=headings[1:2])

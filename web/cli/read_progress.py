@@ -7,7 +7,9 @@ from collections.abc import Mapping, Sequence
 from flask_babel import gettext as _
 
 from web.cli.output import table
-from web.text.lists import baht, place_words
+from web.text.lists import place_words
+from workflows.core.money import format_baht
+from workflows.core.numbers import format_trimmed
 from workflows.lists.progress.records import ProgressLine
 from workflows.thai import canonical
 
@@ -35,8 +37,8 @@ def show_lines(lines: Sequence[ProgressLine]) -> None:
     rows = [
         [
             place_words(one.at),
-            *map(baht, (one.allotted, one.unpaid, one.paid)),
-            "" if one.progress is None else f"{one.progress:g}",
+            *map(format_baht, (one.allotted, one.unpaid, one.paid)),
+            "" if one.progress is None else format_trimmed(one.progress),
             one.title,
         ]
         for one in lines

@@ -9,8 +9,8 @@ from flask_babel import gettext as _
 from web.cli.output import say, table
 from web.text.areas import area_name
 from web.text.formatting import short_date
-from web.text.lists import baht
 from web.text.spending import spending_message
+from workflows.core.money import format_baht
 from workflows.lists.spending.layout import AMOUNTS
 from workflows.lists.spending.reader import SpendingFile, SpendingLine
 
@@ -33,8 +33,8 @@ def file_as_json(file: SpendingFile) -> Mapping[str, object]:
 def show_file(file: SpendingFile) -> None:
     """Print the units, their total and the warnings."""
     headings = [_("Province or cluster"), _("Budget"), _("Committed, not yet paid"), _("Paid")]
-    rows = [[area_name(one.unit), *map(baht, one.amounts["all"])] for one in file.lines]
-    table("", headings, [*rows, [_("Total"), *map(baht, _total(file))]], right=headings[1:])
+    rows = [[area_name(one.unit), *map(format_baht, one.amounts["all"])] for one in file.lines]
+    table("", headings, [*rows, [_("Total"), *map(format_baht, _total(file))]], right=headings[1:])
     if file.as_of:
         say(_("Amounts in baht, as of %(date)s.", date=short_date(file.as_of)))
     for code, text in file.notices.items():

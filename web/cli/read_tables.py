@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 
 from web.cli.output import say, table
+from workflows.core.numbers import format_trimmed
 
 if TYPE_CHECKING:
     from collections.abc import Sequence
@@ -19,13 +20,14 @@ def show_projects(lines: Sequence[ProjectLine]) -> None:
     """Print projects with a column for each year."""
     from flask_babel import gettext as _
 
-    from web.text.lists import FIELDS, FIELDS_OF_PLANS, baht, year_words
+    from web.text.lists import FIELDS, FIELDS_OF_PLANS, year_words
+    from workflows.core.money import format_baht
 
     years = sorted({year for line in lines for year in line.money})
     money = [*map(year_words, years), str(FIELDS_OF_PLANS["total"])]
     rows = [
         [row_label(line.at), line.name, line.unit or "", line.area or ""]
-        + [baht(amount) for amount in (*map(line.money.get, years), line.total)]
+        + [format_baht(amount) for amount in (*map(line.money.get, years), line.total)]
         for line in lines
     ]
     heads = [_("Row"), FIELDS["name"], FIELDS["unit"], FIELDS_OF_PLANS["area"], *money]
@@ -41,7 +43,7 @@ def show_indicators(lines: Sequence[IndicatorLine]) -> None:
     def value(figure: Figure | None) -> str:
         if figure is None or figure.value is None:
             return ""
-        return f"{figure.value.normalize():,f}{'*' if figure.is_provisional else ''}"
+        return f"{format_trimmed(figure.value)}{'*' if figure.is_provisional else ''}"
 
     periods = sorted({period for line in lines for period in line.figures})
     rows = [

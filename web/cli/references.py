@@ -7,6 +7,7 @@ from pathlib import Path
 import click
 
 from web.cli.choice_options import choice_options_without
+from workflows.core.fiscal_years import to_buddhist_year, to_common_year
 
 _MOST_NAMED = 20
 
@@ -65,9 +66,8 @@ def import_(
     from workflows.organization.geography import NATION
     from workflows.references.importing import Heading, check_heading
     from workflows.references.stored_imports import TreeReader, apply_tree, load_tree
-    from workflows.thai import BUDDHIST_ERA
 
-    heading = Heading(code=tree, title=title, from_year=year - BUDDHIST_ERA, source=source, area=region or NATION)
+    heading = Heading(code=tree, title=title, from_year=to_common_year(year), source=source, area=region or NATION)
     with speaking("en"), refusing(file), opened() as engine:
         reader, content = TreeReader(heading), load_file(file)
         with engine.reading() as read:
@@ -99,11 +99,10 @@ def list_() -> None:
     from web.cli.output import say
     from workflows.references.shipped import shipped_trees
     from workflows.references.trees import all_versions
-    from workflows.thai import BUDDHIST_ERA
 
     with opened() as engine, engine.reading() as read:
         built_in = [
-            (one.version, f" · built in, until {one.last_year + BUDDHIST_ERA}") for one in shipped_trees().values()
+            (one.version, f" · built in, until {to_buddhist_year(one.last_year)}") for one in shipped_trees().values()
         ]
         for one, note in (*built_in, *((one, "") for one in all_versions(read.session))):
-            say(f"{one.code} · {one.area} · {one.from_year + BUDDHIST_ERA} · {one.title} · {one.source}{note}")
+            say(f"{one.code} · {one.area} · {to_buddhist_year(one.from_year)} · {one.title} · {one.source}{note}")

@@ -23,8 +23,8 @@ from workflows.committees.meetings import Schedule
 from workflows.committees.models import Meeting
 from workflows.committees.resolutions import supplied_answers
 from workflows.committees.rules import Votes
+from workflows.core.fiscal_years import to_buddhist_year
 from workflows.plans.values import as_day, text
-from workflows.thai import BUDDHIST_ERA
 
 _MAX_DIGITS = 4
 
@@ -96,7 +96,7 @@ class ResolutionForm:
         typed = request.form.to_dict(flat=False)
         for key, value in self._supplied.items():
             if isinstance(value, dt.date):
-                parts = {"day": value.day, "month": value.month, "year": value.year + BUDDHIST_ERA}
+                parts = {"day": value.day, "month": value.month, "year": to_buddhist_year(value.year)}
                 typed |= {f"v:{key}:{part}": [str(one)] for part, one in parts.items()}
             elif key != "meeting_time":
                 typed[f"v:{key}"] = [str(value)]

@@ -18,8 +18,9 @@ from flask_babel import lazy_gettext as _l
 
 from web.task_forms.values import EARLIEST, LATEST
 from web.text.formatting import date_time, long_date
+from workflows.core.fiscal_years import to_buddhist_year
+from workflows.core.numbers import format_trimmed
 from workflows.lists.values.dates import read_date
-from workflows.thai import BUDDHIST_ERA
 
 _SHORT_YEAR_FIRST: Final = re.compile(r"^(?=[4-9]\d-\d\d-\d\d$)")  # no day is so high
 _ANSWERS: Final = {"true": True, "yes": True, "ใช่": True, "false": False, "no": False, "ไม่ใช่": False, "ไม่": False}
@@ -101,7 +102,7 @@ def read_value(kind: str, text: str, evaluate: Callable[[str], object]) -> objec
         return _ANSWERS[stripped.lower()]
     if kind == ValueKind.DATE:
         day = read_date(_SHORT_YEAR_FIRST.sub("25", stripped))
-        if day is None or not EARLIEST <= day.year + BUDDHIST_ERA <= LATEST:
+        if day is None or not EARLIEST <= to_buddhist_year(day.year) <= LATEST:
             raise UnreadableValue(_("Write the date with day, month and year of the Buddhist era: 25/11/2569."))
         return day
     return evaluate(stripped)
@@ -121,7 +122,7 @@ def _moment(value: dt.datetime | dt.time) -> str:
 def _duration(value: dt.timedelta) -> str:
     sign, rest = ("-", -value) if value < dt.timedelta(0) else ("", value)
     seconds = Decimal(rest.seconds) + Decimal(rest.microseconds) / 1_000_000
-    return f'duration("{sign}P{rest.days}DT{seconds.normalize():f}S")'
+    return f'duration("{sign}P{rest.days}DT{format_trimmed(seconds, grouped=False)}S")'
 
 
 _WRITERS: Final[tuple[tuple[Any, Callable[[Any], str]], ...]] = (
@@ -166,7 +167,7 @@ def _as_typed(value: object) -> tuple[ValueKind, str]:
     if isinstance(value, int | float | Decimal):
         return ValueKind.NUMBER, feel_text(value)
     if isinstance(value, dt.date) and not isinstance(value, dt.datetime):
-        return ValueKind.DATE, f"{value.day}/{value.month}/{value.year + BUDDHIST_ERA}"
+        return ValueKind.DATE, f"{value.day}/{value.month}/{to_buddhist_year(value.year)}"
     return ValueKind.FEEL, feel_text(value)
 
 

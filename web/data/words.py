@@ -15,7 +15,7 @@ from web.text.areas import area_name
 from web.text.formatting import long_date
 from web.text.periods import period_label as period_label  # noqa: PLC0414 (re-exported)
 from web.text.template_texts import language
-from workflows import charts
+from workflows.core.numbers import format_trimmed
 from workflows.data.models import Batch, Series
 from workflows.data.periods import PeriodKind
 from workflows.data.queries.series import dimensions_label as dimensions_label  # noqa: PLC0414 (re-exported)
@@ -81,7 +81,7 @@ def source_label(batch: Batch) -> str:
 
 def number_text(number: Decimal | None) -> str:
     """Return every digit of a number, with thousands separators."""
-    return "–" if number is None else charts.number_text(number)
+    return "–" if number is None else format_trimmed(number)
 
 
 def with_unit(number: Decimal, unit: str) -> str:

@@ -14,8 +14,9 @@ from web.budget.layout import current_access
 from web.core.composition import Reading
 from web.evaluation import words
 from web.text.formatting import long_date
-from workflows.calendar import day_of, fiscal_year
+from workflows.calendar import day_of
 from workflows.charts.specs import Bar, BarChart
+from workflows.core.fiscal_years import fiscal_year
 from workflows.evaluation.figures import OVERALL, Figures
 from workflows.evaluation.models import Evaluation, Note
 from workflows.evaluation.queries import figures_of, find_evaluation, judgements_by_issue, notes_of

@@ -11,8 +11,9 @@ from web.budget.ledger.words import amount
 from web.data.words import area_label
 from web.evaluation import words
 from web.evaluation.page import View
+from workflows.core.money import to_fixed_baht
 from workflows.evaluation.figures import OVERALL, IssueResult
-from workflows.papers.reports.model import Block, Column, Grid, Heading, Report, Value, baht
+from workflows.papers.reports.model import Block, Column, Grid, Heading, Report, Value
 
 
 def evaluation_report(view: View, today: dt.date) -> Report:
@@ -46,10 +47,10 @@ def _summary(view: View) -> Iterator[Block]:
             _("Spending as of"),
         ]
         rows: list[list[Value]] = [
-            [str(one.fiscal_year), *(baht(one.money.get(name)) for name in total), one.budget_on, one.paid_on]
+            [str(one.fiscal_year), *(to_fixed_baht(one.money.get(name)) for name in total), one.budget_on, one.paid_on]
             for one in figures.years
         ]
-        yield Grid([*map(Column, headings)], rows, [_("Total"), *map(baht, total.values()), "", ""])
+        yield Grid([*map(Column, headings)], rows, [_("Total"), *map(to_fixed_baht, total.values()), "", ""])
     if gaps := [text for text, _url in view.gaps()]:
         yield Heading(_("Gaps in this evaluation"))
         yield from gaps
@@ -74,11 +75,11 @@ def _issue(view: View, issue: IssueResult) -> Iterator[Block]:
             [
                 "\n".join((one.name, *words.details(one, view.scope))),
                 str(words.RESULTS[one.result]),
-                *(baht(one.money.get(name)) for name in names),
+                *(to_fixed_baht(one.money.get(name)) for name in names),
             ]
             for one in issue.projects
         ]
-        total: list[Value] = [_("Total"), "", *(baht(money[name]) for name in names)]
+        total: list[Value] = [_("Total"), "", *(to_fixed_baht(money[name]) for name in names)]
         yield Grid([Column(_("Project"), 36), Column(_("Project result"), 14), *amounts], rows, total)
         yield from (f"{words.AMOUNTS[name]} {amount(money[name])} {_('baht')}" for name in money if name not in names)
 

@@ -20,6 +20,7 @@ from workflows.content.diff.word_diff import Edit, in_one
 from workflows.content.kinds import Activity, Body, Project, Section
 from workflows.content.tree import Content, Item
 from workflows.content.working_copy import Act
+from workflows.core.numbers import without_exponent
 from workflows.richtext.blocks import Image
 
 
@@ -102,7 +103,7 @@ def _texts(content: Content, item: Item[Body] | None) -> dict[str, str]:
         texts[str(title)].append(text)
     for place in body.places if isinstance(body, Project | Activity) else ():
         if place.latitude is not None:
-            texts[_("Coordinates")].append(f"{place.latitude}, {place.longitude}")
+            texts[_("Coordinates")].append(f"{without_exponent(place.latitude)}, {without_exponent(place.longitude)}")
     return {title: "\n".join(some) for title, some in texts.items()}
 
 

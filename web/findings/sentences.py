@@ -12,12 +12,13 @@ from flask_babel import gettext as _
 from web.plans.content_words import name_of
 from web.text.content import KINDS
 from web.text.formatting import number, with_and
-from web.text.lists import baht
 from workflows.content.diff.comparison import Change, asked_for, years_later
 from workflows.content.diff.file_comparison import Compared
 from workflows.content.diff.substance import Share, Substance, has_changed_tables, is_of_the_plan
 from workflows.content.values import Kind
 from workflows.content.working_copy import Act
+from workflows.core.money import MILLION_BAHT, format_baht, to_million_baht
+from workflows.core.numbers import format_trimmed
 from workflows.thai import shortened
 
 ACTS: Final = (Act.ADDED, Act.REMOVED, Act.MOVED, Act.CHANGED)
@@ -27,7 +28,6 @@ _FRAME: Final = (Kind.TARGET, Kind.ISSUE, Kind.INDICATOR)
 _WEIGHTIEST_FIRST: Final = tuple(dict.fromkeys((*_FRAME, Kind.PROJECT, Kind.PROJECT_SET, Kind.SECTION, *Kind)))
 _MOST_KINDS: Final = 5
 _LONGEST_NAME: Final = 70
-_MILLION: Final = 10**8  # satang
 _SECOND_PLACE: Final = 10**6
 
 
@@ -65,9 +65,9 @@ def reasons(compared: Compared, substance: Substance, kinds: Collection[str]) ->
 
 def amount(satang: int, beside: int = 0) -> str:
     """Return money as it is spoken of: in millions where two places say it exactly, and the one `beside` it too."""
-    if satang < _MILLION or satang % _SECOND_PLACE or beside % _SECOND_PLACE:
-        return str(_("%(baht)s baht", baht=baht(satang)))
-    return str(_("%(millions)s million baht", millions=f"{(Decimal(satang) / _MILLION).normalize():,f}"))
+    if satang < MILLION_BAHT or satang % _SECOND_PLACE or beside % _SECOND_PLACE:
+        return str(_("%(baht)s baht", baht=format_baht(satang)))
+    return str(_("%(millions)s million baht", millions=format_trimmed(to_million_baht(satang))))
 
 
 def _shifted(substance: Substance) -> str:
@@ -157,7 +157,7 @@ def _untouched(compared: Compared, changes: Iterable[Change], kinds: Collection[
 def _share(what: str, share: Share) -> str:
     if not share.of:
         return what
-    facts = {"what": what, "share": f"{_per_cent(share).normalize():,f}", "threshold": share.threshold}
+    facts = {"what": what, "share": format_trimmed(_per_cent(share)), "threshold": share.threshold}
     if share.is_over:
         return str(_("%(what)s, or %(share)s per cent: over the threshold of %(threshold)s.", **facts))
     return str(_("%(what)s, or %(share)s per cent: within the threshold of %(threshold)s.", **facts))

@@ -28,13 +28,13 @@ from workflows.content.checks.live_findings import live_findings
 from workflows.content.offers.merged import strays_in
 from workflows.content.tree import Content
 from workflows.content.values import Kind
+from workflows.core.fiscal_years import to_buddhist_year
 from workflows.plans.access.edition_access import Reader, reader_of
 from workflows.plans.editions.documents import get_document
 from workflows.plans.editions.required_files import Demand, Rule, signing_of
 from workflows.plans.families import kind_of
 from workflows.plans.models import Document
 from workflows.plans.queries.remarks import ObservationView, observations
-from workflows.thai import BUDDHIST_ERA
 
 _ADDED_AT: Final = {
     Gap.ISSUE_WITHOUT_GUIDELINE: f"below-{Kind.GUIDELINE}",
@@ -186,7 +186,7 @@ def remarks_at(content: Content, uid: str | None = None) -> list[ObservationView
             if is_own(document := get_document(read.session, content.frame.plan)):
                 kind = kind_of(read.session, document)
                 for remark in observations(read.session, document.unit, kind=kind, only_open=True):
-                    if not remark.is_promised_after(content.frame.fiscal_year + BUDDHIST_ERA):
+                    if not remark.is_promised_after(to_buddhist_year(content.frame.fiscal_year)):
                         known[content][remark.about].append(remark)
     return known[content][uid] if uid else [one for some in known[content].values() for one in some]
 

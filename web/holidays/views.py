@@ -15,10 +15,11 @@ from web.core.route_guards import opens, signed_in
 from web.core.scope import own_unit, served_choices
 from web.text.areas import area_name
 from web.text.formatting import bangkok_date
-from workflows.calendar import BUDDHIST_ERA, Kind, fiscal_year, read_calendar, year_of
+from workflows.calendar import Kind, read_calendar, year_of
 from workflows.calendar.exports import as_csv, as_icalendar
 from workflows.calendar.queries import HeldHoliday, holidays_of
 from workflows.calendar.seed import FIRST_YEAR
+from workflows.core.fiscal_years import fiscal_year, to_buddhist_year
 from workflows.organization.geography import NATION, areas_or_nation, provinces_around
 
 YEARS_AHEAD = 6
@@ -71,7 +72,7 @@ def index() -> str:
             announced_until=calendar.announced_until,
             open_from=max(wish.first, calendar.announced_until + dt.timedelta(days=1)),
             hours=calendar.hours_on(today),
-            years=range(FIRST_YEAR + BUDDHIST_ERA, fiscal_year(today) + YEARS_AHEAD),
+            years=range(to_buddhist_year(FIRST_YEAR), fiscal_year(today) + YEARS_AHEAD),
             choices=served_choices(),
             today=today,
             next_off=next((one for one in off if one.date > today), None) if wish.first <= today <= wish.last else None,
@@ -95,7 +96,7 @@ def download() -> Response:
 
 def _wish(today: dt.date) -> Wish:
     fiscal = request.args.get("by") == "fiscal"
-    usual = fiscal_year(today) if fiscal else today.year + BUDDHIST_ERA
+    usual = fiscal_year(today) if fiscal else to_buddhist_year(today.year)
     year = request.args.get("year", type=int) or usual
     area = request.args.get("area", "")
     known = {code for code, _name in served_choices()}

@@ -9,8 +9,8 @@ from dataclasses import dataclass
 from decimal import Decimal
 from typing import Final
 
+from workflows.core.fiscal_years import to_buddhist_year
 from workflows.lists.sheets import Area, MarkKind, Row, Sheet, Value, shown
-from workflows.thai import BUDDHIST_ERA
 
 _LONGEST_TEXT: Final = 80
 _LONGEST_TITLE: Final = 500  # A title or note can state its unit or total at the end.
@@ -90,7 +90,7 @@ def _merges(
 
 def _text(value: Value, *, buddhist: bool) -> str:
     if isinstance(value, dt.date):
-        year = value.year + (BUDDHIST_ERA if buddhist and value.year <= _LAST_COMMON_YEAR else 0)
+        year = to_buddhist_year(value.year) if buddhist and value.year <= _LAST_COMMON_YEAR else value.year
         return f"{value.day}/{value.month}/{year}" + (f" {value:%H:%M}" if isinstance(value, dt.datetime) else "")
     if isinstance(value, int | float):
         number = Decimal(f"{value:.15g}" if isinstance(value, float) else value)  # Excel's precision

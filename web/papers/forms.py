@@ -28,6 +28,7 @@ from workflows.approvals.changes import command_of_change
 from workflows.approvals.stored_forms import StoredForm, converts
 from workflows.calendar import day_of
 from workflows.configuration.official_forms import LONGEST_SOURCE, YEARS, AddFormVersion
+from workflows.core.fiscal_years import to_buddhist_year
 from workflows.organization.geography import clusters, provinces
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.papers import versions
@@ -47,7 +48,7 @@ from workflows.papers.style import (
     shipped_letters,
     shipped_source,
 )
-from workflows.thai import BUDDHIST_ERA, canonical
+from workflows.thai import canonical
 
 _DIGITS: Final[Mapping[str, LazyString]] = {Digits.THAI: _l("Thai digits"), Digits.ARABIC: _l("Arabic digits")}
 _MONEY: Final[Mapping[str, LazyString]] = {
@@ -126,7 +127,7 @@ def _typed(sent: Mapping[str, str]) -> dict[str, str]:
 def _beginning() -> dict[str, str]:
     with reading() as read:
         known = versions.versions(read.session)
-        year = day_of(read.now).year + BUDDHIST_ERA
+        year = to_buddhist_year(day_of(read.now).year)
     asked = request.args.get("from")
     usual = Template(unit="", from_year=year, digits=Digits.THAI, money=MoneyUnit.BAHT, font=BUNDLED_FONT)
     last = next((one for one in known if asked in {None, str(one.id)}), usual)

@@ -15,8 +15,8 @@ from web.core.forms import page_forms as fields
 from web.partnerships.words import KINDS
 from web.tasks.refusals import mark_refusal
 from web.text.labels import SECTORS
-from web.text.lists import baht
 from workflows.calendar import day_of
+from workflows.core.money import format_baht
 from workflows.errors import DomainError
 from workflows.lists.values.amounts import typed_money
 from workflows.partnerships.choices import Target, owners_of, targets_of
@@ -38,7 +38,7 @@ def new_form(read: Reading, unit: str, offer: Offer | None, *, is_signed: bool) 
     if offer:
         known = {offer.about: Target(offer.about_name)}
         row |= {"partner": offer.organisation, "description": " ".join(offer.text.split()), "about": offer.about}
-        row |= {"amount": baht(offer.amount)} if offer.amount else {"gives": "kind"}
+        row |= {"amount": format_baht(offer.amount)} if offer.amount else {"gives": "kind"}
         values |= {"title": offer.about_name, "kind": (Kind.CO_INVESTMENT if offer.amount else Kind.IN_KIND).value}
     return _form(read, _terms(read, unit, known, is_signed=is_signed), values)
 
@@ -62,7 +62,10 @@ def signature_form(read: Reading) -> CommandForm:
 def delivery_form(read: Reading, commitment: Commitment) -> CommandForm:
     """Return the form for a delivery. For help in kind, it asks whether everything has arrived."""
     asked = [fields.text_field("amount", _("Amount received (baht)"), longest=30)]
-    values: dict[str, object] = {"day": day_of(read.now), "amount": baht(commitment.amount - commitment.delivered)}
+    values: dict[str, object] = {
+        "day": day_of(read.now),
+        "amount": format_baht(commitment.amount - commitment.delivered),
+    }
     if commitment.in_kind:
         extents = {"all": _("All that remains"), "part": _("Only a part")}
         asked, values["amount"] = [_choice("extent", _("What was delivered"), extents) | {"type": "radio"}], ""
@@ -125,7 +128,7 @@ def _pledge(row: Values, index: int) -> Pledge:
 def _row(one: Commitment) -> Values:
     return {
         "id": str(one.id), "partner": one.partner.name_th, "description": one.description, "due_on": one.due_on,
-        "gives": "kind" if one.in_kind else "cash", "amount": baht(one.amount or None), "about": one.about,
+        "gives": "kind" if one.in_kind else "cash", "amount": format_baht(one.amount or None), "about": one.about,
         "owner": one.owner_code,
     }  # fmt: skip
 

@@ -27,13 +27,13 @@ from web.stakeholders.layout import add_tab, unit_frame
 from web.tasks.other_positions import position_for
 from web.tasks.waiting import waiting_block, waiting_blocks
 from workflows.calendar import day_of
+from workflows.core.fiscal_years import to_common_year
 from workflows.partnerships import commands, deliveries, offers, queries
 from workflows.partnerships.models import Commitment, Offer, Partnership, PartnershipEvent, ProofFile
 from workflows.partnerships.process import AGREEMENT, SETTLE
 from workflows.partnerships.states import OfferState, State
 from workflows.partnerships.tasks import COMMITMENT
 from workflows.plans.values import text
-from workflows.thai import BUDDHIST_ERA
 
 Row = TypeVar("Row", Commitment, Offer, Partnership, PartnershipEvent)
 _UNIT: Final = "/participation/<unit>/partnerships"
@@ -67,7 +67,7 @@ def index(unit: str) -> str:
 def commitments(unit: str) -> str:
     """List the commitments behind a total: all, the late ones, or those of a fiscal year or a project."""
     frame, year = unit_frame(unit), int_cursor("year")
-    if year and not 1 < year - BUDDHIST_ERA <= dt.MAXYEAR:
+    if year and not 1 < to_common_year(year) <= dt.MAXYEAR:
         abort(404)
     with reading() as read:
         wanted, today = queries.signed(unit, request.args.getlist("about")[:1] or None), day_of(read.now)

@@ -14,7 +14,7 @@ from web.plans.content_words import origin_words, province_words
 from web.plans.files import damaged, write_down
 from web.plans.images import send_archive
 from web.plans.readable import readable_content
-from web.text.lists import baht, year_words
+from web.text.lists import year_words
 from workflows.content.chapters import numbered
 from workflows.content.checks.blocking_rules import examined
 from workflows.content.errors import SealBroken
@@ -26,7 +26,6 @@ from workflows.plans.models import Edition
 
 contents = Blueprint("content", __name__)
 contents.record_once(lambda state: install_richtext(state.app))
-contents.add_app_template_filter(baht)
 contents.add_app_template_filter(year_words)
 contents.add_app_template_filter(origin_words)
 contents.add_app_template_filter(province_words)

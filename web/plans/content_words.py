@@ -18,7 +18,7 @@ from web.text.annual_requests import request_facts
 from web.text.areas import area_name
 from web.text.content import KINDS, SCHEMES, field_title
 from web.text.formatting import number, short_date
-from web.text.lists import baht, year_words
+from web.text.lists import year_words
 from web.text.periods import period_label
 from workflows.content.annual.requests import request_of
 from workflows.content.annual_values import Evidence
@@ -38,6 +38,7 @@ from workflows.content.projects.budget_totals import unread_amounts
 from workflows.content.projects.served_provinces import provinces_in, provinces_served
 from workflows.content.tree import Content, Item, Origin
 from workflows.content.values import Block, Direction, Horizon, NeedSource, Part, Party, Place, Stage
+from workflows.core.money import format_baht, to_baht
 from workflows.lists.values.areas import full_name
 from workflows.plans.schedule.cycles import find_cycle
 from workflows.references.shipped import shipped_trees
@@ -176,7 +177,7 @@ def _own(body: Body) -> Iterator[_Fact]:
         case AnnualBasis():
             source = Origin(plan=body.source_plan, edition=body.source_edition or 0, uid="")
             yield _("Based on"), origin_words(source) if source.plan else ""
-            yield _("Envelope (baht)"), baht(body.envelope)
+            yield _("Envelope (baht)"), format_baht(body.envelope)
     if isinstance(body, Project | Activity):
         yield _("Project location"), _places(body.places)
         yield _("Office in charge"), _offices(one for one in body.parties if one.part is Part.LEADS)
@@ -202,7 +203,7 @@ def _of_indicator(body: Indicator) -> Iterator[_Fact]:
 
 
 def _of_project(body: Project) -> Iterator[_Fact]:
-    yield _("Total stated in the list (baht)"), baht(body.stated_total)
+    yield _("Total stated in the list (baht)"), format_baht(body.stated_total)
     yield _("Rationale"), body.reason
     yield _("Objectives"), body.objectives
     yield _("Outputs"), body.output
@@ -247,7 +248,7 @@ def figures_of(body: Body) -> Iterator[tuple[str, Mapping[int, tuple[Decimal, st
         for amount in body.money:
             sums[_joined(str(_STAGES[amount.stage]), amount.source, amount.expense)][amount.year] += amount.satang
         for title, of_years in sums.items():
-            yield title, {year: (Decimal(satang) / 100, baht(satang)) for year, satang in sorted(of_years.items())}
+            yield title, {year: (to_baht(satang), format_baht(satang)) for year, satang in sorted(of_years.items())}
 
 
 def _figure(value: Decimal, *, provisional: bool = False) -> str:

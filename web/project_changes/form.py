@@ -15,14 +15,13 @@ from web.core.composition import Reading
 from web.core.forms.page_forms import add_error, choice_field, choices, page_form, reason_field, schema, text_field
 from web.project_changes.words import FIELDS
 from web.text.formatting import short_date
-from web.text.lists import baht
 from workflows.budget.errors import InsufficientFunds, InvalidEntry
 from workflows.budget.models import BudgetYear, YearProject
 from workflows.budget.permissions import Access
 from workflows.budget.positions import position_of
 from workflows.budget.states import State
-from workflows.budget.writing import MAX_SATANG
 from workflows.budget.years import activities_of
+from workflows.core.money import MAX_SATANG, SATANG_PER_BAHT, format_baht, to_satang
 from workflows.errors import DomainError
 from workflows.lists.values.areas import full_name
 from workflows.plans.values import text
@@ -73,7 +72,7 @@ class ChangeForm:
         if not isinstance(error, InsufficientFunds):
             self.fields.show(error)
             return
-        facts = {name: baht(int(str(error.facts[name]))) for name in ("available", "missing")}
+        facts = {name: format_baht(int(str(error.facts[name]))) for name in ("available", "missing")}
         own = {one.uid: f"budget_{index}" for index, one in enumerate(self.project.activities if self.project else ())}
         if key := own.get(str(error.facts.get("uid"))):
             message = _("At most %(available)s baht can be taken from this activity. Enter a higher budget.", **facts)
@@ -106,7 +105,7 @@ class ChangeForm:
             yield _group(_("Add an activity"), added, money_field("added_budget", _("Budget of the new activity")))
         hint = _(
             "It gets what this request frees, and then the year's free funds of %(amount)s baht.",
-            amount=baht(self.position.pool.available or 0),
+            amount=format_baht(self.position.pool.available or 0),
         )
         target = choice_field(
             "target", _("Receiving project"), hint=hint, required=not project, values=choices(list(self._targets()))
@@ -124,14 +123,18 @@ class ChangeForm:
             activity_id = self.activities[one.uid].id
             money, day = self.position.of(activity_id), self.position.spending_date([activity_id])
             free = max(0, money.available or 0)
-            hint = _("Now %(budget)s baht, of which %(free)s can be moved.", budget=baht(one.budget), free=baht(free))
+            hint = _(
+                "Now %(budget)s baht, of which %(free)s can be moved.",
+                budget=format_baht(one.budget),
+                free=format_baht(free),
+            )
             if day and (money.paid, money.committed) != (None, None):
                 hint += " (" + _("Spending as of") + f" {short_date(day)})"
             else:
                 hint = _(
                     "Now %(budget)s baht. No spending is recorded, so less than %(free)s may be free to move.",
-                    budget=baht(one.budget),
-                    free=baht(free),
+                    budget=format_baht(one.budget),
+                    free=format_baht(free),
                 )
             yield money_field(
                 f"budget_{index}", f"{index + 1}. {one.name}", _("It has no budget yet.") if not one.budget else hint
@@ -155,10 +158,18 @@ class ChangeForm:
 
     def _targets(self) -> Iterator[tuple[str, str]]:
         for key, one in self.standby.items():
-            facts = {"rank": one.project.rank or "–", "name": one.project.name, "amount": baht(sum(one.needs.values()))}
+            facts = {
+                "rank": one.project.rank or "–",
+                "name": one.project.name,
+                "amount": format_baht(sum(one.needs.values())),
+            }
             yield key, _("Y2, rank %(rank)s: %(name)s (needs %(amount)s baht)", **facts)
         for key, contract in self.lapsed.items():
-            facts = {"year": contract.fiscal_year, "name": contract.activity.name, "amount": baht(contract.amount)}
+            facts = {
+                "year": contract.fiscal_year,
+                "name": contract.activity.name,
+                "amount": format_baht(contract.amount),
+            }
             yield key, _("Lapsed contract of %(year)s: %(name)s (%(amount)s baht)", **facts)
         yield NEW, _("A new project outside the plan (describe it below)")
         for uid, activity in self.activities.items():
@@ -204,14 +215,14 @@ class ChangeForm:
                 indexes = {activity.uid: index for index, activity in enumerate(self.project.activities)}
                 for _old, new in one.activities if one.after.active else ():
                     key = f"%s_{indexes[new.uid]}" if new.uid in indexes else "added_%s"
-                    values |= {key % "name": new.name, key % "budget": baht(new.budget)}
+                    values |= {key % "name": new.name, key % "budget": format_baht(new.budget)}
                 continue
             if given := earlier.compensation:
-                values |= {"target": f"lapse:{given.activity_id}", "amount": baht(given.amount)}
+                values |= {"target": f"lapse:{given.activity_id}", "amount": format_baht(given.amount)}
                 continue
             single = f"activity:{''.join(one.amounts)}"
             target = single if single in dict(self._targets()) else f"y2:{one.after.uid}"
-            values |= {"target": NEW if one.is_new else target, "amount": baht(sum(one.amounts.values()))}
+            values |= {"target": NEW if one.is_new else target, "amount": format_baht(sum(one.amounts.values()))}
             values |= {f"new_{name}": new for name, (_old, new) in one.texts.items()}
         return values
 
@@ -222,7 +233,7 @@ def _group(label: str, *components: Component) -> Component:
 
 def money_field(key: str, label: str, hint: str = "") -> Component:
     """Return a field for an amount in baht."""
-    limits = {"decimalDigits": 2, "validate": {"min": 0, "max": MAX_SATANG // 100}}
+    limits = {"decimalDigits": 2, "validate": {"min": 0, "max": MAX_SATANG // SATANG_PER_BAHT}}
     return {
         "type": "number",
         "key": key,
@@ -235,7 +246,7 @@ def money_field(key: str, label: str, hint: str = "") -> Component:
 
 def satang_of(values: Mapping[str, object], key: str) -> int | None:
     """Return the amount of a money field, or None if it is empty."""
-    return None if values.get(key) is None else int(Decimal(str(values[key])) * 100)
+    return None if values.get(key) is None else to_satang(Decimal(str(values[key])))
 
 
 def _texts(prefix: str, values: Mapping[str, object]) -> dict[str, str]:
@@ -245,7 +256,7 @@ def _texts(prefix: str, values: Mapping[str, object]) -> dict[str, str]:
 def _values_of(project: Snapshot) -> dict[str, object]:
     values: dict[str, object] = {f"brief_{name}": value for name, value in asdict(project.brief).items()}
     for index, one in enumerate(project.activities):
-        values |= {f"name_{index}": one.name, f"budget_{index}": baht(one.budget)}
+        values |= {f"name_{index}": one.name, f"budget_{index}": format_baht(one.budget)}
     return values | {"cancel": not project.active} | ({"brief_owner_name": ""} if project.brief.owner else {})
 
 

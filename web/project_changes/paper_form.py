@@ -13,8 +13,8 @@ from web.approvals.forms import CommandForm
 from web.core.composition import Reading
 from web.paper_records import task_letter_form
 from web.task_forms import told
-from web.text.lists import baht
 from web.text.names import translated
+from workflows.core.money import format_baht
 from workflows.paper_records.errors import PaperIncomplete
 from workflows.project_changes.decisions import CHANGE
 from workflows.project_changes.paper import RecordChangeDecision
@@ -40,7 +40,7 @@ def _describe(read: Reading, command: RecordChangeDecision) -> Description:
     assert change is not None
     answered = task_letter_form.task_form(read, task, RecordChangeDecision).answered(command.variables)
     projects = "\n".join(one.after.brief.name for one in change.proposal.projects)
-    moved = [(_("Amount moved (baht)"), baht(change.proposal.moved))] if change.proposal.moved else []
+    moved = [(_("Amount moved (baht)"), format_baht(change.proposal.moved))] if change.proposal.moved else []
     return Description(
         [(_("Task"), translated(task.name)), (_("Project name"), projects), *moved, *told(answered, recorded=True)],
         _("When you confirm, the task is completed from this letter."),

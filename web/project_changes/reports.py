@@ -18,14 +18,16 @@ from web.project_changes.words import CASES, FIELDS, OUTCOMES, STATES, STEPS
 from workflows.budget.models import BudgetYear
 from workflows.budget.permissions import Access
 from workflows.calendar import day_of
+from workflows.core.fiscal_years import fiscal_quarter, fiscal_year_end, fiscal_year_start, to_buddhist_year
+from workflows.core.money import format_fixed_baht, to_fixed_baht
 from workflows.lists.values.areas import full_name
 from workflows.organization.models import Unit
-from workflows.papers.reports.model import Block, Column, Grid, Heading, Report, Value, baht
+from workflows.papers.reports.model import Block, Column, Grid, Heading, Report, Value
 from workflows.project_changes import queries
 from workflows.project_changes.models import ChangeDecision, ProjectChange
 from workflows.project_changes.projects import level_of
 from workflows.project_changes.values import ChangeState, Difference, Proposal, Step
-from workflows.thai import BUDDHIST_ERA, MONTHS
+from workflows.thai import MONTHS
 
 _PROJECT: Final = Column("โครงการ / กิจกรรม", 36)
 _MONEY: Final = (_PROJECT, *(Column(f"{name} (บาท)", 21) for name in ("เดิม", "ลด", "เพิ่ม", "ใหม่")))
@@ -75,7 +77,8 @@ def _report(read: Reading, year: BudgetYear, title: str, blocks: Sequence[Block]
 def _quarter(change: ProjectChange, year: BudgetYear) -> int:
     """Return when a change took effect or else was sent. A day outside the year counts for the nearest quarter."""
     day = change.effective_on or day_of(change.recorded_at)
-    return min(max((day.year + BUDDHIST_ERA - year.fiscal_year) * 4 + (day.month - 1) // 3 + 2, 1), 4)
+    nearest_day = min(max(day, fiscal_year_start(year.fiscal_year)), fiscal_year_end(year.fiscal_year))
+    return fiscal_quarter(nearest_day.month)
 
 
 def _request(page: ChangePage) -> Iterator[Block]:
@@ -88,7 +91,7 @@ def _request(page: ChangePage) -> Iterator[Block]:
     yield f"เหตุผล: {_reason(proposal, page.projects)}"
     if texts := [*_texts(page.projects)]:
         yield from (Heading("รายละเอียดที่เปลี่ยนแปลง"), Grid(_TEXTS, texts))
-    if moved := baht(proposal.moved):
+    if moved := to_fixed_baht(proposal.moved):
         yield Heading("งบประมาณและแหล่งเงิน")
         yield Grid(_MONEY, [*_funding(proposal, page.projects)], ["รวม", "", moved, moved, ""])
     rows: list[list[Value]] = []
@@ -108,7 +111,7 @@ def _request(page: ChangePage) -> Iterator[Block]:
 def _changes(entries: Sequence[queries.ReportEntry], unit: str) -> Iterator[Block]:
     applied = [one for one in entries if one.change.state == ChangeState.APPLIED]
     proposals = {one.change.number: one.change.proposal for one in applied}
-    moved = baht(sum(one.moved for one in proposals.values()))
+    moved = to_fixed_baht(sum(one.moved for one in proposals.values()))
     columns = [_NUMBER, Column("โครงการ", 30), Column("กรณีและเหตุผล", 30), Column("การพิจารณา", 42)]
     columns += [Column("สถานะ", 17), Column("วงเงินที่โอน (บาท)", 15)]
     yield Heading("การเปลี่ยนแปลงที่มีผลแล้ว")
@@ -125,7 +128,14 @@ def _summary(entry: queries.ReportEntry, unit: str) -> list[Value]:
     change, proposal = entry.change, entry.change.proposal
     names = "\n".join(one.after.brief.name for one in proposal.projects)
     reason = f"{CASES[proposal.case]}\n{_reason(proposal, proposal.projects)}"
-    return [change.number, names, reason, _decisions(entry.decisions, unit), _state(change), baht(proposal.moved)]
+    return [
+        change.number,
+        names,
+        reason,
+        _decisions(entry.decisions, unit),
+        _state(change),
+        to_fixed_baht(proposal.moved),
+    ]
 
 
 def _funding(proposal: Proposal, projects: Sequence[Difference]) -> Iterator[list[Value]]:
@@ -135,14 +145,14 @@ def _funding(proposal: Proposal, projects: Sequence[Difference]) -> Iterator[lis
         for old, new in project.activities:
             if gain := rest.pop(new.uid, 0):
                 name = " / ".join(dict.fromkeys((project.after.brief.name, new.name)))
-                yield [name, baht(old.budget), *_loss_and_gain([gain]), baht(new.budget)]
+                yield [name, to_fixed_baht(old.budget), *_loss_and_gain([gain]), to_fixed_baht(new.budget)]
     for name, gains in (("เงินที่คืนจากโครงการ", [rest.pop(None)]), ("โครงการของหน่วยงานอื่น", [*rest.values()])):
         if any(gains):
             yield [name, None, *_loss_and_gain(gains), None]
 
 
 def _loss_and_gain(gains: Sequence[int]) -> list[Value]:
-    return [baht(sum(max(sign * gain, 0) for gain in gains) or None) for sign in (-1, 1)]
+    return [to_fixed_baht(sum(max(sign * gain, 0) for gain in gains) or None) for sign in (-1, 1)]
 
 
 def _texts(projects: Sequence[Difference]) -> Iterator[list[Value]]:
@@ -184,11 +194,11 @@ def _reason(proposal: Proposal, projects: Sequence[Difference]) -> str:
     if ranks := ", ".join(map(str, proposal.skipped)):
         lines.append(f"ข้ามโครงการ Y2 ลำดับที่ {ranks}: {proposal.skip_reason}")
     if proposal.leftover:
-        lines.append(f"ใช้เงินเหลือจ่าย {baht(proposal.leftover):,} บาท")
+        lines.append(f"ใช้เงินเหลือจ่าย {format_fixed_baht(proposal.leftover)} บาท")
     if (given := proposal.compensation) and proposal.projects[-1] in projects:
-        lines.append(f"ชดเชยงบประมาณปี {given.fiscal_year} ที่พับไป: {given.name} ({baht(given.lapsed):,} บาท)")
+        lines.append(f"ชดเชยงบประมาณปี {given.fiscal_year} ที่พับไป: {given.name} ({format_fixed_baht(given.lapsed)} บาท)")
     return "\n".join(lines)
 
 
 def _day(day: dt.date) -> str:
-    return f"{day.day} {MONTHS[day.month - 1]} {day.year + BUDDHIST_ERA}"
+    return f"{day.day} {MONTHS[day.month - 1]} {to_buddhist_year(day.year)}"

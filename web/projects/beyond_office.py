@@ -12,18 +12,19 @@ from web.plans.workspace import Workspace
 from web.projects.page import LABELS, label_of
 from web.projects.space import Office
 from web.text.content import field_title, value_words
-from web.text.lists import baht, year_words
+from web.text.lists import year_words
 from workflows.content.history.changes_by_others import Done
 from workflows.content.kinds import Activity
 from workflows.content.projects.summaries import Summary, summary_of
 from workflows.content.tree import Content
+from workflows.core.money import format_baht
 
 _CALLED: Final = {"places": "place", "parties": "unit", "stated_total": "total"}
 
 
 def done_words(done: Done, content: Content) -> str:
     """Return what has become of a project or an indicator."""
-    amount = baht(abs(done.satang))
+    amount = format_baht(abs(done.satang))
     if done.is_removed:
         return " · ".join([_("removed from the plan"), *([_("%(baht)s baht", baht=amount)] if done.satang else [])])
     if done.is_anothers:
@@ -33,7 +34,7 @@ def done_words(done: Done, content: Content) -> str:
     parts = {one.uid: one.body.name for one in content.parts(done.uid, Activity)}
     years = [
         f"{year_words(year)}{f' ({parts[uid]})' if len(parts) > 1 and parts.get(uid) else ''}: "
-        f"{baht(before)} → {baht(after)}"
+        f"{format_baht(before)} → {format_baht(after)}"
         for (year, uid), (before, after) in sorted(done.amounts.items())
         if before != after
     ]

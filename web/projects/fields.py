@@ -11,7 +11,6 @@ from typing import Final
 
 from web.projects.choices import read_amount
 from web.text.content import SCHEMES
-from web.text.lists import baht
 from workflows.content.codec import clean
 from workflows.content.editing.form_fields import TICKED
 from workflows.content.imports.lines import MONEY, TOTAL
@@ -20,13 +19,15 @@ from workflows.content.kinds import Activity, Project
 from workflows.content.projects.coordinates import point_words, read_point
 from workflows.content.tree import Content, Item
 from workflows.content.values import YEARS, Code, Kind, Link, Part, Party, Place, Stage
+from workflows.core.fiscal_years import to_buddhist_year
+from workflows.core.money import format_baht
 from workflows.lists.projects.headings import BRIEF
 from workflows.lists.values.amounts import says_nothing
 from workflows.lists.values.areas import full_name
 from workflows.lists.values.dates import read_date
 from workflows.lists.values.years import read_typed_year
 from workflows.organization.geography import provinces
-from workflows.thai import BUDDHIST_ERA, canonical
+from workflows.thai import canonical
 
 TEXTS: Final = BRIEF
 PERIOD: Final = ("first_year", "last_year")
@@ -53,11 +54,11 @@ def fields_of(content: Content, project: Item[Project], *, blank: str = "") -> d
     """Return all fields; money that a list gave and nobody could read stands at the first activity, else at `blank`."""
     body = project.body
     said = {name: getattr(body, name) for name in TEXTS} | _of_both(body)
-    said |= {name: str(year + BUDDHIST_ERA) for name in PERIOD if (year := getattr(body, name))}
+    said |= {name: str(to_buddhist_year(year)) for name in PERIOD if (year := getattr(body, name))}
     said |= {str(kind): _lines(token_of(one) for one in body.links if one.kind is kind) for kind in LINKED}
     said |= {name: _lines(code_line(one) for one in body.codes if one.scheme == its) for name, its in CODES.items()}
     said |= {SERVED + code: TICKED for code in body.provinces}
-    said |= {SET: project.parent or "", TOTAL: baht(body.stated_total)}
+    said |= {SET: project.parent or "", TOTAL: format_baht(body.stated_total)}
     activities = content.parts(project.uid, Activity)
     for activity in activities:
         said |= {f"{activity.uid}:{name}": text for name, text in _of_activity(activity.body).items()}
@@ -81,10 +82,10 @@ def spelt(name: str, entries: Iterable[str]) -> str:
         return "\n".join(texts).strip()
     texts = [" ".join(text.split()) for text in texts]
     if field == TOTAL or field.startswith(MONEY):
-        amounts = ["" if says_nothing(text) else baht(read_amount(text)) or text for text in texts]
+        amounts = ["" if says_nothing(text) else format_baht(read_amount(text)) or text for text in texts]
         return "\n".join(amount or "0" for amount in amounts) if any(amounts) else ""
     if field in PERIOD:
-        return _lines(str(year + BUDDHIST_ERA) if (year := read_typed_year(text)) else text for text in texts)
+        return _lines(str(to_buddhist_year(year)) if (year := read_typed_year(text)) else text for text in texts)
     if field in CODES:
         return _lines(code_line(code_in(CODES[field], text)) if has_its_day(text) else text for text in texts)
     if field == PLACE:
@@ -111,7 +112,7 @@ def place_line(place: Place) -> str:
 def code_line(code: Code) -> str:
     """Return the entry of a code, its day behind it."""
     day = code.since
-    return joined_halves(code.value, f"{day.day}/{day.month}/{day.year + BUDDHIST_ERA}" if day else "")
+    return joined_halves(code.value, f"{day.day}/{day.month}/{to_buddhist_year(day.year)}" if day else "")
 
 
 def code_in(scheme: str, line: str) -> Code:
@@ -154,7 +155,8 @@ def _of_both(body: Project | Activity) -> dict[str, str]:
 def _of_activity(body: Activity) -> Mapping[str, str]:
     asked = [one for one in body.money if one.stage is Stage.ASKED]
     money = {
-        f"{MONEY}.{one.year}": "\n".join(baht(its.satang) for its in asked if its.year == one.year) for one in asked
+        f"{MONEY}.{one.year}": "\n".join(format_baht(its.satang) for its in asked if its.year == one.year)
+        for one in asked
     }
     of_all = {name: " · ".join(dict.fromkeys(filter(None, (getattr(one, name) for one in asked)))) for name in OF_MONEY}
     return _of_both(body) | money | of_all | {one.field: one.text for one in body.typed}

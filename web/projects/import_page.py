@@ -12,17 +12,18 @@ from typing import Final, cast
 from flask_babel import gettext as _
 
 from web.text.content import ON_A_LISTS_TOTAL, cell_title, cell_words, guess_words, unknown_words, value_words
-from web.text.lists import baht, finding_words, place_words
+from web.text.lists import finding_words, place_words
 from workflows.content.imports.lines import MONEY, NOT_TO_MEND, OF_PEOPLE, REMOVE, TOTAL, Doubt, ListKind, State, Value
 from workflows.content.imports.projects import project_cells
 from workflows.content.imports.proposal import Cell, Proposal, ProposedLine, field_of
 from workflows.content.kinds import Project
 from workflows.content.projects.budget_totals import unread_by_project
 from workflows.content.tree import Content, Item
+from workflows.core.fiscal_years import to_buddhist_year
+from workflows.core.money import format_baht
 from workflows.lists.findings import Code, Finding, Place
 from workflows.lists.values.areas import full_name
 from workflows.plans.states import is_action_key
-from workflows.thai import BUDDHIST_ERA
 
 ODD: Final = "odd"
 """Doubtful for more than a name that is still to be matched: most lines of a first list have such a name."""
@@ -141,11 +142,11 @@ class Review:
 
     def total_words(self) -> str:
         """Return the list's total, and say which years it covers."""
-        frame, total = self.proposal.after.frame, baht(self.satang())
+        frame, total = self.proposal.after.frame, format_baht(self.satang())
         years = {cell.field for cell in self._of_years() if cell.new}
         if not is_action_key(frame.plan) or years != {f"{MONEY}.{frame.fiscal_year}"}:
             return str(_("The total for all years is %(baht)s baht.", baht=total))
-        year = frame.fiscal_year + BUDDHIST_ERA
+        year = to_buddhist_year(frame.fiscal_year)
         words = _("The total for fiscal year %(year)s only is %(baht)s baht.", year=year, baht=total)
         if self.totals_without_year() or any(one.code is Code.NO_YEAR for one in self.proposal.findings):
             return str(words)

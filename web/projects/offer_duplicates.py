@@ -16,7 +16,7 @@ from web.plans.content_words import name_of, province_words, told
 from web.plans.workspace import Workspace
 from web.projects.search import address_of
 from web.text.areas import area_name
-from web.text.lists import baht, year_words
+from web.text.lists import year_words
 from workflows.content.kinds import Activity
 from workflows.content.models import Offer, SealedProject
 from workflows.content.offers.queries import VOID, Offered, State, counting, lines_of, offers_to, sealed_with
@@ -26,6 +26,7 @@ from workflows.content.projects.summaries import Summary, summary_of
 from workflows.content.similarity.across_plans import Near, Sited
 from workflows.content.similarity.duplicate_search import Progress, Question, found_for, progress_of
 from workflows.content.tree import Content
+from workflows.core.money import format_baht
 from workflows.organization.geography import provinces_around
 from workflows.plans.inputs import find_cluster
 from workflows.plans.models import Document
@@ -158,7 +159,7 @@ def _of_line(line: Summary | SealedProject) -> dict[str, str]:
         _("Project location"): line.places,
         _("Office in charge"): line.leads,
         _("Ministry funding"): line.ministries,
-        _("Total (baht)"): baht(line.satang),
+        _("Total (baht)"): format_baht(line.satang),
     }
 
 
@@ -169,7 +170,7 @@ def _facts(content: Content, uid: str, offer: Offer | None = None) -> dict[str, 
         **_of_line(line),
         _("Provinces that it serves"): province_words((*line.areas, *(offer.provinces.split() if offer else ()))),
         _("Amounts that could not be read"): str(unread_amounts(content, uid) or ""),
-        _("Budget by year"): "\n".join(f"{year_words(year)}: {baht(satang)}" for year, satang in money.items()),
+        _("Budget by year"): "\n".join(f"{year_words(year)}: {format_baht(satang)}" for year, satang in money.items()),
         _("Main activity"): "\n".join(map(name_of, content.parts(uid, Activity))),
     }
     for title, text in told(content, project, with_parts=False).facts:

@@ -17,7 +17,6 @@ from web.plans.content_words import name_of, province_words, told
 from web.plans.late_inputs import sender_of
 from web.plans.workspace import Workspace
 from web.projects.offer_duplicates import Duplicates, beside, lines_beside, read_of
-from web.text.lists import baht
 from workflows.content.at_hand import content_of
 from workflows.content.copying import copies_in
 from workflows.content.models import Offer, SealedProject
@@ -42,6 +41,7 @@ from workflows.content.projects.budget_totals import unread_amounts
 from workflows.content.projects.summaries import Summary, summary_of
 from workflows.content.similarity.across_plans import Near
 from workflows.content.tree import Content
+from workflows.core.money import format_baht
 from workflows.organization.geography import provinces_around
 from workflows.plans.inputs import find_cluster, get_cluster, is_signed, takes_only_addenda
 from workflows.plans.models import Document
@@ -204,7 +204,7 @@ def _to_answer(read: Reading, space: Workspace, offered: Offered, sealed: Conten
 
 def _choice(project: Summary) -> tuple[str, str]:
     """Return the name of a project, and what tells it from another of that name."""
-    facts = province_words(project.areas), _("%(baht)s baht", baht=baht(project.satang))
+    facts = province_words(project.areas), _("%(baht)s baht", baht=format_baht(project.satang))
     return project.name or _("Project"), " · ".join(filter(None, facts))
 
 

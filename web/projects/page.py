@@ -15,12 +15,12 @@ from web.projects.fields import AS_TYPED, CODES, LINKED, SERVED, SET, place_line
 from web.projects.maps import Drawing, Mark, drawing, lies_in, seat_of
 from web.text.areas import area_name
 from web.text.content import KINDS, SCHEMES, field_title, value_words
-from web.text.lists import baht
 from workflows.charts.geometry import point_of
 from workflows.content.kinds import BODIES, Activity, Indicator, Project
 from workflows.content.merging import Clash
 from workflows.content.tree import Content, Item
 from workflows.content.values import Kind, Place
+from workflows.core.money import format_baht
 from workflows.organization.geography import provinces, provinces_around
 
 LABELS: Final[Mapping[str, LazyString]] = {
@@ -119,7 +119,7 @@ def sums_of(content: Content, project: Item[Project]) -> dict[str, str]:
     money = content.money(project.uid)
     parts = {one.uid: sum(content.money(one.uid).values()) for one in content.parts(project.uid, Activity)}
     years = {str(year): money.get(year, 0) for year in (*content.frame.years, *money)}
-    return {of: baht(satang) for of, satang in (parts | years | {"all": sum(money.values())}).items()}
+    return {of: format_baht(satang) for of, satang in (parts | years | {"all": sum(money.values())}).items()}
 
 
 def whereabouts(content: Content, project: Item[Project]) -> Whereabouts:

@@ -25,11 +25,12 @@ from workflows.content.kinds import Activity, Body, Indicator, Issue, Need, Proj
 from workflows.content.projects.project_issues import issue_ids_of
 from workflows.content.tree import Content, Item
 from workflows.content.values import Kind
+from workflows.core.fiscal_years import to_buddhist_year
 from workflows.lists.values.areas import DISTRICT
 from workflows.opinions.public import places_in_words
 from workflows.richtext.blocks import TEXT_KINDS
 from workflows.richtext.walk import run_text
-from workflows.thai import BUDDHIST_ERA, shortened
+from workflows.thai import shortened
 
 Facts = tuple[tuple[str, str], ...]
 _KIND_OF_PLACE: Final = re.compile(r"ตำบล|อำเภอ|จังหวัด|หมู่(?=บ้าน)|(?<![ก-๎])[ตอจ]\.")  # each writes them otherwise
@@ -191,7 +192,7 @@ def _brief(body: Body) -> Iterator[tuple[str, str]]:
 
 
 def _year(year: int) -> str:
-    return str(_("in the year %(year)s", year=year + BUDDHIST_ERA))
+    return str(_("in the year %(year)s", year=to_buddhist_year(year)))
 
 
 def _filled(facts: Iterable[tuple[str, str]]) -> Facts:

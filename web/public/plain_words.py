@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from decimal import Decimal
 from typing import Final
 
 from flask_babel import gettext as _
@@ -10,12 +9,11 @@ from flask_babel import lazy_gettext as _l
 
 from web.text.formatting import clock_time, number, short_date, weekday_date
 from web.text.labels import BODIES, FORUM_NOTES, label
-from web.text.lists import baht
+from workflows.core.money import MILLION_BAHT, format_baht, to_million_baht
 from workflows.opinions.public import Forum, PublicPlan
 from workflows.opinions.stages import FORUM, Stage, Station
 from workflows.plans.states import DocumentState
 
-_MILLION: Final = 10**8  # satang
 STAGES: Final = {
     Stage.GATHERING: _l("Gather problems and facts"),
     Stage.WRITING: _l("Write a draft of the plan"),
@@ -81,6 +79,6 @@ def forum_facts(forum: Forum) -> list[tuple[str, str]]:
 
 def money_words(satang: int) -> str:
     """Say an amount as people do, large ones in millions; nothing of none."""
-    if satang < _MILLION:
-        return str(_("%(amount)s baht", amount=baht(satang))) if satang else ""
-    return str(_("%(amount)s million baht", amount=number(Decimal(satang) / _MILLION, 2).rstrip("0").rstrip(".")))
+    if satang < MILLION_BAHT:
+        return str(_("%(amount)s baht", amount=format_baht(satang))) if satang else ""
+    return str(_("%(amount)s million baht", amount=number(to_million_baht(satang), 2).rstrip("0").rstrip(".")))

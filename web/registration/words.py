@@ -10,13 +10,14 @@ from flask_babel import gettext as _
 
 from web.core.error_pages.field_errors import own_words
 from web.registration.questions import answer_text
-from web.text.lists import baht, finding_words, place_words, refusal_words, year_words
+from web.text.lists import finding_words, place_words, refusal_words, year_words
+from workflows.core.fiscal_years import to_buddhist_year
+from workflows.core.money import format_baht
 from workflows.errors import DomainError
 from workflows.lists.errors import FileUnreadable
 from workflows.lists.findings import Place
 from workflows.registration.commands import RegisterPlan
 from workflows.registration.lists import ListReport
-from workflows.thai import BUDDHIST_ERA
 
 _MOST_ROWS: Final = 20
 
@@ -27,12 +28,15 @@ def total_facts(command: RegisterPlan) -> Iterator[tuple[str, str]]:
     yield _("Number of projects"), f"{lists.projects:,}"
     yield _("Number of indicators"), f"{lists.indicators:,}"
     if lists.projects:
-        yield _("Total (baht)"), baht(lists.satang)
+        yield _("Total (baht)"), format_baht(lists.satang)
     for year, satang in lists.by_year:
-        is_inside = period.first <= year + BUDDHIST_ERA <= period.last
-        yield year_words(year), baht(satang) if is_inside else f"{baht(satang)} · {_('outside the plan period')}"
+        is_inside = period.first <= to_buddhist_year(year) <= period.last
+        yield (
+            year_words(year),
+            format_baht(satang) if is_inside else f"{format_baht(satang)} · {_('outside the plan period')}",
+        )
     if lists.without_year:
-        yield _("Not divided by year (baht)"), baht(lists.without_year)
+        yield _("Not divided by year (baht)"), format_baht(lists.without_year)
 
 
 def list_facts(command: RegisterPlan) -> Iterator[tuple[str, str]]:

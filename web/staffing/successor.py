@@ -32,6 +32,7 @@ from web.task_forms import BoundForm, TaskForm
 from web.text.formatting import bangkok_date, long_date
 from workflows.approvals.lifecycle import RequestOutdated
 from workflows.approvals.stored_forms import StoredForm, converts
+from workflows.core.fiscal_years import FIRST_FISCAL_MONTH
 from workflows.errors import DomainError
 from workflows.organization.departures import home_of, orders_with
 from workflows.organization.errors import PeriodRefused, PositionTaken
@@ -43,7 +44,6 @@ from workflows.staffing.appointments import NameSuccessor
 from workflows.staffing.rules import StaffingRules
 
 _PREPARED_FROM: Final = 4  # in this month the transfers of October begin to be known
-_OCTOBER: Final = 10
 _LONGEST_ID: Final = 18
 
 
@@ -184,7 +184,7 @@ def _likely_start(read: Reading, leaving: Holding | None) -> dt.date:
         return today
     if leaving.valid_to is not None:
         return bangkok_date(leaving.valid_to)
-    return dt.date(today.year, _OCTOBER, 1) if _PREPARED_FROM <= today.month < _OCTOBER else today
+    return dt.date(today.year, FIRST_FISCAL_MONTH, 1) if _PREPARED_FROM <= today.month < FIRST_FISCAL_MONTH else today
 
 
 def _form(read: Reading, position: str, beside: Sequence[Holding], typed: Mapping[str, str]) -> TaskForm:

@@ -13,7 +13,7 @@ from web.task_forms.numbers import with_commas
 from web.task_forms.paste_report import short
 from web.task_forms.schema import FieldType
 from web.text.formatting import long_date
-from workflows.calendar import BUDDHIST_ERA
+from workflows.core.fiscal_years import to_common_year
 from workflows.thai import whole_year
 
 _SHORT_YEARS = range(10, 100)
@@ -96,7 +96,7 @@ def _day(parts: Sequence[str]) -> str:
     """Return a day in words; empty where the parts are none."""
     try:
         day, month, year = map(int, parts)
-        return long_date(dt.date((whole_year(year) if year in _SHORT_YEARS else year) - BUDDHIST_ERA, month, day))
+        return long_date(dt.date(to_common_year(whole_year(year) if year in _SHORT_YEARS else year), month, day))
     except (ValueError, OverflowError):
         return ""
 

@@ -9,6 +9,7 @@ from collections.abc import Mapping
 from web.task_forms.checks import Evaluate
 from web.task_forms.values import clean_text
 from web.text.formatting import date_time, long_date
+from workflows.core.numbers import without_exponent
 
 _PLACEHOLDER = re.compile(r"\{\{(.+?)\}\}")
 
@@ -26,4 +27,4 @@ def spoken(value: object) -> str:
         return date_time(value)
     if isinstance(value, dt.date):
         return long_date(value)
-    return "" if value is None else str(value)
+    return "" if value is None else str(without_exponent(value))

@@ -9,6 +9,7 @@ from math import prod
 from typing import Final
 
 from workflows.calendar.durations import CALENDAR, UNITS, Duration, read_duration
+from workflows.core.numbers import format_trimmed
 
 _SIGNS: Final = str.maketrans("๐๑๒๓๔๕๖๗๘๙−", "0123456789-", "\u200b\u200c\u200d\ufeff")
 _GROUPED: Final = re.compile(r"(?<![\d.,])\d{1,3}(?:[, ]\d{3})+(?![\d,])")
@@ -110,4 +111,4 @@ def _amount(found: re.Match[str], unit: int | Decimal) -> str:
     if any(first[1] <= second[1] for first, second in pairwise(terms)):
         return found[0]
     baht = sum((figure * times for figure, times in terms), Decimal(found["baht"] or 0))
-    return f"{(baht / unit).normalize():f}"
+    return format_trimmed(baht / unit, grouped=False)

@@ -15,7 +15,9 @@ from flask_babel import gettext as _
 from web.task_forms.numbers import other_unit, plain_figures, unit_in
 from web.task_forms.schema import Field, FieldType, Option
 from web.text.typed_text import with_closed_marks, with_plain_lines
-from workflows.calendar import BANGKOK, BUDDHIST_ERA
+from workflows.calendar import BANGKOK
+from workflows.core.fiscal_years import to_buddhist_year, to_common_year
+from workflows.core.numbers import format_number, format_plain
 from workflows.organization.shared_addresses import EMAIL_ADDRESS
 from workflows.thai import trimmed, whole_year
 
@@ -138,9 +140,9 @@ def _number(ask: Ask) -> Decimal | None:
             else _("%(label)s must be a whole number.", label=field.label)
         )
     if field.minimum is not None and number < field.minimum:
-        raise Wrong(_("%(label)s must be %(limit)s or more.", label=field.label, limit=f"{field.minimum:,}"))
+        raise Wrong(_("%(label)s must be %(limit)s or more.", label=field.label, limit=format_number(field.minimum)))
     if field.maximum is not None and number > field.maximum:
-        raise Wrong(_("%(label)s must be %(limit)s or less.", label=field.label, limit=f"{field.maximum:,}"))
+        raise Wrong(_("%(label)s must be %(limit)s or less.", label=field.label, limit=format_number(field.maximum)))
     return number
 
 
@@ -149,16 +151,16 @@ def _example(field: Field) -> str:
     number = round(Decimal("1250.50"), 2 if field.decimal_digits is None else min(max(field.decimal_digits, 0), 2))
     if field.maximum is not None:
         number = min(number, field.maximum)
-    return f"{number if field.minimum is None else max(number, field.minimum):,}"
+    return format_number(number if field.minimum is None else max(number, field.minimum))
 
 
 def _year(field: Field, text: str) -> Decimal:
     """Return a year that is asked for by itself; none is written with a comma."""
     year = _buddhist(field, text)
     if field.minimum is not None and year < field.minimum:
-        raise Wrong(_("%(label)s must be %(limit)s or more.", label=field.label, limit=field.minimum))
+        raise Wrong(_("%(label)s must be %(limit)s or more.", label=field.label, limit=format_plain(field.minimum)))
     if field.maximum is not None and year > field.maximum:
-        raise Wrong(_("%(label)s must be %(limit)s or less.", label=field.label, limit=field.maximum))
+        raise Wrong(_("%(label)s must be %(limit)s or less.", label=field.label, limit=format_plain(field.maximum)))
     return Decimal(year)
 
 
@@ -166,13 +168,13 @@ def _buddhist(field: Field, text: str) -> int:
     """Return a year of the Buddhist era in full."""
     year = int(text) if text.isdecimal() and len(text) <= _MOST_DIGITS else 0
     full = whole_year(year) if len(text) == _SHORT_YEAR and text.isdecimal() else year
-    if EARLIEST <= full + BUDDHIST_ERA <= LATEST:
+    if EARLIEST <= to_buddhist_year(full) <= LATEST:
         raise Wrong(
             _(
                 "%(label)s needs the year in the Buddhist era: %(christian)s is %(buddhist)s.",
                 label=field.label,
                 christian=text,
-                buddhist=full + BUDDHIST_ERA,
+                buddhist=to_buddhist_year(full),
             )
         )
     if not EARLIEST <= full <= LATEST:
@@ -239,7 +241,7 @@ def _date(field: Field, raw: Raw) -> dt.date | None:
         raise Wrong(_("%(label)s must be a date, like 22 11 2569.", label=field.label))
     full = _buddhist(field, year)
     try:
-        return dt.date(full - BUDDHIST_ERA, int(month), int(day))
+        return dt.date(to_common_year(full), int(month), int(day))
     except ValueError as error:
         raise Wrong(_("%(label)s: this day does not exist in that month.", label=field.label)) from error
 
@@ -275,7 +277,7 @@ def _show_moment(field: Field, value: object) -> dict[str, list[str]]:
         shown |= {
             f"{field.name}:day": [str(value.day)],
             f"{field.name}:month": [str(value.month)],
-            f"{field.name}:year": [str(value.year + BUDDHIST_ERA)],
+            f"{field.name}:year": [str(to_buddhist_year(value.year))],
         }
     return {name: texts for name, texts in shown.items() if name in field.names()}
 

@@ -11,12 +11,14 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.text.formatting import number, with_and
-from web.text.lists import baht, field_words
+from web.text.lists import field_words
 from workflows.content.checks.finding_types import OF_CITATIONS
 from workflows.content.checks.findings import Finding, Gap
 from workflows.content.imports.lines import REMOVE, TARGETS, Doubt, Guess, ListKind, State, Value
 from workflows.content.imports.proposal import Cell
 from workflows.content.values import Kind, Likeness
+from workflows.core.money import format_baht
+from workflows.core.numbers import format_trimmed
 from workflows.lists.findings import Code
 from workflows.lists.values.areas import full_name
 
@@ -208,9 +210,9 @@ def gap_words(finding: Finding) -> str:
     is_of_number = finding.code in {Gap.UNREADABLE, Gap.SMALL_AMOUNT}
     about = [field_title(finding.field)] if "." in finding.field or is_of_number else []
     if finding.difference is not None:
-        stated, years = baht(finding.computed + finding.difference), baht(finding.computed)
+        stated, years = format_baht(finding.computed + finding.difference), format_baht(finding.computed)
         about.append(_("stated total %(stated)s baht, sum of the years %(years)s baht", stated=stated, years=years))
-        about.append(_("difference: %(baht)s baht", baht=baht(abs(finding.difference))))
+        about.append(_("difference: %(baht)s baht", baht=format_baht(abs(finding.difference))))
     if finding.code is Gap.BRIEF_INCOMPLETE:
         about.append(", ".join(map(field_title, finding.text.split())))
     elif finding.code == Gap.TABLE_TOTAL and " ≠ " in finding.text:
@@ -281,5 +283,5 @@ def field_title(field: str) -> str:
 def value_words(value: Value) -> str:
     """Return a cell in one line, money in baht."""
     if isinstance(value, Decimal):
-        return f"{value.normalize():,f}"
-    return baht(value) if isinstance(value, int) else " ".join((value or "-").split())
+        return format_trimmed(value)
+    return format_baht(value) if isinstance(value, int) else " ".join((value or "-").split())

@@ -23,7 +23,11 @@ from web.text.names import translated
 from web.text.template_texts import install_texts, language
 from web.text.typed_text import as_typed, told_too_long, with_whole_places
 from workflows import calendar
-from workflows.calendar import BANGKOK, buddhist_year, came_late, end_of
+from workflows.calendar import BANGKOK, came_late, end_of
+from workflows.core import fiscal_years
+from workflows.core.fiscal_years import buddhist_year
+from workflows.core.money import format_baht
+from workflows.core.numbers import format_number, without_exponent
 from workflows.plans.values import has_marker
 
 _ONE_WORD = re.compile(r"[^\s\x00-\x1f\x7f\\]+")
@@ -120,7 +124,7 @@ def number(value: Decimal | float | None, places: int | None = None) -> str:
     """Return a number with thousands separators; decimals as stored unless `places` is given."""
     if value is None:
         return "–"
-    return f"{value:,}" if places is None else f"{value:,.{places}f}"
+    return format_number(value, places)
 
 
 def with_and(words: Sequence[str]) -> str:
@@ -141,12 +145,12 @@ MEGABYTE = 1024 * 1024
 
 def thai_digits(value: object) -> str:
     """Return text with Thai digits, for documents that ask for them."""
-    return str(value).translate(THAI_DIGITS)
+    return str(without_exponent(value)).translate(THAI_DIGITS)
 
 
 def fiscal_year(value: dt.datetime | dt.date) -> int:
     """Return the fiscal year in the Buddhist era; it begins on 1 October."""
-    return calendar.fiscal_year(bangkok_date(value))
+    return fiscal_years.fiscal_year(bangkok_date(value))
 
 
 def urgency(due: dt.datetime | None, now: dt.datetime, came: dt.datetime | None = None) -> Urgency:
@@ -311,6 +315,7 @@ def install_formatting(app: Flask) -> None:
         repeats=repeats,
         clock_time=clock_time,
         number=number,
+        baht=format_baht,
         as_typed=as_typed,
         form_text=form_text,
         translated=translated,

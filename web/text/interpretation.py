@@ -10,10 +10,10 @@ from flask_babel import gettext as _
 from web.text.interpretation_labels import ASPECTS, COLUMNS, COLUMNS_BY_KIND, COMMON_VALUES, ORIGINS, VALUES
 from web.text.interpretation_questions import NUMBERING_QUESTIONS, QUESTIONS
 from web.text.lists import area_words, field_words, year_words
+from workflows.core.fiscal_years import to_buddhist_year
 from workflows.lists.interpretation.choices import Aspect, Choice, Origin
 from workflows.lists.interpretation.model import CheckKind, Question
 from workflows.lists.tables import OF_YEAR
-from workflows.thai import BUDDHIST_ERA
 
 _STATED: Final = (Aspect.MONEY_UNIT, Aspect.AREA, Aspect.PERIOD, Aspect.CONTEXT)
 """What a cell can state. A reader infers everything else."""
@@ -45,7 +45,7 @@ def value_label(aspect: Aspect, value: str, kind: str) -> str:
     if label := VALUES.get(aspect, {}).get(value) or COMMON_VALUES.get(value):
         return str(label)
     if aspect is Aspect.PERIOD and value[:4].isdecimal():
-        return f"{int(value[:4]) + BUDDHIST_ERA}{value[4:]}"
+        return f"{to_buddhist_year(int(value[:4]))}{value[4:]}"
     if aspect is Aspect.MONEY_UNIT and value.isdecimal():
         return str(_("%(amount)s baht", amount=f"{int(value):,}"))
     return area_words(value) if aspect is Aspect.AREA else value

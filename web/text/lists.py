@@ -12,13 +12,13 @@ from flask_babel import lazy_gettext as _l
 from web.text.areas import area_name
 from web.text.missing_tables import MISSING_TABLES
 from web.text.spending import spending_message
+from workflows.core.fiscal_years import to_buddhist_year
+from workflows.core.money import format_baht
 from workflows.lists.errors import FileUnreadable, Reason
 from workflows.lists.findings import Code, Finding, Place
 from workflows.lists.sheets import LARGEST, MOST_COLUMNS, MOST_ROWS
-from workflows.lists.values.amounts import SATANG
 from workflows.lists.values.areas import full_name
 from workflows.personal_data.numbers import Kind
-from workflows.thai import BUDDHIST_ERA
 
 _SAVE: Final = _l("Open it in Excel or LibreOffice, save it as “Excel Workbook (.xlsx)”, and send that file.")
 _REASONS: Final[Mapping[Reason, tuple[LazyString, LazyString]]] = {
@@ -300,7 +300,7 @@ def finding_words(finding: Finding) -> str:
         "sheet": finding.sheet or "",
         "column": finding.column or "",
         "field": field_words(finding.field or ""),
-        "difference": baht(finding.difference),
+        "difference": format_baht(finding.difference),
         "text": area_words(finding.text) if names_area else finding.text,
         "numbers": str(_NUMBERS.get(finding.kind or "", "")),
     }
@@ -322,20 +322,12 @@ def finding_words(finding: Finding) -> str:
         return f"{str(words) % facts} ({both})"
     if finding.computed is None or finding.difference is None:
         return str(words) % facts
-    stated, computed = baht(finding.computed + finding.difference), baht(finding.computed)
+    stated, computed = format_baht(finding.computed + finding.difference), format_baht(finding.computed)
     if finding.code is Code.SUM_MISMATCH:
         both = _("stated total %(stated)s baht, sum of the years %(years)s baht", stated=stated, years=computed)
     else:
         both = _("stated total %(stated)s baht, sum of the rows %(rows)s baht", stated=stated, rows=computed)
     return f"{str(words) % facts} ({both})"
-
-
-def baht(satang: int | None) -> str:
-    """Return money as 2,500,000 or 12.50; nothing where there is none."""
-    if satang is None:
-        return ""
-    whole, part = divmod(abs(satang), SATANG)
-    return f"{'-' if satang < 0 else ''}{whole:,}{f'.{part:02}' if part else ''}"
 
 
 def area_words(code: str) -> str:
@@ -345,7 +337,7 @@ def area_words(code: str) -> str:
 
 def year_words(year: int) -> str:
     """Return a year as lists write it, in the Buddhist era."""
-    return str(_("B.E. %(year)s", year=year + BUDDHIST_ERA))
+    return str(_("B.E. %(year)s", year=to_buddhist_year(year)))
 
 
 def period_words(period: str) -> str:
@@ -353,7 +345,7 @@ def period_words(period: str) -> str:
     year, *parts = period.split("-")
     if year.isdecimal() and not parts:
         return year_words(int(year))
-    return "/".join([*reversed(parts), str(int(year) + BUDDHIST_ERA) if year.isdecimal() else _("Year not stated")])
+    return "/".join([*reversed(parts), str(to_buddhist_year(int(year))) if year.isdecimal() else _("Year not stated")])
 
 
 def field_words(field: str) -> str:

@@ -15,6 +15,8 @@ from jinja2 import pass_eval_context
 from jinja2.nodes import EvalContext
 from markupsafe import Markup, escape
 
+from workflows.core.numbers import without_exponent
+
 _TH: Final = "th"
 _OF_THIS_REQUEST: Final = g._get_current_object  # noqa: SLF001
 _THAI_LETTER: Final = re.compile("[\u0e01-\u0e2e]")
@@ -64,6 +66,8 @@ def with_lang(data: object) -> Markup:
 @pass_eval_context
 def text(context: EvalContext, message: str, /, **variables: object) -> str:
     """Return a message of the catalogue with its variables filled in; where markup is written, they are escaped."""
+    if variables:
+        variables = {name: without_exponent(value) for name, value in variables.items()}
     if not context.autoescape:
         plain: str = get_translations().ugettext(message) % variables
         return plain

@@ -21,7 +21,6 @@ from web.plans.content_words import name_of, said_by
 from web.plans.workspace import content_address, workspace, written_plan
 from web.text.bulk_changes import step_title
 from web.text.content import KINDS
-from web.text.lists import baht
 from web.writing.presence import office_share
 from web.writing.views import blueprint, id_asked, plan_of
 from workflows.content.codec import plain
@@ -35,6 +34,7 @@ from workflows.content.rows import item_in
 from workflows.content.tree import Content
 from workflows.content.values import Kind
 from workflows.content.working_copy import writable_share
+from workflows.core.money import format_baht
 from workflows.richtext.blocks import Block
 from workflows.thai import shortened
 
@@ -141,7 +141,7 @@ def _budget(content: Content, bodies: Sequence[Body]) -> str:
             lines += [body.name] if body.name != bodies[0].name else []
         lines += said_by(content, budget)
     title = _("Total (baht)")
-    return "\n".join([*lines, f"{title}: {baht(total)}"])
+    return "\n".join([*lines, f"{title}: {format_baht(total)}"])
 
 
 def _told(whole: Content, seen: Content, touched: Touched) -> Told:

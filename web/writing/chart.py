@@ -9,7 +9,7 @@ from flask_babel import gettext as _
 
 from workflows.charts import Line, LineChart, Point
 from workflows.content.kinds import Indicator
-from workflows.thai import BUDDHIST_ERA
+from workflows.core.fiscal_years import to_buddhist_year
 
 
 def chart_of(body: Indicator) -> LineChart | None:
@@ -29,4 +29,4 @@ def chart_of(body: Indicator) -> LineChart | None:
 
 def _point(year: int, value: Decimal, *, provisional: bool = False) -> Point:
     day = dt.date(min(max(year, dt.MINYEAR), dt.MAXYEAR), 1, 1)
-    return Point(day, str(year + BUDDHIST_ERA), value, provisional)
+    return Point(day, str(to_buddhist_year(year)), value, provisional)

@@ -18,6 +18,7 @@ from workflows.budget.positions import YearPosition, position_of
 from workflows.budget.states import StatementKind
 from workflows.budget.writing import lock_year
 from workflows.calendar import day_of
+from workflows.core.fiscal_years import fiscal_year_end, fiscal_year_start
 from workflows.duties import TimedDuty
 from workflows.organization.doers import FOLLOW_UP_YEAR
 from workflows.process_contracts import Action, Contract, FixedRole, Ground, Reason, Required
@@ -79,12 +80,12 @@ class StartFollowUp(TimedDuty):
 
 def first_day(year: BudgetYear) -> dt.date:
     """Return the 1 October on which a fiscal year begins."""
-    return dt.date(year.fiscal_year - 544, 10, 1)
+    return fiscal_year_start(year.fiscal_year)
 
 
 def last_day(year: BudgetYear) -> dt.date:
     """Return the 30 September on which a fiscal year ends."""
-    return dt.date(first_day(year).year + 1, 9, 30)
+    return fiscal_year_end(year.fiscal_year)
 
 
 def carry_over_limits(year: BudgetYear) -> tuple[dt.date, dt.date]:

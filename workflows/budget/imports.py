@@ -20,6 +20,7 @@ from workflows.budget.models import Statement
 from workflows.budget.statements import NewLine, NewStatement, duplicate_of, record_statement
 from workflows.budget.states import Expense, StatementKind
 from workflows.budget.writing import writable_year
+from workflows.core.fiscal_years import to_common_year
 from workflows.imports.codec import build, dump, parse
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.reading import TableReader
@@ -33,7 +34,6 @@ from workflows.lists.reading.layouts import TableKind
 from workflows.lists.sheets import Opened
 from workflows.lists.vocabulary.budget_headings import CODE, TABLE_KIND
 from workflows.lists.vocabulary.budget_names import CAPITAL, CATEGORIES
-from workflows.thai import BUDDHIST_ERA
 
 STAGES: Final = (StatementKind.BILL, StatementKind.ACT, StatementKind.ALLOTMENT)
 _ITEM_COUNT: Final = re.compile(r"รวม ?(\d{1,4}) ?รายการ")
@@ -61,7 +61,7 @@ class BudgetReader(TableReader):
     kinds = (ImportKind.BUDGET.value,)
 
     def __init__(self, unit: str, fiscal_year: int, stage: str) -> None:
-        self._unit, self._year, self.options = unit, fiscal_year - BUDDHIST_ERA, {"stage": stage}
+        self._unit, self._year, self.options = unit, to_common_year(fiscal_year), {"stage": stage}
 
     @override
     def read(self, opened: Opened, _kind: str, choices: Choices, /) -> Parsed:

@@ -12,8 +12,8 @@ from workflows.budget.models import BudgetYear, YearActivity, YearEvent
 from workflows.budget.permissions import access_of
 from workflows.budget.positions import position_of
 from workflows.budget.states import Action
+from workflows.core.money import MAX_SATANG
 
-MAX_SATANG: Final = 10**14
 MAX_TEXT: Final = 4000
 
 

@@ -12,11 +12,9 @@ from workflows.calendar.lateness import came_late, how_pressing, late_from
 from workflows.calendar.moments import (
     BANGKOK,
     OFFICE_OPENS,
-    buddhist_year,
     day_of,
     end_of,
     end_of_business,
-    fiscal_year,
     is_in_time,
     moment_of,
     year_of,
@@ -25,11 +23,9 @@ from workflows.calendar.orders import days_left, extend, go_on
 from workflows.calendar.periods import THAT_DAY, CountedDate, Period, read_period
 from workflows.calendar.reader import own_hours, read_calendar, shipped_calendar
 from workflows.calendar.seed import Kind, SeedHoliday
-from workflows.thai import BUDDHIST_ERA
 
 __all__ = [
     "BANGKOK",
-    "BUDDHIST_ERA",
     "OFFICE_OPENS",
     "THAT_DAY",
     "USUAL",
@@ -50,7 +46,6 @@ __all__ = [
     "UnitCalendar",
     "WorkingDaysBetween",
     "add_holidays",
-    "buddhist_year",
     "came_late",
     "change_calendar",
     "count",
@@ -61,7 +56,6 @@ __all__ = [
     "end_of_business",
     "end_of_period",
     "extend",
-    "fiscal_year",
     "go_on",
     "how_pressing",
     "is_in_time",

@@ -7,7 +7,7 @@ from typing import Final
 from zoneinfo import ZoneInfo
 
 from workflows.calendar.errors import YearUnknown
-from workflows.thai import BUDDHIST_ERA
+from workflows.core.fiscal_years import fiscal_year_end, fiscal_year_start, to_common_year
 
 BANGKOK: Final = ZoneInfo("Asia/Bangkok")
 END_OF_DAY: Final = dt.time(23, 59, 59)
@@ -15,8 +15,6 @@ NIGHT_BEGINS: Final = dt.time(20, 0)
 OFFICE_OPENS: Final = dt.time(8, 30)
 OFFICE_CLOSES: Final = dt.time(16, 30)
 """Office hours of the civil service; announcement of the Prime Minister's Office on working hours and holidays."""
-
-_FISCAL_YEAR_BEGINS: Final = 10  # 1 October
 
 
 def day_of(moment: dt.datetime) -> dt.date:
@@ -44,16 +42,6 @@ def end_of_business(day: dt.date) -> dt.datetime:
     return moment_of(day, OFFICE_CLOSES)
 
 
-def buddhist_year(day: dt.date) -> int:
-    """Return the year in the Buddhist era."""
-    return day.year + BUDDHIST_ERA
-
-
-def fiscal_year(day: dt.date) -> int:
-    """Return the fiscal year in the Buddhist era: it begins on 1 October and is named for the year it ends in."""
-    return buddhist_year(day) + (day.month >= _FISCAL_YEAR_BEGINS)
-
-
 def year_of(year: int, *, fiscal: bool = False) -> tuple[dt.date, dt.date]:
     """Return the first and last day of a year of the Buddhist era; a fiscal year begins on 1 October before.
 
@@ -61,11 +49,8 @@ def year_of(year: int, *, fiscal: bool = False) -> tuple[dt.date, dt.date]:
         YearUnknown: No calendar has it.
     """
     try:
-        first = dt.date(year - BUDDHIST_ERA, 1, 1)
-        return (
-            (dt.date(first.year - 1, 10, 1), dt.date(first.year, 9, 30))
-            if fiscal
-            else (first, dt.date(first.year, 12, 31))
-        )
+        if fiscal:
+            return fiscal_year_start(year), fiscal_year_end(year)
+        return dt.date(to_common_year(year), 1, 1), dt.date(to_common_year(year), 12, 31)
     except ValueError as error:
         raise YearUnknown(f"Expected a year of the Buddhist era, such as 2570, but got {year}.", year=year) from error

@@ -6,6 +6,7 @@ import datetime as dt
 from dataclasses import dataclass
 from typing import Final
 
+from workflows.core.fiscal_years import to_buddhist_year
 from workflows.thai import MONTHS
 
 Resolution = tuple[str, dt.date | None]
@@ -14,7 +15,7 @@ Resolution = tuple[str, dt.date | None]
 
 def _cabinet(day: int, month: int, year: int) -> Resolution:
     on = dt.date(year, month, day)
-    return f"มติคณะรัฐมนตรีเมื่อวันที่ {day} {MONTHS[month - 1]} {year + 543}", on
+    return f"มติคณะรัฐมนตรีเมื่อวันที่ {day} {MONTHS[month - 1]} {to_buddhist_year(year)}", on
 
 
 _NOVEMBER_2564: Final[Resolution] = ("มติคณะรัฐมนตรี เดือนพฤศจิกายน 2564", None)

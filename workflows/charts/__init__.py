@@ -3,7 +3,6 @@
 from workflows.charts.bars import bar_svg
 from workflows.charts.figure import Figure
 from workflows.charts.geometry import has_outline
-from workflows.charts.numbers import number_text
 from workflows.charts.rendering import render, standalone_svg
 from workflows.charts.specs import (
     Area,
@@ -39,7 +38,6 @@ __all__ = [
     "bar_svg",
     "from_json",
     "has_outline",
-    "number_text",
     "render",
     "standalone_svg",
     "to_json",

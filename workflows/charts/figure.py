@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from decimal import Decimal
 from typing import Final
 
-from workflows.charts.numbers import number_text
 from workflows.charts.words import Words
+from workflows.core.numbers import format_trimmed
 
 WIDE: Final = 640
 NARROW: Final = 330
@@ -58,7 +58,7 @@ def value_cell(value: Decimal | None, words: Words, note: str = "", url: str = "
     """Return the cell of a value. Without a value, the note says why there is none."""
     if value is None:
         return Cell(note or words.no_data, url=link(url))
-    return Cell(number_text(value), note, link(url))
+    return Cell(format_trimmed(value), note, link(url))
 
 
 def link(url: str) -> str:

@@ -12,10 +12,11 @@ from typing import Final
 
 from workflows.charts.figure import NARROW, WIDE, Cell, Drawing, Figure, Row, value_cell, with_unit
 from workflows.charts.labels import Labels, clipped, label_layer, text_width
-from workflows.charts.numbers import axis_ticks, label_text, number_text, tick_texts
+from workflows.charts.numbers import axis_ticks, label_text, tick_texts
 from workflows.charts.specs import Break, Line, LineChart, Point, Sparkline
 from workflows.charts.svg import Colour, canvas, element, paint, swatch, text, tooltip
 from workflows.charts.words import Words
+from workflows.core.numbers import format_trimmed
 
 _HEIGHT, _TOP, _BOTTOM, _AXIS = 270, 44, 218, 244
 _INSET: Final = 20
@@ -124,7 +125,7 @@ def sparkline_figure(chart: Sparkline) -> Figure:
         scale = _Scale((min(days), max(days)), (min(values), max(values)), (5, width - 5), (height - 5, 5))
         marked = [*(run[0] for run in series.runs[:-1] if len(run) == 1), known[-1]]
         markers = [series.marker(scale.x(p.at), scale.y(value), provisional=p.provisional) for p, value in marked]
-        ends = dict.fromkeys(f"{point.label}: {number_text(value)}" for point, value in (known[0], known[-1]))
+        ends = dict.fromkeys(f"{point.label}: {format_trimmed(value)}" for point, value in (known[0], known[-1]))
         name = f"{chart.title} ({'; '.join(ends)})"
         svg = canvas(width, height, series.stroke(scale.path(series)), *markers, role="img", aria_label=name)
         drawings.append(Drawing(svg, width, height))
@@ -226,7 +227,7 @@ def _markers(series: _Series, scale: _Scale, labels: Labels) -> Iterator[str]:
             if not series.rank and spacious:
                 labels.avoid(x, y, 4)
             if spacious or point.provisional or len(run) == 1 or point is known[-1][0]:
-                tips = [tooltip(f"{point.label}: {number_text(value)}")] if spacious else []
+                tips = [tooltip(f"{point.label}: {format_trimmed(value)}")] if spacious else []
                 yield series.marker(x, y, *tips, provisional=point.provisional)
 
 

@@ -1,4 +1,4 @@
-"""Formats numbers, and chooses the ticks of an axis and the classes of a map."""
+"""Shortens numbers for drawings, and chooses the ticks of an axis and the classes of a map."""
 
 from __future__ import annotations
 
@@ -9,32 +9,23 @@ from decimal import Decimal
 from typing import Final
 
 from workflows.charts.words import Words
+from workflows.core.numbers import format_trimmed
 
 CLASSES: Final = 5
 _STEPS: Final = 5
-_LONGEST_TICK: Final = 9
 _LONGEST_LABEL: Final = 12
 _LABEL_DECIMALS: Final = 4
 
 
-def number_text(value: Decimal) -> str:
-    """Return a number exactly, with thousands separators and without trailing zeros."""
-    written = f"{Decimal(value or 0):,f}"
-    return written.rstrip("0").rstrip(".") if "." in written else written
-
-
 def label_text(value: Decimal, words: Words) -> str:
     """Return a number for a drawing. A long one is shortened, with a tilde if that rounds it."""
-    exact = number_text(value)
+    exact = format_trimmed(value)
     if len(exact) <= _LONGEST_LABEL and len(exact.partition(".")[2]) <= _LABEL_DECIMALS:
         return exact
     power, pattern = _scale(Decimal(value), words)
     scaled = Decimal(value).scaleb(-power)
     shown = Decimal(f"{scaled:.{max(2, 2 - scaled.adjusted())}f}")
-    written, rounded = pattern.format(number_text(shown)), shown != scaled
-    if len(number_text(shown)) > _LONGEST_LABEL:
-        shown = Decimal(f"{value:.3E}").normalize()
-        written, rounded = f"{shown:E}", shown != value
+    written, rounded = pattern.format(format_trimmed(shown)), shown != scaled
     return f"~{written}" if rounded else written
 
 
@@ -59,9 +50,7 @@ def axis_ticks(values: Collection[Decimal]) -> list[Decimal]:
 def tick_texts(ticks: Sequence[Decimal], words: Words) -> list[str]:
     """Return short, exact labels for ticks, all on the same scale."""
     power, pattern = _scale(max(abs(tick) for tick in ticks), words)
-    scaled = [number_text(tick.scaleb(-power)) for tick in ticks]
-    if max(map(len, scaled)) > _LONGEST_TICK:
-        return [f"{tick.normalize():E}" if tick else "0" for tick in ticks]
+    scaled = [format_trimmed(tick.scaleb(-power)) for tick in ticks]
     return [number if number == "0" else pattern.format(number) for number in scaled]
 
 

@@ -24,6 +24,7 @@ from workflows.committees.permissions import secretary_of, signer_of, writable_m
 from workflows.committees.process import CALL, HOLD, MEETING, check_notice, meeting_at
 from workflows.committees.rules import Presence
 from workflows.committees.seats import MAX_LINE, committee_name, copy_seats
+from workflows.core.fiscal_years import to_buddhist_year
 from workflows.organization.bodies import Body
 from workflows.organization.geography import areas_or_nation
 from workflows.organization.scope import planner_of
@@ -31,7 +32,6 @@ from workflows.plans.meeting_numbers import meeting_number
 from workflows.plans.models import Decision, Document
 from workflows.process_contracts import Action
 from workflows.stakeholders.permissions import access_of
-from workflows.thai import BUDDHIST_ERA
 
 _DAYS_FOR_MINUTES: Final = 10  # working days
 _NUMBER: Final = re.compile(r"(พิเศษ )?[0-9]{1,3}/25[0-9]{2}")
@@ -49,7 +49,7 @@ class Schedule:
 
 def next_number(session: Session, unit: str, day: dt.date) -> str:
     """Suggest the year's next number, also counting resolutions on plans that were recorded without a meeting."""
-    suffix = f"/{day.year + BUDDHIST_ERA}"
+    suffix = f"/{to_buddhist_year(day.year)}"
     bodies = Decision.body.in_([Body.PROVINCE_COMMITTEE, Body.CLUSTER_COMMITTEE])
     typed = select(Decision.meeting_no).join(Document, Document.id == Decision.document_id)
     used = [*_numbers(session, unit), *session.scalars(typed.where(Document.unit == unit, bodies))]

@@ -7,8 +7,9 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
+from workflows.core.money import format_thai_baht
 from workflows.lists.values.areas import full_name
-from workflows.partnerships.queries import baht_text, day_text
+from workflows.partnerships.queries import day_text
 from workflows.project_changes.models import ProjectChange
 from workflows.project_changes.queries import decisions_of
 from workflows.project_changes.values import Difference, Step
@@ -33,11 +34,11 @@ def change_lines(session: Session, change: ProjectChange) -> Iterator[str]:
     for project in proposal.projects:
         yield from _differences(project)
     if balance := proposal.amounts[None]:
-        yield f"{'คืนเงินจากโครงการ' if balance > 0 else 'ใช้เงินที่คืนจากโครงการ'} {baht_text(abs(balance))}"
+        yield f"{'คืนเงินจากโครงการ' if balance > 0 else 'ใช้เงินที่คืนจากโครงการ'} {format_thai_baht(abs(balance))}"
     if proposal.leftover:
-        yield f"ส่วนที่เป็นเงินเหลือจ่าย {baht_text(proposal.leftover)}"
+        yield f"ส่วนที่เป็นเงินเหลือจ่าย {format_thai_baht(proposal.leftover)}"
     if given := proposal.compensation:
-        yield f"ชดเชยงบประมาณปี {given.fiscal_year} ที่พับไป: {given.name} {baht_text(given.amount)}"
+        yield f"ชดเชยงบประมาณปี {given.fiscal_year} ที่พับไป: {given.name} {format_thai_baht(given.amount)}"
     if proposal.skipped:
         yield f"ข้ามโครงการ Y2 ลำดับที่ {', '.join(map(str, proposal.skipped))}: {proposal.skip_reason}"
     if opinion := decisions_of(session, change.id).get(Step.OPINION):
@@ -56,7 +57,7 @@ def _differences(project: Difference) -> Iterator[str]:
         if old.name not in {"", new.name}:
             yield f"- ชื่อกิจกรรม: จาก “{old.name}” เป็น “{new.name}”"
         if not old.name:
-            yield f"- กิจกรรมใหม่ “{new.name}” {baht_text(new.budget or 0)}"
+            yield f"- กิจกรรมใหม่ “{new.name}” {format_thai_baht(new.budget or 0)}"
         elif gain := (new.budget or 0) - (old.budget or 0):
-            amounts = f"จาก {baht_text(old.budget or 0)} เป็น {baht_text(new.budget or 0)}"
-            yield f"- กิจกรรม “{new.name}” {amounts} ({'เพิ่ม' if gain > 0 else 'ลด'} {baht_text(abs(gain))})"
+            amounts = f"จาก {format_thai_baht(old.budget or 0)} เป็น {format_thai_baht(new.budget or 0)}"
+            yield f"- กิจกรรม “{new.name}” {amounts} ({'เพิ่ม' if gain > 0 else 'ลด'} {format_thai_baht(abs(gain))})"

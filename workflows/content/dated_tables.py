@@ -6,7 +6,7 @@ import csv
 from pathlib import Path
 
 from workflows.content.tree import Frame
-from workflows.thai import BUDDHIST_ERA
+from workflows.core.fiscal_years import to_buddhist_year
 
 
 def rows_for(name: str, frame: Frame, **wanted: str) -> list[dict[str, str]]:
@@ -14,5 +14,5 @@ def rows_for(name: str, frame: Frame, **wanted: str) -> list[dict[str, str]]:
     table = Path(__file__).with_name(name).read_text("utf-8").splitlines()
     rows = [row for row in csv.DictReader(table) if wanted.items() <= row.items()]
     dates = [int(row["since"]) for row in rows]
-    since = max((year for year in dates if year <= frame.fiscal_year + BUDDHIST_ERA), default=min(dates))
+    since = max((year for year in dates if year <= to_buddhist_year(frame.fiscal_year)), default=min(dates))
     return [row for row in rows if int(row["since"]) == since]

@@ -19,8 +19,8 @@ from workflows.content.kinds import BODIES, Body
 from workflows.content.models import ContentObject
 from workflows.content.tree import Content, Frame, Item, Node, Origin, by_parent, walk
 from workflows.content.values import Block, Kind, Run
+from workflows.core.fiscal_years import to_common_year
 from workflows.plans.models import Cycle, Document
-from workflows.thai import BUDDHIST_ERA
 
 SCHEMA: Final = 2
 """Of the canonical file. Sealed files are never migrated: a field may be added, anything else needs a new number."""
@@ -84,7 +84,7 @@ def frame_of(session: Session, document: Document) -> Frame:
     """Return whose plan it is, and for which years."""
     session.flush()
     (years,) = _YEARS.rows(session.connection(), {"cycle": document.cycle_id})
-    first, last, fiscal = (year - BUDDHIST_ERA for year in years.values())
+    first, last, fiscal = (to_common_year(year) for year in years.values())
     return Frame(
         plan=document.plan_key, unit=document.unit, level=document.level, first_year=first, last_year=last,
         fiscal_year=fiscal,

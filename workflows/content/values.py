@@ -17,7 +17,7 @@ from workflows.richtext.blocks import Run as Run  # noqa: PLC0414 - re-exported
 
 YEARS: Final = range(1900, 2200)
 AMOUNTS: Final = range(10**15)
-"""A spreadsheet keeps 15 digits."""
+"""A spreadsheet keeps 15 digits. Stored plans may hold any such amount, so this limit is above `MAX_SATANG`."""
 
 Year = Annotated[int, YEARS]
 Satang = Annotated[int, AMOUNTS]

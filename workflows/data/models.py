@@ -21,6 +21,7 @@ from typing_extensions import override
 
 from engine import Base
 from workflows.columns import Day, Key, Moment, Ref, Txt
+from workflows.core.numbers import format_trimmed
 from workflows.data.states import Direction, VersionKind
 from workflows.organization.models import Unit
 
@@ -29,8 +30,7 @@ _ALTERNATIVE = text("kind = 'alternative'")
 
 def number_text(number: Decimal) -> str:
     """Return every digit of a number, without an exponent or trailing zeros."""
-    digits = format(number, "f") if number else "0"
-    return digits.rstrip("0").rstrip(".") if "." in digits else digits
+    return format_trimmed(number, grouped=False)
 
 
 class ExactDecimal(TypeDecorator[Decimal]):

@@ -10,6 +10,7 @@ from sqlalchemy.orm import Session
 
 from engine import Actor
 from workflows.calendar import day_of
+from workflows.core.numbers import without_exponent
 from workflows.data import expiry
 from workflows.data.comparison import Comparison
 from workflows.data.errors import InvalidLink, UnconfirmedJump
@@ -63,7 +64,9 @@ def record(
     changes = comparison.changes
     if not confirmed and (jumps := changes.jumps):
         first = jumps[0]
-        raise UnconfirmedJump(count=len(jumps), number=str(first.observation.number), before=str(first.jump_from))
+        number = str(without_exponent(first.observation.number))
+        before = str(without_exponent(first.jump_from))
+        raise UnconfirmedJump(count=len(jumps), number=number, before=before)
     if not comparison.pending:
         return changes
     matching.create_missing(origin, actor=actor, now=now)

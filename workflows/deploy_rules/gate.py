@@ -8,8 +8,8 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Final
 
 from engine import DefinitionRule, ElementKind, Problem, Rule, Severity
-from workflows.calendar import BUDDHIST_ERA
 from workflows.calendar_steps import CALENDAR_NAMES
+from workflows.core.fiscal_years import to_common_year
 from workflows.deploy_rules.added_steps import STEP_ON_ONE_WAY
 from workflows.deploy_rules.answer_roles import (
     ANSWER_WITHOUT_ROLE,
@@ -344,7 +344,7 @@ def common_era(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequ
         said.append(element.user_task.due_date if element.user_task is not None else None)
         found = {int(first or second) for text in said if text for first, second in _BUDDHIST.findall(text.text)}
         problems += [
-            _problem(definitions, element, BUDDHIST_YEAR, year=str(year), common=str(year - BUDDHIST_ERA))
+            _problem(definitions, element, BUDDHIST_YEAR, year=str(year), common=str(to_common_year(year)))
             for year in sorted(found)
         ]
     return problems

@@ -4,14 +4,15 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Collection, Iterable, Iterator, Mapping
-from decimal import Decimal
 from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.calendar.moments import buddhist_year
 from workflows.content.results import Line
 from workflows.content.values import BlockKind
+from workflows.core.fiscal_years import buddhist_year
+from workflows.core.money import format_baht
+from workflows.core.numbers import format_trimmed
 from workflows.evaluation.figures import OVERALL, IndicatorResult, IssueResult, Money, Result
 from workflows.evaluation.models import Note
 from workflows.evaluation.next_plan import lessons_for
@@ -99,8 +100,12 @@ def _of_issue(issue: IssueResult, private: Collection[tuple[str, int]]) -> Itera
 
 def _values(indicator: IndicatorResult, private: Collection[tuple[str, int]] = ()) -> str:
     return ", ".join(
-        (f"พ.ศ. {year} ยังไม่เผยแพร่ผล" if (indicator.key, year) in private else f"พ.ศ. {year} ผล {_figure(actual)}")
-        + ("" if target is None else f" (เป้าหมาย {_figure(target)})")
+        (
+            f"พ.ศ. {year} ยังไม่เผยแพร่ผล"
+            if (indicator.key, year) in private
+            else f"พ.ศ. {year} ผล {format_trimmed(actual)}"
+        )
+        + ("" if target is None else f" (เป้าหมาย {format_trimmed(target)})")
         for year, target, actual in indicator.values
         if actual is not None
     )
@@ -108,13 +113,5 @@ def _values(indicator: IndicatorResult, private: Collection[tuple[str, int]] = (
 
 def _projects(counts: Mapping[Result, int], money: Money) -> str:
     results = ", ".join(f"{_RESULTS[result]} {count:,}" for result, count in counts.items())
-    amounts = (f"{word} {_baht(money[name])} บาท" for name, word in _AMOUNTS.items() if name in money)
+    amounts = (f"{word} {format_baht(money[name])} บาท" for name, word in _AMOUNTS.items() if name in money)
     return " ".join((f"รวม {sum(counts.values()):,} โครงการ ({results})" if counts else "ไม่มีโครงการ", *amounts))
-
-
-def _figure(value: Decimal) -> str:
-    return f"{value.normalize() + 0:,f}"
-
-
-def _baht(satang: int) -> str:
-    return f"{Decimal(satang) / 100:,.2f}".removesuffix(".00")

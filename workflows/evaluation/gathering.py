@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 from workflows.budget.models import YearProject
 from workflows.budget.positions import Position, YearPosition, positions_of
 from workflows.budget.states import State
-from workflows.calendar import fiscal_year
+from workflows.core.fiscal_years import fiscal_year
 from workflows.evaluation.figures import (
     AMOUNTS,
     NO_ISSUE,

@@ -16,13 +16,14 @@ from workflows.content.rows import from_file
 from workflows.content.sealing import contents_of, sealed_bytes
 from workflows.content.tree import Content, Item
 from workflows.content.working_copy import uid_of
+from workflows.core.fiscal_years import to_buddhist_year, to_common_year
 from workflows.evaluation.figures import NO_ISSUE, IndicatorResult, IssueResult, Measured, ProjectResult
 from workflows.evaluation.scopes import Scope
 from workflows.monitoring.indicators import IndicatorStatus, Point, State, indicators_of_plans, plans_in_force
 from workflows.plans.families import DEVELOPMENT_CYCLE
 from workflows.plans.models import Cycle, Document
 from workflows.plans.states import DocumentState, EditionState
-from workflows.thai import BUDDHIST_ERA, canonical
+from workflows.thai import canonical
 
 
 class Outline:
@@ -75,7 +76,7 @@ def read_plans(session: Session, scope: Scope, current_year: int) -> Outline:
         for row in indicators[plan.id]:
             if seen.isdisjoint((row.uid, _plain(row.body.called))):
                 # Years that are still to come must not make a recent value look outdated.
-                status = replace(row, year=min(row.year, current_year - BUDDHIST_ERA))
+                status = replace(row, year=min(row.year, to_common_year(current_year)))
                 outline.issue(row.issue_uid, row.issue_name).indicators.append(
                     _indicator(status, scope, removed=removed)
                 )
@@ -93,7 +94,7 @@ def public_values(session: Session, scope: Scope) -> set[tuple[str, int, Decimal
     """Return the indicator, year and number of each actual value that is released or stands in an announced plan."""
     plans = indicators_of_plans(session, _plans(session, scope), scope.last, released=True)
     rows = [row for some in plans.values() for row in some]
-    return {(row.uid, one.year + BUDDHIST_ERA, one.value) for row in rows for one in row.actuals}
+    return {(row.uid, to_buddhist_year(one.year), one.value) for row in rows for one in row.actuals}
 
 
 def _plans(session: Session, scope: Scope) -> Collection[Document]:
@@ -105,16 +106,16 @@ def _plans(session: Session, scope: Scope) -> Collection[Document]:
 
 
 def _project(content: Content, item: Item[Project], scope: Scope, current_year: int, *, removed: bool) -> ProjectResult:
-    asked = {year + BUDDHIST_ERA: satang for year, satang in content.money(item.uid).items() if satang}
+    asked = {to_buddhist_year(year): satang for year, satang in content.money(item.uid).items() if satang}
     years = [year for year in scope.years if year in asked]
     project = ProjectResult(item.uid, item.body.name, planned_years=years, removed=removed)
     if years and not removed:
         project.money["planned"] = sum(asked[year] for year in years)
     for part in content.within(item.uid):
         if isinstance(body := part.body, Indicator):
-            values = (one for one in body.values if one.year + BUDDHIST_ERA <= scope.last)
+            values = (one for one in body.values if to_buddhist_year(one.year) <= scope.last)
             actuals = sorted(Point(one.year, one.actual) for one in values if one.actual is not None)
-            year = min(scope.last, current_year) - BUDDHIST_ERA
+            year = to_common_year(min(scope.last, current_year))
             status = IndicatorStatus(part.uid, body, "", "", content.frame.first_year, year, actuals)
             project.indicators.append(_indicator(status, scope, removed=removed))
     return project
@@ -123,7 +124,7 @@ def _project(content: Content, item: Item[Project], scope: Scope, current_year: 
 def _indicator(status: IndicatorStatus, scope: Scope, *, removed: bool) -> IndicatorResult:
     """Keep the values within the scope. An earlier year's value is no result of it."""
     actuals = {one.year: one.value for one in status.actuals}
-    values = [Measured(y, status.targets.get(y - BUDDHIST_ERA), actuals.get(y - BUDDHIST_ERA)) for y in scope.years]
+    values = [Measured(y, status.targets.get(to_common_year(y)), actuals.get(to_common_year(y))) for y in scope.years]
     missing = State.NOT_YEARLY if status.shorter_series_id else State.NO_ACTUAL
     state = status.state if any(one.actual is not None for one in values) else missing
     return IndicatorResult(status.uid, status.body.called, status.body.unit, state, values, removed)

@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from workflows.budget.lines import is_in_use
 from workflows.budget.models import BudgetYear
-from workflows.calendar import fiscal_year
+from workflows.core.fiscal_years import fiscal_year
 from workflows.plans.families import DEVELOPMENT_CYCLE
 from workflows.plans.handover.file_copies import announced_last
 from workflows.plans.models import Cycle, Document

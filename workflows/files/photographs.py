@@ -8,6 +8,7 @@ import re
 from contextlib import suppress
 from typing import TYPE_CHECKING, Final, NamedTuple
 
+from workflows.core.fiscal_years import to_common_year
 from workflows.files.errors import ImageRefused
 from workflows.files.images import JPEG_START
 from workflows.files.kinds import JPEG
@@ -89,5 +90,5 @@ def _day(exif: Exif) -> dt.date | None:
     """The year may be in the Buddhist era."""
     with suppress(*_BAD_METADATA):
         year, month, day = map(int, re.findall(r"\d+", exif.get_ifd(_EXIF)[_TAKEN])[:3])
-        return dt.date(year - 543 if year > _BUDDHIST_FROM else year, month, day)
+        return dt.date(to_common_year(year) if year > _BUDDHIST_FROM else year, month, day)
     return None

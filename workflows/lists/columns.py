@@ -7,10 +7,10 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Final
 
+from workflows.core.fiscal_years import to_buddhist_year
 from workflows.lists.tables import OF_YEAR, Column, Table, plain_heading
 from workflows.lists.values.amounts import named_scale
 from workflows.lists.values.years import split_years
-from workflows.thai import BUDDHIST_ERA
 
 Said = Mapping[str, str]
 """The field of a column, by its key."""
@@ -59,7 +59,7 @@ def _with_field(column: Column, field: str) -> Column:
         return replace(column, field=field, levels=column.levels or (column.heading,))
     if not field.startswith(OF_YEAR) and field != "total":
         return replace(column, field=field, levels=(field,))
-    called = field if field == "total" else str(int(field.removeprefix(OF_YEAR)) + BUDDHIST_ERA)
+    called = field if field == "total" else str(to_buddhist_year(int(field.removeprefix(OF_YEAR))))
     above = [level for level in column.levels[:-1] if not split_years(level)[0]]
     heading = column.heading if named_scale(column.heading) else called
     return replace(column, field=field, heading=heading, levels=(*above, called))

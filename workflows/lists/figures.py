@@ -9,6 +9,7 @@ from functools import cache
 from itertools import groupby, pairwise
 from typing import Final
 
+from workflows.core.fiscal_years import to_common_year
 from workflows.lists.cells.ditto import Dittos, has_dittos, is_ditto
 from workflows.lists.errors import no_table
 from workflows.lists.findings import Code, Finding, Place
@@ -25,7 +26,7 @@ from workflows.lists.tables import OF_YEAR, FieldOf, IsLine, Table, find_tables,
 from workflows.lists.values.amounts import read_number, says_nothing
 from workflows.lists.values.areas import is_province
 from workflows.lists.values.years import split_years
-from workflows.thai import BUDDHIST_ERA, canonical, tidy
+from workflows.thai import canonical, tidy
 
 NUMBER, YEAR, REMARK = "number", "year", "remark"
 PLACE, OF_TAMBON, OF_DISTRICT, OF_PROVINCE = "place", "tambon", "district", "province"
@@ -190,7 +191,7 @@ def _lines_of(sheet: Sheet, field_of: FieldOf) -> IsLine:
 
 def _is_year_label(row: Row, years: Sequence[int], label_at: int) -> bool:
     """Return whether a row has a year as its label, and repeats it in the common era beyond the values."""
-    is_translated = bool(years) and list(years[1:]) == [years[0] - BUDDHIST_ERA]
+    is_translated = bool(years) and list(years[1:]) == [to_common_year(years[0])]
     return is_translated and [*map(shown, row.values[label_at : label_at + 2])] == [str(years[0]), ""]
 
 

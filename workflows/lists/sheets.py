@@ -10,6 +10,8 @@ from decimal import Decimal
 from enum import StrEnum
 from typing import Final
 
+from workflows.core.numbers import format_plain
+
 MOST_ROWS: Final = 20_000
 """Rows with anything in them, of all sheets of a file together."""
 MOST_COLUMNS: Final = 200
@@ -136,6 +138,5 @@ def shown(value: Value) -> str:
     if isinstance(value, dt.date):
         return value.isoformat()
     if isinstance(value, float):
-        text = str(int(value)) if value.is_integer() else repr(value)
-        return f"{Decimal(text):f}" if "e" in text else text
+        return str(int(value)) if value.is_integer() else format_plain(value)
     return str(value)

@@ -14,14 +14,13 @@ from workflows.budget.errors import BudgetNotFound, InvalidEntry
 from workflows.budget.permissions import access_of
 from workflows.budget.writing import checked_text
 from workflows.calendar import day_of
-from workflows.calendar import fiscal_year as fiscal_year_of
+from workflows.core.fiscal_years import common_fiscal_year
 from workflows.data.models import Measure, Series, Value, is_current
 from workflows.data.observations import Observation, Origin
 from workflows.data.periods import PeriodKind, containing, first_day, last_day, ordinal
 from workflows.data.recording import record
 from workflows.data.states import Channel, Status
 from workflows.monitoring.indicators import IndicatorStatus, Point, catalogue_area, catalogue_name, indicators_for
-from workflows.thai import BUDDHIST_ERA
 
 
 class YearSummary(NamedTuple):
@@ -64,7 +63,7 @@ def find_indicator(session: Session, unit: str, fiscal_year: int, uid: str) -> I
 
 def open_years(context: Context, row: IndicatorStatus) -> range:
     """Return the years that can have an actual value, newest first. The year before the plan gives a baseline."""
-    return range(min(row.year, fiscal_year_of(day_of(context.now)) - BUDDHIST_ERA), row.first_year - 2, -1)
+    return range(min(row.year, common_fiscal_year(day_of(context.now))), row.first_year - 2, -1)
 
 
 def record_actual(

@@ -23,6 +23,7 @@ from workflows.content.kinds import Indicator
 from workflows.content.rows import cut_up, item_in
 from workflows.content.sealing import sealed_bytes
 from workflows.content.values import Kind
+from workflows.core.fiscal_years import to_common_year
 from workflows.data.measures import name_key
 from workflows.data.models import Batch, Measure, MeasureName, Series, Value, is_current
 from workflows.data.periods import PeriodKind
@@ -32,7 +33,6 @@ from workflows.data.states import Status
 from workflows.plans.families import DEVELOPMENT_CYCLE
 from workflows.plans.models import Cycle, Document, Edition, PlanFile
 from workflows.plans.states import DocumentState, EditionState, FileRole
-from workflows.thai import BUDDHIST_ERA
 
 _MAX_AGE: Final = 2  # years; provincial statistics often appear that late
 _YEARLY: Final = (PeriodKind.YEAR, PeriodKind.FISCAL_YEAR)
@@ -218,12 +218,12 @@ def indicators_of_plans(
         .where(Document.id.in_([plan.id for plan in plans]))
         .order_by(Edition.number)
     )
-    editions = {plan: (first - BUDDHIST_ERA, sha256) for plan, first, sha256 in files}
+    editions = {plan: (to_common_year(first), sha256) for plan, first, sha256 in files}
     planned = {plan: _planned(session, sha256) for plan, (_, sha256) in editions.items()}
     series = _series(session, planned)
     yearly = {one for some in series.values() for one in some if one.is_yearly}
     values = _released(session, yearly) if released else _values(session, {one.id for one in yearly})
-    year = fiscal_year - BUDDHIST_ERA
+    year = to_common_year(fiscal_year)
     found: dict[int, list[IndicatorStatus]] = {plan.id: [] for plan in plans}
     for plan, rows in planned.items():
         for row in rows:

@@ -11,11 +11,11 @@ from sqlalchemy.orm import Session
 
 from workflows.budget.models import BudgetYear, YearActivity, YearProject
 from workflows.budget.states import State
+from workflows.core.fiscal_years import to_common_year
 from workflows.monitoring.reports.status import Status
 from workflows.plans.consultation.consultations import NEEDS_EFFECT
 from workflows.plans.models import Consultation, Cycle, Document, Effect, OpinionGroup
 from workflows.plans.states import EffectKind
-from workflows.thai import BUDDHIST_ERA
 
 
 class Delivery(StrEnum):
@@ -62,7 +62,7 @@ def promises_of_group(session: Session, group_id: int) -> list[Promise]:
 
 def _promises(session: Session, condition: ColumnElement[bool]) -> list[Promise]:
     """Match effects to projects or their activities. Work before the promised year does not count."""
-    year = BudgetYear.fiscal_year - BUDDHIST_ERA
+    year = to_common_year(BudgetYear.fiscal_year)
     is_budget = Effect.kind == EffectKind.PROJECT
     named = (YearProject.uid == Effect.uid) | (YearProject.id == YearActivity.project_id)
     query = (

@@ -9,8 +9,11 @@ from typing import Final, NamedTuple
 
 from workflows.content.kinds import Activity, Body, Indicator, Issue, Need, Project
 from workflows.content.tree import Content
+from workflows.core.fiscal_years import to_buddhist_year
+from workflows.core.money import format_thai_baht
+from workflows.core.numbers import format_trimmed
 from workflows.opinions.public import passages_of, places_in_words
-from workflows.thai import BUDDHIST_ERA, canonical, tidy
+from workflows.thai import canonical, tidy
 
 _PARAGRAPH: Final = "ข้อความ"
 _SIMILAR: Final = 0.8  # A new line that is this similar to a removed one counts as its return.
@@ -68,7 +71,7 @@ def lost_lines(heard: Lines, promised: Lines, later: Lines) -> list[Line]:
 
 def money_line(year: int, satang: int) -> Line:
     """Return the line of a project's money in a year."""
-    return Line(f"งบประมาณปี {year + BUDDHIST_ERA}", "", _baht(satang))
+    return Line(f"งบประมาณปี {to_buddhist_year(year)}", "", format_thai_baht(satang) if satang else "")
 
 
 def lines_of(content: Content | None, uid: str) -> Lines:
@@ -82,7 +85,8 @@ def lines_of(content: Content | None, uid: str) -> Lines:
         said += [(one.label, one.now) for one in years if one.now] or [("งบประมาณ", "ยังไม่ได้ตั้งงบประมาณ")]
         for part in content.within(uid)[1:]:
             facts = (f"{label} {text}" for label, text in _facts(part.body) if text)
-            whole = " · ".join(filter(None, [part.body.called, *facts, _baht(sum(content.money(part.uid).values()))]))
+            satang = sum(content.money(part.uid).values())
+            whole = " · ".join(filter(None, [part.body.called, *facts, format_thai_baht(satang) if satang else ""]))
             said.append(("กิจกรรม" if isinstance(part.body, Activity) else "ตัวชี้วัด", whole))
     lines: dict[str, list[str]] = {}
     for label, text in said:
@@ -103,7 +107,7 @@ def _facts(body: Body) -> Iterator[tuple[str, str]]:
         yield "กลุ่มเป้าหมาย", body.target_group
         yield (
             "ปีที่ดำเนินการ",
-            "–".join(str(one + BUDDHIST_ERA) for one in dict.fromkeys((body.first_year, body.last_year)) if one),
+            "–".join(str(to_buddhist_year(one)) for one in dict.fromkeys((body.first_year, body.last_year)) if one),
         )
     if isinstance(body, Project | Activity):
         yield "พื้นที่", places_in_words(body.places)
@@ -113,11 +117,7 @@ def _facts(body: Body) -> Iterator[tuple[str, str]]:
         yield "ลำดับความเร่งด่วน", str(body.urgency or "")
     elif isinstance(body, Indicator):
         yield from (("หน่วยวัด", body.unit), ("วิธีคำนวณ", body.formula), ("แหล่งข้อมูล", body.source))
-        yield "ค่าฐาน", f"{body.baseline.value.normalize():,f}" if body.baseline else ""
+        yield "ค่าฐาน", format_trimmed(body.baseline.value) if body.baseline else ""
         for one in body.values:
             if one.target is not None:
-                yield f"ค่าเป้าหมายปี {one.year + BUDDHIST_ERA}", f"{one.target.normalize():,f}"
-
-
-def _baht(satang: int) -> str:
-    return f"{satang // 100:,}.{satang % 100:02}".removesuffix(".00") + " บาท" if satang else ""
+                yield f"ค่าเป้าหมายปี {to_buddhist_year(one.year)}", format_trimmed(one.target)

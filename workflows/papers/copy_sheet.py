@@ -15,10 +15,10 @@ from workflows.budget.models import BudgetYear, YearActivity, YearProject
 from workflows.budget.positions import Position, position_of
 from workflows.budget.states import State
 from workflows.content.kinds import Project
+from workflows.core.money import to_fixed_baht
 from workflows.lists.values.areas import full_name
 from workflows.papers.fields import PROJECT, Subject
 from workflows.papers.reports.layout import PROVISIONAL
-from workflows.papers.reports.model import baht
 from workflows.papers.style import Digits, Style
 from workflows.papers.wording import Wording
 from workflows.spreadsheets import Sheet, as_workbook
@@ -81,4 +81,4 @@ def copy_workbook(entries: Sequence[CopyEntry]) -> bytes:
 
 def _amounts(money: Position | None) -> Fields:
     labels = {"requested": "วงเงินที่ขอ", "supported": "วงเงิน Y1", "standby": "วงเงิน Y2", "budget": "งบประมาณปัจจุบัน"}
-    return {f"{label} (บาท)": baht(getattr(money, name)) if money else None for name, label in labels.items()}
+    return {f"{label} (บาท)": to_fixed_baht(getattr(money, name)) if money else None for name, label in labels.items()}

@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 
 from workflows.calendar import day_of
+from workflows.core.fiscal_years import to_buddhist_year
 from workflows.organization.bodies import Body, Outcome
 from workflows.organization.models import Unit
 from workflows.papers.letter_kinds import REVIEWING, LetterKind
@@ -31,7 +32,7 @@ from workflows.plans.models.decision import STANDS
 from workflows.plans.states import NATIONAL, FileRole, Level, Subject
 from workflows.plans.steps import ANSWERS_POSTPONEMENT
 from workflows.plans.values import day, lines, number, points_of, rows, text, time_of_day, without_marker
-from workflows.thai import BUDDHIST_ERA, MONTHS
+from workflows.thai import MONTHS
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -119,7 +120,7 @@ def after_decision(read: UnitOfWork, it: Occasion) -> Found:
     return {
         **(_decided(last) if last is not None and last.outcome in WORDS else {}),
         "วันรับฟัง": _heard(read, it),
-        "วันประกาศ": f"{on.day} {MONTHS[on.month - 1]} พ.ศ. {on.year + BUDDHIST_ERA}" if on else BLANK,
+        "วันประกาศ": f"{on.day} {MONTHS[on.month - 1]} พ.ศ. {to_buddhist_year(on.year)}" if on else BLANK,
         "ลิงก์": text(it.given, "url"),
     }, ()
 

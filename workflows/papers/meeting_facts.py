@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import func, select
 
+from workflows.core.fiscal_years import to_buddhist_year
 from workflows.papers.letter_kinds import Said
 from workflows.papers.occasions import (
     BLANK,
@@ -25,7 +26,6 @@ from workflows.plans.queries.letters import called_in
 from workflows.plans.queries.spoken import FROM_TASKS
 from workflows.plans.states import Presence, Sector
 from workflows.plans.values import day, number, rows, text, time_of_day, unless_dash
-from workflows.thai import BUDDHIST_ERA
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -73,7 +73,7 @@ def _round(read: UnitOfWork, it: Occasion) -> tuple[Consultation, dict[str, str]
     as_planned = met == held.meeting_date and "began_at" not in it.given  # a start time left empty stays empty
     called = called_in(read, it.task.instance_id).time if as_planned else None
     return held, {
-        "ครั้งที่": f"{held.round}/{met.year + BUDDHIST_ERA}" if met else BLANK,
+        "ครั้งที่": f"{held.round}/{to_buddhist_year(met.year)}" if met else BLANK,
         "วันประชุม": day_words(met),
         "เวลาประชุม": time_words(time_of_day(it.given, "began_at") or called),
         "สถานที่": held.place or BLANK,

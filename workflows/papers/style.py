@@ -9,7 +9,10 @@ from enum import StrEnum
 from pathlib import Path
 from typing import Final
 
-from workflows.thai import BUDDHIST_ERA, MONTHS
+from workflows.core.fiscal_years import to_buddhist_year
+from workflows.core.money import SATANG_PER_BAHT, to_baht, to_fixed_baht, to_million_baht
+from workflows.core.numbers import format_number
+from workflows.thai import MONTHS
 
 SHIPPED: Final = "2571.11"
 """The version that comes with the product; it changes with its layouts, `forms.typ` and what the forms say."""
@@ -86,12 +89,12 @@ class Style:
 
     def number(self, value: object) -> str:
         """Return a number, or a text of ours with numbers in it, in the digits of the form."""
-        text = f"{value:,f}" if isinstance(value, Decimal) else str(value)
+        text = format_number(value) if isinstance(value, Decimal) else str(value)
         return text.translate(_THAI) if self.digits is Digits.THAI else text
 
     def year(self, year: int) -> str:
         """Return a year of the common era as one of the Buddhist era."""
-        return self.number(year + BUDDHIST_ERA)
+        return self.number(to_buddhist_year(year))
 
     def day(self, day: dt.date) -> str:
         """Return a day as letters have it."""
@@ -100,8 +103,8 @@ class Style:
     def amount(self, satang: int) -> Decimal:
         """Return satang in the unit of the form: baht with satang only where there are some, millions to 4 places."""
         if self.money is MoneyUnit.MILLIONS:
-            return Decimal(satang).scaleb(-8).quantize(Decimal("0.0001"), ROUND_HALF_UP)
-        return Decimal(satang).scaleb(-2) if satang % 100 else Decimal(satang // 100)
+            return to_million_baht(satang).quantize(Decimal("0.0001"), ROUND_HALF_UP)
+        return to_fixed_baht(satang) if satang % SATANG_PER_BAHT else to_baht(satang)
 
 
 def points_of(font: str) -> float:

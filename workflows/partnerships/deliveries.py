@@ -5,9 +5,10 @@ from __future__ import annotations
 from engine import NotAuthorized, UnitOfWork
 from workflows.budget.permissions import Access, access_of
 from workflows.budget.writing import checked_text
+from workflows.core.money import format_thai_baht
 from workflows.partnerships.errors import PartnershipChanged, PartnershipNotFound
 from workflows.partnerships.models import Commitment, PartnerDelivery, Partnership
-from workflows.partnerships.queries import baht_text, day_text, may_deliver
+from workflows.partnerships.queries import day_text, may_deliver
 from workflows.partnerships.states import State
 from workflows.partnerships.tasks import update_tasks
 from workflows.partnerships.terms import check_value, tally
@@ -73,7 +74,7 @@ def withdraw_delivery(uow: UnitOfWork, partnership_id: int, delivery_id: int, re
 
 def _update(uow: UnitOfWork, commitment: Commitment, delivery: PartnerDelivery, action: str, note: str) -> None:
     tally(commitment)
-    value = f" · {baht_text(delivery.amount)}" if delivery.amount else ""
+    value = f" · {format_thai_baht(delivery.amount)}" if delivery.amount else ""
     log(
         uow,
         commitment.partnership,

@@ -4,20 +4,18 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Collection
-from typing import Final, NamedTuple
+from typing import NamedTuple
 
 from sqlalchemy import ColumnElement, Select, case, extract, func, select
 from sqlalchemy.orm import Session, contains_eager
 
 from workflows.budget.models import BudgetYear, YearProject
 from workflows.budget.permissions import Access
-from workflows.calendar.moments import buddhist_year
+from workflows.core.fiscal_years import FIRST_FISCAL_MONTH, buddhist_year, to_buddhist_year
+from workflows.core.money import format_thai_baht
 from workflows.partnerships.errors import PartnershipNotFound
 from workflows.partnerships.models import Commitment, Partnership, PartnershipEvent, ProofFile
 from workflows.partnerships.states import SIGNED, State
-from workflows.thai import BUDDHIST_ERA
-
-_OCTOBER: Final = 10
 
 
 class Total(NamedTuple):
@@ -61,8 +59,8 @@ def in_year(unit: str, fiscal_year: int) -> ColumnElement[bool]:
 
     If the project is also in the budget of the year in which the commitment is due, it counts only there.
     """
-    carry = case((extract("month", Commitment.due_on) >= _OCTOBER, 1), else_=0)
-    due_year = extract("year", Commitment.due_on) + carry + BUDDHIST_ERA
+    carry = case((extract("month", Commitment.due_on) >= FIRST_FISCAL_MONTH, 1), else_=0)
+    due_year = to_buddhist_year(extract("year", Commitment.due_on) + carry)
     project = (
         select(YearProject.id).join(BudgetYear).where(BudgetYear.unit == unit, YearProject.uid == Commitment.about)
     )
@@ -112,7 +110,7 @@ def terms_of(partnership: Partnership) -> list[str]:
     if partnership.ends_on:
         lines.append(f"สิ้นสุด {day_text(partnership.ends_on)}")
     for one in partnership.commitments:
-        value = f"{'มูลค่าประมาณ' if one.in_kind else 'เงิน'} {baht_text(one.amount)}" if one.amount else ""
+        value = f"{'มูลค่าประมาณ' if one.in_kind else 'เงิน'} {format_thai_baht(one.amount)}" if one.amount else ""
         owner = f"ติดตามโดย{one.owner.name_th}" if one.owner else ""
         parts = (one.partner.name_th, one.description, value, one.about_name, f"ภายใน {day_text(one.due_on)}", owner)
         lines.append(" · ".join(filter(None, parts)))
@@ -122,8 +120,3 @@ def terms_of(partnership: Partnership) -> list[str]:
 def day_text(day: dt.date) -> str:
     """Return a day for a stored Thai text."""
     return f"{day.day}/{day.month}/{buddhist_year(day)}"
-
-
-def baht_text(satang: int) -> str:
-    """Return an amount for a stored Thai text."""
-    return f"{satang // 100:,}.{satang % 100:02}".removesuffix(".00") + " บาท"

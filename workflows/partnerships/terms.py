@@ -9,7 +9,8 @@ from dataclasses import astuple, dataclass
 from typing import Final
 
 from engine import UnitOfWork
-from workflows.budget.writing import MAX_SATANG, checked_text
+from workflows.budget.writing import checked_text
+from workflows.core.money import MAX_SATANG
 from workflows.errors import DomainError
 from workflows.organization.models import Unit
 from workflows.partnerships.choices import owners_of, targets_of

@@ -14,11 +14,11 @@ from workflows.budget.models import BudgetYear, YearActivity, YearProject
 from workflows.budget.positions import YearPosition
 from workflows.budget.states import State
 from workflows.budget.years import ActivityRow, ProjectRow, amend_project, row_of
-from workflows.calendar import BUDDHIST_ERA
 from workflows.content.kinds import Activity, Body, Project
 from workflows.content.rows import file_of_items
 from workflows.content.tree import Content, Frame, Item
 from workflows.content.values import Money, Part, Party, Place
+from workflows.core.fiscal_years import to_common_year
 from workflows.lists.values.areas import full_name
 from workflows.organization.geography import clusters
 from workflows.project_changes.values import ActivityState, Brief, Difference, Snapshot
@@ -80,7 +80,7 @@ def _activity_uid(project_uid: str, uid: str) -> str:
 
 def _first_brief(year: BudgetYear, project: Snapshot) -> Content:
     """Return a brief for a new or registered project, which has none."""
-    common, brief = year.fiscal_year - BUDDHIST_ERA, project.brief
+    common, brief = to_common_year(year.fiscal_year), project.brief
     years = {"first_year": common, "last_year": common, "fiscal_year": common}
     items: list[Item[Body]] = [Item(uid=project.uid, body=Project(name=brief.name, parties=_lead(brief)))]
     for one in project.activities:

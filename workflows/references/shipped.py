@@ -8,9 +8,9 @@ from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
 
+from workflows.core.fiscal_years import to_common_year
 from workflows.organization.geography import NATION
 from workflows.references.models import TreeNode, TreeVersion
-from workflows.thai import BUDDHIST_ERA
 
 
 @dataclass(frozen=True, slots=True)
@@ -27,7 +27,7 @@ def shipped_trees() -> Mapping[str, Shipped]:
     """Return them by their codes."""
     nodes, trees = _rows("shipped_nodes.csv"), {}
     for row in _rows("shipped_trees.csv"):
-        first, last = (int(row[end]) - BUDDHIST_ERA for end in ("first", "last"))
+        first, last = (to_common_year(int(row[end])) for end in ("first", "last"))
         version = TreeVersion(code=row["tree"], title=row["title"], area=NATION, from_year=first, source=row["source"])
         own = (one for one in nodes if one["tree"] == version.code)
         its = {one["code"]: TreeNode(code=one["code"], name=one["name"], kpi="", selectable=True) for one in own}

@@ -14,10 +14,11 @@ from typing_extensions import override
 from engine import SYSTEM, describe_subjects
 from workflows.approvals.commands import Attachment, Command, Target
 from workflows.approvals.models import ApprovalRequest
-from workflows.calendar.moments import day_of, fiscal_year
+from workflows.calendar.moments import day_of
 from workflows.content.rows import as_file, read_file
 from workflows.content.sealing import name_in_draft
 from workflows.content.working_copy import WorkingCopy
+from workflows.core.fiscal_years import fiscal_year
 from workflows.files.kinds import DOCX, ODT, PDF
 from workflows.organization.scope import adopt, adopted_on
 from workflows.organization.units import get_unit

@@ -19,6 +19,8 @@ from workflows.content.kinds import Indicator, Project
 from workflows.content.matching import Surroundings
 from workflows.content.rows import MOST_OBJECTS, file_of_items
 from workflows.content.tree import Content, Frame
+from workflows.core.fiscal_years import to_common_year
+from workflows.core.numbers import without_exponent
 from workflows.errors import DomainError
 from workflows.imports.errors import require_answered
 from workflows.lists.errors import no_table
@@ -27,7 +29,6 @@ from workflows.lists.interpretation.choices import Choices
 from workflows.organization.units import get_unit
 from workflows.registration.errors import RowsRejected
 from workflows.registration.period import Period
-from workflows.thai import BUDDHIST_ERA
 
 _LONGEST_NAME: Final = 200
 
@@ -75,7 +76,7 @@ def read_lists(session: Session, unit: str, period: Period, files: Mapping[ListK
     Raises:
         DomainError: A list cannot be read, has an open question or would lose a row. The fact `field` is its kind.
     """
-    first, last = period.first - BUDDHIST_ERA, period.last - BUDDHIST_ERA
+    first, last = to_common_year(period.first), to_common_year(period.last)
     level = get_unit(session, unit).kind
     content = Content(Frame(plan="", unit=unit, level=level, first_year=first, last_year=last, fiscal_year=first), ())
     around, reports = Surroundings.of(session, unit), []
@@ -121,4 +122,4 @@ def _unread_cells(proposal: Proposal) -> Iterator[Finding]:
         for cell in line.cells:
             is_text = cell.doubt is Doubt.SMALL_AMOUNT and isinstance(cell.new, str)
             if is_text or cell.doubt is Doubt.UNREADABLE or cell.state is State.LEFT:
-                yield Finding(code=Code.UNREADABLE, at=line.at, field=cell.field, text=str(cell.new))
+                yield Finding(code=Code.UNREADABLE, at=line.at, field=cell.field, text=str(without_exponent(cell.new)))

@@ -17,13 +17,14 @@ from workflows.content.kinds import Activity, Body, Project
 from workflows.content.rule_facts import Facts, Works
 from workflows.content.tree import Item
 from workflows.content.working_copy import writing
+from workflows.core.money import MILLION_BAHT
 from workflows.install import units_for_cycle
 from workflows.organization.scope import planner_of
 from workflows.plans.editions.documents import get_document
 from workflows.replay.cast import office_holder
 from workflows.replay.demo_data import UNIT
 from workflows.replay.fy2570 import NESDC
-from workflows.replay.invented import MILLION, Invented, Round, Said, invented_uid, said_in
+from workflows.replay.invented import Invented, Round, Said, invented_uid, said_in
 
 _YEAR: Final = 2571
 KEY: Final = f"{action_cycle(_YEAR).code}/{UNIT}"
@@ -34,7 +35,7 @@ def add_action_plan(engine: ProcessEngine, now: dt.datetime) -> None:
     data = said_in(f"{UNIT}-annual")
     with engine.unit_of_work(office_holder(engine, NESDC, now).actor) as uow:
         units = units_for_cycle(uow.session, [UNIT], now)
-        open_action_plans(uow, _YEAR, units, envelopes={UNIT: data["envelope"] * MILLION})
+        open_action_plans(uow, _YEAR, units, envelopes={UNIT: data["envelope"] * MILLION_BAHT})
     with engine.unit_of_work(office_holder(engine, planner_of(UNIT), now).actor) as uow:
         propose(uow, KEY, data["proposals"])
         _override(uow, data["proposals"])

@@ -14,7 +14,9 @@ from workflows.budget.models import BudgetYear, YearActivity
 from workflows.budget.statements import NewLine, NewStatement, record_statement
 from workflows.budget.states import Expense, Outcome, StatementKind
 from workflows.budget.years import ActivityRow, ProjectRow, activities_of, open_year, set_screening
-from workflows.calendar.moments import day_of, fiscal_year
+from workflows.calendar.moments import day_of
+from workflows.core.fiscal_years import fiscal_year
+from workflows.core.money import MILLION_BAHT
 from workflows.monitoring.national.commands import set_targets
 from workflows.monitoring.national.targets import Slot, targets_of
 from workflows.monitoring.releases.commands import release_year
@@ -24,7 +26,7 @@ from workflows.monitoring.year_end.commands import release
 from workflows.organization.scope import planner_of
 from workflows.replay.cast import office_holder
 from workflows.replay.demo_data import UNIT
-from workflows.replay.invented import MILLION, Round, Said, invented_uid, offices_of, said_in
+from workflows.replay.invented import Round, Said, invented_uid, offices_of, said_in
 
 _SOURCE: Final = "ข้อมูลสมมติ"
 _TARGETS: Final = {"paid": (25, 50, 75, 95), "used": (40, 65, 85, 100)}  # percentages by quarter
@@ -49,7 +51,7 @@ def add_budget_year(engine: ProcessEngine, now: dt.datetime) -> None:
 
 
 def _satang(spec: Said, name: str = "budget") -> int:
-    return int(spec[name] * MILLION)
+    return int(spec[name] * MILLION_BAHT)
 
 
 def _row(uid: str, spec: Said, rank: int) -> ProjectRow:

@@ -11,7 +11,8 @@ from sqlalchemy import select
 from engine import ProcessEngine
 from workflows.budget.models import BudgetYear
 from workflows.calendar import read_calendar
-from workflows.calendar.moments import day_of, fiscal_year
+from workflows.calendar.moments import day_of
+from workflows.core.fiscal_years import fiscal_year
 from workflows.files.photographs import read_photograph
 from workflows.files.store import FileStore
 from workflows.monitoring.reports.status import statuses_of

@@ -43,12 +43,12 @@ from workflows.content.values import (
     YearValue,
 )
 from workflows.content.working_copy import uid_of
+from workflows.core.money import MILLION_BAHT
 from workflows.lists.values.areas import Areas
 from workflows.organization.geography import provinces, provinces_around
 
 FOLDER: Final = Path(__file__).with_name("plans")
 TREE: Final = "region"
-MILLION: Final = 100_000_000  # satang
 _FIRST_MEASURED: Final = 2023  # the year of the first value that was `reached`
 _SERVED: Final = {"n": Kind.NEED, "g": Kind.GUIDELINE, "k": Kind.INDICATOR}
 
@@ -94,7 +94,7 @@ class Invented:
         yield Item(uid=uid, body=self._body(key, said, title), parent=self._uid(said["in"]) if "in" in said else None)
         for number, (name, amounts) in enumerate(said.get("do", {}).items()):
             money = tuple(
-                Money(year=year, satang=int(amount * MILLION), source=said_in(self._frame.unit)["budget"])
+                Money(year=year, satang=int(amount * MILLION_BAHT), source=said_in(self._frame.unit)["budget"])
                 for year, amount in zip(self._frame.years, amounts, strict=False)
                 if amount
             )

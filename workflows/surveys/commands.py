@@ -11,6 +11,7 @@ from sqlalchemy import delete, select, update
 
 from engine import UnitOfWork
 from workflows.calendar import day_of, end_of
+from workflows.core.fiscal_years import buddhist_year
 from workflows.imports.codec import dump
 from workflows.invitations.models import PersonalLink
 from workflows.stakeholders.permissions import access_of
@@ -55,7 +56,7 @@ def create_survey(
     access_of(uow).require_write(unit)
     survey = Survey(unit=unit, revision=0)
     describe(
-        survey, title or f"{DEFAULT_TITLE} พ.ศ. {day_of(uow.now).year + 543}", DEFAULT_INTRODUCTION, SMALLEST_GROUP
+        survey, title or f"{DEFAULT_TITLE} พ.ศ. {buddhist_year(day_of(uow.now))}", DEFAULT_INTRODUCTION, SMALLEST_GROUP
     )
     set_questions(survey, questions)
     uow.session.add(survey)

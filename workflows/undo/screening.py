@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
-from decimal import Decimal
 from typing import TYPE_CHECKING, ClassVar, NamedTuple
 
 from typing_extensions import override
@@ -14,9 +13,9 @@ from workflows.action_plans.screening.imports import THAI_OUTCOMES, ScreeningRec
 from workflows.action_plans.screening.results import NO_RESULT, Result, results_in
 from workflows.action_plans.screening.submission import get_submission
 from workflows.approvals.differences import Difference, Value, text
+from workflows.core.money import format_fixed_baht
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.undo import UNDO_REASON, Dependency, NothingToUndo, Use
-from workflows.lists.values.amounts import SATANG
 from workflows.plans.models import Document
 from workflows.undo.command import UndoImport, record_of
 
@@ -78,4 +77,4 @@ def _changes(uow: UnitOfWork, stored: StoredImport) -> list[_Change]:
 def _cell(result: Result) -> tuple[Value, ...]:
     if not result.outcome:
         return ()
-    return text(THAI_OUTCOMES[result.outcome]), text(f"{Decimal(result.satang) / SATANG:,.2f}")
+    return text(THAI_OUTCOMES[result.outcome]), text(format_fixed_baht(result.satang))

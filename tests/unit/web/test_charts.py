@@ -31,7 +31,6 @@ from workflows.charts import (
     Progress,
     Sparkline,
     from_json,
-    number_text,
     render,
     standalone_svg,
     to_json,
@@ -41,6 +40,7 @@ from workflows.charts.labels import text_width, wrapped
 from workflows.charts.numbers import class_ranges, label_text
 from workflows.charts.svg import PRINT_COLOURS
 from workflows.charts.words import THAI
+from workflows.core.numbers import format_trimmed as number_text
 from workflows.organization.geography import provinces
 
 SAMPLES = samples()

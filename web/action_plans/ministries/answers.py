@@ -2,8 +2,6 @@
 
 from __future__ import annotations
 
-from decimal import Decimal
-
 from flask import Blueprint, render_template, url_for
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -19,7 +17,6 @@ from web.core.http.request_limits import takes_files
 from web.core.pagination import offset_page
 from web.core.route_guards import signed_in
 from web.text.formatting import long_date
-from web.text.lists import baht
 from workflows.action_plans.ministries.answers import (
     ACCEPTED,
     RecordAnswer,
@@ -32,12 +29,13 @@ from workflows.action_plans.screening.submission import find_submission
 from workflows.approvals.queries import may_read
 from workflows.charts import Bar, BarChart
 from workflows.content.at_hand import content_of
-from workflows.lists.values.amounts import SATANG, typed_money
+from workflows.core.fiscal_years import to_buddhist_year
+from workflows.core.money import format_baht, to_baht
+from workflows.lists.values.amounts import typed_money
 from workflows.lists.values.years import read_year
 from workflows.plans.access.edition_access import Reader, reader_of
 from workflows.plans.editions.documents import drafters_of, drafts_for
 from workflows.plans.values import as_day, text
-from workflows.thai import BUDDHIST_ERA
 
 blueprint = Blueprint("ministry_answers", __name__, url_prefix="/action-plans/<int:document_id>/answers")
 
@@ -54,8 +52,8 @@ def page(document_id: int) -> str:
         answers = answers_of(read.session, document)
         granted = sum(answers[one.uid].satang or 0 for one in rows if one.uid in answers)
         bars = (
-            Bar(_("Requested"), Decimal(sum(one.satang for one in rows)) / SATANG),
-            Bar(str(ANSWERS[ACCEPTED]), Decimal(granted) / SATANG, highlighted=True),
+            Bar(_("Requested"), to_baht(sum(one.satang for one in rows))),
+            Bar(str(ANSWERS[ACCEPTED]), to_baht(granted), highlighted=True),
         )
         return render_template(
             "action_plans/ministries/answers.html", document=document, rows=rows, answers=answers, words=ANSWERS,
@@ -97,18 +95,18 @@ def record(document_id: int, uid: str) -> Answer:
     def command() -> RecordAnswer:
         return RecordAnswer(
             document_id=document_id, project=uid, answer=text(values, "answer"), satang=satang,
-            fiscal_year=year + BUDDHIST_ERA if year else None, reason=text(values, "reason"),
+            fiscal_year=to_buddhist_year(year) if year else None, reason=text(values, "reason"),
             letter=text(values, "letter"), dated=as_day(values["dated"]), scan=form.file("scan"),
         )  # fmt: skip
 
-    about = [row.item.body.name, row.request.ministry, _("%(amount)s baht", amount=baht(row.satang))]
+    about = [row.item.body.name, row.request.ministry, _("%(amount)s baht", amount=format_baht(row.satang))]
     heading = _("Record the ministry's answer")
     return handle(document_id, form, command, heading=heading, about=about, earlier=earlier, words=ANSWERS)
 
 
 def _describe(_read: Reading, command: RecordAnswer) -> Description:
     facts = {
-        _("Ministry's answer"): ANSWERS[command.answer], _("Supported (baht)"): baht(command.satang),
+        _("Ministry's answer"): ANSWERS[command.answer], _("Supported (baht)"): format_baht(command.satang),
         _("Fiscal year"): command.fiscal_year, _("Reason"): command.reason, _("Letter number"): command.letter,
         _("Letter date"): long_date(command.dated),
     }  # fmt: skip

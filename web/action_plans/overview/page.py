@@ -11,11 +11,11 @@ from sqlalchemy.orm import object_session
 from web.core.composition import Reading
 from web.plans.page import visible
 from web.plans.workspace import place_of
-from web.text.lists import baht
 from workflows.action_plans.ranking.ranked_list import ranked_list
 from workflows.budget.models import BudgetYear
 from workflows.content.annual.requests import basis_of
 from workflows.content.at_hand import content_of
+from workflows.core.money import format_baht
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Document
 
@@ -52,8 +52,8 @@ def action_plan_request(document: Document) -> dict[str, object]:
     ranked, basis = ranked_list(content), basis_of(content)
     return {
         "count": len(ranked.rows),
-        "total": baht(ranked.total),
-        "envelope": baht(basis.envelope if basis else None),
+        "total": format_baht(ranked.total),
+        "envelope": format_baht(basis.envelope if basis else None),
         "provisional": basis is None or basis.envelope_provisional,
         "year_id": session.scalar(select(BudgetYear.id).filter_by(unit=document.unit, document_id=document.id)),
     }

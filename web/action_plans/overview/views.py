@@ -20,12 +20,12 @@ from web.plans.workspace import place_of
 from web.task_forms import BoundForm
 from web.text.areas import area_name
 from web.text.formatting import fiscal_year
-from web.text.lists import baht
 from workflows.action_plans.process.opening import action_cycle, open_action_plans, set_envelope
 from workflows.calendar import day_of, read_calendar
 from workflows.content.annual.requests import basis_of
 from workflows.content.at_hand import content_of
 from workflows.content.working_copy import writable
+from workflows.core.money import format_baht
 from workflows.install import units_for_cycle
 from workflows.organization.areas import areas_of
 from workflows.organization.geography import NATION
@@ -111,7 +111,7 @@ def envelope(document_id: int) -> str:
     with reading() as read:
         document = _editable(read, document_id)
         basis = basis_of(content_of(read.session, document))
-        values = {"envelope": baht(basis.envelope), "final": not basis.envelope_provisional} if basis else {}
+        values = {"envelope": format_baht(basis.envelope), "final": not basis.envelope_provisional} if basis else {}
         return render_template("action_plans/envelope.html", document=document, form=envelope_form(read).open(values))
 
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-from decimal import Decimal
 from http import HTTPStatus
 
 from flask import Response, abort, render_template, request
@@ -20,6 +19,7 @@ from web.text.areas import area_choices, area_name
 from workflows.action_plans.ranking.cycle_projects import UNSCREENED, CycleProjects, Filters
 from workflows.budget.permissions import access_of
 from workflows.budget.states import Outcome
+from workflows.core.money import to_fixed_baht
 from workflows.plans.models import Cycle, CycleUnit
 from workflows.plans.states import CycleKind
 from workflows.spreadsheets import Sheet
@@ -66,8 +66,8 @@ def _sheet(cycle: Cycle, found: CycleProjects, count: int) -> Sheet:
     headings = [_("Province or cluster"), _("Rank"), _("Project"), _("Office in charge"), _("Part of the request")]
     rows = [
         [
-            area_name(row.unit), row.rank, row.name, row.owner_name, row.part, Decimal(row.requested).scaleb(-2),
-            *(Decimal(satang).scaleb(-2) if row.screened else None for satang in (row.y1, row.y2)),
+            area_name(row.unit), row.rank, row.name, row.owner_name, row.part, to_fixed_baht(row.requested),
+            *(to_fixed_baht(satang) if row.screened else None for satang in (row.y1, row.y2)),
         ]
         for row in found.rows(0, count)
     ]  # fmt: skip

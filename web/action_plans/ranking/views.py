@@ -21,7 +21,6 @@ from web.core.route_guards import background, signed_in
 from web.plans.files import write_down
 from web.plans.readable import readable_contents
 from web.plans.workspace import reads_working_copy
-from web.text.lists import baht
 from workflows.action_plans.ranking import commands
 from workflows.action_plans.ranking.ranked_list import ranked_list
 from workflows.content.at_hand import content_of
@@ -29,6 +28,7 @@ from workflows.content.projects.batches import Saved
 from workflows.content.rows import from_file
 from workflows.content.sealing import sealed_bytes
 from workflows.content.tree import Content
+from workflows.core.money import format_baht
 from workflows.errors import DomainError
 from workflows.lists.values.amounts import typed_money
 from workflows.plans.access.read_log import ReadingWay
@@ -107,7 +107,7 @@ def move(document_id: int) -> Response:
     message = _(
         "“%(name)s” moved from rank %(old)s to %(new)s. Its running total is %(total)s baht.",
         name=shortened(before.item.body.name, 60), old=before.rank, new=rank,
-        total=baht(ranking.rows[rank - 1].running),
+        total=format_baht(ranking.rows[rank - 1].running),
     )  # fmt: skip
     if not wants_json:
         flash(message, "done")
@@ -121,7 +121,7 @@ def move(document_id: int) -> Response:
         state=state,
         message=message,
         former_rank=before.rank,
-        rows=[(row.uid, baht(row.running)) for row in ranking.rows],
+        rows=[(row.uid, format_baht(row.running)) for row in ranking.rows],
         lines={code: line.after for code, line in lines.items()},
     )
 

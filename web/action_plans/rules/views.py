@@ -19,7 +19,6 @@ from web.core.panels import Panels
 from web.core.route_guards import signed_in
 from web.plans.workspace import place_of, reads_working_copy, workspace
 from web.task_forms.values import clean_text
-from web.text.lists import baht
 from workflows.action_plans.rules import adoption, overrides
 from workflows.action_plans.rules.checks import checks_of
 from workflows.action_plans.rules.envelope import range_by
@@ -110,7 +109,6 @@ def tables(document_id: int) -> str:
             may_adopt=may_adopt,
             pin=current_pin(session, document.cycle_id),
             sealed_with=version_of(session, document),
-            baht=baht,
             rule_lines=rule_lines,
             changes=own,
             changed=sum(map(len, changes.values())),

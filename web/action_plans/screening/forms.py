@@ -9,10 +9,10 @@ from flask_babel import gettext as _
 
 from web.action_plans.screening.words import PROBLEMS
 from web.task_forms.values import clean_text
-from web.text.lists import baht
 from workflows.action_plans.screening.errors import Problem
 from workflows.action_plans.screening.results import NO_RESULT, OUTCOMES, UNSUPPORTED, Result, as_requested, problem_of
 from workflows.action_plans.screening.submission import RequestedActivity, Submission
+from workflows.core.money import format_baht
 from workflows.lists.values.amounts import read_number, typed_money
 
 _CELL_OF: Final = {
@@ -34,7 +34,9 @@ class Cells(NamedTuple):
 def cells_of(activity: RequestedActivity, results: Mapping[str, Result]) -> Cells:
     """Return the inputs for an activity's stored result."""
     result = results.get(activity.uid, NO_RESULT)
-    return Cells(result.outcome, "" if result.satang in (0, activity.satang) else baht(result.satang), result.reason)
+    return Cells(
+        result.outcome, "" if result.satang in (0, activity.satang) else format_baht(result.satang), result.reason
+    )
 
 
 class GridForm:

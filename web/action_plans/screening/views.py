@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from decimal import Decimal
 from typing import Final
 
 from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
@@ -33,9 +32,9 @@ from workflows.action_plans.screening.results import Y1, history, results_in, re
 from workflows.action_plans.screening.submission import find_submission, get_submission
 from workflows.charts import Bar, BarChart
 from workflows.content.annual.requests import basis_of
+from workflows.core.money import to_baht
 from workflows.files.kinds import XLSX
 from workflows.imports.undo import UNDO_REASON
-from workflows.lists.values.amounts import SATANG
 from workflows.personal_data.masking import PLAN_TEXT
 from workflows.plans.access.edition_access import Reader, reader_of
 from workflows.plans.editions.documents import find_document
@@ -201,8 +200,8 @@ def _page(document_id: int, form: GridForm | None = None, revision: int | None =
 
 def _chart(sums: Mapping[str, int], envelope: int | None) -> BarChart:
     bars = (
-        Bar(_("Requested"), Decimal(sum(sums.values())) / SATANG),
-        Bar(_("Envelope"), None if envelope is None else Decimal(envelope) / SATANG),
-        *(Bar(str(words.TOTALS[key]), Decimal(satang) / SATANG, key == Y1) for key, satang in sums.items() if satang),
+        Bar(_("Requested"), to_baht(sum(sums.values()))),
+        Bar(_("Envelope"), to_baht(envelope)),
+        *(Bar(str(words.TOTALS[key]), to_baht(satang), key == Y1) for key, satang in sums.items() if satang),
     )
     return BarChart(_("Screening results"), bars, unit=_("Baht"), heading=_("Budget"))

@@ -30,13 +30,13 @@ from workflows.budget.permissions import readable_year
 from workflows.budget.positions import Position, position_of, summed
 from workflows.budget.states import State
 from workflows.calendar import day_of
+from workflows.core.fiscal_years import to_buddhist_year, to_common_year
 from workflows.exchange.reading import budget_access
 from workflows.monitoring.national.figures import latest_report
 from workflows.monitoring.overview import Overview, control_money, own_money
 from workflows.monitoring.reports.queries import spending_dates
 from workflows.monitoring.reports.states import Milestone
 from workflows.monitoring.reports.status import is_followed, statuses_of
-from workflows.thai import BUDDHIST_ERA
 
 
 class Amounts(Schema):
@@ -140,7 +140,7 @@ def list_budget_years(query: Json) -> Json:
     if "unit" in query:
         wanted = wanted.filter_by(unit=query["unit"])
     if "fiscal_year" in query:
-        wanted = wanted.filter_by(fiscal_year=query["fiscal_year"] + BUDDHIST_ERA)
+        wanted = wanted.filter_by(fiscal_year=to_buddhist_year(query["fiscal_year"]))
     with reading() as read:
         page = by_id(read.session, wanted, models.BudgetYear.id, query)
         return page | {"items": [_year(one) for one in page["items"]]}
@@ -197,4 +197,4 @@ def list_budget_projects(query: Json, year_id: int) -> Json:
 
 
 def _year(year: models.BudgetYear) -> Extended:
-    return Extended(year, fiscal_year=year.fiscal_year - BUDDHIST_ERA, fiscal_year_be=year.fiscal_year)
+    return Extended(year, fiscal_year=to_common_year(year.fiscal_year), fiscal_year_be=year.fiscal_year)

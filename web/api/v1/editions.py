@@ -38,12 +38,12 @@ from workflows.content.sealing import bytes_of
 from workflows.content.tree import Content, Item
 from workflows.content.values import Baseline as StoredBaseline
 from workflows.content.values import Part, YearValue
+from workflows.core.fiscal_years import to_buddhist_year
 from workflows.exchange.reading import editions_of, plan_of, searchable
 from workflows.plans import models
 from workflows.plans.access.read_log import ReadingWay, keep_reading
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.states import EditionState
-from workflows.thai import BUDDHIST_ERA
 
 _EDITION: Final = "GET /plans/<id:plan_id>/editions/<id:number>"
 _UNREAD: Final = "How many amounts are text instead of numbers, and so are missing from the total."
@@ -240,9 +240,9 @@ def _read_content(plan_id: int, number: int, query: Json) -> bytes:
 
 def _with_money(content: Content, item: Item[kinds.Body]) -> Extended:
     money = content.money(item.uid)
-    years = [{"year": year, "year_be": year + BUDDHIST_ERA, "satang": money[year]} for year in sorted(money)]
+    years = [{"year": year, "year_be": to_buddhist_year(year), "satang": money[year]} for year in sorted(money)]
     return Extended(item.body, uid=item.uid, requested_satang=sum(money.values()), years=years)
 
 
 def _in_both_eras(value: StoredBaseline | YearValue) -> Extended:
-    return Extended(value, year_be=value.year and value.year + BUDDHIST_ERA)
+    return Extended(value, year_be=value.year and to_buddhist_year(value.year))

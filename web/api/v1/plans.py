@@ -25,13 +25,13 @@ from web.api.v1.fields import (
 )
 from web.api.v1.routing import operation
 from web.core.composition import directory, reading
+from workflows.core.fiscal_years import to_common_year
 from workflows.exchange.reading import plan_of, plans_of
 from workflows.plans.models import Cycle, Document
 from workflows.plans.queries.path import StageState
 from workflows.plans.queries.plan import plan_page
 from workflows.plans.states import CycleKind, DocumentState, Level
 from workflows.plans.tracking.plan_status import standings_of
-from workflows.thai import BUDDHIST_ERA
 
 
 class Plan(Schema):
@@ -106,6 +106,6 @@ def _described(session: Session, documents: Sequence[Document]) -> list[Extended
     states = standings_of(session, documents)
     cycles = [session.get_one(Cycle, one.cycle_id) for one in documents]
     return [
-        Extended(one, cycle=cycle, fiscal_year=cycle.fiscal_year - BUDDHIST_ERA, detailed_state=states[one.id])
+        Extended(one, cycle=cycle, fiscal_year=to_common_year(cycle.fiscal_year), detailed_state=states[one.id])
         for one, cycle in zip(documents, cycles, strict=True)
     ]

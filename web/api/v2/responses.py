@@ -11,6 +11,7 @@ import orjson
 from flask import Response
 
 from engine import as_json
+from workflows.core.numbers import format_plain
 
 
 def json_text(value: object) -> str:
@@ -39,7 +40,7 @@ def _plain(value: object) -> object:
     if value is None or isinstance(value, str | bool | float | dt.date):
         return value
     if isinstance(value, int | Decimal):
-        return orjson.Fragment(str(value))
+        return orjson.Fragment(format_plain(value))
     if isinstance(value, Mapping):
         return {name: _plain(item) for name, item in value.items()}
     if isinstance(value, list | tuple):

@@ -11,7 +11,6 @@ from flask_babel import gettext as _
 from web.core.composition import Reading
 from web.core.forms.page_forms import add_error, date_field, mark, page_form, schema, text_field
 from web.task_forms.bound import FormError
-from web.text.lists import baht
 from workflows.budget.errors import BudgetChanged
 from workflows.budget.follow_up import DOCUMENTS
 from workflows.budget.funds import last_transfer
@@ -19,8 +18,9 @@ from workflows.budget.manual_entry import EntryRow, after_letter, entry_rows
 from workflows.budget.models import BudgetYear
 from workflows.budget.statements import NewLine, NewStatement
 from workflows.budget.states import StatementKind
-from workflows.budget.writing import MAX_SATANG, MAX_TEXT
+from workflows.budget.writing import MAX_TEXT
 from workflows.calendar import day_of
+from workflows.core.money import MAX_SATANG, format_baht
 from workflows.lists.values.amounts import says_nothing, typed_money
 from workflows.plans.values import as_day, rows, text
 
@@ -38,7 +38,9 @@ class EntryForm:
         self.is_letter = self.kind == StatementKind.ALLOTMENT and not (self.previous and "correct" in request.args)
         self.corrected = None if self.is_letter else self.previous
         self.is_too_long = len(self.rows) > MAX_ROWS
-        self.typed = {row.name: baht(row.recorded) for row in self.rows if self.corrected and row.recorded is not None}
+        self.typed = {
+            row.name: format_baht(row.recorded) for row in self.rows if self.corrected and row.recorded is not None
+        }
         self.problems: dict[str, str] = {}
         self._year_id, self._included = year.id, self.previous.last_movement if self.previous else 0
         self._transfer = last_transfer(read.session, year.id) if self.kind == StatementKind.ALLOTMENT else 0
@@ -71,7 +73,9 @@ class EntryForm:
         elif not lines:
             add_error(form, "in_full", _("Enter an amount for at least one line."))
         elif stated not in {None, total}:
-            add_error(form, "stated_total", _("The lines add up to %(baht)s baht. Check them.", baht=baht(total)))
+            add_error(
+                form, "stated_total", _("The lines add up to %(baht)s baht. Check them.", baht=format_baht(total))
+            )
         if form.errors:
             return None
         if not self.is_letter and request.form.get("revision", type=int) != self.previous_id:

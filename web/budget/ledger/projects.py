@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
-from decimal import Decimal
 
 from flask import Blueprint, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
@@ -26,6 +25,7 @@ from workflows.budget.models import YearActivity, YearProject
 from workflows.budget.permissions import readable_project
 from workflows.budget.positions import Position, YearPosition, position_of, summed
 from workflows.budget.states import State
+from workflows.core.money import to_baht
 from workflows.data.measures import possible_owners
 from workflows.lists.values.areas import full_name
 from workflows.plans.values import text
@@ -64,7 +64,7 @@ def export(year_id: int, kind: str) -> Response:
         known = {name: getattr(money, name) for name in AMOUNTS}
         if position.total.committed is None:
             known["uncommitted"] = None
-        return [None if satang is None else Decimal(satang) / 100 for satang in known.values()]
+        return [to_baht(satang) for satang in known.values()]
 
     with reading() as read:
         frame = year_frame(read, year_id, whole=False)

@@ -22,7 +22,8 @@ from web.tasks.waiting import waiting_block
 from workflows.budget.follow_up import RECORD_DOCUMENT, YEAR
 from workflows.budget.models import BudgetYear, YearEvent
 from workflows.budget.positions import position_of, positions_of
-from workflows.calendar import day_of, fiscal_year
+from workflows.calendar import day_of
+from workflows.core.fiscal_years import fiscal_year
 from workflows.plans.models import Document
 
 blueprint = Blueprint("budget", __name__, url_prefix="/budget")

@@ -8,10 +8,10 @@ from typing import Final
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from web.text.lists import baht
 from workflows.budget.models import YearEvent
 from workflows.budget.positions import Position
 from workflows.budget.states import Action, Outcome, State, StatementKind
+from workflows.core.money import format_baht
 
 KINDS: Final[Mapping[str, LazyString]] = {
     StatementKind.BILL: _l("Budget bill"),
@@ -65,7 +65,7 @@ ACTIONS: Final[Mapping[str, LazyString]] = {
 
 def amount(satang: int | None) -> str:
     """Return an amount in baht, or a dash if it is unknown."""
-    return "–" if satang is None else baht(satang)
+    return "–" if satang is None else format_baht(satang)
 
 
 def columns(position: Position) -> list[str]:

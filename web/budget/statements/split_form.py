@@ -7,9 +7,9 @@ from typing import Final
 
 from flask_babel import gettext as _
 
-from web.text.lists import baht
 from workflows.budget.lines import AssignedLine, Portion
 from workflows.budget.matching.suggestions import Matcher, Target
+from workflows.core.money import format_baht
 from workflows.lists.values.amounts import says_nothing, typed_money
 from workflows.lists.vocabulary.budget_names import folded
 
@@ -32,7 +32,7 @@ class SplitForm:
         if sent is None:
             matcher = Matcher(targets)
             self.reasons = {found.target.activity.id: found.reasons for found in matcher.suggest(one.line)}
-            sent = {f"share-{key}": baht(satang) for key, satang in matcher.prefill(one, lines).items()}
+            sent = {f"share-{key}": format_baht(satang) for key, satang in matcher.prefill(one, lines).items()}
         self.typed = {key: text for key in self._targets if not says_nothing(text := sent.get(f"share-{key}", ""))}
         self.query, self.version = sent.get("q", "")[:100], sent.get("version", str(one.version))
         amounts = {key: _satang(text, one.line.amount) for key, text in self.typed.items()}
@@ -47,7 +47,7 @@ class SplitForm:
         wrong = _("Enter an amount in baht, such as 1,250,000.50.")
         self.errors = {key: wrong for key, satang in amounts.items() if satang is None}
         if self.excess:
-            excess = _("The shares exceed the line by %(amount)s baht. Reduce them.", amount=baht(self.excess))
+            excess = _("The shares exceed the line by %(amount)s baht. Reduce them.", amount=format_baht(self.excess))
             self.errors[max(self.shares, key=lambda key: abs(self.shares[key].amount))] = excess
 
     def rows(self) -> tuple[list[Target], int]:

@@ -7,11 +7,10 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.budget.ledger.words import KINDS
-from web.text.lists import baht
 from workflows.budget.matching.pairing import Change
 from workflows.budget.matching.suggestions import LineKind
 
-__all__ = ["CHANGES", "KINDS", "LINE_KINDS", "REASONS", "baht"]
+__all__ = ["CHANGES", "KINDS", "LINE_KINDS", "REASONS"]
 
 CHANGES: Final = {
     Change.DROPPED: (_l("Line dropped"), "chip-late"),

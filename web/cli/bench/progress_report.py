@@ -23,7 +23,8 @@ from web.cli.bench.timing import Times
 from workflows.budget.statements import NewLine, NewStatement, record_statement
 from workflows.budget.states import StatementKind
 from workflows.budget.years import ProjectRow, activities_of, open_year
-from workflows.calendar import day_of, fiscal_year
+from workflows.calendar import day_of
+from workflows.core.fiscal_years import fiscal_year
 from workflows.install import open_engine
 from workflows.monitoring.reports.models import ReportSchedule
 from workflows.monitoring.reports.recording import NewReport, record_reports

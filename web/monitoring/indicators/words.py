@@ -11,9 +11,9 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.text.formatting import number
 from web.text.lists import year_words
 from workflows.charts.specs import Line, LineChart, Point
+from workflows.core.numbers import format_trimmed
 from workflows.monitoring.indicators import IndicatorStatus, State
 
 STATES: Final[Mapping[str, LazyString]] = {
@@ -40,7 +40,7 @@ def pace(change: Decimal | None) -> str:
     if change is None:
         return "–"
     places = max(0, 2 - change.adjusted())
-    return ("+" if change > 0 else "") + number(Decimal(f"{change:.{places}f}").normalize())
+    return ("+" if change > 0 else "") + format_trimmed(Decimal(f"{change:.{places}f}"))
 
 
 def chart(row: IndicatorStatus) -> LineChart:

@@ -10,9 +10,9 @@ from flask_babel import gettext as _
 
 from web.data.words import area_label
 from web.monitoring.overview.words import PARTS, source
+from workflows.core.money import to_fixed_baht
 from workflows.monitoring.overview import Money, Overview
 from workflows.organization.name_order import name_order
-from workflows.papers.reports.model import baht
 from workflows.spreadsheets import Sheet, Value
 
 _Key = Callable[[Overview], Decimal | int | None]
@@ -60,7 +60,7 @@ def comparison_sheet(rows: Sequence[Overview], fiscal_year: int) -> Sheet:
     for row in rows:
         line: list[Value] = [row.unit, area_label(row.unit)]
         if money := compared_money(row):
-            line += [source(money), money.as_of, *(baht(getattr(money, name)) for name in amounts)]
+            line += [source(money), money.as_of, *(to_fixed_baht(getattr(money, name)) for name in amounts)]
         else:
             line += [None] * (len(amounts) + 2)
         line += [len(row.funded), len(row.reported)] if row.funded else [None, None]

@@ -7,8 +7,8 @@ from flask_babel import gettext as _
 
 from web.core.composition import Reading
 from web.monitoring.overview.sections import Line
-from web.text.lists import baht
 from workflows.calendar import day_of
+from workflows.core.money import format_baht
 from workflows.monitoring.overview import Overview
 from workflows.partnerships import queries
 
@@ -19,7 +19,9 @@ def partner_lines(read: Reading, overview: Overview) -> list[Line]:
     url = url_for("partnerships.commitments", unit=unit, year=overview.fiscal_year)
     for one in queries.totals_of(read.session, queries.signed(unit) & queries.in_year(unit, overview.fiscal_year)):
         cash = _(
-            "%(delivered)s of %(promised)s baht delivered", delivered=baht(one.delivered), promised=baht(one.promised)
+            "%(delivered)s of %(promised)s baht delivered",
+            delivered=format_baht(one.delivered),
+            promised=format_baht(one.promised),
         )
         kind = _("Help in kind delivered: %(count)s of %(total)s", count=one.kept, total=one.commitments)
         lines.append(Line(kind if one.in_kind else cash, url))

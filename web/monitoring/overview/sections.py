@@ -22,6 +22,7 @@ from web.tasks.inbox import at_most
 from web.text.formatting import number, short_date
 from web.text.names import translated
 from workflows.budget.models import BudgetYear, YearProject
+from workflows.core.fiscal_years import to_buddhist_year
 from workflows.monitoring.indicators import IndicatorStatus, State
 from workflows.monitoring.overview import Overview
 from workflows.monitoring.promises import Delivery, Promise, promises_of_year
@@ -29,7 +30,6 @@ from workflows.monitoring.reports.status import Status
 from workflows.monitoring.signals.queries import checks_of, open_signals
 from workflows.project_changes.queries import readable_changes
 from workflows.project_changes.values import ChangeState
-from workflows.thai import BUDDHIST_ERA
 
 ROWS: Final = 3
 DECISIONS: Final = 4
@@ -192,8 +192,8 @@ def _indicator(row: IndicatorStatus, url: str) -> Line:
     note = ""
     if (actual := row.actual) and (target := row.target):
         goal = _("target %(value)s", value=number(target.value))
-        note = f"{actual.year + BUDDHIST_ERA}: {number(actual.value)} · {goal}"
-        note += f" {row.body.unit}" if target.year == actual.year else f" ({target.year + BUDDHIST_ERA})"
+        note = f"{to_buddhist_year(actual.year)}: {number(actual.value)} · {goal}"
+        note += f" {row.body.unit}" if target.year == actual.year else f" ({to_buddhist_year(target.year)})"
     tone = {State.BEHIND: "late", State.ON_TRACK: "done"}.get(row.state, "")
     return Line(row.body.called, url, note, str(STATES[row.state]), tone)
 

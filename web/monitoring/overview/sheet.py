@@ -13,7 +13,7 @@ from web.data.words import area_label
 from web.monitoring.overview.money import MoneySection
 from web.monitoring.overview.sections import Line, Section
 from web.monitoring.overview.words import PARTS, millions, percent
-from workflows.calendar import fiscal_year
+from workflows.core.fiscal_years import fiscal_year
 from workflows.monitoring.overview import Overview
 from workflows.papers.reports.model import Block, Column, Grid, Heading, Report
 

@@ -24,6 +24,7 @@ from web.monitoring.overview.sheet import SHEET_ROWS, sheet_of
 from web.papers.reports import download_report
 from workflows import calendar
 from workflows.budget.models import BudgetYear
+from workflows.core import fiscal_years
 from workflows.monitoring.national.targets import targets_of
 from workflows.monitoring.overview import Overview, overviews_of, readable_units, years_with_data
 from workflows.organization.geography import NATION, clusters
@@ -142,7 +143,7 @@ def _summary(read: Reading, code: str, year: int) -> str:
 
 
 def _current_year(read: Reading) -> int:
-    return calendar.fiscal_year(calendar.day_of(read.now))
+    return fiscal_years.fiscal_year(calendar.day_of(read.now))
 
 
 def _chosen_year(read: Reading, units: Sequence[str]) -> int:

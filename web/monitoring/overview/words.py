@@ -9,6 +9,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.text.formatting import number, short_date
+from workflows.core.money import to_million_baht
 from workflows.monitoring.overview import Money
 from workflows.monitoring.promises import Delivery
 
@@ -26,7 +27,7 @@ TONES: Final = {Delivery.STOPPED: "late", Delivery.LATE: "late", Delivery.UNFUND
 
 def millions(satang: int | None) -> str:
     """Return an amount in millions of baht, or a dash if it is unknown."""
-    return "–" if satang is None else number(Decimal(satang).scaleb(-8), 2)
+    return "–" if satang is None else number(to_million_baht(satang), 2)
 
 
 def percent(value: Decimal | None) -> str:

@@ -20,10 +20,10 @@ from web.core.pagination import offset_page
 from web.imports.importer import Page, TableImporter
 from web.imports.pages import reasons_workbook
 from web.task_forms import BoundForm
-from web.text.lists import baht, finding_words, place_words, tree_notices
+from web.text.lists import finding_words, place_words, tree_notices
 from workflows.budget.years import find_year
 from workflows.calendar import day_of
-from workflows.calendar.moments import fiscal_year
+from workflows.core.fiscal_years import fiscal_year
 from workflows.imports.drafts import draft_of, update_draft
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.store import identical_import, outcome_of
@@ -116,7 +116,7 @@ class SheetImporter(TableImporter):
         bound, review, is_unconfirmed = self._review(read, stored)
         lines = [(budget_of(one), one.unpaid, one.paid) for one in review.lines.values()]
         context = {
-            "details": bound, "review": review, "is_unconfirmed": is_unconfirmed, "baht": baht, "place": place_words,
+            "details": bound, "review": review, "is_unconfirmed": is_unconfirmed, "place": place_words,
             "page": offset_page("page", len(lines)),
             "unmatched": offset_page("unmatched", len(review.unmatched), size=20),
             "totals": [added(*column) for column in zip(*lines, strict=True)],

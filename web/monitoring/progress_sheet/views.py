@@ -18,7 +18,7 @@ from web.monitoring.progress_sheet.access import ROLES
 from web.monitoring.progress_sheet.importer import SheetImporter
 from workflows.budget.years import FISCAL_YEARS
 from workflows.calendar import day_of
-from workflows.calendar.moments import fiscal_year
+from workflows.core.fiscal_years import fiscal_year
 from workflows.monitoring.progress_sheet.prefilled import prefilled_sheet
 
 blueprint: Final = Blueprint("progress_sheet", __name__, url_prefix="/budget")

@@ -8,8 +8,8 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.monitoring.reports.words import MILESTONES
-from web.text.lists import baht
 from workflows.budget.states import State
+from workflows.core.money import format_baht
 from workflows.lists.values.areas import full_name
 from workflows.monitoring.releases.snapshot import OUTSIDE, SHARED, Amounts, Project
 
@@ -43,7 +43,7 @@ def part_name(name: str, project: Project | None) -> str:
 
 def amount(satang: int | None) -> str:
     """Return baht, or say that the amount is unknown."""
-    return str(_("Not reported")) if satang is None else baht(satang)
+    return str(_("Not reported")) if satang is None else format_baht(satang)
 
 
 def district_name(code: str) -> str:

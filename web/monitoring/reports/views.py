@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Callable, Sequence
-from decimal import Decimal
 from typing import Final
 
 from flask import Blueprint, flash, redirect, render_template, request, url_for
@@ -30,6 +29,7 @@ from web.tasks.waiting import WaitingBlock, waiting_blocks
 from workflows.budget.errors import BudgetNotFound
 from workflows.budget.models import BudgetYear, YearProject
 from workflows.calendar import day_of
+from workflows.core.money import to_baht
 from workflows.monitoring.reports.answers import CHANGED
 from workflows.monitoring.reports.models import Report, ReportRequest
 from workflows.monitoring.reports.periods import is_monthly, set_monthly
@@ -199,7 +199,7 @@ def _filtered(rows: Sequence[ProjectProgress]) -> list[ProjectProgress]:
 
 
 def _cells(row: ProjectProgress) -> list[Value]:
-    money = [None if (satang := getattr(row.money, name)) is None else Decimal(satang) / 100 for name in _MONEY]
+    money = [to_baht(getattr(row.money, name)) for name in _MONEY]
     cells: list[Value] = [row.project.name, row.project.owner_name, *money, row.paid_on]
     if (status := row.status) is None:
         return [*cells, _("Never reported")]

@@ -16,7 +16,8 @@ from web.task_forms.values import Raw
 from web.task_forms.widgets import WidgetState
 from workflows.budget.models import YearProject
 from workflows.budget.positions import Position
-from workflows.calendar.moments import buddhist_year, day_of
+from workflows.calendar.moments import day_of
+from workflows.core.fiscal_years import buddhist_year
 from workflows.monitoring.reports import answers
 from workflows.monitoring.reports.queries import ProjectProgress, projects_of
 from workflows.monitoring.reports.status import statuses_of

@@ -14,9 +14,9 @@ from flask_babel import lazy_gettext as _l
 
 from web.budget.ledger.words import amount
 from web.text.formatting import number, short_date
+from workflows.core.fiscal_years import to_buddhist_year
 from workflows.monitoring.signals.models import Signal, SignalItem
 from workflows.monitoring.signals.states import UNIT, Rule, State
-from workflows.thai import BUDDHIST_ERA
 
 
 class Wording(NamedTuple):
@@ -124,8 +124,8 @@ def evidence(item: SignalItem) -> Iterator[tuple[str, str]]:
     yield from ((label, number(facts[key])) for key, label in counts.items() if key in facts)
     if "actual" in facts:
         labels = {
-            "actual": _("Actual value in %(year)s", year=facts["year"] + BUDDHIST_ERA),
-            "final": _("Target for %(year)s", year=facts["final_year"] + BUDDHIST_ERA),
+            "actual": _("Actual value in %(year)s", year=to_buddhist_year(facts["year"])),
+            "final": _("Target for %(year)s", year=to_buddhist_year(facts["final_year"])),
             "achieved": _("Yearly change so far"),
             "needed": _("Yearly change needed"),
         }

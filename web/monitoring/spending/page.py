@@ -14,6 +14,7 @@ from web.data.words import area_label
 from web.text.formatting import number, short_date
 from workflows.budget.positions import Position
 from workflows.charts.specs import Line, LineChart, Point
+from workflows.core.money import to_baht
 from workflows.monitoring.national.figures import Figures, Report
 from workflows.monitoring.national.targets import Targets
 from workflows.organization.geography import clusters
@@ -98,7 +99,7 @@ def sheet(report: Report, measure: str, expense: str) -> Sheet:
     rows: list[list[Value]] = [
         [
             *(area_label(row.code), row.code, report.as_of, str(EXPENSES[expense]), row.rank, _rounded(row.percent)),
-            *(Decimal(getattr(row.figures, name)) / 100 for name in AMOUNTS),
+            *(to_baht(getattr(row.figures, name)) for name in AMOUNTS),
         ]
         for _heading, group in ranked(report, measure, expense)
         for row in group

@@ -25,11 +25,12 @@ from web.monitoring.spending.access import RECORDERS
 from web.monitoring.spending.importer import SpendingImporter
 from workflows.budget.positions import position_of
 from workflows.budget.years import find_year
-from workflows.calendar import day_of, fiscal_year
+from workflows.calendar import day_of
+from workflows.core.fiscal_years import fiscal_month_end, fiscal_year
 from workflows.lists.values.amounts import read_number
 from workflows.monitoring.national.commands import InvalidTarget, may_record, set_targets
 from workflows.monitoring.national.figures import Report, history_of, latest_report
-from workflows.monitoring.national.targets import MONTHS, Slot, month_end, targets_of
+from workflows.monitoring.national.targets import MONTHS, Slot, targets_of
 from workflows.organization.geography import NATION, clusters, provinces
 
 blueprint: Final = Blueprint("spending", __name__)
@@ -81,7 +82,7 @@ def targets() -> str:
     """Show a year's targets with their sources, as a form for those who may revise them."""
     with reading() as read:
         scope, number = _scope_and_year(read)
-        months = {month_end(number, month): [slot for slot in _SLOTS if slot.month == month] for month in MONTHS}
+        months = {fiscal_month_end(number, month): [slot for slot in _SLOTS if slot.month == month] for month in MONTHS}
         return render_template("monitoring/spending/targets.html", months=months, **_context(read, scope, number))
 
 

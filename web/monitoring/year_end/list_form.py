@@ -7,8 +7,8 @@ from flask_babel import gettext as _
 
 from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.task_forms import FormError
-from web.text.lists import baht
-from workflows.budget.writing import MAX_SATANG, checked_text
+from workflows.budget.writing import checked_text
+from workflows.core.money import MAX_SATANG, format_baht
 from workflows.errors import DomainError
 from workflows.lists.values.amounts import says_nothing, typed_money
 from workflows.monitoring.year_end.settlement import Decision, Row, Settlement
@@ -25,7 +25,11 @@ class ListForm:
         is_current = request.form.get("seen") == settlement.digest
         for row in settlement.rows:
             key, usual = row.key or 0, row.suggestion
-            shown = {f"carry-{key}": baht(usual.carry), f"returned-{key}": baht(usual.returned), f"reason-{key}": ""}
+            shown = {
+                f"carry-{key}": format_baht(usual.carry),
+                f"returned-{key}": format_baht(usual.returned),
+                f"reason-{key}": "",
+            }
             self.values |= shown
             if is_current or request.form.get(f"reason-{key}"):  # an outdated list keeps only its exceptions
                 self.values |= {name: request.form.get(name, value) for name, value in shown.items()}

@@ -21,12 +21,13 @@ from web.core.route_guards import signed_in
 from web.core.task_slots import Contribution
 from web.monitoring.year_end.list_form import ListForm
 from web.project_changes.form import Component, money_field, satang_of
-from web.text.lists import baht
 from workflows.budget.follow_up import RECORD_YEAR_END, YEAR, carry_over_limits
 from workflows.budget.models import BudgetYear, YearActivity, YearProject
 from workflows.budget.permissions import readable_project
 from workflows.budget.positions import Position, YearPosition, position_of
-from workflows.calendar import day_of, fiscal_year
+from workflows.calendar import day_of
+from workflows.core.fiscal_years import fiscal_year
+from workflows.core.money import format_baht
 from workflows.errors import DomainError
 from workflows.monitoring.year_end import commands
 from workflows.monitoring.year_end.settlement import Settlement
@@ -112,10 +113,12 @@ def release(year_id: int, project_id: int) -> ResponseReturnValue:
         activities = _releasable(read, project, position_of(read.session, year_id))
         fields: list[Component] = []
         for one, money in activities.items():
-            most = baht(money.released + max(0, money.available or 0))
+            most = format_baht(money.released + max(0, money.available or 0))
             hint = _("The total to release, at most %(amount)s baht.", amount=most)
             fields.append(money_field(f"released_{one.id}", f"{len(fields) + 1}. {one.name}", hint))
-        values = {f"released_{one.id}": baht(money.released) for one, money in activities.items() if money.released}
+        values = {
+            f"released_{one.id}": format_baht(money.released) for one, money in activities.items() if money.released
+        }
         bound = bind(page_form(read, schema("leftover", *fields, reason_field(_("Reason")))), values)
 
     def command(uow: UnitOfWork) -> None:

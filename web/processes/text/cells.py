@@ -22,7 +22,7 @@ from web.processes.text.known_values import Known
 from web.task_forms.numbers import BAHT, plain_figures, unit_in, with_commas
 from web.task_forms.values import plain_digits
 from web.text.names import translated
-from workflows.calendar import BUDDHIST_ERA
+from workflows.core.fiscal_years import to_buddhist_year, to_common_year
 from workflows.thai import whole_year
 
 Words = Mapping[str, str]
@@ -105,7 +105,7 @@ def shown_cell(text: str, kind: str, *, is_test: bool, words: Words = NO_WORDS) 
         text = _shown_range(*span.groups()) if span else text
         for sign, written in _SIGNS:
             text = text.replace(written, sign)
-        return _WRITTEN_DAY.sub(lambda day: f"{int(day[3])}/{int(day[2])}/{int(day[1]) + BUDDHIST_ERA}", text)
+        return _WRITTEN_DAY.sub(lambda day: f"{int(day[3])}/{int(day[2])}/{to_buddhist_year(int(day[1]))}", text)
     if kind == YES_NO and text in {"true", "false"}:
         return str(_("yes") if text == "true" else _("no"))
     return _shown_texts(text, words, is_test=is_test) if kind in {TEXT, YES_NO, *_VALUES} else text
@@ -204,7 +204,7 @@ def _written_day(found: re.Match[str]) -> str:
     day, month, year = (int(part) for part in found.groups())
     year = whole_year(year)
     try:
-        date = dt.date(year - BUDDHIST_ERA if year >= _EARLIEST_BUDDHIST else year, month, day)
+        date = dt.date(to_common_year(year) if year >= _EARLIEST_BUDDHIST else year, month, day)
     except ValueError:
         return found[0]
     return f'date("{date.isoformat()}")'

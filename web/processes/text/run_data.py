@@ -13,6 +13,7 @@ from engine import Bundle
 from web.core.variables import Variable, described, feel_text
 from web.processes.text.known_values import KnownValue, KnownValues
 from web.text.formatting import date_time, long_date
+from workflows.core.numbers import format_number, format_plain
 from workflows.organization.bodies import Outcome
 
 _LONGEST_YEAR = 9999
@@ -79,5 +80,5 @@ def _text(value: object, known: KnownValue) -> str:
     if isinstance(value, dt.date):
         return long_date(value)
     if isinstance(value, int | float | Decimal):
-        return str(value) if -_LONGEST_YEAR <= value <= _LONGEST_YEAR else f"{value:,}"
+        return format_plain(value) if -_LONGEST_YEAR <= value <= _LONGEST_YEAR else format_number(value)
     return dict(known.choices).get(str(value), str(value))

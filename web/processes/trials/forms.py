@@ -35,6 +35,7 @@ from web.task_forms.values import show_value
 from web.text.formatting import bangkok_date
 from web.text.names import translated
 from workflows.calendar import BANGKOK
+from workflows.core.numbers import format_plain
 from workflows.plans.queries.cycle import cycles
 from workflows.plans.states import CycleKind
 from workflows.trials.beginnings import planning_data
@@ -229,7 +230,7 @@ def _example_text(field: Field) -> str:
     if field.type is FieldType.CHECKBOX:
         return "1"
     if field.type is FieldType.NUMBER:
-        return str(field.minimum or 1)
+        return format_plain(field.minimum or 1)
     if field.pattern and (shown := next(filter(field.pattern.matches, field.hint.split()), None)):
         return shown  # the example that the form itself gives
     if given := next(filter(None, (_FOR_EXAMPLE.search(check.say) for check in field.checks)), None):

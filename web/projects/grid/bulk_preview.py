@@ -6,12 +6,13 @@ from collections import Counter
 from typing import Any, cast
 
 from web.projects.grid.listing import facets_of, issue_name
-from web.text.lists import baht, year_words
+from web.text.lists import year_words
 from workflows.content.kinds import Activity, Project
 from workflows.content.projects.amounts import total_of
 from workflows.content.projects.budget_totals import unread_by_project
 from workflows.content.projects.bulk_changes import Change, MoveToIssue, MoveToSet, Preview, Reassign, Scale, Shift
 from workflows.content.tree import Content, Item
+from workflows.core.money import format_baht
 
 
 def describe(preview: Preview, change: Change) -> dict[str, Any]:
@@ -49,7 +50,7 @@ def _value(content: Content, uid: str, change: Change) -> str:
     project = cast("Item[Project]", content.items[uid])
     match change:
         case Scale():
-            return baht(sum(content.money(uid).values()))
+            return format_baht(sum(content.money(uid).values()))
         case Shift():
             years = [*content.money(uid)] or [project.body.first_year or 0, project.body.last_year or 0]
             return " – ".join(year_words(year) for year in dict.fromkeys((years[0], years[-1])) if year)

@@ -10,11 +10,11 @@ from flask import request
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.text.lists import baht
 from workflows.content.kinds import Activity, Body
 from workflows.content.projects.cell_edits import OFFICE, Edit, Problem, cells_of
 from workflows.content.tree import Content, Item
 from workflows.content.values import YEARS
+from workflows.core.money import format_baht
 
 _MESSAGES: Final = {
     Problem.NOT_AN_AMOUNT: _l("Enter an amount in baht, such as 1,250,000."),
@@ -107,11 +107,11 @@ class Grid:
         stored = cells_of(self._content, item)
         amounts = [one for one in stored.values() if isinstance(one, int)]
         office, *years = (self._cell(item.uid, str(column), stored) for column in (OFFICE, *self.years))
-        return Row(item.uid, item.body.name, office, years, baht(sum(amounts)) if amounts else "")
+        return Row(item.uid, item.body.name, office, years, format_baht(sum(amounts)) if amounts else "")
 
     def _cell(self, uid: str, column: str, stored: Mapping[str, int | str]) -> Cell:
         key, value = f"{uid}:{column}", stored.get(column, "")
-        present = baht(value) if isinstance(value, int) else value
+        present = format_baht(value) if isinstance(value, int) else value
         if (edit := self._edits.get((uid, column))) is None:
             return Cell(key, present, present, "")
         problem = self._refused.problems.get(edit)

@@ -20,11 +20,11 @@ from web.core.composition import reading
 from web.core.http.downloads import download
 from web.core.route_guards import public
 from web.public.blueprint import KEPT_SECONDS, blueprint
+from workflows.core.fiscal_years import to_buddhist_year
 from workflows.data.models import number_text
 from workflows.data.releases.models import Release
 from workflows.data.releases.queries import PublicValue, dimension_names, find_release, released_values
 from workflows.spreadsheets import Value, csv_lines
-from workflows.thai import BUDDHIST_ERA
 
 _IN_MEMORY: Final = 1_000_000  # bytes; a larger file goes to disk
 _COLUMNS: Final = ("area", "area_name", "period", "period_kind", "year_be", "value", "status", "source")
@@ -68,7 +68,7 @@ def _send(
 
 def _cells(value: PublicValue) -> tuple[Value, ...]:
     series, period, number, status, source = value
-    year = int(period[:4]) + BUDDHIST_ERA
+    year = to_buddhist_year(int(period[:4]))
     return series.area, series.area_name, period, series.period_kind, year, number, status, source.name
 
 

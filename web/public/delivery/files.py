@@ -15,6 +15,8 @@ from web.core.route_guards import public
 from web.monitoring.releases.words import PARTS, district_name
 from web.public.blueprint import blueprint, shared
 from web.public.delivery.views import YEAR, requested_release
+from workflows.core.money import to_fixed_baht
+from workflows.core.numbers import format_plain
 from workflows.monitoring.releases.queries import Released
 from workflows.monitoring.releases.snapshot import OUTSIDE, Amounts, Project
 from workflows.monitoring.reports.states import Milestone
@@ -44,7 +46,7 @@ def delivery_json(unit: str, fiscal_year: int) -> Response:
         release = requested_release(read.session, unit, fiscal_year)
     projects = [_project(one) | _baht(one.money()) | {"activities": _parts(one)} for one in release.snapshot.projects]
     body = {"total": _baht(release.snapshot.total), "districts": list(_districts(release)), "projects": projects}
-    data = orjson.dumps(_head(release) | body, default=lambda number: orjson.Fragment(str(number)))
+    data = orjson.dumps(_head(release) | body, default=lambda number: orjson.Fragment(format_plain(number)))
     return shared(download(data, f"delivery-{release.unit}-{fiscal_year}.json", "application/json", inline=True))
 
 
@@ -55,7 +57,7 @@ def _head(release: Released) -> _Row:
 
 def _baht(money: Amounts) -> _Row:
     amounts = {f"{name}_baht": getattr(money, name) for name in ("budget", *PARTS)}
-    return {name: None if satang is None else Decimal(satang).scaleb(-2) for name, satang in amounts.items()}
+    return {name: to_fixed_baht(satang) for name, satang in amounts.items()}
 
 
 def _placed(code: str, money: Amounts) -> _Row:

@@ -22,8 +22,8 @@ from web.public.blueprint import blueprint, personal, shared
 from web.public.forms import Form
 from web.public.support.queries import support_of
 from web.public.tickets import Shown, Tickets
-from workflows.budget.writing import MAX_SATANG
 from workflows.calendar import day_of
+from workflows.core.money import MAX_SATANG
 from workflows.lists.values.amounts import typed_money
 from workflows.lists.values.emails import find_addresses
 from workflows.monitoring.releases.queries import released_name

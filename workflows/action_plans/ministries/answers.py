@@ -17,6 +17,7 @@ from workflows.action_plans.ranking.ranked_list import Ranked, ranked_list
 from workflows.action_plans.screening.submission import get_submission
 from workflows.approvals.commands import Attachment, Command, Target
 from workflows.approvals.models import ApprovalRequest
+from workflows.core.money import MAX_SATANG
 from workflows.paper_records.recording import ensure_date, ensure_position
 from workflows.plans.editions.documents import drafters_of
 from workflows.plans.errors import PlanNotFound
@@ -29,7 +30,6 @@ ACCEPTED: Final = "accepted"
 DECLINED: Final = "declined"
 ANSWERS: Final = (ACCEPTED, "considering", DECLINED)
 _YEARS_AHEAD: Final = 10
-_MOST_SATANG: Final = 10**14
 _MOST_LISTED: Final = 50
 
 
@@ -68,7 +68,7 @@ class RecordAnswer(Command):
             raise EntryMissing(field=missing)
         ensure_date(uow, self.dated, earliest=None, field="dated")
         year = uow.session.get_one(Cycle, document.cycle_id).fiscal_year
-        limits = (("amount", self.satang, 1, _MOST_SATANG), ("year", self.fiscal_year, year, year + _YEARS_AHEAD))
+        limits = (("amount", self.satang, 1, MAX_SATANG), ("year", self.fiscal_year, year, year + _YEARS_AHEAD))
         for name, value, least, most in limits:
             if value is not None and not (self.answer == ACCEPTED and least <= value <= most):
                 raise InvalidFunding(field=name)

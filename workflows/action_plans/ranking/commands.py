@@ -17,7 +17,7 @@ from workflows.content.projects.batches import Batch, Saved
 from workflows.content.tree import Content, Item
 from workflows.content.values import AMOUNTS, Money
 from workflows.content.working_copy import writable
-from workflows.lists.values.amounts import SATANG
+from workflows.core.money import SATANG_PER_BAHT
 from workflows.plans.editions.documents import last_number
 from workflows.plans.errors import PlanNotFound
 
@@ -126,7 +126,7 @@ def _with_amount(content: Content, project: Item[Project], activity: Item[Activi
     if satang == sum(own.values()):
         return activity
     if own:
-        shares = apportion(satang, list(own.values()), 1 if satang % SATANG else SATANG)
+        shares = apportion(satang, list(own.values()), 1 if satang % SATANG_PER_BAHT else SATANG_PER_BAHT)
         for at, share in zip(own, shares, strict=True):
             money[at] = replace(money[at], satang=share)
     else:

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
-from decimal import Decimal
 from typing import TYPE_CHECKING, Final
 
 from typing_extensions import override
@@ -13,6 +12,7 @@ from workflows.action_plans.screening.commands import LONGEST_SOURCE, lock_for_s
 from workflows.action_plans.screening.reader import Line, read_screening, results_from
 from workflows.action_plans.screening.results import NO_RESULT, UNSUPPORTED, Y1, Y2, Result, revision_of
 from workflows.action_plans.screening.submission import Submission, get_submission
+from workflows.core.money import to_baht
 from workflows.imports.codec import build, dump, parse
 from workflows.imports.errors import PreviewOutdated
 from workflows.imports.models import ImportKind, StoredImport
@@ -21,7 +21,6 @@ from workflows.imports.store import Parsed, mark_applied
 from workflows.lists.findings import Finding
 from workflows.lists.interpretation.choices import Choices
 from workflows.lists.sheets import Opened
-from workflows.lists.values.amounts import SATANG
 from workflows.spreadsheets import Sheet
 
 if TYPE_CHECKING:
@@ -90,8 +89,8 @@ def results_sheet(submission: Submission, results: Mapping[str, Result]) -> Shee
     """Return the activities with their results, in a form that can be filled in and imported."""
     rows = (
         (
-            project.rank, project.name, one.name, Decimal(one.satang) / SATANG, THAI_OUTCOMES.get(result.outcome),
-            Decimal(result.satang) / SATANG or None, result.reason, one.uid,
+            project.rank, project.name, one.name, to_baht(one.satang), THAI_OUTCOMES.get(result.outcome),
+            to_baht(result.satang) or None, result.reason, one.uid,
         )
         for project in submission.projects
         for one in project.activities

@@ -16,6 +16,7 @@ from workflows.action_plans.screening.matching import Match, Matcher
 from workflows.action_plans.screening.results import UNSUPPORTED, Result, as_requested, problem_of
 from workflows.action_plans.screening.submission import RequestedProject
 from workflows.action_plans.screening.vocabulary import KIND, OUTCOME_COLUMNS, outcome_in
+from workflows.core.money import SATANG_PER_BAHT, format_fixed_baht, to_baht
 from workflows.lists.errors import no_table
 from workflows.lists.findings import Place
 from workflows.lists.interpretation.choices import Aspect, CellRef, Choice, Choices, Origin
@@ -27,7 +28,7 @@ from workflows.lists.reading.driver import Reading, interpret
 from workflows.lists.reading.layouts import sheet_tables
 from workflows.lists.sheets import Opened, Row, Value, shown
 from workflows.lists.tables import Table
-from workflows.lists.values.amounts import SATANG, declared_scale, named_scale, read_money, read_number, says_nothing
+from workflows.lists.values.amounts import declared_scale, named_scale, read_money, read_number, says_nothing
 from workflows.lists.values.areas import province_code
 from workflows.spreadsheets import unescape
 from workflows.thai import tidy
@@ -68,7 +69,7 @@ def read_screening(
         lines = _without_repeats([line for one in tables for line in _Rows(one, interpreter).lines(matcher, unit)])
         if not lines:
             raise no_table("screening", [])
-        return Reading(lines, [], Decimal(sum(one.satang for one in results_from(lines).values())) / SATANG)
+        return Reading(lines, [], to_baht(sum(one.satang for one in results_from(lines).values())))
 
     return interpret(file, choices, one_pass)
 
@@ -195,11 +196,11 @@ class _Rows:
         ratios = []
         for record in records:
             value = self._value(record.row, name)
-            satang = read_money(value, scale=scale) or (read_number(value) or 0) * scale * SATANG
+            satang = read_money(value, scale=scale) or (read_number(value) or 0) * scale * SATANG_PER_BAHT
             if satang > 0 and not record.match.problem:
                 ratios.append((sum(one.satang for one in record.match.activities) / Decimal(satang), Decimal(satang)))
         if ratios and (typical := median_low(ratios))[0] > _IMPLAUSIBLE_CUT:
-            choice = self._interpreter.ask(choice, "amounts_too_small", text=f"{typical[1] / SATANG:,.2f}")
+            choice = self._interpreter.ask(choice, "amounts_too_small", text=format_fixed_baht(typical[1]))
         else:
             choice = self._interpreter.decide(choice)
         return _SCALES.get(choice.value) or int(choice.value)
@@ -215,14 +216,14 @@ class _Rows:
             tolerance = sum(self._rounding(row, name) for row in (total, *(one.row for one in records)))
             check = Check(
                 kind=CheckKind.MONEY, source=CellRef(self._table.sheet.name, total.number, self._columns[name].at),
-                stated=Decimal(stated) / SATANG, read=Decimal(read) / SATANG, tolerance=Decimal(tolerance) / SATANG,
+                stated=to_baht(stated), read=to_baht(read), tolerance=to_baht(tolerance),
                 is_partial=is_partial,
             )  # fmt: skip
             self._interpreter.checks.append(check)
 
     def _rounding(self, row: Row, name: str) -> int:
         """Return the satang that are lost when millions are printed with the usual four decimals."""
-        return 50 * SATANG if self._scales[name] == _SCALES["million"] and self._is_filled(row, name) else 0
+        return 50 * SATANG_PER_BAHT if self._scales[name] == _SCALES["million"] and self._is_filled(row, name) else 0
 
     def _place(self, row: Row) -> Place:
         return Place(self._table.sheet.name, row.number)

@@ -18,7 +18,7 @@ from workflows.budget.lines import AssignedLine
 from workflows.budget.matching.similarity import Index, Name
 from workflows.budget.models import Line, YearActivity, YearProject
 from workflows.budget.states import Expense, Outcome, State
-from workflows.lists.values.amounts import SATANG
+from workflows.core.money import SATANG_PER_BAHT
 from workflows.lists.values.areas import full_name
 from workflows.lists.vocabulary.budget_names import folded
 
@@ -165,7 +165,7 @@ class Matcher:
         free = [target for target in free if target.is_planned and not target.project.administration]
         free = [target for target in free if bool(_WORKS.search(target.names[0].key)) == (kind is LineKind.BUNDLE)]
         if limit := _BUNDLE.search(key):
-            free = [target for target in free if target.open < int(limit[1]) * 1_000_000 * SATANG]
+            free = [target for target in free if target.open < int(limit[1]) * 1_000_000 * SATANG_PER_BAHT]
             groups = islice(combinations(free, min(line.item_count or 1, _MOST_PREFILLED)), _MOST_COMBINATIONS)
             if exact := next((group for group in groups if sum(each.open for each in group) == line.amount), None):
                 return _fill(exact, line.amount)

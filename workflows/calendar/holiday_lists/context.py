@@ -16,6 +16,7 @@ from workflows.calendar.written_dates import (
     names_day,
     with_year,
 )
+from workflows.core.fiscal_years import calendar_year_of_month
 from workflows.lists.context import Title, titles_of
 from workflows.lists.interpretation.choices import Aspect, CellRef, Choice, Origin
 from workflows.lists.interpretation.interpreter import Interpreter
@@ -32,7 +33,6 @@ _AREA: Final = re.compile(r"(?=(?:จังหวัด|จ\.) ?([ก-๎]{3,20}
 _LIMITED: Final = re.compile("ยกเว้น ?(?:จังหวัด|ภาค)|ชายแดน|ตอนบน|ตอนล่าง")  # It is not exactly the area that it names.
 _WORDS: Final = re.compile(r"ประจำ|เดือน|[\s\d()_,:-]+")
 _MONTH_AND_DAY: Final = re.compile(r"([A-Za-z]+,? )?([A-Za-z]+)\.? (\d\d?(?: ?[-–] ?\d\d?)?)(?:st|nd|rd|th)?")
-_FISCAL_START: Final = 10
 _PERIOD: Final = re.compile(r"(\d{4})(?:-(0[1-9]|1[0-2]))?")
 
 
@@ -111,7 +111,7 @@ class Context:
     def _year_of(self, row: int, month: int) -> int | None:
         year = self._year or self._period[0]
         if year is None or self._is_fiscal:
-            return year and year - (month >= _FISCAL_START)
+            return year and calendar_year_of_month(year, month)
         if month != 1:
             self._january = None
         elif self._previous == (year, len(MONTHS)):  # Either the next year begins, or the list starts again.

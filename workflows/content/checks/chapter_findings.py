@@ -16,6 +16,7 @@ from workflows.content.checks.finding_types import Finding, Gap
 from workflows.content.checks.personal_findings import personal_places, safe_name
 from workflows.content.kinds import Section
 from workflows.content.tree import Content, Frame
+from workflows.core.numbers import format_trimmed
 from workflows.lists.documents.captions import is_unit_line
 from workflows.lists.documents.mentions import Label, Mention, doubtful, mentions_in
 from workflows.lists.documents.totals import wrong_totals
@@ -77,7 +78,7 @@ def _wrong_totals(caption: str, columns: tuple[str, ...], rows: tuple[_RowTexts,
                 cells[number][places[column] + step] = text
     return [
         ", ".join(filter(None, (_name(caption), _name(*cells[one.row - 1]), _name(one.heading))))
-        + f": {one.stated.normalize():,f} ≠ {(one.stated - one.difference).normalize():,f}"
+        + f": {format_trimmed(one.stated)} ≠ {format_trimmed(one.stated - one.difference)}"
         for one in wrong_totals(cells, head, caption)
     ]
 

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 from dataclasses import replace
-from decimal import Decimal
 from itertools import chain, pairwise
 from typing import Final, cast
 
@@ -33,7 +32,8 @@ from workflows.content.similarity.across_plans import like_taken
 from workflows.content.similarity.similar_pairs import pairs_in
 from workflows.content.tree import Content, Item
 from workflows.content.values import Direction, Kind, Likeness, Place, Stage, Typed
-from workflows.lists.values.amounts import SATANG, SMALL, would_be_cut
+from workflows.core.money import format_fixed_baht
+from workflows.lists.values.amounts import SMALL, would_be_cut
 from workflows.lists.values.years import read_year
 from workflows.plans.states import is_action_key
 from workflows.references.trees import Trees
@@ -158,7 +158,9 @@ def _of_any(content: Content, item: Item[Body]) -> Iterator[Finding]:
     )
     for amount in body.money if isinstance(body, Activity) else ():
         if amount.stage is Stage.ASKED and 0 < amount.satang < SMALL:
-            yield Finding(Gap.SMALL_AMOUNT, item.uid, f"money.{amount.year}", f"{Decimal(amount.satang) / SATANG:.2f}")
+            yield Finding(
+                Gap.SMALL_AMOUNT, item.uid, f"money.{amount.year}", format_fixed_baht(amount.satang, grouped=False)
+            )
 
 
 def gap_of(typed: Typed) -> Gap:

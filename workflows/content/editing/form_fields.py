@@ -16,10 +16,13 @@ from workflows.content.imports.lines import TARGETS, VALUES
 from workflows.content.kinds import Body, Indicator, Need
 from workflows.content.matching import Surroundings
 from workflows.content.values import YEARS, Baseline, Kind, Link, Party, YearValue
-from workflows.lists.values.amounts import SATANG, read_money, read_number, says_nothing, says_times
+from workflows.core.fiscal_years import to_buddhist_year
+from workflows.core.money import to_baht
+from workflows.core.numbers import format_trimmed
+from workflows.lists.values.amounts import read_money, read_number, says_nothing, says_times
 from workflows.lists.values.areas import full_name
 from workflows.lists.values.years import read_typed_year
-from workflows.thai import BUDDHIST_ERA, tidy
+from workflows.thai import tidy
 
 BLOCKS: Final = "blocks"
 BASELINE: Final = ("baseline", "baseline_year", "baseline_provisional")
@@ -74,7 +77,7 @@ def without_unit(key: str, text: str, unit: str) -> str:
         return text
     bare = tidy(clean(text)).removesuffix(unit).removeprefix(unit).strip()
     if says_times(bare) and not says_times(unit) and "บาท" not in bare and (satang := read_money(bare)):
-        bare = figure_text(Decimal(satang) / SATANG)
+        bare = figure_text(to_baht(satang))
     return bare if _figure(bare) is not None else text
 
 
@@ -126,7 +129,7 @@ def taken(body: Body, key: str, text: str, around: Callable[[], Surroundings]) -
 
 def figure_text(figure: Decimal | None) -> str:
     """Return a number as a field shows it."""
-    return "" if figure is None else f"{figure.normalize() + 0:,f}"
+    return "" if figure is None else format_trimmed(figure)
 
 
 def _with_baseline(body: Indicator, said: Mapping[str, str]) -> Indicator:
@@ -163,4 +166,4 @@ def _year(text: str) -> int | None:
 
 
 def _year_text(year: int | None) -> str:
-    return "" if year is None else str(year + BUDDHIST_ERA)
+    return "" if year is None else str(to_buddhist_year(year))

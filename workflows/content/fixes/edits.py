@@ -28,7 +28,8 @@ from workflows.content.values import (
     YearValue,
 )
 from workflows.content.working_copy import WorkingCopy, new_uid
-from workflows.lists.values.amounts import SATANG, SMALL, read_money, read_number
+from workflows.core.money import SATANG_PER_BAHT
+from workflows.lists.values.amounts import SMALL, read_money, read_number
 from workflows.lists.values.areas import full_name
 from workflows.lists.values.years import read_typed_year
 
@@ -213,7 +214,7 @@ def reconcile_total(difference: int, editor: Editor, choice: str) -> None:
     if choice != Action.USE_SUM:
         years = list(editor.copy.frame.years) if choice == Action.SPREAD else [int(choice)]
         present = editor.copy.part(editor.uid).money(editor.uid)
-        share = difference // SATANG // len(years) * SATANG
+        share = difference // SATANG_PER_BAHT // len(years) * SATANG_PER_BAHT
         amounts = {year: present.get(year, 0) + share for year in years}
         amounts[years[0]] += difference - share * len(years)
         _write_amounts(editor, amounts)

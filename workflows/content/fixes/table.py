@@ -5,7 +5,6 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass
-from decimal import Decimal
 from functools import cache, partial
 from typing import Final
 
@@ -21,8 +20,9 @@ from workflows.content.matching import is_of_the_plan
 from workflows.content.tree import Content
 from workflows.content.typed_names import OFFICE, PLACE
 from workflows.content.values import Kind, Likeness, Stage
-from workflows.lists.values.amounts import SATANG
-from workflows.thai import BUDDHIST_ERA
+from workflows.core.fiscal_years import to_buddhist_year
+from workflows.core.money import to_baht
+from workflows.core.numbers import format_number
 
 CORRECTION, DISMISSAL, LIKENESS = "correction", "dismissal", "likeness"
 """The columns that are not a field of the item."""
@@ -173,13 +173,13 @@ class Tables:
             yield Cell(CORRECTION, edits.swap_period, _options(Action.SWAP))
         elif finding.code is Gap.YEAR_OUTSIDE and name == "money":
             choices = _options(*self._content.frame.years, Action.REMOVE)
-            baht = Decimal(self._content.money(finding.uid)[int(year)]) / SATANG
-            yield Cell(finding.field, partial(edits.move_amounts, int(year)), choices, f"{baht:,f}")
+            baht = to_baht(self._content.money(finding.uid)[int(year)])
+            yield Cell(finding.field, partial(edits.move_amounts, int(year)), choices, format_number(baht))
         elif finding.code is Gap.YEAR_OUTSIDE and isinstance(body, Indicator):
             present = "".join(f"{one.target or 0:,f}" for one in body.values if one.year == int(year))
             yield Cell(finding.field, partial(edits.remove_target, finding.field), _options(Action.REMOVE), present)
         elif finding.code is Gap.YEAR_OUTSIDE and isinstance(body, Project) and body.last_year:
-            yield Cell(name, partial(edits.set_year, name), present=str(body.last_year + BUDDHIST_ERA))
+            yield Cell(name, partial(edits.set_year, name), present=str(to_buddhist_year(body.last_year)))
 
     def _answers(self, finding: Finding) -> Iterator[Cell]:
         """Offer dismissal only for what writers cannot edit: the registers of offices and areas, and an offer."""

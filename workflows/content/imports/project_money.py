@@ -10,7 +10,8 @@ from workflows.content.imports.lines import MONEY, TOTAL, Doubt, Line, Outcome, 
 from workflows.content.kinds import Activity, Project
 from workflows.content.tree import Item
 from workflows.content.values import AMOUNTS, Money, Stage
-from workflows.lists.values.amounts import SATANG, SMALL, would_be_cut
+from workflows.core.money import format_fixed_baht
+from workflows.lists.values.amounts import SMALL, would_be_cut
 
 SOURCE: Final = "source"
 EXPENSE: Final = "expense"
@@ -87,8 +88,7 @@ def _unreadable(value: Value, name: str, outcome: Outcome) -> str | None:
         "",
     )
     if isinstance(value, int):
-        baht, satang = divmod(abs(value), SATANG)
-        return f"{'-' if value < 0 else ''}{baht:,}.{satang:02}"
+        return format_fixed_baht(value)
     return str(value)
 
 

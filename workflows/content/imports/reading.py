@@ -6,12 +6,12 @@ from collections import defaultdict
 from collections.abc import Collection, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import replace
-from decimal import Decimal
 from itertools import takewhile
 
 from workflows.content.imports.lines import FILE_KINDS, MONEY, TARGETS, TOTAL, VALUES, Line, Listed, ListKind, Value
 from workflows.content.imports.workbook import is_ours, read_workbook
 from workflows.content.tree import Frame
+from workflows.core.money import to_baht
 from workflows.lists.columns import Said
 from workflows.lists.errors import FileUnreadable, Reason, no_table
 from workflows.lists.findings import Code, Finding, Place
@@ -22,7 +22,7 @@ from workflows.lists.projects import read_projects
 from workflows.lists.sheets import Opened, shown
 from workflows.lists.sheets import listed as enumerated
 from workflows.lists.staff import read_staff
-from workflows.lists.values.amounts import SATANG, SMALL, would_be_cut
+from workflows.lists.values.amounts import SMALL, would_be_cut
 from workflows.lists.values.areas import Areas, full_name
 from workflows.lists.vocabulary.budget_headings import is_budget_extract
 from workflows.organization.geography import provinces_around
@@ -167,7 +167,7 @@ def _with_further(amount: Value, text: str) -> Value:
     """Return a project's cell with what a further row of it has there, where the digits of that would be lost."""
     if not would_be_cut(text) or (isinstance(amount, int) and amount >= SMALL):
         return amount
-    return f"{Decimal(amount) / SATANG if isinstance(amount, int) else amount} + {text}" if amount else text
+    return f"{to_baht(amount) if isinstance(amount, int) else amount} + {text}" if amount else text
 
 
 def _indicators(file: Opened, frame: Frame, members: Collection[str], said: Said, choices: Choices) -> Listed:

@@ -31,14 +31,16 @@ from workflows.content.imports.stamps import is_as_stamped, stamp_of
 from workflows.content.kinds import Activity, Body, Guideline, Indicator, Issue, Programme, Project, ProjectSet
 from workflows.content.matching import is_of_the_plan
 from workflows.content.tree import Content
+from workflows.core.fiscal_years import to_buddhist_year
+from workflows.core.money import to_baht
 from workflows.lists.cells.preparation import prepare_exported
 from workflows.lists.findings import Code, Finding, Place
 from workflows.lists.projects.headings import POINT
 from workflows.lists.sheets import Opened, Sheet, letters, shown
-from workflows.lists.values.amounts import SATANG, read_money, read_number, says_nothing
+from workflows.lists.values.amounts import read_money, read_number, says_nothing
 from workflows.lists.values.scales import in_unit
 from workflows.lists.values.years import read_year
-from workflows.thai import BUDDHIST_ERA, canonical
+from workflows.thai import canonical
 
 _UID, _STAMP = "uid", "stamp"
 _OURS: Final = {REMOVE: "ลบออกจากแผน (พิมพ์ ลบ)", _UID: "รหัสในระบบ (ห้ามแก้ไข)", _STAMP: "รุ่นของแถว (ห้ามแก้ไข)"}
@@ -157,13 +159,13 @@ def _columns(kind: ListKind, used: Collection[str]) -> dict[str, str]:
         if name == POINT and name not in used:
             continue
         years = sorted(int(year) for one in used if (year := one.removeprefix(f"{name}.")).isdecimal())
-        of_years = {f"{name}.{year}": f"{heading} {year + BUDDHIST_ERA}" for year in years}
+        of_years = {f"{name}.{year}": f"{heading} {to_buddhist_year(year)}" for year in years}
         columns |= of_years if name in _YEARLY else {name: heading}
     return columns
 
 
 def _written(value: Value) -> Value:
-    number = Decimal(value) / SATANG if isinstance(value, int) else value
+    number = to_baht(value) if isinstance(value, int) else value
     if isinstance(number, Decimal) and len(number.normalize().as_tuple().digits) > _MOST_DIGITS:
         return f"{number:f}"
     return None if number == "" else number

@@ -6,10 +6,10 @@ from collections.abc import Sequence
 from enum import StrEnum
 from typing import Final, NamedTuple
 
+from workflows.core.fiscal_years import to_buddhist_year
 from workflows.data.periods import is_fiscal
 from workflows.richtext.blocks import Align, Block, Cell, Live, Parameter, Run, Table
 from workflows.richtext.grid import cell_of, table_of
-from workflows.thai import BUDDHIST_ERA
 
 MAX_ROWS: Final = 500
 MAX_BARS: Final = 35
@@ -78,7 +78,7 @@ def number_table(labels: Sequence[str], group: str, columns: Sequence[str], rows
 
 def period_text(period: str) -> str:
     """Return "2565", "ไตรมาส 4/2565", "ธ.ค. 2565" or "5 ธ.ค. 2565"."""
-    year, part, day = int(period[:4]) + BUDDHIST_ERA, period[5:7], period[8:]
+    year, part, day = to_buddhist_year(int(period[:4])), period[5:7], period[8:]
     if part.isdecimal():
         return f"{day.lstrip('0')} {_MONTHS[int(part) - 1]} {year}".strip()
     return f"ไตรมาส {part[1]}/{year}" if part else str(year)

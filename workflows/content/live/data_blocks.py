@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from decimal import Decimal
 from typing import Final
 
-from workflows.charts import Area, AreaMap, Bar, BarChart, Break, Chart, Line, LineChart, Point, number_text, to_json
+from workflows.charts import Area, AreaMap, Bar, BarChart, Break, Chart, Line, LineChart, Point, to_json
 from workflows.content.live.building import (
     MAX_ROWS,
     UNAVAILABLE,
@@ -23,6 +23,7 @@ from workflows.content.live.building import (
 )
 from workflows.content.live.datasets import Dataset
 from workflows.content.live.series import compared, main_series, views_for
+from workflows.core.numbers import format_trimmed
 from workflows.data.imports.conversion import REPEAT
 from workflows.data.periods import first_day, last_day
 from workflows.data.releases.models import ReleasedSeries
@@ -147,4 +148,4 @@ class _Selection:
 
     def _text(self, series: ReleasedSeries, period: str) -> str:
         number, note = self._value(series, period)
-        return note if number is None else number_text(number) + (f" ({note})" if note else "")
+        return note if number is None else format_trimmed(number) + (f" ({note})" if note else "")

@@ -26,11 +26,12 @@ from workflows.content.projects.budget_totals import unread_amounts
 from workflows.content.projects.project_issues import issue_ids_of, issues_of
 from workflows.content.tree import Content, Item
 from workflows.content.values import Part, Stage
+from workflows.core.fiscal_years import to_buddhist_year
+from workflows.core.money import format_baht, to_baht
 from workflows.lists.values.areas import DISTRICT, PROVINCE, full_name
 from workflows.organization.geography import provinces
 from workflows.richtext.blocks import Align, Live, Table
 from workflows.richtext.grid import table_of
-from workflows.thai import BUDDHIST_ERA
 
 PLAN_QUERIES: Final[Mapping[str, tuple[View, ...]]] = {
     "money_by_issue": (View.TABLE, View.BARS),
@@ -60,7 +61,7 @@ class _Group:
 
     @property
     def baht(self) -> Decimal:
-        return Decimal(self.money.total()) / 100
+        return to_baht(self.money.total())
 
 
 def plan_views(query: str, unit: str) -> list[View]:
@@ -95,7 +96,7 @@ def plan_result(content: Content, live: Live) -> Result:
         bars = tuple(Bar(one.label, one.baht) for one in _at_most(groups, MAX_BARS))
         return Result(caption, source, chart=to_json(BarChart(caption, bars, "บาท", heading)))
     if rest := sum(one.money.total() for one in groups if not one.area):
-        source += f"; แผนที่ไม่รวม {_baht(rest)} บาท ที่ดำเนินการหลายอำเภอ นอกจังหวัด หรือไม่ระบุอำเภอ"
+        source += f"; แผนที่ไม่รวม {_amount_cell(rest)} บาท ที่ดำเนินการหลายอำเภอ นอกจังหวัด หรือไม่ระบุอำเภอ"
     return Result(caption, source, chart=to_json(AreaMap(caption, _districts(frame.unit, groups), "บาท", frame.unit)))
 
 
@@ -107,12 +108,12 @@ def _money(content: Content, project: Item[Project]) -> Counter[int]:
 
 def _notes(content: Content, projects: Sequence[Item[Project]], total: Counter[int]) -> Iterator[str]:
     if undated := total[_UNDATED]:
-        yield f"ยอดรวมนับเงินที่ไม่ระบุปี {_baht(undated)} บาท ซึ่งยังไม่อยู่ในวงเงินรายปีของแผน"
+        yield f"ยอดรวมนับเงินที่ไม่ระบุปี {_amount_cell(undated)} บาท ซึ่งยังไม่อยู่ในวงเงินรายปีของแผน"
     if outside := sum(total[year] for year in total.keys() - {_UNDATED, *content.frame.years}):
-        yield f"ยอดรวมนับเงินนอกช่วงปีของแผน {_baht(outside)} บาท"
+        yield f"ยอดรวมนับเงินนอกช่วงปีของแผน {_amount_cell(outside)} บาท"
     money = {one.uid: _money(content, one) for one in projects}
     if excess := sum(max(it.body.stated_total - money[it.uid].total(), 0) for it in projects if it.body.stated_total):
-        yield f"ไม่รวม {_baht(excess)} บาท ที่ยอดรวมของโครงการระบุไว้เกินผลรวมรายปี"
+        yield f"ไม่รวม {_amount_cell(excess)} บาท ที่ยอดรวมของโครงการระบุไว้เกินผลรวมรายปี"
     if unread := sum(unread_amounts(content, uid) for uid in money if _UNDATED not in money[uid]):
         yield f"ไม่รวมจำนวนเงินที่อ่านไม่ได้ {unread} รายการ"
 
@@ -195,7 +196,7 @@ def _table(heading: str, groups: Sequence[_Group], years: Sequence[int]) -> Tabl
     rows = []
     for position, one in enumerate(groups, 1):
         is_total = position == len(groups)
-        amounts = [*(_baht(one.money[year]) for year in years), _baht(one.money.total())]
+        amounts = [*(_amount_cell(one.money[year]) for year in years), _amount_cell(one.money.total())]
         if heading:
             rows.append(number_row([one.label], [f"{len(one.projects):,}", *amounts], bold=is_total))
         else:
@@ -207,15 +208,15 @@ def _table(heading: str, groups: Sequence[_Group], years: Sequence[int]) -> Tabl
 def _by_year(groups: Sequence[_Group]) -> Table:
     header = [text_cell(one, Align.CENTER) for one in ("ปีงบประมาณ", "จำนวนโครงการ", "งบประมาณ (บาท)")]
     rows = (
-        number_row([one.label], [f"{len(one.projects):,}", _baht(one.money.total())], bold=one is groups[-1])
+        number_row([one.label], [f"{len(one.projects):,}", _amount_cell(one.money.total())], bold=one is groups[-1])
         for one in groups
     )
     return table_of([header, *rows], header_rows=1)
 
 
 def _year_text(year: int, prefix: str = "") -> str:
-    return _NO_YEAR if year == _UNDATED else f"{prefix}{year + BUDDHIST_ERA}"
+    return _NO_YEAR if year == _UNDATED else f"{prefix}{to_buddhist_year(year)}"
 
 
-def _baht(satang: int) -> str:
-    return f"{Decimal(satang) / 100:,.2f}".removesuffix(".00") if satang else "–"
+def _amount_cell(satang: int) -> str:
+    return format_baht(satang) if satang else "–"

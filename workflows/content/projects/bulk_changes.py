@@ -19,6 +19,7 @@ from workflows.content.projects.batches import Batch, Saved
 from workflows.content.projects.lead_offices import reassigned
 from workflows.content.tree import Content, Item
 from workflows.content.values import Kind, Link, Party, Stage
+from workflows.core.numbers import format_plain
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -121,7 +122,7 @@ def apply(uow: UnitOfWork, plan_key: str, uids: Collection[str], change: Change,
 def _label(change: Change) -> dict[str, object]:
     match change:
         case Scale(percent, _, year):
-            return {"change": "cut" if percent < 0 else "raise", "percent": str(abs(percent)), "year": year}
+            return {"change": "cut" if percent < 0 else "raise", "percent": format_plain(abs(percent)), "year": year}
         case Shift(years):
             return {"change": "later" if years > 0 else "earlier"}
     return {"change": {MoveToIssue: "to_issue", MoveToSet: "to_set", Reassign: "to_office"}[type(change)]}

@@ -19,7 +19,8 @@ from workflows.content.projects.lead_offices import leads_of, office_name, reass
 from workflows.content.tree import Content, Item
 from workflows.content.values import AMOUNTS, YEARS, Money, Party
 from workflows.content.working_copy import new_uid
-from workflows.lists.values.amounts import SATANG, read_money, says_nothing
+from workflows.core.money import SATANG_PER_BAHT
+from workflows.lists.values.amounts import read_money, says_nothing
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -168,9 +169,9 @@ class _Draft:
             targets = [replace(one, body=one.body.keeping(field, "")) for one in targets]
         if not amounts and total is not None:
             targets[:1] = [self._with_year(targets[0] if targets else None, year)]
-        is_whole = not any(satang % SATANG for satang in (total or 0, *(one.satang for one in amounts)))
+        is_whole = not any(satang % SATANG_PER_BAHT for satang in (total or 0, *(one.satang for one in amounts)))
         self._activities.update(
-            (one.uid, one) for one in with_totals(targets, {year: total}, SATANG if is_whole else 1)
+            (one.uid, one) for one in with_totals(targets, {year: total}, SATANG_PER_BAHT if is_whole else 1)
         )
         self._body = self._body.keeping(field, "")
         self._edited_years.add(year)

@@ -6,16 +6,15 @@ import re
 from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field
-from decimal import Decimal
 from enum import IntEnum
 from itertools import accumulate
 from typing import Final
 
+from workflows.core.money import to_baht
 from workflows.lists.figures import Cells
 from workflows.lists.interpretation.choices import Aspect, CellRef
 from workflows.lists.interpretation.model import Check, CheckKind, RowRole
 from workflows.lists.projects.proposals import Proposals
-from workflows.lists.values.amounts import SATANG
 from workflows.lists.vocabulary.budget_names import category_of, folded, units_named
 
 
@@ -183,8 +182,8 @@ def subtotal_checks(entries: Sequence[Entry], rounding: int, earlier: int) -> It
             Check(
                 kind=CheckKind.MONEY,
                 source=CellRef(one.cells.at.sheet, one.cells.at.row, max(one.amounts)),
-                stated=Decimal(stated) / SATANG,
-                read=Decimal(read) / SATANG,
-                tolerance=Decimal(rounding * count) / SATANG,
+                stated=to_baht(stated),
+                read=to_baht(read),
+                tolerance=to_baht(rounding * count),
             ),
         )

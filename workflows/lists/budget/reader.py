@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
-from decimal import Decimal
 
+from workflows.core.money import to_baht
 from workflows.lists.budget.outline import Entry, Level, assign_roles, subtotal_checks
 from workflows.lists.budget.rows import TableRows
 from workflows.lists.context import titles_of
@@ -19,7 +19,6 @@ from workflows.lists.reading.driver import Reading, interpret
 from workflows.lists.reading.layouts import sheet_tables
 from workflows.lists.repeats import OF_ALL, repeated_sheets, without_sheets
 from workflows.lists.sheets import Opened, listed
-from workflows.lists.values.amounts import SATANG
 from workflows.lists.vocabulary.budget_headings import CODE, OFFICE, TABLE_KIND
 from workflows.lists.vocabulary.budget_names import category_of, folded, units_in_title, units_named
 from workflows.province_table import province_rows
@@ -79,7 +78,7 @@ class _Pass:
             self._findings.append(Finding(code=Code.OTHER_YEARS, text=listed(self._other_years)))
         skipped = repeated_sheets((one.at, (one.text, one.amount)) for one in self._lines) or self._ask_about_sheets()
         lines = [one for one in self._lines if one.at.sheet not in skipped]
-        baht = Decimal(sum(one.amount for one in lines)) / SATANG
+        baht = to_baht(sum(one.amount for one in lines))
         interpreter.checks = [replace(one, is_partial=one.read != baht) for one in interpreter.checks]
         return Reading(lines, list(dict.fromkeys(without_sheets(self._findings, skipped))), baht)
 

@@ -7,6 +7,8 @@ from collections import Counter
 from collections.abc import Sequence
 from typing import Final
 
+from workflows.core.fiscal_years import to_buddhist_year
+from workflows.core.money import SATANG_PER_BAHT
 from workflows.lists.budget.outline import Entry, level_of
 from workflows.lists.context import titles_of
 from workflows.lists.figures import NUMBER, OF_PROVINCE, YEAR, Cells, Rows
@@ -18,11 +20,11 @@ from workflows.lists.projects.proposals import Proposals
 from workflows.lists.projects.units import IMPOSSIBLE_BAHT, decide_scales
 from workflows.lists.sheets import shown
 from workflows.lists.tables import Column, Table
-from workflows.lists.values.amounts import SATANG, declared_scale, read_money, read_number, says_nothing
+from workflows.lists.values.amounts import declared_scale, read_money, read_number, says_nothing
 from workflows.lists.values.years import split_years
 from workflows.lists.vocabulary import budget_headings as fields
 from workflows.lists.vocabulary.budget_names import folded, units_named
-from workflows.thai import BUDDHIST_ERA, canonical
+from workflows.thai import canonical
 
 BULLET: Final = re.compile(r"(\(?\d{1,3}(?:\.\d{1,3})*\)|\d{1,3}(?:\.\d{1,3})+\.?(?= )|\d{1,3}\.(?!\d)|[-•–]) ?(?=\S)")
 _TOTAL: Final = re.compile(
@@ -68,7 +70,7 @@ class TableRows:
     def rounding(self, entries: Sequence[Entry]) -> int:
         """Return half of the last printed digit in satang, if the amounts are in thousands or millions."""
         scale = max(self._scales.values(), default=1)
-        step = scale * SATANG // 100 if scale > 1 else 1
+        step = scale * SATANG_PER_BAHT // 100 if scale > 1 else 1
         while step > 1 and any(one.amount % step for one in entries):
             step //= 10
         return step // 2
@@ -109,7 +111,9 @@ class TableRows:
 
     def _entry(self, cells: Cells) -> Entry:
         read = {at: read_money(cells.values.get(at), scale=scale) for at, scale in self._scales.items()}
-        amounts = {at: one for at, one in read.items() if one is not None and 0 <= one < IMPOSSIBLE_BAHT * SATANG * 10}
+        amounts = {
+            at: one for at, one in read.items() if one is not None and 0 <= one < IMPOSSIBLE_BAHT * SATANG_PER_BAHT * 10
+        }
         if self.table.sheet.delimiter == "," and _THOUSANDS.fullmatch(cells.texts.get(self._width, "")):
             amounts = {}  # An amount without quotes was split at its commas.
         own, project, category = (self.text(cells, name) for name in (fields.TEXT, fields.PROJECT, fields.CATEGORY))
@@ -161,7 +165,7 @@ class TableRows:
         cell = titled.get(year) or self.table.heading_cell([*self._columns[YEAR], *dated, 0][0])
         options = [str(one) for one in sorted(years)]
         if wanted not in (None, year):
-            facts = str(year + BUDDHIST_ERA), str((wanted or 0) + BUDDHIST_ERA)
+            facts = str(to_buddhist_year(year)), str(to_buddhist_year(wanted or 0))
             proposed = str(wanted if wanted in years else year)
             value = self.proposals.ask(
                 "other_budget_year", Aspect.PERIOD, proposed, cell, options=options, text=facts[0], other=facts[1]

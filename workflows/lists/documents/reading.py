@@ -8,6 +8,7 @@ from functools import partial
 from itertools import groupby
 from typing import Final
 
+from workflows.core.numbers import format_trimmed
 from workflows.lists.documents.contents import with_typed_contents
 from workflows.lists.documents.headings import with_headings, with_styled_headings
 from workflows.lists.documents.own_book import with_lists, without_printed
@@ -158,6 +159,6 @@ def _checked(passages: Sequence[Seen], *, is_book: bool) -> Iterator[Note]:
         if passage.shape is Shape.TABLE:
             tables += 1
             for row, _heading, _stated, difference, satang in wrong_totals(passage.cells, passage.header_rows, before):
-                text = f"{difference.normalize():,f}"
+                text = format_trimmed(difference)
                 yield Note(code=Odd.TOTAL_MISMATCH, block=block, text=text, table=tables, row=row, difference=satang)
         level, before = passage.level or level, passage.text

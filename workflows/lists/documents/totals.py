@@ -9,9 +9,10 @@ from decimal import Decimal
 from functools import lru_cache
 from typing import Final, NamedTuple
 
+from workflows.core.money import SATANG_PER_BAHT
 from workflows.lists.formats.docx.grid import one_line
 from workflows.lists.other_rows import TOTAL
-from workflows.lists.values.amounts import SATANG, named_scale, read_number, says_nothing
+from workflows.lists.values.amounts import named_scale, read_number, says_nothing
 from workflows.thai import canonical
 
 _NOT_ADDED: Final = re.compile(r"ร้อยละ|%|เฉลี่ย|อัตรา|สัดส่วน|หนาแน่น|ดัชนี|ต่อ(?:คน|หัว|ไร่|หน่วย|ครัวเรือน)|/ ?[ก-ฮเ-ไ]")
@@ -68,7 +69,7 @@ def wrong_totals(cells: Sequence[Sequence[str]], header_rows: int, caption: str)
             continue
         found = [(at, _difference(row[at], since[at], every[at], totals[at])) for at in reversed(added)]
         for at, difference in [one for one in found if one[1]][:1]:
-            satang = round(difference * (named_scale(columns[at]) or named_scale(caption) or 1) * SATANG)
+            satang = round(difference * (named_scale(columns[at]) or named_scale(caption) or 1) * SATANG_PER_BAHT)
             if abs(satang) < _LARGEST:
                 yield WrongTotal(number, columns[at], _figure(row[at]) or Decimal(0), difference, satang)
         for at in added:

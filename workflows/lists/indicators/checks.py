@@ -11,6 +11,7 @@ from decimal import Decimal
 from itertools import accumulate, chain, takewhile
 from typing import Final
 
+from workflows.core.numbers import format_trimmed
 from workflows.lists.findings import Code, Finding, Place
 from workflows.lists.indicators.locations import Level, Location
 from workflows.lists.indicators.periods import Frequency
@@ -97,7 +98,7 @@ def _compare(sums: Iterator[_Sum], jumped: Collection[Figure], interpreter: Inte
         else:
             far_off += [replace(check, is_partial=False)] if is_far else []
             found = _finding(Code.TOTAL_MISMATCH, total, difference)
-            yield replace(found, stated=_shown(check.stated), summed=_shown(check.read))
+            yield replace(found, stated=format_trimmed(check.stated), summed=format_trimmed(check.read))
         rows.append(total.at)
     is_large = any(abs(one.stated - one.read) > _LARGE_ERROR * abs(one.stated) for one in far_off)
     is_misread = 2 * len(far_off) > len(rows) or (is_large and len(set(rows)) == 1)
@@ -184,9 +185,5 @@ def _over_months(lines: Sequence[IndicatorLine]) -> Iterator[_Sum]:
                 yield line, figure, parts.pop((line.measure, line.unit, line.location, frequency, period.year), [])
 
 
-def _shown(value: Decimal) -> str:
-    return f"{value.normalize():,f}"
-
-
 def _finding(code: Code, figure: Figure, number: Decimal) -> Finding:
-    return Finding(code=code, at=figure.at, field=f"values.{figure.period.text}", text=_shown(number))
+    return Finding(code=code, at=figure.at, field=f"values.{figure.period.text}", text=format_trimmed(number))

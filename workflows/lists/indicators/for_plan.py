@@ -8,6 +8,7 @@ from dataclasses import replace
 from decimal import Decimal
 from typing import Final
 
+from workflows.core.fiscal_years import to_buddhist_year
 from workflows.lists.findings import Code, Finding
 from workflows.lists.indicators.checks import is_additive
 from workflows.lists.indicators.context import FileContext
@@ -17,7 +18,6 @@ from workflows.lists.interpretation.choices import Aspect, CellRef, Choice, Orig
 from workflows.lists.interpretation.interpreter import Interpreter
 from workflows.lists.interpretation.model import RowRole
 from workflows.lists.values.areas import full_name
-from workflows.thai import BUDDHIST_ERA
 
 SUM, MEAN, LAST, SKIP = "sum", "mean", "last", "skip"
 _IN_A_YEAR: Final = {Frequency.QUARTER: 4, Frequency.MONTH: 12, Frequency.DAY: 365}
@@ -69,7 +69,7 @@ def yearly_lines(
                 yearly[key] = replace(line, frequency=Frequency.YEAR, figures={})
                 result.append(yearly[key])
             yearly[key].figures[Period(year)] = _of_year(year, figures, method)
-    if named := ", ".join(str(year + BUDDHIST_ERA) for year in sorted(incomplete) if year):
+    if named := ", ".join(str(to_buddhist_year(year)) for year in sorted(incomplete) if year):
         findings.append(Finding(code=Code.INCOMPLETE_YEAR, text=named))
     return result
 

@@ -8,13 +8,13 @@ from enum import StrEnum
 from functools import lru_cache
 from typing import Final, NamedTuple
 
+from workflows.core.fiscal_years import FIRST_FISCAL_MONTH, calendar_year_of_month, fiscal_year_of_month
 from workflows.lists.values.dates import month_of, read_date
 from workflows.lists.values.years import CALLED, read_typed_year, split_years
 from workflows.thai import MONTHS, canonical
 
 FISCAL: Final = re.compile(r"ปีงบ|fiscal|budget.?year|\bfy", re.IGNORECASE)
 QUARTERS: Final = re.compile(r"ไตรมาส|quarter|qtr", re.IGNORECASE)
-OCTOBER: Final = 10
 """The first month of a fiscal year, which is named after the year in which it ends."""
 
 _MONTH_NAME: Final = (
@@ -80,7 +80,7 @@ class Period(NamedTuple):
 
     def reporting_year(self, *, is_fiscal: bool) -> int:
         """Return the calendar or fiscal year that contains the period."""
-        return self.year + (is_fiscal and self.year > 0 and self.month >= OCTOBER)
+        return fiscal_year_of_month(self.year, self.month) if is_fiscal and self.year > 0 else self.year
 
 
 NO_PERIOD: Final = Period()
@@ -93,7 +93,7 @@ def combined(*parts: Period, is_fiscal: bool = False) -> Period:
     year = next((one.year for one in parts if one.year), 0)
     if finest.year or not year:
         return finest
-    return finest._replace(year=year - (is_fiscal and finest.month >= OCTOBER))
+    return finest._replace(year=calendar_year_of_month(year, finest.month) if is_fiscal else year)
 
 
 @lru_cache(maxsize=4_096)
@@ -161,7 +161,7 @@ def periods_of_dates(periods: Iterable[Period]) -> dict[Period, Period]:
 def runs_from_october(periods: Collection[Period]) -> bool:
     """Return whether the months of one year are listed from October into January, as in a fiscal year."""
     months = list(dict.fromkeys(one.month for one in periods if one.month))
-    return months[:4] == [OCTOBER, 11, 12, 1]
+    return months[:4] == [FIRST_FISCAL_MONTH, 11, 12, 1]
 
 
 def _year(digits: str | None) -> int:

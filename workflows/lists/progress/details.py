@@ -7,10 +7,12 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from decimal import Decimal
 from typing import Final
 
+from workflows.core.money import SATANG_PER_BAHT, format_fixed_baht
+from workflows.core.numbers import format_plain
 from workflows.lists.budget.rows import is_total
 from workflows.lists.figures import Cells
 from workflows.lists.tables import plain_heading
-from workflows.lists.values.amounts import SATANG, read_number, says_nothing
+from workflows.lists.values.amounts import read_number, says_nothing
 
 _PLAN: Final = re.compile("แผน(?:การ)?(?:เบิกจ่าย|ใช้จ่าย)?|เป้าหมาย|planned|plan", re.IGNORECASE)
 _ACTUAL: Final = re.compile("ผล(?:การ)?(?:เบิกจ่าย|ใช้จ่าย)?|(?:ผล|จ่าย)?จริง|actual", re.IGNORECASE)
@@ -27,8 +29,10 @@ def with_satang(row: Cells, columns: Collection[int]) -> Cells:
         if says_nothing(value) or (satang := read_number(value)) == 0:
             continue
         baht = Decimal(0) if says_nothing(values.get(at - 1)) else read_number(values[at - 1])
-        if baht is not None and baht == int(baht) and satang is not None and satang in range(SATANG):
-            values[at - 1] = texts[at - 1] = f"{baht + satang.copy_sign(baht) / SATANG:.2f}"
+        if baht is not None and baht == int(baht) and satang is not None and satang in range(SATANG_PER_BAHT):
+            values[at - 1] = texts[at - 1] = format_fixed_baht(
+                baht * SATANG_PER_BAHT + satang.copy_sign(baht), grouped=False
+            )
         else:
             values[at - 1] = texts[at - 1] = f"{texts.get(at - 1, '')} | {text}"
     return Cells(row.at, values, dict(sorted(texts.items())))
@@ -72,7 +76,10 @@ def with_payments(project: Cells, parts: Sequence[Cells], paid: Collection[int],
     """Return a project with the sum of all its payments, or with the last one."""
     columns = {at: _amounts([project, *parts], at) for at in paid}
     totals = {at: sum(amounts) if add else amounts[-1] for at, amounts in columns.items() if amounts}
-    values, texts = {at: float(one) for at, one in totals.items()}, {at: str(one) for at, one in totals.items()}
+    values, texts = (
+        {at: float(one) for at, one in totals.items()},
+        {at: format_plain(one) for at, one in totals.items()},
+    )
     return Cells(project.at, {**project.values, **values}, {**project.texts, **texts})
 
 
@@ -128,6 +135,6 @@ def with_instalments(project: Cells, parts: Sequence[Cells], paid: dict[int, boo
             total = amounts[-1] if is_cumulative and amounts == sorted(amounts) else sum(amounts, Decimal(0))
             agrees = agrees and (total == sum(amounts) or at in values)  # They may not be cumulative after all.
             if is_first or says_nothing(values.get(at)):
-                values[at], texts[at] = float(total), str(total)
+                values[at], texts[at] = float(total), format_plain(total)
             agrees = agrees and read_number(values[at]) in (total, sum(amounts))
     return Cells(project.at, values, texts), agrees

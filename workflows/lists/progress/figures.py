@@ -6,6 +6,7 @@ import re
 from collections.abc import Sequence
 from typing import Final
 
+from workflows.core.money import SATANG_PER_BAHT
 from workflows.lists.context import titles_of
 from workflows.lists.figures import Cells
 from workflows.lists.findings import Code, Finding
@@ -27,7 +28,7 @@ from workflows.lists.progress.records import added
 from workflows.lists.projects.proposals import Proposals
 from workflows.lists.projects.units import IMPOSSIBLE_BAHT, decide_scales
 from workflows.lists.tables import Column, plain_heading
-from workflows.lists.values.amounts import SATANG, declared_scale, read_money, read_number, says_nothing
+from workflows.lists.values.amounts import declared_scale, read_money, read_number, says_nothing
 
 COMPLETE: Final = 100
 _TOTAL: Final = "(?<!ไม่)รวม|ทั้งสิ้น|ทั้งหมด|total"
@@ -123,7 +124,7 @@ class Figures:
             return None
         if isinstance(value, str) and re.fullmatch(r"[\d,]+\.\d\d-", value.strip()):  # GFMIS puts the minus last.
             value = f"-{value.strip()[:-1]}"
-        amount, most = read_money(value, scale=self.scales[column.at]), IMPOSSIBLE_BAHT * SATANG * 10
+        amount, most = read_money(value, scale=self.scales[column.at]), IMPOSSIBLE_BAHT * SATANG_PER_BAHT * 10
         least = 0 if column.field in (ALLOTTED, STANDBY) else -most
         return amount if amount is not None and least <= amount < most else None
 

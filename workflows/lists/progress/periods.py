@@ -7,15 +7,21 @@ import re
 from collections.abc import Sequence
 from typing import Final
 
+from workflows.core.fiscal_years import (
+    FIRST_FISCAL_MONTH,
+    calendar_year_of_month,
+    common_fiscal_year,
+    fiscal_quarter,
+    to_buddhist_year,
+)
 from workflows.lists.context import Title, titles_of
 from workflows.lists.interpretation.choices import Aspect
 from workflows.lists.projects.proposals import Proposals
 from workflows.lists.tables import Column
 from workflows.lists.values.dates import ToldDate, month_of, read_cell
 from workflows.lists.values.years import read_year
-from workflows.thai import BUDDHIST_ERA, canonical
+from workflows.thai import canonical
 
-OCTOBER: Final = 10
 _QUARTER: Final = re.compile(r"(?:ไตรมาส(?:ที่)?|\bq(?:uarter)?) ?(?:[1-3] ?[-–] ?)?([1-4])(?!\d)", re.IGNORECASE)
 _YEAR: Final = re.compile(
     r"(?:(?:ปี|เงินกัน|\bfy|fiscal year)(?:งบ|ประมาณ|[ .ฯพคศ]){0,12}|(?:ไตรมาส|\bq)\D{0,6}[1-4]/)"
@@ -27,14 +33,9 @@ _DATE: Final = re.compile(
 )
 
 
-def fiscal_year_of(day: dt.date) -> int:
-    """Return the fiscal year (C.E.) of a day."""
-    return day.year + (day.month >= OCTOBER)
-
-
 def month_end(year: int, month: int) -> dt.date:
     """Return the last day of a calendar month within a fiscal year."""
-    return ToldDate.of_month(year - (month >= OCTOBER), month).last
+    return ToldDate.of_month(calendar_year_of_month(year, month), month).last
 
 
 def plain_number(text: str) -> str:
@@ -63,7 +64,7 @@ def in_time_order(columns: Sequence[Column]) -> list[Column]:
         if dated and (told := read_cell(dated[1])) and told.first == told.last:
             days[told.last] = one
         elif year and not dated:
-            days[month_end(year, OCTOBER - 1)] = one
+            days[month_end(year, FIRST_FISCAL_MONTH - 1)] = one
     return [days[day] for day in sorted(days)] if len(days) == len(columns) else []
 
 
@@ -83,13 +84,13 @@ def table_period(
         day = day or (told.last if told and told.first.month == told.last.month else None)
         month = month or quarter_month(text) or (month_of(text) if cell.row is None else None)
         source = source or (cell if year or day or month else None)
-    year = wanted if wanted in listed else max(listed, default=year or (fiscal_year_of(day) if day else wanted))
+    year = wanted if wanted in listed else max(listed, default=year or (common_fiscal_year(day) if day else wanted))
     day = day or (month_end(year, month) if year and month else None)
-    proposed = f"{year}-Q{month % 12 // 3 + 1}" if year and month and not month % 3 else str(year or "none")
+    proposed = f"{year}-Q{fiscal_quarter(month)}" if year and month and not month % 3 else str(year or "none")
     if year and wanted and year != wanted:
         value = proposals.ask(
             "other_progress_year", Aspect.PERIOD, proposed, source or table.heading_cell(0),
-            text=str(year + BUDDHIST_ERA), other=str(wanted + BUDDHIST_ERA),
+            text=str(to_buddhist_year(year)), other=str(to_buddhist_year(wanted)),
         )  # fmt: skip
     else:
         value = proposals.decide(Aspect.PERIOD, proposed, source or (table.heading_cell(0) if listed else None))
@@ -102,4 +103,4 @@ def _typed_period(value: str) -> tuple[int | None, dt.date | None]:
         return (int(year) if year.isdecimal() else None), None
     month = quarter_month(part)
     day = month_end(int(year), month) if month else ToldDate.of_month(int(year), int(part)).last
-    return fiscal_year_of(day), day
+    return common_fiscal_year(day), day

@@ -6,9 +6,9 @@ import datetime as dt
 import re
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
-from decimal import Decimal
 from typing import Final
 
+from workflows.core.money import to_baht
 from workflows.lists.columns import IGNORE
 from workflows.lists.errors import no_table
 from workflows.lists.figures import unused_row
@@ -27,7 +27,6 @@ from workflows.lists.reading.layouts import sheet_tables
 from workflows.lists.repeats import repeated_sheets, without_sheets
 from workflows.lists.sheets import Opened, letters
 from workflows.lists.tables import table_below
-from workflows.lists.values.amounts import SATANG
 from workflows.lists.values.areas import full_name
 from workflows.lists.vocabulary.budget_names import units_in_title
 
@@ -55,7 +54,7 @@ def read_progress(
         findings += [unused_row(at, [name]) for at, name in summaries.items()]
         lines = [one for one in lines if one.at not in summaries]
         findings = [*dict.fromkeys(without_sheets(findings, skipped)), *_oddities(lines)]
-        return Reading(lines, findings, Decimal(sum(one.allotted or 0 for one in latest(lines))) / SATANG)
+        return Reading(lines, findings, to_baht(sum(one.allotted or 0 for one in latest(lines))))
 
     return interpret(content, choices, read)
 

@@ -6,6 +6,7 @@ import datetime as dt
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
 
+from workflows.core.fiscal_years import fiscal_quarter
 from workflows.lists.findings import Place
 from workflows.lists.tables import plain_heading
 from workflows.lists.values.dates import ToldDate
@@ -43,7 +44,7 @@ class ProgressLine:
     @property
     def quarter(self) -> int | None:
         """The quarter of the fiscal year."""
-        return (self.as_of.month + 2) % 12 // 3 + 1 if self.as_of else None
+        return fiscal_quarter(self.as_of.month) if self.as_of else None
 
     @property
     def title(self) -> str:

@@ -9,6 +9,8 @@ from dataclasses import replace
 from itertools import groupby, pairwise
 from typing import Final
 
+from workflows.core.fiscal_years import FIRST_FISCAL_MONTH
+from workflows.core.money import SATANG_PER_BAHT
 from workflows.lists.budget.outline import Entry, Level, assign_roles, level_of, subtotal_checks
 from workflows.lists.budget.rows import BULLET, is_total
 from workflows.lists.figures import NUMBER, OF_DISTRICT, OF_PROVINCE, PLACE, YEAR, Cells, Rows, unused_row
@@ -25,7 +27,7 @@ from workflows.lists.progress.records import ProgressLine, added
 from workflows.lists.projects.headings import group_of
 from workflows.lists.projects.proposals import Proposals
 from workflows.lists.tables import Table
-from workflows.lists.values.amounts import SATANG, says_nothing
+from workflows.lists.values.amounts import says_nothing
 from workflows.lists.values.date_order import month_first_columns
 from workflows.lists.values.dates import ToldDate, month_of, read_cell
 from workflows.lists.values.years import read_year
@@ -82,7 +84,7 @@ class TableRows:
         years = set(filter(None, map(self._year_of, self._cells)))
         months = [one.last for row in self._cells if months_at and (one := self._month(row))]
         # GFMIS writes October to December with the fiscal year, and offices with the calendar year.
-        years = years or {one.year for one in months if one.month < periods.OCTOBER}
+        years = years or {one.year for one in months if one.month < FIRST_FISCAL_MONTH}
         self._year, self._day = periods.table_period(self._proposals, self._figures.columns[fields.PAID], years, wanted)
         self._has_years = self._year in years
 
@@ -238,7 +240,7 @@ class TableRows:
 
     def _check_totals(self, entries: Sequence[Entry]) -> None:
         scale = max(self._figures.scales.values(), default=1)
-        rounding = scale * SATANG // 200 if scale > 1 else 0
+        rounding = scale * SATANG_PER_BAHT // 200 if scale > 1 else 0
         totals = [one for one in entries if one.role is not RowRole.NOTE]
         paid = [
             replace(one, amounts={} if one.role is RowRole.HEADING else self._amounts(one.cells, fields.PAID))
@@ -247,9 +249,12 @@ class TableRows:
         for rows in (totals, paid):
             whole = sum(one.amount for one in rows if one.role is RowRole.DATA)
             for entry, check in subtotal_checks(rows, rounding, 0):
-                self._interpreter.checks.append(replace(check, is_partial=check.read * SATANG != whole))
+                self._interpreter.checks.append(replace(check, is_partial=check.read * SATANG_PER_BAHT != whole))
                 if not check.agrees:
-                    computed, difference = int(check.read * SATANG), int((check.stated - check.read) * SATANG)
+                    computed, difference = (
+                        int(check.read * SATANG_PER_BAHT),
+                        int((check.stated - check.read) * SATANG_PER_BAHT),
+                    )
                     self._findings.append(
                         Finding(code=Code.TOTAL_MISMATCH, at=entry.cells.at, computed=computed, difference=difference)
                     )

@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from itertools import zip_longest
 from typing import Final
 
+from workflows.core.money import SATANG_PER_BAHT, format_whole_baht
 from workflows.lists.columns import IGNORE
 from workflows.lists.figures import unused_row
 from workflows.lists.findings import Code, Finding
@@ -17,7 +18,7 @@ from workflows.lists.projects.drafts import Draft
 from workflows.lists.projects.entries import CALLED_PROJECT, Entry
 from workflows.lists.projects.layout import Layout
 from workflows.lists.projects.units import IMPOSSIBLE_BAHT
-from workflows.lists.values.amounts import SATANG, SMALL, read_money
+from workflows.lists.values.amounts import SMALL, read_money
 
 _CODE: Final = re.compile(r"0\d")
 _MEANT_AS_AMOUNT: Final = re.compile(r"\d|^#")
@@ -58,10 +59,10 @@ def ask_for_money_column(layout: Layout) -> None:
     for column in proposals.table.columns:
         cells = [] if column.field or column.is_hidden or "รหัส" in column.heading else proposals.sample(column.at)
         numbers = (read_money(cell) or 0 for cell in cells if not _CODE.match(cell))
-        amounts = [one for one in numbers if 0 < one < IMPOSSIBLE_BAHT * SATANG]
+        amounts = [one for one in numbers if 0 < one < IMPOSSIBLE_BAHT * SATANG_PER_BAHT]
         if 2 * sum(one >= 10 * SMALL for one in amounts) > len(cells):
             large.append(column)
-        elif 2 * len(amounts) > len(cells) and any(one % SATANG or one >= SMALL // 10 for one in amounts):
+        elif 2 * len(amounts) > len(cells) and any(one % SATANG_PER_BAHT or one >= SMALL // 10 for one in amounts):
             small.append(column)  # These may be thousands or millions.
     for column in (large if layout.year_at else large or small)[:1]:
         proposals.ask(
@@ -73,7 +74,7 @@ def ask_for_money_column(layout: Layout) -> None:
 def ask_about_rows(entries: Sequence[Entry]) -> None:
     """Ask about a few huge amounts, and about rows that are numbered like a project but were not read as one."""
     paid = [one for one in entries if one.role is RowRole.DATA and one.money.amount]
-    huge = [one for one in paid if one.money.amount >= IMPOSSIBLE_BAHT * SATANG]
+    huge = [one for one in paid if one.money.amount >= IMPOSSIBLE_BAHT * SATANG_PER_BAHT]
     for entry in huge if 2 * len(huge) < len(paid) else ():
         _ask_role(entry, "huge_amount", RowRole.REJECTED)
     listed = [one for one in entries if one.number or (one.role is RowRole.DATA and one.money.amount)]
@@ -89,7 +90,7 @@ def _ask_role(entry: Entry, reason: str, alternative: RowRole) -> None:
     at = entry.cells.at
     entry.layout.proposals.ask(
         reason, Aspect.ROW, entry.role, CellRef(at.sheet, at.row), subject=str(at.row),
-        options=(RowRole.DATA, alternative), text=f"{entry.money.amount // SATANG:,}",
+        options=(RowRole.DATA, alternative), text=format_whole_baht(entry.money.amount),
     )  # fmt: skip
 
 

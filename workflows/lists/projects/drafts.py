@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
+from workflows.core.money import format_whole_baht
 from workflows.lists.figures import PLACE
 from workflows.lists.findings import Code, Finding, Place
 from workflows.lists.interpretation.choices import CellRef
@@ -15,7 +16,6 @@ from workflows.lists.projects.entries import Entry
 from workflows.lists.projects.record_starts import CONTINUED, is_sub_item
 from workflows.lists.projects.records import ProjectLine
 from workflows.lists.projects.totals import Ledger, Total
-from workflows.lists.values.amounts import SATANG
 from workflows.lists.values.areas import CALLED, Areas, full_name
 from workflows.lists.values.outliers import jumps
 
@@ -145,13 +145,13 @@ def _joined(lines: Sequence[Entry], parts: Sequence[Entry]) -> dict[str, str]:
 def _money_findings(at: Place, money: Money) -> Iterator[Finding]:
     if not money.of_years:
         if money.total:
-            yield Finding(code=Code.NO_YEAR, at=at, text=f"{money.total // SATANG:,}")
+            yield Finding(code=Code.NO_YEAR, at=at, text=format_whole_baht(money.total))
         if money.years or not money.total:
             yield Finding(code=Code.NO_MONEY, at=at)
     elif money.amount != money.of_years:
         yield Finding(code=Code.SUM_MISMATCH, at=at, difference=money.amount - money.of_years, computed=money.of_years)
     for year in jumps(dict(sorted(money.years.items()))):
-        yield Finding(code=Code.JUMP, at=at, field=f"money.{year}", text=f"{(money.years[year] or 0) // SATANG:,}")
+        yield Finding(code=Code.JUMP, at=at, field=f"money.{year}", text=format_whole_baht(money.years[year] or 0))
 
 
 def _place(said: Mapping[str, str]) -> str | None:

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, field, replace
-from decimal import Decimal
 from functools import partial
 
+from workflows.core.money import to_baht
 from workflows.lists.columns import Said
 from workflows.lists.errors import no_table
 from workflows.lists.figures import read_figures
@@ -29,7 +29,6 @@ from workflows.lists.reading.layouts import with_said
 from workflows.lists.repeats import without_sheets
 from workflows.lists.sheets import Opened, Sheet
 from workflows.lists.tables import Table
-from workflows.lists.values.amounts import SATANG
 from workflows.lists.values.areas import Areas
 from workflows.lists.vocabulary.budget_headings import is_budget_extract
 
@@ -102,4 +101,4 @@ def _read(opened: Opened, interpreter: Interpreter, *, areas: Areas) -> Reading[
         confirm_units(totals, interpreter)
     lines = [line for line in lines if line.at.sheet not in repeated]
     satang = sum(line.satang for line in lines)
-    return Reading(lines, [*dict.fromkeys(without_sheets(findings, repeated))], Decimal(satang) / SATANG)
+    return Reading(lines, [*dict.fromkeys(without_sheets(findings, repeated))], to_baht(satang))

@@ -6,6 +6,7 @@ from collections import defaultdict
 from collections.abc import Hashable, Mapping, Sequence
 from typing import Final
 
+from workflows.core.money import SATANG_PER_BAHT
 from workflows.lists.figures import OF_PROVINCE, YEAR
 from workflows.lists.findings import Place
 from workflows.lists.interpretation.choices import Aspect, CellRef, Origin
@@ -14,7 +15,6 @@ from workflows.lists.projects.context import year_in
 from workflows.lists.projects.drafts import Draft, Stated
 from workflows.lists.projects.layout import Layout
 from workflows.lists.reading.validation import NONE
-from workflows.lists.values.amounts import SATANG
 from workflows.lists.values.areas import PROVINCE, Areas
 from workflows.lists.values.years import read_typed_year, split_years
 
@@ -87,7 +87,7 @@ def _divide(drafts: Sequence[Draft], layout: Layout) -> None:
     for draft in () if rule == UNDIVIDED else drafts:
         money, years = draft.money, draft.years
         money.total = money.amount * (len(years) if rule == REPEATED else 1)
-        step = 1 if money.total % len(years) == 0 else SATANG
+        step = 1 if money.total % len(years) == 0 else SATANG_PER_BAHT
         share = money.total // (len(years) * step) * step
         money.years |= dict.fromkeys(years, share) | {years[0]: money.total - share * (len(years) - 1)}
 

@@ -8,13 +8,13 @@ from dataclasses import dataclass, field, replace
 from decimal import Decimal
 from math import isqrt
 
+from workflows.core.money import SATANG_PER_BAHT
 from workflows.lists.figures import YEAR
 from workflows.lists.findings import Code, Finding, Place
 from workflows.lists.interpretation.choices import CellRef
 from workflows.lists.interpretation.model import Check, CheckKind
 from workflows.lists.projects.budgets import Money, sums_of
 from workflows.lists.projects.statements import Statement
-from workflows.lists.values.amounts import SATANG
 
 Span = tuple[int, int]
 """A slice of the projects of a file."""
@@ -149,7 +149,7 @@ class Ledger:
         return next((one for one in years if one.error), whole)
 
     def _check(self, kind: CheckKind, source: CellRef, found: _Comparison) -> Check:
-        unit = SATANG if kind is CheckKind.MONEY else 1
+        unit = SATANG_PER_BAHT if kind is CheckKind.MONEY else 1
         return Check(
             kind=kind,
             source=source,
@@ -180,7 +180,7 @@ def _rounding(total: Total, span: Span) -> int:
     """Return the error of summing amounts rounded to two or more decimals of a million. Baht must add up exactly."""
     if total.scale == 1:
         return 0
-    step = total.scale * SATANG // 100
+    step = total.scale * SATANG_PER_BAHT // 100
     while total.money.amount % step:
         step //= 10
     return step * isqrt(span[1] - span[0])

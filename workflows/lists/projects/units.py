@@ -8,6 +8,8 @@ from itertools import islice
 from statistics import median_high
 from typing import Final
 
+from workflows.core.money import SATANG_PER_BAHT
+from workflows.core.numbers import format_trimmed
 from workflows.lists.figures import Cells
 from workflows.lists.interpretation.choices import Aspect, CellRef, Origin
 from workflows.lists.interpretation.interpreter import Interpreter
@@ -16,7 +18,7 @@ from workflows.lists.projects.proposals import SAMPLE_SIZE, Proposals
 from workflows.lists.projects.totals import Total
 from workflows.lists.sheets import letters
 from workflows.lists.tables import Column
-from workflows.lists.values.amounts import SATANG, SMALL, named_scale, read_number
+from workflows.lists.values.amounts import SMALL, named_scale, read_number
 from workflows.lists.values.scales import in_unit
 
 Declared = tuple[int, CellRef]
@@ -76,8 +78,8 @@ def _decide(
     typical = median_high(number for number, _at in numbers)
     baht = typical * scale
     # A small number below a heading in millions is what a list of large projects looks like.
-    is_large = baht >= IMPOSSIBLE_BAHT or (scale > 1 and baht >= _UNUSUAL_BAHT and typical * SATANG >= SMALL)
-    if not is_large and baht >= (SMALL // SATANG if declared else _LEAST_UNDECLARED):
+    is_large = baht >= IMPOSSIBLE_BAHT or (scale > 1 and baht >= _UNUSUAL_BAHT and typical * SATANG_PER_BAHT >= SMALL)
+    if not is_large and baht >= (SMALL // SATANG_PER_BAHT if declared else _LEAST_UNDECLARED):
         return options[proposals.decide(Aspect.MONEY_UNIT, name, source, subject=subject, options=options)]
     value = proposals.ask(
         "amounts_too_large" if is_large else "amounts_too_small",
@@ -87,6 +89,6 @@ def _decide(
         subject=subject,
         options=options,
         origin=Origin.FILE if declared else Origin.ASSUMED,
-        text=f"{baht.normalize():,f}",
+        text=format_trimmed(baht),
     )
     return options[value]

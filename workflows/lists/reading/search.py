@@ -7,6 +7,7 @@ from dataclasses import replace
 from math import inf
 from typing import Final
 
+from workflows.core.numbers import format_trimmed
 from workflows.lists.interpretation.choices import Aspect, CellRef, Choice, Choices, Origin, chosen, split_key
 from workflows.lists.interpretation.model import Check, CheckKind, Interpretation, Question, RowRole
 
@@ -202,5 +203,5 @@ def _identity(check: Check) -> tuple[CheckKind, CellRef]:
 
 
 def _facts(check: Check) -> dict[str, str]:
-    stated, read = (f"{figure.normalize():,f}" for figure in (check.stated, check.read))
+    stated, read = (format_trimmed(figure) for figure in (check.stated, check.read))
     return {"cell": check.source.address, "stated": stated, "read": read, "check": check.kind}

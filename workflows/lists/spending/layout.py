@@ -13,16 +13,17 @@ from functools import cache
 from importlib.resources import files
 from typing import Final
 
+from workflows.core.fiscal_years import common_fiscal_year, fiscal_month, fiscal_year_of_month, to_common_year
+from workflows.core.numbers import format_trimmed
 from workflows.lists.sheets import Row, Sheet, Value, shown
 from workflows.lists.tables import plain_heading
 from workflows.lists.values.amounts import named_scale
 from workflows.lists.values.dates import month_of, read_date
 from workflows.lists.vocabulary.budget_names import units_named
-from workflows.thai import BUDDHIST_ERA, canonical
+from workflows.thai import canonical
 
 AMOUNTS: Final = ("budget", "committed", "paid")
 _EDGE_ROWS: Final = 30
-_OCTOBER: Final = 10
 _EXPENSES: Final = {"capital": "ลงทุน", "current": "(?:ประจำ(?!ปี)|งบดำเนินงาน)", "all": "รวม"}
 _ONLY_EXPENSE: Final = re.compile("(?:รายจ่าย|งบ|ภาพ)?(?:ประจำ|ดำเนินงาน|ลงทุน|รวม)(?:ทั้งสิ้น|ล้าน|บาท)*")
 _ANY_BUDGET: Final = "any_budget"  # counts only without a budget after transfers
@@ -81,8 +82,8 @@ class Table:
     def fiscal_year(self) -> int | None:
         """The stated fiscal year in the Common Era, or else that of the date."""
         if found := _YEAR.search(self.text):
-            return int(found[1]) - BUDDHIST_ERA
-        return day.year + (day.month >= _OCTOBER) if (day := self.as_of) else None
+            return to_common_year(int(found[1]))
+        return common_fiscal_year(day) if (day := self.as_of) else None
 
     @property
     def scale(self) -> int | None:
@@ -122,13 +123,13 @@ def stated_targets(sheets: Sequence[Sheet], fiscal_year: int | None) -> Iterator
     for sheet in sheets:
         for verb, name, year, rest in _TARGET.findall(_text(sheet.rows[-_EDGE_ROWS:])):
             month = month_of(name)
-            if not month or int(year) - BUDDHIST_ERA + (month >= _OCTOBER) != fiscal_year:
+            if not month or fiscal_year_of_month(to_common_year(int(year)), month) != fiscal_year:
                 continue
             for expense, word in _EXPENSES.items():
                 found = re.search(word + r" ?ร้อยละ ?((?:100|\d\d?)(?:\.\d\d?)?)(?!\d)", rest)
                 if found:
-                    percent = f"{Decimal(found[1]).normalize():f}"
-                    yield (month - _OCTOBER) % 12 + 1, expense, "used" if verb == "ใช้" else "paid", percent
+                    percent = format_trimmed(Decimal(found[1]), grouped=False)
+                    yield fiscal_month(month), expense, "used" if verb == "ใช้" else "paid", percent
 
 
 def _columns(above: Row, row: Row) -> tuple[dict[tuple[str, str], int], dict[str, int]]:

@@ -9,6 +9,7 @@ from dataclasses import dataclass, replace
 from decimal import ROUND_HALF_UP
 from typing import Final
 
+from workflows.core.money import MAX_SATANG, SATANG_PER_BAHT, format_whole_baht
 from workflows.lists.cells.preparation import prepare
 from workflows.lists.errors import FileUnreadable, Reason
 from workflows.lists.findings import Place
@@ -16,11 +17,10 @@ from workflows.lists.formats.format_detection import open_file
 from workflows.lists.interpretation.interpreter import Interpreter
 from workflows.lists.sheets import Opened, Row, letters, listed, shown
 from workflows.lists.spending.layout import AMOUNTS, Table, all_units, cell, find_table, is_central, stated_targets
-from workflows.lists.values.amounts import SATANG, read_number
+from workflows.lists.values.amounts import read_number
 from workflows.lists.values.scales import in_unit
 
 _MILLION: Final = 1_000_000
-_MAX_SATANG: Final = 10**14
 _TOTAL: Final = re.compile(r"(?:ยอด|ผล)?รวม|(?:grand |sub)?total", re.IGNORECASE)
 _NO_UNIT: Final = re.compile("(?:ชื่อ|กลุ่ม|จังหวัด|[/ ])+|(?:(?:ค่า)?เฉลี่ย|คิดเป็น|ร้อยละ).*")  # a heading or a statistic
 _Amounts = Mapping[tuple[str, str], int]
@@ -106,7 +106,7 @@ def _read(table: Table) -> SpendingFile:
     notices = (
         ("unknown_units", unknown, listed(unknown)),
         ("missing_units", missing, listed(missing)),
-        ("rounded", step > SATANG, f"{step // SATANG:,}"),
+        ("rounded", step > SATANG_PER_BAHT, format_whole_baht(step)),
         ("no_split", any(not {"current", "capital"} <= one.amounts.keys() for one in lines.values()), ""),
         ("no_total", not totals, ""),
         ("no_scale", not table.scale, f"{scale:,}"),
@@ -130,9 +130,9 @@ def _satang(table: Table, row: Row, column: int, scale: int) -> int:
     if text in {"-", "–"} or (not text and is_optional):
         return 0
     number = read_number(in_unit(value, scale))
-    if number is None or abs(number) > _MAX_SATANG // (scale * SATANG):
+    if number is None or abs(number) > MAX_SATANG // (scale * SATANG_PER_BAHT):
         raise refusal("amount", f"{letters(column)}{row.number}")
-    return int((number * scale * SATANG).to_integral_value(ROUND_HALF_UP))
+    return int((number * scale * SATANG_PER_BAHT).to_integral_value(ROUND_HALF_UP))
 
 
 def _by_expense(amounts: _Amounts) -> dict[str, tuple[int, int, int]]:

@@ -7,14 +7,14 @@ from decimal import Decimal
 from functools import lru_cache
 from typing import Final
 
+from workflows.core.money import SATANG_PER_BAHT
 from workflows.lists.sheets import Value, shown
 from workflows.lists.values.number_words import SPELLED_AMOUNT, spelled_baht
 from workflows.lists.values.scales import in_unit
 from workflows.thai import canonical
 
-SATANG: Final = 100
 """In one baht."""
-SMALL: Final = 1_000 * SATANG
+SMALL: Final = 1_000 * SATANG_PER_BAHT
 """Less than this is no money of a project: millions were meant."""
 
 CLOSING_MARK: Final = r"(?:[.,] ?[-–—]{1,2}\.?|[-–—]\.|/-|\.=|(?:(?<=,\d{3})|(?<=\.\d\d))[-–—.](?= ?(?:บาท|$)))"
@@ -81,7 +81,7 @@ def read_money(value: Value, *, heading: str = "", scale: int | None = None) -> 
         scale: The column's unit in baht, if it is already known.
     """
     if scale and isinstance(value, int):
-        return value * scale * SATANG
+        return value * scale * SATANG_PER_BAHT
     satang = _satang(value, scale or scale_of(heading))
     return None if satang is None or _is_cut(satang) else round(satang)
 
@@ -89,7 +89,7 @@ def read_money(value: Value, *, heading: str = "", scale: int | None = None) -> 
 def typed_money(text: str) -> int | None:
     """Return the satang typed into a form field, or None for a percentage or a number with a fraction of a satang."""
     satang, number = read_money(text), read_number(text)
-    return None if "%" in text or (number is not None and number * SATANG != satang) else satang
+    return None if "%" in text or (number is not None and number * SATANG_PER_BAHT != satang) else satang
 
 
 def would_be_cut(value: Value) -> bool:
@@ -106,11 +106,11 @@ def _satang(value: Value, scale: int) -> Decimal | None:
     value = in_unit(value, scale)
     if isinstance(value, int | float) or _SCIENTIFIC.fullmatch(shown(value).strip()):
         number = read_number(value)
-        return None if number is None else number * scale * SATANG
+        return None if number is None else number * scale * SATANG_PER_BAHT
     text = _in_baht(_in_one_line(value))
     if "บาท" in text and (spelled := spelled_baht(text)) is not None:
         figures = SPELLED_AMOUNT.sub("", text).strip("()- ")
-        return spelled * SATANG if not figures or _satang(figures, 1) == spelled * SATANG else None
+        return spelled * SATANG_PER_BAHT if not figures or _satang(figures, 1) == spelled * SATANG_PER_BAHT else None
     text = f"{text[1:].strip()} บาท" if text.startswith("฿") else text
     found = _NUMBER.match(text) if len(text) <= _LONGEST else None
     number = _of(found) if found else None
@@ -118,7 +118,7 @@ def _satang(value: Value, scale: int) -> Decimal | None:
     if number is None or said is None:
         return None
     scale = _times(said["times"]) if said["times"] else 1 if said[0].strip(".-") else scale
-    return number * scale * SATANG
+    return number * scale * SATANG_PER_BAHT
 
 
 def split_multiplier(unit: str) -> tuple[int, str]:

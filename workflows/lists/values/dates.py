@@ -10,11 +10,12 @@ from typing import Final
 
 from typing_extensions import override
 
+from workflows.core.fiscal_years import to_common_year
 from workflows.lists.formats.number_formats import date_of
 from workflows.lists.sheets import Value
 from workflows.lists.values.time_zones import thai_day
 from workflows.lists.values.weekdays import WEEKDAY
-from workflows.thai import BUDDHIST_ERA, MONTHS, canonical
+from workflows.thai import MONTHS, canonical
 
 _SHORT: Final = ("มค", "กพ", "มีค", "เมย", "พค", "มิย", "กค", "สค", "กย", "ตค", "พย", "ธค")
 _ENGLISH: Final = ("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec")
@@ -141,6 +142,6 @@ def is_buddhist(year: int) -> bool:
 def _date(year: int, month: int, day: int) -> dt.date | None:
     whole = year + (2500 if is_buddhist(year) else 2000) if year < _CENTURY else year
     try:
-        return dt.date(whole - BUDDHIST_ERA if whole >= BUDDHIST_FROM else whole, month, day)
+        return dt.date(to_common_year(whole) if whole >= BUDDHIST_FROM else whole, month, day)
     except ValueError:
         return None

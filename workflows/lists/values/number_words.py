@@ -6,6 +6,8 @@ import re
 from decimal import Decimal
 from typing import Final
 
+from workflows.core.money import to_baht
+
 _DIGITS: Final = {
     "ศูนย์": 0, "หนึ่ง": 1, "เอ็ด": 1, "สอง": 2, "ยี่": 2, "สาม": 3, "สี่": 4, "ห้า": 5, "หก": 6, "เจ็ด": 7, "แปด": 8, "เก้า": 9,
 }  # fmt: skip
@@ -23,7 +25,7 @@ def spelled_baht(text: str) -> Decimal | None:
     if found is None:
         return None
     baht, satang = _number(found["baht"]), _number(found["satang"] or "")
-    return None if baht is None or satang is None else baht + Decimal(satang) / 100
+    return None if baht is None or satang is None else baht + to_baht(satang)
 
 
 def _number(words: str) -> int | None:

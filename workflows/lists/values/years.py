@@ -5,9 +5,10 @@ from __future__ import annotations
 import re
 from typing import Final
 
+from workflows.core.fiscal_years import to_common_year
 from workflows.lists.sheets import Value, narrow, shown
 from workflows.lists.values.dates import BUDDHIST_FROM
-from workflows.thai import BUDDHIST_ERA, canonical, whole_year
+from workflows.thai import canonical, whole_year
 
 _YEAR: Final = re.compile(
     r"(?:งบประมาณ|แผน|ปี|พ\.?ศ\.?|ค\.?ศ\.?|fy|year)*(?P<year>\d{4}|(?<=\D)\d{2})(?:\*+|\(.*\)|บาท)?", re.IGNORECASE
@@ -32,7 +33,8 @@ def read_year(value: Value) -> int | None:
     if found is None:
         return None
     year = whole_year(int(found["year"]))
-    year -= BUDDHIST_ERA if year >= BUDDHIST_FROM else 0
+    if year >= BUDDHIST_FROM:
+        year = to_common_year(year)
     return year if _FIRST <= year <= _LAST else None
 
 

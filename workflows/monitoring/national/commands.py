@@ -19,10 +19,11 @@ from workflows.budget.errors import InvalidEntry
 from workflows.budget.permissions import Access, access_of
 from workflows.budget.writing import checked_text
 from workflows.calendar import day_of
+from workflows.core.fiscal_years import fiscal_month_end
 from workflows.errors import DomainError
 from workflows.monitoring.national.figures import EXPENSES, MEASURES, NEWEST_FIRST, Figures, visible_to
 from workflows.monitoring.national.models import SpendingReport, TargetEntry, UnitSpending
-from workflows.monitoring.national.targets import MONTHS, Slot, month_end, targets_of
+from workflows.monitoring.national.targets import MONTHS, Slot, targets_of
 from workflows.organization.geography import NATION
 from workflows.organization.models import Unit
 from workflows.organization.roles import group
@@ -54,7 +55,7 @@ def lock_scope(uow: Context, scope: str) -> None:
 
 def is_possible_date(as_of: dt.date, fiscal_year: int, now: dt.datetime) -> bool:
     """Tell whether a report's date lies between the start of its fiscal year and today."""
-    return month_end(fiscal_year, 0) < as_of <= day_of(now)
+    return fiscal_month_end(fiscal_year, 0) < as_of <= day_of(now)
 
 
 def record_report(

@@ -6,6 +6,7 @@ import datetime as dt
 from dataclasses import dataclass
 
 from engine import UnitOfWork
+from workflows.core.fiscal_years import to_buddhist_year
 from workflows.imports.codec import build, dump, parse
 from workflows.imports.models import StoredImport
 from workflows.imports.store import Parsed, mark_applied, require_ready
@@ -13,7 +14,6 @@ from workflows.lists.spending.reader import SpendingFile, read_spending, refusal
 from workflows.monitoring.national.commands import is_possible_date, record_report
 from workflows.monitoring.national.figures import Figures, Report
 from workflows.organization.geography import NATION
-from workflows.thai import BUDDHIST_ERA
 
 
 @dataclass(frozen=True, slots=True)
@@ -28,7 +28,7 @@ def read_report(content: bytes, scope: str, now: dt.datetime) -> Parsed:
     file = read_spending(content)
     if file.as_of is None or file.fiscal_year is None:
         raise refusal("no_date")
-    if not is_possible_date(file.as_of, file.fiscal_year + BUDDHIST_ERA, now):
+    if not is_possible_date(file.as_of, to_buddhist_year(file.fiscal_year), now):
         raise refusal("date")
     if (scope == NATION and "missing_units" in file.notices) or scope not in {
         NATION,
@@ -47,7 +47,7 @@ def previewed(stored: StoredImport) -> tuple[SpendingFile, int, Report]:
     for line in file.lines:
         capital = line.amounts.get("capital")
         units[line.unit] = Figures(*line.amounts["all"], Figures(*capital) if capital else None)
-    return file, file.fiscal_year + BUDDHIST_ERA, Report(0, stored.scope, file.as_of, stored.name, units)
+    return file, to_buddhist_year(file.fiscal_year), Report(0, stored.scope, file.as_of, stored.name, units)
 
 
 def apply_report(uow: UnitOfWork, stored: StoredImport) -> None:

@@ -14,10 +14,10 @@ from typing import Final, NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from workflows.core.fiscal_years import fiscal_month_end
 from workflows.monitoring.national.figures import MEASURES, visible_to
 from workflows.monitoring.national.models import SpendingReport, TargetEntry
 from workflows.organization.geography import NATION
-from workflows.thai import BUDDHIST_ERA
 
 MONTHS: Final = range(1, 13)
 
@@ -63,18 +63,14 @@ class Targets:
         return next((one for one in reversed(self.series(measure, expense)) if one.due_on <= day), None)
 
 
-def month_end(fiscal_year: int, month: int) -> dt.date:
-    """Return the last day of a month of a fiscal year."""
-    year, following = divmod((fiscal_year - BUDDHIST_ERA) * 12 + month - 3, 12)
-    return dt.date(year, following + 1, 1) - dt.timedelta(days=1)
-
-
 def targets_for(session: Session, scopes: Collection[str], fiscal_year: int) -> dict[str, Targets]:
     """Return each unit's targets. Entered ones replace those in imported reports, which replace the shipped ones."""
     found = {scope: Targets({}) for scope in scopes}
 
     def put(scope: str, slot: Slot, percent: Decimal | str | None, source: str) -> None:
-        target = None if percent is None else Target(Decimal(percent), month_end(fiscal_year, slot.month), source)
+        target = (
+            None if percent is None else Target(Decimal(percent), fiscal_month_end(fiscal_year, slot.month), source)
+        )
         for targets in found.values() if scope == NATION else [found[scope]]:
             if target:
                 targets.slots[slot] = target

@@ -20,6 +20,7 @@ from workflows.budget.states import Outcome, StatementKind
 from workflows.budget.writing import lock_year
 from workflows.budget.years import find_year, open_year, row_of, set_screening
 from workflows.calendar import day_of
+from workflows.core.fiscal_years import to_common_year
 from workflows.imports.codec import build, dump, parse
 from workflows.imports.errors import PreviewOutdated
 from workflows.imports.models import StoredImport
@@ -38,7 +39,6 @@ from workflows.monitoring.progress_sheet.review import Answers, Review
 from workflows.monitoring.reports.recording import record_reports
 from workflows.organization.geography import provinces_around
 from workflows.organization.models import Unit
-from workflows.thai import BUDDHIST_ERA
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,7 +63,7 @@ class SheetReader(TableReader):
     """Reads a progress sheet, or else a project list, for one unit and fiscal year (B.E.)."""
 
     def __init__(self, unit: str, fiscal_year: int, kind: str = "") -> None:
-        self._unit, self._year = unit, fiscal_year - BUDDHIST_ERA
+        self._unit, self._year = unit, to_common_year(fiscal_year)
         self.kinds = (kind,) if kind else ("progress", "projects")
 
     @override

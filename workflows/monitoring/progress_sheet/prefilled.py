@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import datetime as dt
-from decimal import Decimal
 from typing import Final
 
 from sqlalchemy.orm import Session
 
 from workflows.budget.models import BudgetYear
 from workflows.budget.states import State, StatementKind
+from workflows.core.money import to_baht
 from workflows.monitoring.progress_sheet.matching import Targets
 from workflows.monitoring.reports.status import statuses_of
 from workflows.spreadsheets import Sheet
@@ -28,14 +28,12 @@ def prefilled_sheet(session: Session, year: BudgetYear, today: dt.date) -> Sheet
         money, status = targets.position.of(activity.id), statuses.get(project.id)
         if project.state == State.ACTIVE and (money.budget != 0 or money.paid):
             names = project.code, project.name, "" if activity.name == project.name else activity.name
-            baht = map(_baht, (money.budget, money.committed, money.paid))
+            baht = [to_baht(satang) for satang in (money.budget, money.committed, money.paid)]
             progress = (status.percent, status.expected_end, status.obstacles) if status else (None, None, None)
             rows.append((*names, project.owner_name, *baht, *progress, target.key))
     loose = (one.line for one in targets.position.lines.get(StatementKind.SPENDING, ()) if not one.portions)
-    rows += [(one.code, one.text, None, None, *map(_baht, (one.amount, one.committed, one.paid))) for one in loose]
+    for line in loose:
+        baht = [to_baht(satang) for satang in (line.amount, line.committed, line.paid)]
+        rows.append((line.code, line.text, None, None, *baht))
     padded = [(*row, *[None] * (len(_HEADINGS) - len(row))) for row in rows]
     return Sheet(f"ผลการดำเนินงาน ปี {year.fiscal_year}", _HEADINGS, padded)
-
-
-def _baht(satang: int | None) -> Decimal | None:
-    return None if satang is None else Decimal(satang) / 100

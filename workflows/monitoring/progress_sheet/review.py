@@ -17,10 +17,10 @@ from workflows.budget.owners import is_own_office
 from workflows.budget.positions import summed
 from workflows.budget.states import Outcome, StatementKind
 from workflows.budget.years import ProjectRow, find_year
+from workflows.core.fiscal_years import to_common_year
 from workflows.lists.progress.records import ProgressLine, added, latest
 from workflows.monitoring.progress_sheet.matching import Target, Targets, digest, keyed
 from workflows.monitoring.progress_sheet.projects import new_projects
-from workflows.thai import BUDDHIST_ERA
 
 NEW, SKIP, UNASSIGNED = "new", "skip", "unassigned"
 _JUMP: Final = 10
@@ -62,7 +62,7 @@ class Review:
         self.targets = Targets(session, self.year.id if self.year else None)
         self.may_add = self.year is None or self.year.document_id is None
         self.registers = self.may_add and not self.targets.projects
-        own = [one for one in lines if one.year in (None, fiscal_year - BUDDHIST_ERA)]
+        own = [one for one in lines if one.year in (None, to_common_year(fiscal_year))]
         rows = keyed(one if one.result and budget_of(one) is None else one.with_zeros() for one in latest(own))
         self.other_years, self.earlier_rows = len(lines) - len(own), len(own) - len(rows)
         self.has_figures = any(one.has_figures for one in own)
@@ -188,5 +188,5 @@ class Review:
 
 def stated_date(lines: Sequence[ProgressLine], fiscal_year: int) -> dt.date | None:
     """Return the latest date for which a file has figures of a fiscal year (B.E.)."""
-    own = (one for one in lines if one.has_figures and one.year in (None, fiscal_year - BUDDHIST_ERA))
+    own = (one for one in lines if one.has_figures and one.year in (None, to_common_year(fiscal_year)))
     return max((one.as_of for one in own if one.as_of), default=None)

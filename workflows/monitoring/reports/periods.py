@@ -12,7 +12,8 @@ from engine import HandlerContext, UnitOfWork
 from workflows.budget.follow_up import first_day
 from workflows.budget.models import BudgetYear
 from workflows.budget.writing import writable_year
-from workflows.calendar.moments import day_of, fiscal_year, moment_of
+from workflows.calendar.moments import day_of, moment_of
+from workflows.core.fiscal_years import fiscal_year
 from workflows.monitoring.reports.models import ReportSchedule, ReportSetting
 from workflows.monitoring.reports.queries import open_period, progress_of
 

@@ -13,6 +13,7 @@ from sqlalchemy.orm import Session
 from workflows.budget.models import BudgetYear, YearProject
 from workflows.budget.positions import Position
 from workflows.budget.states import State
+from workflows.core.fiscal_years import fiscal_year_end
 from workflows.monitoring.reports.models import Report
 from workflows.monitoring.reports.states import Milestone, Source
 
@@ -91,7 +92,7 @@ def statuses_of(session: Session, year_ids: Collection[int], today: dt.date) -> 
             status.stop_reason = status.note
     for project_id, status in found.items():
         if not status.closed:
-            year_end = dt.date(years[project_id] - 543, 9, 30)
+            year_end = fiscal_year_end(years[project_id])
             status.due_on = due = min(filter(None, (status.first_end, status.expected_end, year_end)))
             status.days_late = max(0, (max(status.as_of, status.expected_end or due) - due).days)
             status.stale = status.as_of <= (status.expected_end or year_end) < today

@@ -12,7 +12,8 @@ from engine import Prepared, UnitOfWork
 from workflows.bindings.binding import Acting, Binding, Effects
 from workflows.budget.models import BudgetYear, YearEvent
 from workflows.budget.writing import lock_year
-from workflows.calendar.moments import buddhist_year, day_of
+from workflows.calendar.moments import day_of
+from workflows.core.fiscal_years import buddhist_year
 from workflows.data.permissions import OWNER_ROLES
 from workflows.duties import TimedDuty
 from workflows.errors import DomainError

@@ -14,11 +14,11 @@ from workflows.budget.lines import is_valid
 from workflows.budget.models import BudgetYear, Statement, YearActivity, YearProject
 from workflows.budget.positions import Position, YearPosition, positions_of
 from workflows.budget.states import StatementKind
-from workflows.calendar.moments import fiscal_year
+from workflows.core.fiscal_years import fiscal_month_end, fiscal_year
 from workflows.monitoring.indicators import IndicatorStatus, indicators_of_plans, plans_in_force
 from workflows.monitoring.national import figures
 from workflows.monitoring.national.models import SpendingReport
-from workflows.monitoring.national.targets import Targets, month_end, targets_for
+from workflows.monitoring.national.targets import Targets, targets_for
 from workflows.monitoring.reports.models import Report
 from workflows.monitoring.reports.status import Status, is_followed, statuses_of
 from workflows.monitoring.signals.topics import Topic, topics_of
@@ -62,7 +62,7 @@ class Facts:
 
     def month_end(self, month: int) -> dt.date:
         """Return the last day of a month of the fiscal year. Month 1 is October."""
-        return month_end(self.fiscal_year, month)
+        return fiscal_month_end(self.fiscal_year, month)
 
 
 def facts_of(session: Session, years: Sequence[BudgetYear], today: dt.date) -> dict[int, Facts]:

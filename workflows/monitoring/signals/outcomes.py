@@ -6,9 +6,8 @@ import datetime as dt
 from dataclasses import replace
 from typing import Final
 
-from workflows.calendar.moments import fiscal_year
+from workflows.core.fiscal_years import fiscal_month_end, fiscal_year
 from workflows.monitoring import indicators
-from workflows.monitoring.national.targets import month_end
 from workflows.monitoring.signals.facts import Facts, Project
 from workflows.monitoring.signals.models import SignalItem
 from workflows.monitoring.signals.states import UNIT, Rule
@@ -30,7 +29,7 @@ def outcome_of(rule: str, item: SignalItem, facts: Facts) -> bool | None:
     if rule == Rule.LEFTOVER:
         return True if (project.money.budget or 0) > item.first_evidence["budget"] else missed
     if rule == Rule.SLIPPING:
-        return _unfinished(project, month_end(fiscal_year(item.raised_on), 12))
+        return _unfinished(project, fiscal_month_end(fiscal_year(item.raised_on), 12))
     return _money_left(rule, project, item.first_evidence["budget"]) if facts.settled else None
 
 

@@ -6,11 +6,12 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 
 from workflows.action_plans.ranking.ranked_list import Ranked
+from workflows.core.money import to_fixed_baht
 from workflows.papers.annual.lists import ADMINISTRATION, Lists
 from workflows.papers.fields import Subject
 from workflows.papers.layout import layout_of
 from workflows.papers.pages import brief_of
-from workflows.papers.reports.model import Column, Grid, Value, baht
+from workflows.papers.reports.model import Column, Grid, Value
 from workflows.papers.sheets import NOTHING, Cell, Sheet
 from workflows.papers.wording import joined
 
@@ -26,7 +27,7 @@ def briefs_of(lists: Lists, only: str = "") -> list[Sheet]:
         kind = row.request.ministry or (words.style.number(f"ส่วนที่ {row.request.part}") if row.rank else ADMINISTRATION)
         added = {
             "ประเภทคำขอ": Cell(kind + " (โครงการสำคัญ)" * row.request.flagship),
-            "วงเงินที่ขอในปีนี้ (บาท)": Cell(words.style.number(baht(row.satang)), baht(row.satang)),
+            "วงเงินที่ขอในปีนี้ (บาท)": Cell(words.style.number(to_fixed_baht(row.satang)), to_fixed_baht(row.satang)),
             "ความพร้อม": Cell(joined(_readiness(lists, row)) or NOTHING),
             "ผลการตรวจหลักเกณฑ์": Cell(joined(_findings(lists, row)) or NOTHING),
         }

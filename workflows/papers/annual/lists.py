@@ -12,10 +12,11 @@ from workflows.content.annual.requests import basis_of, requested_by_activity
 from workflows.content.kinds import Indicator, Issue
 from workflows.content.projects.project_issues import issues_of
 from workflows.content.values import Part
+from workflows.core.money import format_fixed_baht, to_fixed_baht
 from workflows.papers.annual.facts import AnnualFacts
 from workflows.papers.fields import Subject
 from workflows.papers.pages import left_out
-from workflows.papers.reports.model import Block, Column, Grid, Heading, Value, baht
+from workflows.papers.reports.model import Block, Column, Grid, Heading, Value
 from workflows.papers.wording import Wording, joined, name_of, target_of
 from workflows.personal_data.masking import PLAN_TEXT
 
@@ -47,12 +48,14 @@ class Lists:
         rows: list[list[Value]] = [
             [
                 *(one.rank, one.item.body.name, self._office(one), one.request.part if one.rank else None),
-                *(baht(one.satang), baht(one.running), self._remarks(one)),
+                *(to_fixed_baht(one.satang), to_fixed_baht(one.running), self._remarks(one)),
             ]
             for one in self.own
         ]
         columns = [_RANK, _PROJECT, _OFFICE, Column("ส่วนที่", 5), _REQUESTED, Column("ยอดสะสม (บาท)", 20)]
-        yield Grid([*columns, Column("หมายเหตุ", 15)], rows, ["", _TOTAL, "", "", baht(self.ranked.total), "", ""])
+        yield Grid(
+            [*columns, Column("หมายเหตุ", 15)], rows, ["", _TOTAL, "", "", to_fixed_baht(self.ranked.total), "", ""]
+        )
         yield from self._unread(self.own)
         yield from self._overrides()
         if self.facts.results:
@@ -62,20 +65,22 @@ class Lists:
         """Yield the requests to ministries, with their answers once there are any."""
         listed, answers, style = self.to_ministries.rows, self.facts.answers, self.words.style
         columns = [_RANK, _PROJECT, Column("กระทรวง/กรม", 20), _OFFICE, _REQUESTED]
-        total: list[Value] = ["", _TOTAL, "", "", baht(self.to_ministries.total)]
+        total: list[Value] = ["", _TOTAL, "", "", to_fixed_baht(self.to_ministries.total)]
         rows: list[list[Value]] = []
         for one in listed:
-            rows.append([one.rank, one.item.body.name, one.request.ministry, self._office(one), baht(one.satang)])
+            rows.append(
+                [one.rank, one.item.body.name, one.request.ministry, self._office(one), to_fixed_baht(one.satang)]
+            )
             if answer := answers.get(one.uid):
                 year = f"ปีงบประมาณ {style.number(answer.fiscal_year)}" if answer.fiscal_year else ""
                 letter = f"หนังสือ {answer.letter} ลงวันที่ {style.day(answer.dated)}"
                 text = joined((f"{_ANSWERS[answer.answer]} {year}", letter, answer.reason))
-                rows[-1] += [PLAN_TEXT.mask(text), baht(answer.satang)]
+                rows[-1] += [PLAN_TEXT.mask(text), to_fixed_baht(answer.satang)]
             elif answers:
                 rows[-1] += ["ยังไม่ได้รับคำตอบ", None]
         if answers:
             columns += [Column("คำตอบของกระทรวง", 30), Column("วงเงินที่รับ (บาท)", 20)]
-            total += ["", baht(sum(answers[one.uid].satang or 0 for one in listed if one.uid in answers))]
+            total += ["", to_fixed_baht(sum(answers[one.uid].satang or 0 for one in listed if one.uid in answers))]
             yield from self._as_of("คำตอบของกระทรวง")
         yield Grid(columns, rows, total)
         yield from self._unread(listed)
@@ -93,8 +98,8 @@ class Lists:
         yield Heading("คำขอตามประเด็นการพัฒนา")
         yield Grid(
             [Column("ประเด็นการพัฒนา", 60), Column("จำนวนรายการ"), _REQUESTED],
-            [[name, len(some), baht(sum(some))] for name, some in amounts.items()],
-            [_TOTAL, len(self.own), baht(self.ranked.total)],
+            [[name, len(some), to_fixed_baht(sum(some))] for name, some in amounts.items()],
+            [_TOTAL, len(self.own), to_fixed_baht(self.ranked.total)],
         )
         indicators: list[list[Value]] = [
             [name_of(owner), one.body.called, one.body.unit, target_of(one.body, content.frame.fiscal_year)]
@@ -110,27 +115,27 @@ class Lists:
     def _totals(self) -> Iterator[Block]:
         ranked, counts = self.ranked, Counter(one.request.part for one in self.ranked.rows)
         rows: list[list[Value]] = [
-            [self.words.style.number(f"ส่วนที่ {part}"), counts[part], baht(satang)]
+            [self.words.style.number(f"ส่วนที่ {part}"), counts[part], to_fixed_baht(satang)]
             for part, satang in ranked.by_part.items()
         ]
         if ranked.administration:
-            rows.append([ADMINISTRATION, len(ranked.administration), baht(ranked.administration[-1].running)])
+            rows.append([ADMINISTRATION, len(ranked.administration), to_fixed_baht(ranked.administration[-1].running)])
         yield Heading("สรุปวงเงิน")
         columns = [Column("คำขอ", 60), Column("จำนวนรายการ"), _REQUESTED]
-        yield Grid(columns, rows, [_TOTAL, len(self.own), baht(ranked.total)])
+        yield Grid(columns, rows, [_TOTAL, len(self.own), to_fixed_baht(ranked.total)])
         if self._basis is None or self._envelope is None:
             yield "ยังไม่ได้ระบุกรอบวงเงิน"
             return
         excess, provisional = ranked.total - self._envelope, " (ชั่วคราว)" * self._basis.envelope_provisional
         yield self.words.style.number(
-            f"กรอบวงเงิน{provisional} {baht(self._envelope):,} บาท "
-            f"{'คำขอเกินกรอบ' if excess > 0 else 'คงเหลือ'} {baht(abs(excess)):,} บาท "
+            f"กรอบวงเงิน{provisional} {format_fixed_baht(self._envelope)} บาท "
+            f"{'คำขอเกินกรอบ' if excess > 0 else 'คงเหลือ'} {format_fixed_baht(abs(excess))} บาท "
             f"อยู่ในกรอบ {ranked.count_within(self._envelope):,} โครงการ"
         )
         if allowed := self.facts.allowed:
-            yield self.words.style.number(
-                f"ยอดคำขอตามหลักเกณฑ์ (ชั่วคราว) ควรอยู่ระหว่าง {baht(allowed.least):,} ถึง {baht(allowed.most):,} บาท"
-            )
+            least = format_fixed_baht(allowed.least)
+            most = format_fixed_baht(allowed.most)
+            yield self.words.style.number(f"ยอดคำขอตามหลักเกณฑ์ (ชั่วคราว) ควรอยู่ระหว่าง {least} ถึง {most} บาท")
 
     def _remarks(self, row: Ranked) -> str:
         check = self.facts.checks.get(row.uid)
@@ -168,12 +173,12 @@ class Lists:
                 sums[UNSUPPORTED if result.outcome else ""] += requested - result.satang
                 reasons.append(PLAN_TEXT.mask(result.reason))
             total.update(sums)
-            amounts = (baht(sums[outcome] or None) for outcome in _OUTCOMES)
-            rows.append([row.rank, row.item.body.name, baht(row.satang), *amounts, joined(reasons)])
+            amounts = (to_fixed_baht(sums[outcome] or None) for outcome in _OUTCOMES)
+            rows.append([row.rank, row.item.body.name, to_fixed_baht(row.satang), *amounts, joined(reasons)])
         yield Heading("ผลการกลั่นกรอง")
         yield from self._as_of("ผลการกลั่นกรอง")
         columns = [_RANK, _PROJECT, _REQUESTED, *(Column(f"{name} (บาท)", 20) for name in _OUTCOMES.values())]
-        sums_row = [baht(self.ranked.total), *(baht(total[outcome]) for outcome in _OUTCOMES)]
+        sums_row = [to_fixed_baht(self.ranked.total), *(to_fixed_baht(total[outcome]) for outcome in _OUTCOMES)]
         yield Grid([*columns, Column("เหตุผล", 20)], rows, ["", _TOTAL, *sums_row, ""])
 
     def _as_of(self, subject: str) -> Iterator[str]:

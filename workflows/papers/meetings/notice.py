@@ -6,9 +6,9 @@ from collections.abc import Iterator
 
 from engine import UnitOfWork
 from workflows.calendar import day_of
-from workflows.calendar.moments import fiscal_year
 from workflows.committees.models import Meeting, Stage
 from workflows.committees.permissions import head_of, secretary_of
+from workflows.core.fiscal_years import fiscal_year
 from workflows.organization.roles import split_group
 from workflows.organization.units import get_unit
 from workflows.papers.letter_facts import number_of, signatory

@@ -55,8 +55,3 @@ class Report:
     numbered: bool = True  # false for a PDF that becomes part of a larger one
     draft: bool = False  # adds a watermark
     provisional: bool = False  # the footer says that the layout is not an official form
-
-
-def baht(satang: int | None) -> Decimal | None:
-    """Return an amount as a cell with two decimal places."""
-    return None if satang is None else Decimal(satang).scaleb(-2)

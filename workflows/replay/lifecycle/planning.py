@@ -13,6 +13,7 @@ from workflows.action_plans.screening.submission import get_submission
 from workflows.approvals import requests
 from workflows.approvals.commands import Attachment
 from workflows.content.copying import carry_over
+from workflows.core.money import MILLION_BAHT
 from workflows.evaluation.next_plan import answer_lesson, lessons_for
 from workflows.install import units_for_cycle
 from workflows.organization.bodies import Body, Outcome
@@ -28,7 +29,7 @@ from workflows.plans.steps import usual_calendar
 from workflows.replay import fy2570
 from workflows.replay.demo_action_plan import propose
 from workflows.replay.demo_data import UNIT
-from workflows.replay.invented import MILLION, said_in
+from workflows.replay.invented import said_in
 from workflows.replay.lifecycle.simulation import SECRETARY, SOURCE, YEAR, Simulation
 from workflows.replay.player import sample_pdf
 from workflows.replay.scenes import scenes_of
@@ -57,7 +58,7 @@ def action_plan(run: Simulation) -> None:
     data = said_in(f"{UNIT}-annual")
     with run.acting(ADMIN) as uow:
         units = units_for_cycle(uow.session, [UNIT], uow.now)
-        open_action_plans(uow, YEAR, units, envelopes={UNIT: data["envelope"] * MILLION})
+        open_action_plans(uow, YEAR, units, envelopes={UNIT: data["envelope"] * MILLION_BAHT})
     with run.acting() as uow:
         propose(uow, ACTION_PLAN, {key: data["proposals"][key] for key in _PROJECTS})
     run.complete("2025-11-24", "call", asks_agencies=False)

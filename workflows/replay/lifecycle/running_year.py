@@ -12,6 +12,7 @@ from workflows.budget.positions import position_of
 from workflows.budget.statements import NewLine, NewStatement, record_statement
 from workflows.budget.states import StatementKind
 from workflows.budget.years import activities_of
+from workflows.core.money import MILLION_BAHT
 from workflows.evaluation.commands import conclude, save_judgement, save_lesson
 from workflows.evaluation.figures import OVERALL
 from workflows.evaluation.scopes import Scope
@@ -22,7 +23,6 @@ from workflows.monitoring.year_end.commands import settle
 from workflows.project_changes.commands import send
 from workflows.project_changes.proposals import Edit, Request
 from workflows.replay.demo_data import UNIT
-from workflows.replay.invented import MILLION
 from workflows.replay.lifecycle.simulation import SOURCE, YEAR, Simulation
 from workflows.replay.participation import partnerships
 
@@ -62,7 +62,7 @@ def change(run: Simulation) -> None:
     with run.acting() as uow:
         activity = max(activities_of(uow.session, _year_id(uow)).values(), key=lambda one: one.requested or 0)
         project = uow.session.get_one(YearProject, activity.project_id)
-        edit = Edit(project.uid, budgets={activity.uid: (activity.requested or 0) - MILLION})
+        edit = Edit(project.uid, budgets={activity.uid: (activity.requested or 0) - MILLION_BAHT})
         send(uow, Request(_year_id(uow), [edit], "ราคากลางลดลง (สมมติ)"))
     run.complete("2027-04-20", "bureau_opinion", "approve", document_number="นร 0731/88")
     run.complete("2027-04-28", "committee_decision", "approve", document_number="2/2570")

@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import datetime as dt
 import re
+from decimal import Decimal
 from typing import Final
 
+from workflows.core.numbers import format_trimmed
 from workflows.lists.formats.docx.elements import NONE, Element
 from workflows.richtext.blocks import MAX_CELLS, MAX_COLUMNS, MAX_ROWS, Block, BlockKind
 from workflows.richtext.grid import table_of
@@ -36,6 +38,13 @@ def chart_table(chart: Element) -> Block | None:
     return Block(id=FROM_CHART, kind=BlockKind.TABLE, caption=caption, table=table_of([header, *body], header_rows=1))
 
 
+def _number_text(value: float, *, is_percent: bool, grouped: bool) -> str:
+    """Round a number as Word does, so that the error of its binary form does not show."""
+    if is_percent:
+        return format_trimmed(Decimal(f"{value * 100:.12g}"), grouped=False) + "%"
+    return format_trimmed(Decimal(f"{value:.15g}"), grouped=grouped)
+
+
 def _points(data: Element, separator: str = "") -> dict[int, str]:
     code = re.sub(r'"[^"]*"|\\.', "", next(data.within(("formatCode",)), NONE).text)
     found: dict[int, str] = {}
@@ -44,6 +53,6 @@ def _points(data: Element, separator: str = "") -> dict[int, str]:
         if "yy" in code and re.fullmatch(r"\d{5,6}", text):
             text = str(_DAY_ZERO + dt.timedelta(days=int(text)))
         elif (code or separator) and _NUMBER.fullmatch(text):
-            text = f"{float(text) * 100:.12g}%" if "%" in code else f"{float(text):{separator}.15g}"
+            text = _number_text(float(text), is_percent="%" in code, grouped=bool(separator))
         found[index] = tidy(f"{text} {found.get(index, '')}")  # categories may have several levels
     return found
