@@ -1,11 +1,11 @@
-"""The one place where the domain is plugged into the engine: calendar, people, authority, handlers, listeners."""
+"""Plugs the domain into the engine: the declarations of the areas, and the ports that have one implementation."""
 
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Collection, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from functools import partial
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Final
 
 from sqlalchemy.orm import Session
 
@@ -24,30 +24,24 @@ from engine import (
     Ports,
     TaskHandler,
 )
-from workflows.action_plans.ministries.answers import RecordAnswer
-from workflows.action_plans.ministries.objections import OBJECTION_COMMANDS
-from workflows.action_plans.process.handlers import with_action_plans
-from workflows.action_plans.rules.checks import objections, record_of
 from workflows.approvals.commands import register
-from workflows.arrivals import ArrivalKeeper, Arrivals
-from workflows.arrivals.nobodys import tell_of_vacant
+from workflows.areas.administration import AREA as ADMINISTRATION
+from workflows.areas.budget import AREA as BUDGET
+from workflows.areas.data import AREA as DATA
+from workflows.areas.deadlines import AREA as DEADLINES
+from workflows.areas.deadlines import calendar_recount
+from workflows.areas.notifications import AREA as NOTIFICATIONS
+from workflows.areas.organization import AREA as ORGANIZATION
+from workflows.areas.participation import AREA as PARTICIPATION
+from workflows.areas.plans import AREA as PLANS
+from workflows.areas.processes import AREA as PROCESSES
 from workflows.bindings.listener import action_listener
 from workflows.bindings.upgrade import adopt_running_cases
-from workflows.budget.follow_up import StartFollowUp
 from workflows.calendar import BANGKOK, DueDates, UnitCalendar, WorkingDaysBetween, seed_holidays
-from workflows.clocks import ClockKeeper, Deeds, LadderSweep, OrganizationPositions
-from workflows.configuration.registry import register_configuration
-from workflows.content.assignments.ended_plans import PartsOfEndedPlans, leave_parts_of_stopped
-from workflows.content.live.following import follow_release, refresh_draft
-from workflows.content.live.resolving import resolve_rows
-from workflows.content.projects.project_index import seal_and_index
 from workflows.content.queries import changed_by
-from workflows.content.results import ResultSource, results_from
-from workflows.content.sealing import checked_by, resolved_by
 from workflows.core.process_ids import SHIPPED
-from workflows.data.releases.listeners import on_release
-from workflows.data_requests.expiry_tasks import ExpiryTasks
-from workflows.definitions import basis_of, bundle, messages, stage_of
+from workflows.declarations import Area, Ordered, in_order
+from workflows.definitions import bundle, messages
 from workflows.deploy_rules.added_roles import added_roles
 from workflows.deploy_rules.added_steps import steps_on_one_way
 from workflows.deploy_rules.default_outcomes import default_outcomes
@@ -57,74 +51,69 @@ from workflows.deploy_rules.gate import NOT_APPROVED, definition_rules, known_of
 from workflows.deploy_rules.lost_results import lost_results
 from workflows.deploy_rules.required_steps import NEED_GROUNDS, lawful_steps, required_steps
 from workflows.deploy_rules.table_contracts import DECISION_MISTAKES
-from workflows.evaluation.chapter import result_lines
-from workflows.evaluation.next_plan import open_lessons
-from workflows.exchange.progress import SubmitProgress
-from workflows.exchange.values import SubmitValues
-from workflows.invitations.issuing import issue_links
-from workflows.monitoring.reports import periods
-from workflows.monitoring.reports.tasks import ReportTasks
-from workflows.monitoring.signals.recompute import RecomputeSignals
-from workflows.monitoring.visits.tasks import CheckTasks
-from workflows.notifications.orders import tell_of_other_end
-from workflows.notifications.proposals import ProposalNotices
-from workflows.opinions.guards import guard_rounds, guarded
-from workflows.opinions.handlers import CONSULTATION_INVERSES, ConsultationHandlers
-from workflows.opinions.owners import TasksOfEndedRounds, mark_stopped_rounds
-from workflows.organization.absences import HandedOver
 from workflows.organization.areas import areas_of
-from workflows.organization.barring import know_authors
 from workflows.organization.capacities import Directory
-from workflows.organization.following import follow_terms
 from workflows.organization.geography import NATION, areas_or_nation
-from workflows.organization.lapsing import LapsedTasks
 from workflows.organization.models import Unit
-from workflows.organization.outlasting import cut_what_outlasts
 from workflows.organization.roles import ROLES
 from workflows.organization.units import seed_units
-from workflows.organization.words import keep_words
-from workflows.paper_records import external_decisions
-from workflows.paper_records.options import COMMANDS as PAPER_COMMANDS
-from workflows.paper_records.options import expire_requests
-from workflows.papers.orders import Orders
 from workflows.plans.access.masked_variables import masked_history
-from workflows.plans.added_returns import tell_of_returns
 from workflows.plans.consultation.organization_parties import KnownParties
 from workflows.plans.consultation.parties import Parties
-from workflows.plans.editions.generated_files import examined_by, refreshed_by, written_by
-from workflows.plans.editions.printed_documents import printed_by
-from workflows.plans.endings import wind_up_stopped
-from workflows.plans.handlers import Handlers
-from workflows.plans.handover.legacy_unsealed import seal_what_was_sent
-from workflows.plans.letter_numbers import keep_letter_number
-from workflows.plans.notices.deputy_notices import tell_of_signing
+from workflows.plans.declarations import HandlerTable, PlanningArea
 from workflows.plans.paper_source import is_from_paper
-from workflows.plans.provenance import finished_at
-from workflows.plans.review.remark_answers import keep_answers
 from workflows.plans.schedule.cycles import UnitOfCycle, unit_of_cycle
 from workflows.plans.schedule.due_dates import CycleDueDates
-from workflows.plans.signing.authorship import authors_among, wrote
+from workflows.plans.signing.authorship import wrote
 from workflows.plans.signing.decision_steps import BodiesDecide
-from workflows.plans.states import FileRole
-from workflows.plans.submissions import check_submission
-from workflows.plans.tracking.progress import Progress, WorkingDays
-from workflows.plans.undo_handlers import INVERSES
-from workflows.processes import BINDINGS, CONTRACTS
-from workflows.project_changes.paper import RecordChangeDecision
+from workflows.plans.tracking.progress import WorkingDays
+from workflows.process_contracts import Contract
 from workflows.project_changes.queries import is_paper_decision
 from workflows.recounts import Recounting
-from workflows.registration.commands import RegisterPlan
-from workflows.service_accounts.commands import AddServiceAccount
 from workflows.service_accounts.policy import TENANCY, ServiceAuthority
 from workflows.shipped.commands import deploy_if_missing, upgrade_all
-from workflows.staffing.registry import STAFFING_COMMANDS
-from workflows.undo.registry import UNDO_COMMANDS
+from workflows.undo.command import UndoImport
 
 if TYPE_CHECKING:
     from engine import ProcessEngine
 
+AREAS: Final[tuple[Area, ...]] = (
+    ORGANIZATION,
+    NOTIFICATIONS,
+    PROCESSES,
+    DATA,
+    PLANS,
+    BUDGET,
+    DEADLINES,
+    PARTICIPATION,
+    ADMINISTRATION,
+)
+"""The areas that contribute something, from the lowest layer to the highest."""
+_PLANNING_AREAS: Final = tuple(area for area in AREAS if isinstance(area, PlanningArea))
+
+BINDINGS: Final = in_order(binding for area in _PLANNING_AREAS for binding in area.bindings)
+_UNBOUND: Final = in_order(contract for area in _PLANNING_AREAS for contract in area.contracts)
+CONTRACTS: Final[Mapping[str, Contract]] = {
+    contract.process_id: contract for contract in (*(binding.contract for binding in BINDINGS), *_UNBOUND)
+}
+"""The contract of each shipped process, by its ID."""
+UNDO_COMMANDS: Final = tuple(command for area in AREAS for command in area.commands if issubclass(command, UndoImport))
+_BINDINGS_ORDER: Final = 80
+"""The position among the planning listeners at which the effects of all bindings run."""
+
 # A plan may be handed in long before the bundle that takes it, a province's input long before the cluster listens.
 MESSAGES_LIVE = dt.timedelta(days=730)
+
+
+def _connect_areas() -> None:
+    for area in AREAS:
+        register(*area.commands)
+        for provider in area.provides:
+            provider.hook.connect(provider.implementation)
+
+
+# Commands and hooks belong to the process, so they also serve an engine that this module has not opened.
+_connect_areas()
 
 
 def config(outbox: Collection[str] = (), patience: dt.timedelta | None = None) -> EngineConfig:
@@ -145,14 +134,9 @@ def known_work() -> list[str]:
 
 
 def _handlers(parties: Parties) -> dict[str, TaskHandler]:
-    by_letter: dict[str, TaskHandler] = {external_decisions.WORK: external_decisions.store_decisions}
-    reports: dict[str, TaskHandler] = {periods.WORK: periods.request_reports}
-    handlers = (
-        guarded(with_action_plans(Handlers(parties).table()))
-        | ConsultationHandlers(parties, issue_links).table()
-        | by_letter
-        | reports
-    )
+    handlers: HandlerTable = {}
+    for area in _PLANNING_AREAS:
+        handlers = area.handlers(handlers, parties)
     return naming_missing_steps(handlers, CONTRACTS)
 
 
@@ -189,13 +173,9 @@ def open_engine(
     Raises:
         DatabaseUnavailable: The database does not answer, or is older and `migrate` was not given.
     """
-    from engine import ApprovedDrafts, BatchedMigrations
-
-    follow_terms(tell_of_other_end)
-    know_authors(partial(authors_among, changed_by=changed_by))
     directory = Directory()
     authority = ServiceAuthority(directory, wrote=partial(wrote, changed_by=changed_by), from_paper=_is_from_paper)
-    positions = OrganizationPositions()
+    scheduled_jobs = in_order(job for area in AREAS for job in area.scheduled_jobs(authority))
     engine = open_with(
         url,
         clock=clock,
@@ -205,29 +185,8 @@ def open_engine(
         working_days=WorkingDaysBetween(areas_of),
         identity=directory,
         authority=authority,
-        listeners=(
-            ClockKeeper(areas_of=areas_of, basis_of=basis_of, finished_at=finished_at),
-            ArrivalKeeper(),
-            ProposalNotices(),
-        ),
-        duties=(
-            LapsedTasks(authority, left=tell_of_vacant),
-            HandedOver(authority),
-            recounting(),
-            Arrivals(positions=positions, returns=tell_of_returns),
-            LadderSweep(areas_of=areas_of, positions=positions, tells_with_task=True),
-            Deeds(positions=positions),
-            ApprovedDrafts(),
-            BatchedMigrations(),
-            PartsOfEndedPlans(),
-            TasksOfEndedRounds(),
-            ExpiryTasks(),
-            StartFollowUp(),
-            ReportTasks(),
-            CheckTasks(),
-            RecomputeSignals(),
-            *duties,
-        ),
+        listeners=in_order(listener for area in AREAS for listener in area.listeners()),
+        duties=(*scheduled_jobs, *duties),
         migrate=migrate,
         outbox=outbox,
         patience=patience,
@@ -235,8 +194,8 @@ def open_engine(
     try:
         if migrate or not is_prepared(engine):
             prepare(engine)
-        seal_what_was_sent(engine)
-        cut_what_outlasts(engine, tell_of_other_end)
+        for start_up in in_order(step for area in AREAS for step in area.start_up):
+            start_up(engine)
         if deploy:
             deploy_definitions(engine)
     except BaseException:
@@ -261,21 +220,13 @@ def open_with(
     outbox: Collection[str] = (),
     patience: dt.timedelta | None = None,
 ) -> ProcessEngine:
-    """Open an engine with these parts plugged in beside what the room of plans brings, for trying a part alone."""
+    """Open an engine with the planning processes and only these other parts, so that a part can be tested alone."""
     from engine import ProcessEngine
 
-    keep_words()
-    register(*PAPER_COMMANDS, *STAFFING_COMMANDS, *UNDO_COMMANDS, RecordChangeDecision, RegisterPlan)
-    register(AddServiceAccount, SubmitProgress, SubmitValues, RecordAnswer, *OBJECTION_COMMANDS)
-    register_configuration()
-    written_by(FileRole.CONTENT, seal_and_index)
-    examined_by(FileRole.CONTENT, objections)
-    refreshed_by(FileRole.CONTENT, refresh_draft)
-    resolved_by(resolve_rows)
-    checked_by(record_of)
-    results_from(ResultSource(result_lines, open_lessons))
-    on_release(follow_release)
-    printed_by(Orders())
+    for subscribe in in_order(listener for area in AREAS for listener in area.session_listeners):
+        subscribe()
+    planning_listeners = [listener for area in _PLANNING_AREAS for listener in area.planning_listeners(working_days)]
+    planning_listeners.append(Ordered(_BINDINGS_ORDER, action_listener(BINDINGS)))
     handlers = _handlers(parties)
     ports = Ports(
         clock=clock,
@@ -285,7 +236,7 @@ def open_with(
         calendar=CycleDueDates(calendar),
         working_days=UnitCalendar(areas_or_nation),
         handlers=handlers,
-        inverses={**INVERSES, **CONSULTATION_INVERSES},
+        inverses={work: inverse for area in _PLANNING_AREAS for work, inverse in area.inverses.items()},
         rules=definition_rules(roles=roles, handlers=handlers, contracts=CONTRACTS),
         change_rules=(known_offices, added_roles, required_steps, steps_on_one_way),
         version_rules=(lost_results, exempting_answers),
@@ -297,20 +248,7 @@ def open_with(
         tenancy=TENANCY,
         mask_history=masked_history,
         messages=messages(),
-        listeners=(
-            check_submission,
-            guard_rounds,
-            keep_answers,
-            keep_letter_number,
-            wind_up_stopped,
-            leave_parts_of_stopped,
-            mark_stopped_rounds,
-            action_listener(BINDINGS),
-            Progress(working_days=working_days, stage_of=stage_of),
-            tell_of_signing,
-            expire_requests,
-            *listeners,
-        ),
+        listeners=(*in_order(planning_listeners), *listeners),
         duties=duties,
     )
     return ProcessEngine.open(
@@ -356,4 +294,4 @@ def units_for_cycle(session: Session, codes: Sequence[str], at: dt.datetime) -> 
 
 def recounting() -> Recounting:
     """Return the duty that moves open due dates after a change of the calendar."""
-    return Recounting(areas_of=areas_of, positions=OrganizationPositions())
+    return calendar_recount()

@@ -6,7 +6,7 @@ from engine import SYSTEM, Actor
 from workflows.approvals import changes
 from workflows.imports.models import StoredImport
 from workflows.imports.undo import ImportInUse
-from workflows.undo.registry import undo_command
+from workflows.undo.command import undo_command
 
 FIRST, SECOND = Actor("demo-th-system-admin"), Actor("demo-th-second-admin")
 

@@ -41,7 +41,7 @@ def command(ctx: click.Context, *, files: tuple[Path, ...], note: str, version_t
     from engine import DeploymentRejected
     from web.cli.context import opened
     from workflows.bindings.upgrade import adopt_running_cases
-    from workflows.processes import BINDINGS
+    from workflows.install import BINDINGS
     from workflows.shipped.commands import Kept, upgrade_all
     from workflows.trials.scenarios import take_over_scenarios
 

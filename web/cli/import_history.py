@@ -91,8 +91,8 @@ def _undo(engine: ProcessEngine, import_id: int, *, dry_run: bool) -> int:
     from workflows.imports.models import StoredImport
     from workflows.install import recounting
     from workflows.staffing.accounts import connect_accounts
+    from workflows.undo.command import undo_command
     from workflows.undo.holidays import UndoHolidayImport
-    from workflows.undo.registry import undo_command
 
     connect_accounts(engine, StoredAccounts(read_settings(signs=has_mail(read_settings()))))
     with engine.trying() as trial:

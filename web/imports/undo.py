@@ -27,8 +27,8 @@ from workflows.errors import DomainError
 from workflows.imports.codec import parse
 from workflows.imports.models import ImportState, StoredImport
 from workflows.imports.undo import AlreadyUndone, ImportInUse, UndoUnavailable
-from workflows.undo.command import UndoImport
-from workflows.undo.registry import UNDO_COMMANDS, undo_command
+from workflows.install import UNDO_COMMANDS
+from workflows.undo.command import UndoImport, undo_command
 
 _LABELS = {
     "added": _l("Added by the import"),

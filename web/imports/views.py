@@ -19,7 +19,7 @@ from web.imports.undo import confirmation_page, submit_undo
 from workflows.imports.errors import PreviewOutdated
 from workflows.imports.remembered import Recalled, forget
 from workflows.imports.store import require_preview
-from workflows.undo.registry import undo_command
+from workflows.undo.command import undo_command
 
 blueprint = Blueprint("imports", __name__, url_prefix="/imports")
 

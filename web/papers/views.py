@@ -22,8 +22,7 @@ from web.plans.readable import readable_content, readable_contents
 from workflows.calendar import day_of
 from workflows.content.errors import SealBroken
 from workflows.papers import orders
-from workflows.papers.annual.documents import AnnualPaper
-from workflows.papers.annual.facts import with_replies
+from workflows.papers.annual_editions import AnnualPaper
 from workflows.papers.books import Bindery, ask_for_book, book_beside, book_manuscript, kept_book
 from workflows.papers.errors import NotPrinted
 from workflows.papers.forms import MEDIA_TYPES, BookFormat, Format
@@ -100,9 +99,9 @@ def _annual(cycle: str, unit: str, file_id: int, paper: AnnualPaper) -> Response
         if source.annual is None:
             abort(404)
         edition = read.session.get_one(Edition, file.edition_id)
-        facts = with_replies(read.session, source.annual, edition, day_of(read.now))
+        annual = source.annual.with_replies(read.session, edition, day_of(read.now))
     with ONE_AT_A_TIME:
-        body, _style = source.print_annual(facts, lambda printer: printer.print(paper, suffix, project))
+        body, _style = source.print_annual(annual, lambda printer: printer.print(paper, suffix, project))
     return answer_paper(file, f"{paper.label(document.level)}.{suffix}", suffix, body)
 
 

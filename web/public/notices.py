@@ -20,6 +20,7 @@ from web.public import plain_words
 from web.public.blueprint import blueprint, full_address, shared
 from web.public.outline import outline_of
 from workflows.calendar import BANGKOK
+from workflows.content.public_editions import find_sealed
 from workflows.opinions import public as seen
 from workflows.opinions.stages import Station
 from workflows.papers.errors import NotPrinted
@@ -86,7 +87,7 @@ def _notice(read: Reading, code: str, kind: NoticeKind) -> Notice:
 def _parts(read: Reading, plan: seen.PublicPlan, *, in_full: bool) -> list[Part]:
     parts, heard = [], plan.current_round
     if in_full:
-        approved = seen.find_sealed(read.session, plan.document, plan.approved)
+        approved = find_sealed(read.session, plan.document, plan.approved)
         content = approved if plan.approved or heard is None else seen.find_draft(read.session, heard)
         topics = [one for one in outline_of(content).topics if one.hint] if content else []
         rows = [(shortened(one.name, 120), one.hint) for one in topics[:_MOST_TOPICS]]

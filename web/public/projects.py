@@ -16,6 +16,7 @@ from web.public.outline import Entry, outline_of
 from web.public.paging import paged
 from web.public.plain_words import money_words
 from web.public.support.queries import supported
+from workflows.content.public_editions import find_sealed
 from workflows.content.tree import Content
 from workflows.lists.values.areas import PROVINCE, full_name
 from workflows.opinions import public as seen
@@ -40,7 +41,7 @@ def projects(unit: str, cycle: str) -> Response:
     with reading() as read:
         whose = seen.public_unit(read.session, unit)
         plan = seen.find_plan(read.session, whose, cycle, now=read.now) or abort(404)
-        content = seen.find_sealed(read.session, plan.document, plan.approved)
+        content = find_sealed(read.session, plan.document, plan.approved)
         page = render_template(
             "public/projects.html",
             unit=whose,

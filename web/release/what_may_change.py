@@ -9,8 +9,8 @@ from web.processes.text.fixed_steps import requirement_words
 from web.release.parts import ROOT
 from workflows.core.process_ids import PROCESSES_BY_AREA
 from workflows.definitions import required_by
+from workflows.install import CONTRACTS
 from workflows.process_contracts import Contract, shipped_process
-from workflows.processes import CONTRACTS
 from workflows.translations.catalogue import SHIPPED
 
 if TYPE_CHECKING:

@@ -13,9 +13,8 @@ from sqlalchemy.orm import Session
 
 from engine import Actor, InvalidArgument, NotAuthorized
 from workflows.approvals.models import Request, RequestState
+from workflows.approvals.notices import NOTIFY_OF_REQUEST, WITHDRAW_REQUEST_NOTICES, RequestNotice, approvers
 from workflows.errors import DomainError
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.proposals import approvers, settle_proposal, tell_of_proposal
 from workflows.organization.authority import administers
 from workflows.organization.capacities import Directory
 from workflows.organization.last_administrator import administrators, take_turns
@@ -100,7 +99,7 @@ class Queue(ABC, Generic[R]):
         uow.session.add(request)
         uow.session.flush()
         if waits:
-            self._notify(uow, request, MessageKind.PROPOSAL_WAITS, self.approvers(uow.session, request, uow.now))
+            self._notify(uow, request, self.approvers(uow.session, request, uow.now))
         return request
 
     def answer(self, uow: UnitOfWork, number: int, state: RequestState, note: str = "") -> R:
@@ -122,7 +121,7 @@ class Queue(ABC, Generic[R]):
             raise RequestAnswered(request_id=number, state=request.state, by=request.answered_by)
         request.answered_by, request.answered_capacity, request.note = actor.id, actor.capacity, note
         self.settle(session, request, state, uow.now)
-        self._notify(uow, request, MessageKind.PROPOSAL_DECIDED, self.requesters(request))
+        self._notify(uow, request, self.requesters(request))
         return request
 
     def close(self, uow: UnitOfWork, number: int, state: RequestState, note: str) -> R:
@@ -135,12 +134,13 @@ class Queue(ABC, Generic[R]):
         """Give a request its final state, and withdraw the notifications that ask for an answer."""
         request.state, request.answered_at = state, now
         session.flush()
-        settle_proposal(session, self.approvers(session, request, now), about=self._key(request), now=now)
+        WITHDRAW_REQUEST_NOTICES.get()(session, self._key(request), self.approvers(session, request, now), now)
 
-    def _notify(self, uow: UnitOfWork, request: R, kind: MessageKind, people: Collection[str]) -> None:
-        state, others = str(request.state), set(people) - {uow.actor.id}
-        facts = {"result": state, "note": request.note, **self.facts(uow, request)}
-        tell_of_proposal(uow.session, kind, others, facts, about=self._key(request), what=state, now=uow.now)
+    def _notify(self, uow: UnitOfWork, request: R, people: Collection[str]) -> None:
+        state = RequestState(request.state)
+        others = set(people) - {uow.actor.id}
+        facts = {"result": str(state), "note": request.note, **self.facts(uow, request)}
+        NOTIFY_OF_REQUEST.get()(uow.session, RequestNotice(self._key(request), state, others, facts), uow.now)
 
     def _key(self, request: R) -> str:
         return f"{self.prefix}:{request.id}:"

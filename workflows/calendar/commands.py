@@ -16,6 +16,7 @@ from workflows.calendar.hours import Hours
 from workflows.calendar.models import CalendarRevision, Holiday, WorkingHours
 from workflows.calendar.reader import forget
 from workflows.calendar.seed import ANNOUNCED_UNTIL, Kind, SeedHoliday, shipped_awaited, shipped_holidays
+from workflows.core.hooks import Hook
 
 if TYPE_CHECKING:
     from sqlalchemy import CursorResult
@@ -43,12 +44,8 @@ class Change:
         return frozenset((day.date, day.area) for day in self.add if day.until is None)
 
 
-_CHECKS: Final[set[Callable[[Session, Change, str], None]]] = set()
-
-
-def check_changes_with(check: Callable[[Session, Change, str], None]) -> None:
-    """Register a permission check that gets every change with its actor. The calendar itself knows no people."""
-    _CHECKS.add(check)
+CALENDAR_GUARD: Final = Hook[Callable[[Session, Change, str], None]]("calendar guard")
+"""A permission check that gets every change with its actor. The calendar itself knows no people."""
 
 
 def seed_holidays(session: Session, now: dt.datetime) -> int:
@@ -79,8 +76,8 @@ def change_calendar(session: Session, change: Change, *, actor: str, note: str, 
         HolidayNotFound: What is to be withdrawn is not in force.
         HolidayRefused: A day off has no name, or stands in the calendar already.
     """
-    for check in _CHECKS:
-        check(session, change, actor)
+    if (guard := CALENDAR_GUARD.find()) is not None:
+        guard(session, change, actor)
     _wait_for_turn(session)
     until = change.announced_until or announced_until_now(session)
     revision = _revise(session, until, actor=actor, note=note, now=now)

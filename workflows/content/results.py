@@ -1,4 +1,4 @@
-"""Brings the previous plan's results and lessons into a draft. The evaluation package supplies both through a port."""
+"""Brings the previous plan's results and lessons into a draft. The evaluation package supplies both through a hook."""
 
 from __future__ import annotations
 
@@ -15,6 +15,7 @@ from workflows.content.kinds import Section
 from workflows.content.tree import Content, Frame, Item
 from workflows.content.values import Block, BlockKind, Run
 from workflows.content.working_copy import WorkingCopy, new_uid, uid_of, writing
+from workflows.core.hooks import Hook
 from workflows.plans.models import Document
 
 if TYPE_CHECKING:
@@ -24,23 +25,19 @@ Line: TypeAlias = tuple[BlockKind, str]
 
 
 class ResultSource(NamedTuple):
-    """The port to evaluations."""
+    """The functions that read evaluations."""
 
     lines: Callable[[Session, Document, dt.date], Sequence[Line]]  # the first is a heading that names the period
     open_lessons: Callable[[Session, str], int]
 
 
-_source: Final[list[ResultSource]] = []
-
-
-def results_from(source: ResultSource) -> None:
-    """Register the port."""
-    _source[:] = [source]
+RESULT_SOURCE: Final = Hook[ResultSource]("result source")
 
 
 def open_lessons(session: Session, plan_key: str) -> int:
     """Count the lessons that a plan has not answered."""
-    return sum(source.open_lessons(session, plan_key) for source in _source)
+    source = RESULT_SOURCE.find()
+    return source.open_lessons(session, plan_key) if source else 0
 
 
 def results_title(frame: Frame) -> str:
@@ -62,7 +59,8 @@ def refresh_results(uow: UnitOfWork, plan_key: str) -> str | None:
 
 def add_results(uow: UnitOfWork, copy: WorkingCopy) -> str | None:
     """Replace earlier lines about the same period. Return the chapter's uid, or None if there are no results."""
-    lines = [line for source in _source for line in source.lines(uow.session, copy.document, day_of(uow.now))]
+    source = RESULT_SOURCE.find()
+    lines = source.lines(uow.session, copy.document, day_of(uow.now)) if source else ()
     if not lines:
         return None
     prefix = uid_of(lines[0][1])[:-6]

@@ -9,11 +9,11 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 
 from engine import DatabaseUnavailable
+from workflows.approvals.notices import approvers
 from workflows.content.images import damage_with_images
 from workflows.files.store import FileStore
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify
-from workflows.notifications.proposals import approvers
 from workflows.organization.roles import ADMIN
 from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.states import FINAL_STATES, EditionState, FileRole

@@ -16,6 +16,7 @@ from workflows.content.models import ContentFile, ContentObject
 from workflows.content.rows import as_file, frame_of, stored_rows
 from workflows.content.tree import Frame
 from workflows.content.values import Kind
+from workflows.core.hooks import Hook
 from workflows.files.intact import Damage
 from workflows.plans.editions.documents import files_changed
 from workflows.plans.models import Document, Edition, PlanFile
@@ -28,9 +29,11 @@ LIVE_MARK: Final = '"live":{'
 """Occurs in a stored chapter only as the field of a live block, because texts escape their quotes."""
 
 Resolver = Callable[[Session, Frame, Sequence[ContentObject], dt.datetime | None], Sequence[ContentObject]]
-_resolver: Final[list[Resolver]] = []
+LIVE_BLOCK_RESOLVER: Final = Hook[Resolver]("live block resolver")
+"""Fills the live blocks of a draft. It depends on modules above this one."""
 Checker = Callable[[Session, Frame, Sequence[ContentObject]], object]
-_checker: Final[list[Checker]] = []
+ACTION_PLAN_CHECKER: Final = Hook[Checker]("action plan checker")
+"""Evaluates an action plan's decision tables for its content file."""
 _CONTENT_FILES: Final = (
     select(Document.plan_key, Edition.number, PlanFile)
     .join(Edition, Edition.document_id == Document.id)
@@ -40,16 +43,6 @@ _CONTENT_FILES: Final = (
 )
 
 
-def checked_by(checker: Checker) -> None:
-    """Register the function that evaluates an action plan's decision tables for its content file."""
-    _checker[:] = [checker]
-
-
-def resolved_by(resolver: Resolver) -> None:
-    """Register the function that fills live blocks. It depends on modules above this one."""
-    _resolver[:] = [resolver]
-
-
 def has_live_blocks(row: ContentObject) -> bool:
     """Tell whether a row is a chapter with live blocks, without parsing it."""
     return row.kind == Kind.SECTION and LIVE_MARK in row.body
@@ -57,8 +50,10 @@ def has_live_blocks(row: ContentObject) -> bool:
 
 def draft_file(session: Session, frame: Frame, rows: Sequence[ContentObject], at: dt.datetime | None = None) -> bytes:
     """Return ordered rows as sealing would keep them, now or at an earlier moment: with their live blocks filled."""
-    filled = _resolver[0](session, frame, rows, at) if any(map(has_live_blocks, rows)) else rows
-    return as_file(frame, filled, _checker[0](session, frame, rows) if is_action_key(frame.plan) else None)
+    filled = LIVE_BLOCK_RESOLVER.get()(session, frame, rows, at) if any(map(has_live_blocks, rows)) else rows
+    return as_file(
+        frame, filled, ACTION_PLAN_CHECKER.get()(session, frame, rows) if is_action_key(frame.plan) else None
+    )
 
 
 @once_per_reading

@@ -9,6 +9,7 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from workflows.approvals.notices import approvers
 from workflows.calendar import day_of
 from workflows.notifications.channels import Channel
 from workflows.notifications.delivery_log import queue_copies
@@ -17,7 +18,6 @@ from workflows.notifications.kinds import MessageKind, reaches_who_left
 from workflows.notifications.messages import Notice, notify
 from workflows.notifications.models import Delivery
 from workflows.notifications.preferences import NOWHERE, reach_of
-from workflows.notifications.proposals import approvers
 from workflows.notifications.states import DeliveryState
 from workflows.organization.roles import ADMIN
 

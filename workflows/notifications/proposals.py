@@ -11,11 +11,12 @@ from sqlalchemy.orm import Session
 
 import engine
 from engine import SYSTEM
+from workflows.approvals.models import RequestState
+from workflows.approvals.notices import RequestNotice, approvers
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify
 from workflows.notifications.models import Notification
 from workflows.notifications.muting import take_back
-from workflows.organization.capacities import holders_of_any
 from workflows.organization.roles import ADMIN
 
 SETTLED: Final = "settled"
@@ -45,11 +46,6 @@ class ProposalNotices:
 def _is_told(event: engine.events.DraftMoved) -> bool:
     """Tell whether the author hears of it: of a decision, and when it takes effect on a later day."""
     return event.kind in _DECIDED or (event.kind in {"deployed", "unchanged"} and event.actor == SYSTEM.id)
-
-
-def approvers(session: Session, now: dt.datetime) -> set[str]:
-    """Return who may approve what another administrator has proposed."""
-    return {holder.person for holder in holders_of_any(session, [ADMIN], now)}
 
 
 def tell_of_proposal(
@@ -83,6 +79,17 @@ def settle_proposal(
         _N.kind == str(kind),
     )
     take_back(session, asked, reason=SETTLED, now=now)
+
+
+def notify_of_request(session: Session, notice: RequestNotice, now: dt.datetime) -> None:
+    """Notify people that an approval request is waiting or has been answered."""
+    kind = MessageKind.PROPOSAL_WAITS if notice.state == RequestState.WAITING else MessageKind.PROPOSAL_DECIDED
+    tell_of_proposal(session, kind, notice.people, notice.facts, about=notice.key, what=str(notice.state), now=now)
+
+
+def withdraw_request_notices(session: Session, key: str, people: Collection[str], now: dt.datetime) -> None:
+    """Withdraw the notifications that ask people to answer an approval request."""
+    settle_proposal(session, people, about=key, now=now)
 
 
 def _tell(

@@ -7,6 +7,7 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
+from workflows.core.hooks import Hook
 from workflows.organization.roles import split_group
 
 SIGNERS: Final = frozenset({"governor", "cluster_head", "province_committee", "cluster_committee"})
@@ -15,12 +16,7 @@ SIGNERS: Final = frozenset({"governor", "cluster_head", "province_committee", "c
 Authors = Callable[[Session, str, Collection[str]], Mapping[str, str]]
 """Tells who of some people has written a running plan of a unit, each with its title."""
 
-_asked: Final[list[Authors]] = []
-
-
-def know_authors(authors: Authors) -> None:
-    """From now on ask this who has written plans."""
-    _asked[:] = [authors]
+PLAN_AUTHORS: Final = Hook[Authors]("plan authors")
 
 
 def signs(positions: Collection[str]) -> bool:
@@ -30,4 +26,7 @@ def signs(positions: Collection[str]) -> bool:
 
 def barred_among(session: Session, position: str, people: Collection[str]) -> Mapping[str, str]:
     """Return those of some people who could not sign everything in a position, each with what they have written."""
-    return _asked[0](session, split_group(position)[1], people) if _asked and people and signs([position]) else {}
+    find_authors = PLAN_AUTHORS.find()
+    if find_authors is None or not people or not signs([position]):
+        return {}
+    return find_authors(session, split_group(position)[1], people)

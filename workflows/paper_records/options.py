@@ -14,8 +14,6 @@ from engine import Task, TaskFilter
 from workflows.approvals.commands import Command
 from workflows.approvals.models import ApprovalRequest
 from workflows.approvals.requests import expire
-from workflows.paper_records.before_adoption import RecordEarlierWork
-from workflows.paper_records.closing_orders import RecordClosingOrder
 from workflows.paper_records.external_decisions import RecordDecisions
 from workflows.paper_records.recording import subject_of
 from workflows.paper_records.task_letters import REPLIES, RecordClusterLetter, RecordReply
@@ -27,14 +25,6 @@ from workflows.plans.paper_source import FROM_MEMBER, RECORD_LETTER, TO_CLUSTER
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-COMMANDS: Final = (
-    RecordDecisions,
-    RecordClusterLetter,
-    RecordReply,
-    RecordSignature,
-    RecordEarlierWork,
-    RecordClosingOrder,
-)
 _OF_PLANNERS: Final[dict[tuple[str, str], type[Command]]] = {
     RECORD_LETTER: RecordDecisions,
     TO_CLUSTER: RecordClusterLetter,

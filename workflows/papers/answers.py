@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Mapping
 from decimal import Decimal
 from typing import Final
 
-from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from workflows.opinions.changed_lines import Line
@@ -84,18 +83,10 @@ def sheet_of(session: Session, round_: Round, edition: int | None = None) -> She
     )
 
 
-def annexed_to(session: Session, edition: Edition) -> Sequence[Round]:
-    """Return the published rounds out of which this edition, or an earlier one, has come."""
-    came = func.coalesce(Consultation.amended_number, Consultation.edition_number) <= edition.number
-    wanted = (
-        select(Consultation)
-        .filter_by(document_id=edition.document_id)
-        .where(came, Consultation.published_at.is_not(None))
-    )
-    return [
-        Round(one, session.get_one(Document, one.document_id))
-        for one in session.scalars(wanted.order_by(Consultation.round))
-    ]
+def annex_of(session: Session, consultation: Consultation, edition: Edition) -> Sheet:
+    """Return the table as an annex of an edition's plan book."""
+    document = session.get_one(Document, consultation.document_id)
+    return sheet_of(session, Round(consultation, document), edition.number)
 
 
 def _lines(session: Session, round_: Round) -> Iterator[tuple[str, str]]:

@@ -14,7 +14,7 @@ from workflows.content.errors import SealBroken
 from workflows.files.intact import Damage
 from workflows.files.store import FileStore
 from workflows.jobs.leases import Lease
-from workflows.papers.answers import annexed_to, sheet_of
+from workflows.papers.annexes import ANSWERS_ANNEX, annexed_to
 from workflows.papers.forms import BookFormat
 from workflows.papers.manuscripts import Failed, Manuscript, manuscript_of
 from workflows.papers.models import BookPrinting, Printing, PrintState, Template
@@ -36,9 +36,8 @@ def book_beside(session: Session, file: PlanFile) -> BookPrinting | None:
     book = session.get(BookPrinting, file.id)
     if book is None or book.state != PrintState.READY:
         return book
-    published = (
-        one.consultation.published_at for one in annexed_to(session, session.get_one(Edition, file.edition_id))
-    )
+    edition = session.get_one(Edition, file.edition_id)
+    published = (consultation.published_at for consultation in annexed_to(session, edition))
     lacks_annex = any(at > book.changed_at for at in published if at)
     return None if lacks_annex or book.of_draft != _is_draft(session, file) else book
 
@@ -81,9 +80,8 @@ def book_manuscript(session: Session, file: PlanFile, *, site: str, now: dt.date
     """
     manuscript, printing = manuscript_of(session, file, site=site, now=now), session.get(Printing, file.id)
     edition = session.get_one(Edition, file.edition_id)
-    manuscript = replace(
-        manuscript, annex=[sheet_of(session, one, edition.number) for one in annexed_to(session, edition)]
-    )
+    annex = [ANSWERS_ANNEX.get()(session, consultation, edition) for consultation in annexed_to(session, edition)]
+    manuscript = replace(manuscript, annex=annex)
     if printing is None or printing.state != PrintState.READY:
         return manuscript
     own = [style_of(session, session.get_one(Template, int(printing.version)))] if printing.version.isdigit() else []

@@ -17,8 +17,7 @@ from workflows.content.rows import from_file
 from workflows.content.sealing import bytes_of
 from workflows.files.store import FileStore
 from workflows.organization.models import Unit
-from workflows.papers.annual.documents import AnnualPaper, AnnualPrinter, stored_as
-from workflows.papers.annual.facts import AnnualFacts, facts_of
+from workflows.papers.annual_editions import READ_ANNUAL_EDITION, AnnualEdition, AnnualPaper, PrintsAnnualPapers
 from workflows.papers.errors import NotPrinted
 from workflows.papers.forms import BookFiles, BookFormat, Done, Format, paper_name, printed, printed_book
 from workflows.papers.orders import CODE
@@ -43,7 +42,7 @@ class Manuscript:
     imprint: Imprint
     styles: Sequence[Style]
     annex: Sequence[Sheet] = ()  # of the book
-    annual: AnnualFacts | None = None  # of an action plan
+    annual: AnnualEdition | None = None  # of an action plan
 
     def print(self, form: Format, failed: Failed = lambda _version, _error: None) -> tuple[bytes, Style]:
         """Return a paper in the first version that does not fail, and that version.
@@ -56,12 +55,13 @@ class Manuscript:
         return in_first_of(self.styles, lambda style: printed(form, self.file, self.imprint, style), failed)
 
     def print_annual(
-        self, facts: AnnualFacts, make: Callable[[AnnualPrinter], T], failed: Failed = lambda _version, _error: None
+        self,
+        annual: AnnualEdition,
+        make: Callable[[PrintsAnnualPapers], T],
+        failed: Failed = lambda _version, _error: None,
     ) -> tuple[T, Style]:
         """Return an action plan's document in the same way."""
-        return in_first_of(
-            self.styles, lambda style: make(AnnualPrinter(self.file, self.imprint, facts, style)), failed
-        )
+        return in_first_of(self.styles, lambda style: make(annual.printer(self.imprint, style)), failed)
 
     def print_book(
         self, failed: Failed, done: Done = lambda _steps: None, *, files: FileStore | None = None
@@ -83,6 +83,11 @@ class Manuscript:
             printed_book, self.file, self.imprint, done=done, annex=self.annex, images=stored, warn=partial(failed, "")
         )
         return in_first_of(self.styles, make, failed)
+
+
+def stored_as(form: Format) -> AnnualPaper:
+    """Return the document that a sealed action plan stores in the place of a five-year form."""
+    return AnnualPaper.RANKING if form is Format.SUMMARY else AnnualPaper.BOOK
 
 
 def file_name(level: str, form: Format, *, annual: bool) -> str:
@@ -126,5 +131,5 @@ def manuscript_of(session: Session, file: PlanFile, *, site: str, now: dt.dateti
         address=code and f"{site.rstrip('/')}/check/{code}",
     )
     content = bytes_of(session, file)
-    annual = facts_of(session, document, edition, from_file(content)) if document.is_action_plan else None
+    annual = READ_ANNUAL_EDITION.get()(session, document, edition, content) if document.is_action_plan else None
     return Manuscript(content, document.level, imprint, styles_for(session, document), annual=annual)

@@ -9,7 +9,6 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from workflows.clocks import OrganizationPositions, keep_counts
 from workflows.files.kinds import KIND_OF_TYPE
 from workflows.files.names import clean_name
 from workflows.files.store import StoredFile
@@ -33,12 +32,11 @@ from workflows.plans.schedule import cycles
 from workflows.plans.schedule.cycle_permissions import ensure_served, managing
 from workflows.plans.schedule.cycles import NewCycle, get_cycle
 from workflows.plans.schedule.local_calendar import proposed_calendar
-from workflows.plans.schedule.reissues import following, moves
+from workflows.plans.schedule.reissues import DATE_REISSUED, ReissuedDate, following, moves
 from workflows.plans.signing.document_evidence import attesting_kept
 from workflows.plans.states import FINAL_STATES, CycleKind, CycleState, FileRole, Level, ObservationState, ReviewStage
 from workflows.plans.tracking.waiting_for import REVIEW
 from workflows.plans.values import as_day
-from workflows.recounts.notices import tell_reissued
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -188,17 +186,8 @@ def reissue_due(
     with managing(uow, cycle):
         for task, moment in moved:
             uow.tasks.set_due(task.task_id, moment, reason=kept.reason, order_ref=kept.order_ref)
-    # Also where the date stays: from now on it is that of the order.
-    keep_counts(session, ((task.task_id, task.distance, due) for task in following(session, cycle, step, unit)))
-    tell_reissued(
-        session,
-        {task.task_id: task.due for task, _moment in moved},
-        kept.new_due,
-        key=f"reissue:{kept.id}",
-        reason=f"{kept.reason} ({kept.order_ref})",
-        positions=OrganizationPositions(),
-        now=uow.now,
-    )
+    reissued = ReissuedDate(kept, due, following(session, cycle, step, unit), [task for task, _moment in moved])
+    DATE_REISSUED.get()(session, reissued, uow.now)
     if cycle.state == CycleState.ISSUED:
         told = {"step": step, "unit": unit or None, "old_due": kept.old_due, "new_due": kept.new_due}
         told |= {"reason": kept.reason, "order_ref": kept.order_ref}

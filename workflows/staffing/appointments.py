@@ -12,7 +12,6 @@ from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from workflows.approvals.differences import Difference, Value, text
-from workflows.notifications.orders import tell_of_order
 from workflows.organization.acting import ActingKind, make_order
 from workflows.organization.appointments import (
     appoint,
@@ -29,6 +28,7 @@ from workflows.organization.roles import role_of, split_group
 from workflows.organization.staff import people_named
 from workflows.organization.successions import succeed
 from workflows.organization.vacancies import vacant_among
+from workflows.staffing.notices import STAFF_NOTIFIER
 from workflows.staffing.people import shared_address, validate_email
 from workflows.staffing.preview import StaffingCommand, label, register_differences
 from workflows.staffing.rules import StaffingRules
@@ -247,7 +247,7 @@ class IssueActingOrder(StaffingCommand[Appointed]):
             uow.session, self.person, self.position, kind=self.acting, number=self.number, dated=self.dated,
             start=start, end=ends(self.end) if self.end else None, actor=uow.actor, now=uow.now,
         )  # fmt: skip
-        tell_of_order(uow.session, order, now=uow.now)
+        STAFF_NOTIFIER.get().order_issued(uow.session, order, now=uow.now)
         return Appointed(self.person, start)
 
 

@@ -16,7 +16,6 @@ from workflows.approvals.change_queries import approver_of
 from workflows.approvals.commands import require_valid
 from workflows.approvals.differences import Difference, text
 from workflows.calendar import day_of
-from workflows.notifications.leaving import tell_of_service
 from workflows.organization.appointments import (
     address_of,
     correct_person,
@@ -32,6 +31,7 @@ from workflows.organization.reversals import (
 from workflows.organization.shared_addresses import EMAIL_ADDRESS, others_at
 from workflows.staffing.accounts import AccountUpdates, update_accounts
 from workflows.staffing.conflicts import ChangedMeanwhile, edited_fields, ensure_as_shown
+from workflows.staffing.notices import STAFF_NOTIFIER
 from workflows.staffing.preview import Result, StaffingCommand, label, register_differences
 from workflows.staffing.rules import StaffingRules, open_holdings
 from workflows.thai import tidy
@@ -167,7 +167,7 @@ class RecordDeparture(_PersonCommand[None]):
     @override
     def apply(self, uow: UnitOfWork, /) -> None:
         leave(uow.session, self.person, at=ends(self.end), reason=self.reason, actor=uow.actor, now=uow.now)
-        tell_of_service(
+        STAFF_NOTIFIER.get().service_changed(
             uow, get_person(uow.session, self.person), approver=approver_of(uow.session), reason=self.reason
         )
 
@@ -217,5 +217,7 @@ class UndoDeparture(_PersonCommand[Sequence[str]]):
     @override
     def apply(self, uow: UnitOfWork, /) -> Sequence[str]:
         occupied = take_back_leave(uow.session, self.person, actor=uow.actor, now=uow.now)
-        tell_of_service(uow, get_person(uow.session, self.person), approver=approver_of(uow.session))
+        STAFF_NOTIFIER.get().service_changed(
+            uow, get_person(uow.session, self.person), approver=approver_of(uow.session)
+        )
         return occupied

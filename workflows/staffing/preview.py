@@ -14,13 +14,13 @@ from typing_extensions import override
 from workflows.approvals.commands import ChangeCommand
 from workflows.approvals.differences import Difference, Value, dry_run, text
 from workflows.calendar import day_of
-from workflows.notifications.orders import tell_of_other_end
 from workflows.organization.acting import signing_kind
 from workflows.organization.days import last_day
 from workflows.organization.following import update_dependent_terms
 from workflows.organization.last_administrator import check_administrator_remains
 from workflows.organization.models import Absence, ActingOrder, Holding, Person, Unit
 from workflows.organization.roles import split_group
+from workflows.staffing.notices import STAFF_NOTIFIER
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -72,7 +72,7 @@ def register_differences(uow: UnitOfWork, apply: Callable[[UnitOfWork], object])
         event.listen(session, "before_flush", collect)
         try:
             apply(uow)
-            update_dependent_terms(session, tell_of_other_end)
+            update_dependent_terms(session, STAFF_NOTIFIER.get().acting_end_moved)
             check_administrator_remains(session)
         finally:
             event.remove(session, "before_flush", collect)

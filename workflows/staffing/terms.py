@@ -14,8 +14,6 @@ from typing_extensions import override
 
 from workflows.approvals.change_queries import approver_of
 from workflows.calendar import day_of
-from workflows.notifications.leaving import tell_of_dismissal
-from workflows.notifications.orders import tell_of_end
 from workflows.organization.acting import withdraw_order
 from workflows.organization.appointments import (
     end_holding,
@@ -40,6 +38,7 @@ from workflows.organization.successions import move
 from workflows.organization.units import get_unit
 from workflows.staffing.appointments import Appointed
 from workflows.staffing.conflicts import ChangedMeanwhile, edited_fields
+from workflows.staffing.notices import STAFF_NOTIFIER
 from workflows.staffing.preview import Result, StaffingCommand
 from workflows.staffing.rules import StaffingRules, open_holdings
 
@@ -95,10 +94,10 @@ class EndTerm(StaffingCommand[bool]):
         end = max(row.valid_from, uow.now)
         if isinstance(row, Holding):
             end_holding(uow.session, row.id, end=end, reason=self.reason, actor=uow.actor, now=uow.now)
-            tell_of_dismissal(uow, row, approver=approver_of(uow.session))
+            STAFF_NOTIFIER.get().dismissed(uow, row, approver=approver_of(uow.session))
         else:
             withdraw_order(uow.session, row.id, end=end, reason=self.reason, actor=uow.actor, now=uow.now)
-            tell_of_end(uow.session, row, by=uow.actor.id, now=uow.now)
+            STAFF_NOTIFIER.get().acting_ended(uow.session, row, by=uow.actor.id, now=uow.now)
         return end == uow.now
 
 
@@ -278,7 +277,7 @@ class UndoAppointment(HoldingCommand[EarlierPositions]):
             uow.session, row.id, reason=self.reason, actor=uow.actor, now=uow.now
         )
         if not was_over:
-            tell_of_dismissal(uow, row, approver=approver_of(uow.session))
+            STAFF_NOTIFIER.get().dismissed(uow, row, approver=approver_of(uow.session))
         return EarlierPositions([one.position for one in restored], [one.position for one in occupied])
 
 

@@ -7,9 +7,10 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, ClassVar, TypeVar
 
+from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from workflows.approvals.commands import ChangeCommand
+from workflows.approvals.commands import REGISTERED, ChangeCommand
 from workflows.approvals.differences import Value
 from workflows.imports.codec import build, parse
 from workflows.imports.models import ImportKind, ImportState, StoredImport
@@ -58,6 +59,10 @@ class UndoImport(ChangeCommand[None]):
     def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
         """Restore what the import changed, and write that to the target's history."""
 
+    def target_key(self, _session: Session, stored: StoredImport, /) -> str:
+        """Return the key of what the file was imported into, as an operator names it."""
+        return stored.scope
+
     @override
     def check(self, uow: UnitOfWork, /) -> None:
         stored = self.stored(uow)
@@ -93,6 +98,14 @@ class UndoImport(ChangeCommand[None]):
         if stored is None or stored.kind not in self.imports:
             raise UndoUnavailable
         return stored
+
+
+def undo_command(stored: StoredImport, *, operator: str = "") -> UndoImport:
+    """Return the command for an import of any kind."""
+    for command in REGISTERED.values():
+        if issubclass(command, UndoImport) and stored.kind in command.imports:
+            return command(stored.id, stored.name, operator)
+    raise LookupError(f"Expected an area to declare an undo command for {stored.kind!r}, but none does.")
 
 
 def require_undoable(stored: StoredImport) -> None:

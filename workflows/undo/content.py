@@ -20,7 +20,7 @@ from workflows.content.log import Entry, Log, does
 from workflows.content.models import ContentChange, ContentComment, Offer
 from workflows.content.offers.queries import State as OfferState
 from workflows.content.ownership.assigned_parts import assigned_parts
-from workflows.content.rows import item_in
+from workflows.content.rows import frame_of, item_in
 from workflows.content.values import Kind
 from workflows.content.working_copy import Act, WorkingCopy, writable_share, writing_parts
 from workflows.imports.codec import dump
@@ -34,7 +34,6 @@ from workflows.imports.undo import (
 from workflows.plans.models import Consultation, Document, Edition, Effect, OpinionGroup
 from workflows.plans.states import EditionState
 from workflows.undo.command import UndoImport, label, record_of
-from workflows.undo.listing import target_of
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -60,15 +59,19 @@ class UndoContentImport(UndoImport):
     imports: ClassVar[tuple[ImportKind, ...]] = (ImportKind.CONTENT, ImportKind.TEXT)
 
     @override
+    def target_key(self, session: Session, stored: StoredImport, /) -> str:
+        return frame_of(session, session.get_one(Document, int(stored.scope))).plan
+
+    @override
     def authorize(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
-        share = writable_share(uow, target_of(uow.session, stored), holds=True)[1]
+        share = writable_share(uow, self.target_key(uow.session, stored), holds=True)[1]
         if share is not None and stored.person_id != uow.actor.id:
             raise NotAuthorized("Expected the person who imported the file, or a drafter.", act="write_content")
 
     @override
     def dependencies(self, uow: UnitOfWork, stored: StoredImport, /) -> Iterator[Dependency]:
         entries = _entries(uow, stored)
-        document, share = writable_share(uow, target_of(uow.session, stored))
+        document, share = writable_share(uow, self.target_key(uow.session, stored))
         number = uow.session.get_one(ContentChange, entries[0].id).edition
         if (
             uow.session.scalar(select(Edition.state).filter_by(document_id=document.id, number=number))
@@ -131,7 +134,7 @@ class UndoContentImport(UndoImport):
             for uid, field in uow.session.execute(by_hand.where(ContentChange.id.in_(last)))
             if uid not in added
         }
-        with writing_parts(uow, target_of(uow.session, stored)) as copy:
+        with writing_parts(uow, self.target_key(uow.session, stored)) as copy:
             for is_typed in (False, True):
                 copy.by_list = not is_typed
                 own = [one for one in entries if ((one.uid, one.field) in typed) is is_typed]

@@ -8,10 +8,8 @@ from typing import NamedTuple
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.content.rows import frame_of
-from workflows.imports.models import ImportKind, StoredImport
-from workflows.opinions.rounds import round_of
-from workflows.plans.models import Document
+from workflows.imports.models import StoredImport
+from workflows.undo.command import undo_command
 
 
 class AppliedImport(NamedTuple):
@@ -30,7 +28,8 @@ def applied_imports(session: Session, *, limit: int) -> list[AppliedImport]:
     """Return the newest imports."""
     query = select(StoredImport).where(StoredImport.applied_at.is_not(None)).order_by(StoredImport.id.desc())
     found = session.scalars(query.limit(limit)).all()
-    targets = {key: target_of(session, one) for key, one in {(one.kind, one.scope): one for one in found}.items()}
+    by_target = {(stored.kind, stored.scope): stored for stored in found}
+    targets = {key: undo_command(stored).target_key(session, stored) for key, stored in by_target.items()}
     return [
         AppliedImport(
             one.id,
@@ -43,10 +42,3 @@ def applied_imports(session: Session, *, limit: int) -> list[AppliedImport]:
         )
         for one in found
     ]
-
-
-def target_of(session: Session, stored: StoredImport) -> str:
-    """Return the key of what a file was imported into."""
-    if stored.kind in (ImportKind.CONTENT, ImportKind.TEXT, ImportKind.SCREENING):
-        return frame_of(session, session.get_one(Document, int(stored.scope))).plan
-    return round_of(session, int(stored.scope)).key if stored.kind == ImportKind.OPINIONS else stored.scope

@@ -6,6 +6,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, ClassVar
 
+from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from workflows.approvals.differences import Difference, text
@@ -30,6 +31,10 @@ class UndoOpinionImport(UndoImport):
 
     kind: ClassVar[str] = "undo_opinion_import"
     imports: ClassVar[tuple[ImportKind, ...]] = (ImportKind.OPINIONS,)
+
+    @override
+    def target_key(self, session: Session, stored: StoredImport, /) -> str:
+        return round_of(session, int(stored.scope)).key
 
     @override
     def authorize(self, uow: UnitOfWork, stored: StoredImport, /) -> None:

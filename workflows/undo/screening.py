@@ -6,6 +6,7 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, ClassVar, NamedTuple
 
+from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from workflows.action_plans.screening.commands import lock_for_screening, record_results
@@ -13,6 +14,7 @@ from workflows.action_plans.screening.imports import THAI_OUTCOMES, ScreeningRec
 from workflows.action_plans.screening.results import NO_RESULT, Result, results_in
 from workflows.action_plans.screening.submission import get_submission
 from workflows.approvals.differences import Difference, Value, text
+from workflows.content.rows import frame_of
 from workflows.core.money import format_fixed_baht
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.undo import UNDO_REASON, Dependency, NothingToUndo, Use
@@ -37,6 +39,10 @@ class UndoScreeningImport(UndoImport):
 
     kind: ClassVar[str] = "undo_screening_import"
     imports: ClassVar[tuple[ImportKind, ...]] = (ImportKind.SCREENING,)
+
+    @override
+    def target_key(self, session: Session, stored: StoredImport, /) -> str:
+        return frame_of(session, session.get_one(Document, int(stored.scope))).plan
 
     @override
     def authorize(self, uow: UnitOfWork, stored: StoredImport, /) -> None:

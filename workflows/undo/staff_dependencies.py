@@ -3,15 +3,14 @@
 from __future__ import annotations
 
 import datetime as dt
-import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import ColumnElement, func, literal, select
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Base, TaskFilter, TaskState
-from workflows.content.models import ContentObject
+from workflows.core.hooks import Hook
 from workflows.imports.models import StoredImport
 from workflows.imports.undo import (
     Dependency,
@@ -20,9 +19,7 @@ from workflows.imports.undo import (
     WrittenRow,
 )
 from workflows.organization.absences import tasks_of
-from workflows.organization.geography import clusters
 from workflows.organization.models import Absence, ActingOrder, Holding, Person, Position, Unit
-from workflows.plans.models import Document
 from workflows.staffing.accounts import account_users
 from workflows.staffing.preview import Row, Term
 from workflows.undo.staff_record import digest
@@ -30,6 +27,8 @@ from workflows.undo.staff_record import digest
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
+OFFICES_IN_PLANS: Final = Hook[Callable[[Session, str], Iterable[str]]]("offices in plans")
+"""Takes a province, and returns the codes of the units that its plans and the plans of clusters name."""
 _LOGS: Final = ("bpm_history", "content_change", "opinion_act", "clock_event")
 
 
@@ -130,7 +129,4 @@ def used_offices(uow: UnitOfWork, province: str, offices: set[str]) -> Iterator[
     positions = {one.code: one.unit for one in uow.session.scalars(select(Position).where(Position.unit.in_(offices)))}
     for task in uow.tasks.find(TaskFilter(candidate_groups=list(positions))):
         yield from ((Use.HAS_TASKS, positions[one]) for one in task.candidate_groups if one in positions)
-    plans = select(Document.id).where(Document.unit.in_([province, *clusters()]))
-    naming = ContentObject.document_id.in_(plans), ContentObject.body.contains(f'"unit":"{province}-')
-    for body in uow.session.scalars(select(ContentObject.body).where(*naming)):
-        yield from ((Use.LINKED, code) for code in re.findall(r'"unit":"([\w-]+)"', body) if code in offices)
+    yield from ((Use.LINKED, code) for code in OFFICES_IN_PLANS.get()(uow.session, province) if code in offices)

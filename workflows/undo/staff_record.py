@@ -18,12 +18,12 @@ from workflows.imports.undo import (
     StaffRecord,
     WrittenRow,
 )
-from workflows.notifications.orders import tell_of_other_end
 from workflows.organization.following import update_dependent_terms
 from workflows.organization.models import Absence, ActingOrder, Holding, Person, Unit
 from workflows.organization.undone_imports import undone_people
 from workflows.running_command import running_request
 from workflows.staffing.accounts import account_users
+from workflows.staffing.notices import STAFF_NOTIFIER
 from workflows.staffing.preview import Row
 
 if TYPE_CHECKING:
@@ -60,7 +60,7 @@ def recording_staff(uow: UnitOfWork, stored: StoredImport) -> Iterator[None]:
     event.listen(session, "before_flush", collect)
     try:
         yield
-        update_dependent_terms(session, tell_of_other_end)
+        update_dependent_terms(session, STAFF_NOTIFIER.get().acting_end_moved)
     finally:
         event.remove(session, "before_flush", collect)
     rows = [WrittenRow(row.__tablename__, _key(row), old, digest(row, old)) for row, old in (changed | added).items()]

@@ -15,9 +15,9 @@ from workflows.bindings.missing_steps import missing_step_in
 from workflows.core.process_ids import ORDER
 from workflows.definitions import bundle
 from workflows.deploy_rules.declared_steps import DeclaredSteps, step_name
+from workflows.install import CONTRACTS
 from workflows.plans.states import CycleKind
 from workflows.process_contracts import shipped_process
-from workflows.processes import CONTRACTS
 
 RELEASES = Path(__file__).parents[2] / "fixtures" / "releases"
 RELEASED = sorted(file for file in RELEASES.glob("*/files/*/*.bpmn") if file.stem in ORDER)

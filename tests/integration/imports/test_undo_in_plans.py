@@ -27,12 +27,12 @@ from workflows.imports.models import ImportKind
 from workflows.imports.reading import read_table
 from workflows.imports.store import Parsed, add_import
 from workflows.imports.undo import AlreadyUndone, ImportInUse, NothingToUndo
+from workflows.install import UNDO_COMMANDS
 from workflows.lists.formats.docx.passages import Passage, Piece, Shape, Text
 from workflows.lists.formats.format_detection import open_file
 from workflows.opinions.importing import imports_of, take_back
 from workflows.opinions.releasing import release_as_proposed
 from workflows.plans.models import Edition, Opinion, OpinionGroup
-from workflows.undo.registry import UNDO_COMMANDS
 
 POND, INCOME, HEADINGS = "ขุดสระเก็บน้ำ", "รายได้เฉลี่ย", ("ชื่อโครงการ", "ปี 2571 (บาท)")
 

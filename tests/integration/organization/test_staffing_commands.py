@@ -23,6 +23,7 @@ from workflows.approvals.commands import command_of
 from workflows.approvals.differences import Value, read_differences, text
 from workflows.approvals.lifecycle import RequestOutdated, as_requester
 from workflows.approvals.models import ChangeRequest
+from workflows.areas.organization import STAFFING_COMMANDS
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.store import Parsed, add_import
 from workflows.lists.staff import read_staff
@@ -37,7 +38,6 @@ from workflows.staffing.accounts import connect_accounts
 from workflows.staffing.appointments import AddMember, AppointPerson, Candidate, IssueActingOrder, NameSuccessor
 from workflows.staffing.people import CorrectPerson, EndLastDay, RecordDeparture, UndoDeparture
 from workflows.staffing.preview import label
-from workflows.staffing.registry import STAFFING_COMMANDS
 from workflows.staffing.terms import CloseOffice, CorrectTerm, EndTerm, TransferPerson, UndoAppointment, UndoEnd
 
 FIRST, SECOND = Actor("demo-th-system-admin"), Actor("demo-th-second-admin")

@@ -10,8 +10,8 @@ from workflows.core.process_ids import SHIPPED
 from workflows.definitions import bundle
 from workflows.deploy_rules.conditions import holds
 from workflows.deploy_rules.declared_steps import DeclaredSteps
+from workflows.install import CONTRACTS
 from workflows.process_contracts import ACTION, shipped_process
-from workflows.processes import CONTRACTS
 from workflows.step_edits import NewStep, insert_step
 
 FILE = "project-change.bpmn"

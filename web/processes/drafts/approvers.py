@@ -10,7 +10,7 @@ from flask_login import current_user
 from engine import Draft, DraftChanged, DraftState, InvalidArgument, UnitOfWork
 from web.core.composition import Reading, composition, directory, reading
 from web.processes.blueprint import blueprint
-from workflows.notifications.proposals import approvers
+from workflows.approvals.notices import approvers
 from workflows.organization.geography import NATION
 from workflows.organization.last_administrator import can_sign_in
 

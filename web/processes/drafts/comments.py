@@ -20,8 +20,9 @@ from web.processes.drafts.parts import by_itself
 from web.processes.models import DraftComment
 from web.processes.text.diagrams import steps_by_file
 from web.task_forms.values import clean_text
+from workflows.approvals.notices import approvers
 from workflows.notifications.kinds import MessageKind
-from workflows.notifications.proposals import approvers, settle_proposal, tell_of_proposal
+from workflows.notifications.proposals import settle_proposal, tell_of_proposal
 from workflows.organization.roles import ADMINISTRATOR
 
 MOST_COMMENTS: Final = 200

@@ -11,8 +11,8 @@ from web.core.composition import Reading
 from web.text.names import translated
 from web.text.template_texts import language
 from workflows.deploy_rules.required_steps import laws_of
+from workflows.install import CONTRACTS
 from workflows.process_contracts import Action, Contract, NotFollowedBy, Reason, Required, Requirement
-from workflows.processes import CONTRACTS
 
 if TYPE_CHECKING:
     from engine import Process

@@ -28,11 +28,11 @@ from web.text.labels import PROCESS_MESSAGES, cycle_date_words
 from web.text.ladders import role_words
 from web.text.names import translated
 from workflows.calendar_steps import CALENDAR_NAMES
+from workflows.install import CONTRACTS
 from workflows.organization.doers import OFFICE, role_at_level
 from workflows.organization.roles import UnitKind, find_role
 from workflows.plans.schedule.cycle_dates import CYCLE_DUE, read_cycle_date
 from workflows.process_contracts import ACTION
-from workflows.processes import CONTRACTS
 
 _FACTS: Final[tuple[tuple[str, LazyString], ...]] = (
     (r"name", _l("the name")),

@@ -8,16 +8,14 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
+from workflows.core.hooks import Hook
+
 Listener = Callable[[Session, str, dt.datetime], None]
-_LISTENERS: Final[set[Listener]] = set()
-
-
-def on_release(listener: Listener) -> None:
-    """Register a function that gets the catalogue whose public data changed."""
-    _LISTENERS.add(listener)
+RELEASE_LISTENER: Final = Hook[Listener]("release listener")
+"""Gets the catalogue whose public data changed."""
 
 
 def notify(session: Session, catalogue: str, now: dt.datetime) -> None:
-    """Call the registered functions."""
-    for listener in _LISTENERS:
+    """Call the listener, if there is one."""
+    if (listener := RELEASE_LISTENER.find()) is not None:
         listener(session, catalogue, now)

@@ -17,8 +17,7 @@ from workflows.data.subscriptions.models import SubscribedTable, Subscription, T
 from workflows.data.subscriptions.queries import possible_owners, tables_of
 from workflows.imports.models import ImportKind, ImportState, StoredImport
 from workflows.imports.store import add_import
-from workflows.notifications.kinds import MessageKind
-from workflows.notifications.messages import Notice, notify, overtake
+from workflows.imports.subscription_notices import SUBSCRIPTION_NOTIFIER
 from workflows.organization.scope import planner_of
 
 RETRY_DELAYS: Final = (dt.timedelta(hours=1), dt.timedelta(hours=6))
@@ -99,7 +98,7 @@ def close_preview(uow: UnitOfWork, table: SubscribedTable, state: TableState) ->
 
 def dismiss_notice(uow: UnitOfWork, subscription: Subscription) -> None:
     """Mark the owner's latest notification as read."""
-    overtake(uow.session, [(subscription.owner_id, _notice_key(subscription))], now=uow.now)
+    SUBSCRIPTION_NOTIFIER.get().dismiss(uow, subscription.owner_id, _notice_key(subscription))
 
 
 def _new_table(uow: UnitOfWork, subscription: Subscription, fetched: FetchedTable) -> SubscribedTable:
@@ -125,5 +124,4 @@ def _notify(uow: UnitOfWork, subscription: Subscription, *, failed: bool) -> Non
     facts = {"subscription": subscription.id, "name": subscription.title, "failed": failed}
     facts |= {"group": planner_of(subscription.catalogue), "as": "concerned"}
     people = [subscription.owner_id] if subscription.owner_id in office else office
-    notices = [Notice(person_id=one, kind=MessageKind.DATA_SUBSCRIPTION, key=key, facts=facts) for one in people]
-    notify(uow.session, notices, now=uow.now)
+    SUBSCRIPTION_NOTIFIER.get().send(uow, people, key, facts)

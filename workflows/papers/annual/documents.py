@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
+import datetime as dt
 from collections.abc import Sequence
-from dataclasses import replace
-from enum import StrEnum
+from dataclasses import dataclass, replace
+
+from sqlalchemy.orm import Session
 
 from workflows.content.rows import from_file
 from workflows.papers.annual.briefs import briefs_as_grid, briefs_of
-from workflows.papers.annual.facts import AnnualFacts
+from workflows.papers.annual.facts import AnnualFacts, facts_of, with_replies
 from workflows.papers.annual.lists import Lists
-from workflows.papers.forms import Format, footer_of
+from workflows.papers.annual_editions import AnnualPaper
+from workflows.papers.forms import footer_of
 from workflows.papers.passages import Appendix, Book, Passage, heading
 from workflows.papers.pdf import as_pdf, as_pdf_book
 from workflows.papers.reports.layout import PROVISIONAL, passages_of
@@ -21,31 +24,7 @@ from workflows.papers.style import MoneyUnit, Style
 from workflows.papers.word import as_word
 from workflows.papers.word_book import as_word_book
 from workflows.papers.wording import Wording
-from workflows.plans.states import Level
-
-
-class AnnualPaper(StrEnum):
-    """The documents, each of which exists in every format."""
-
-    BOOK = "annual-book"
-    RANKING = "ranking"
-    MINISTRIES = "ministries"
-    BRIEFS = "briefs"
-
-    def label(self, level: str) -> str:
-        """Return its Thai title."""
-        letter = "กจ" if level == Level.CLUSTER else "จ"
-        return {
-            AnnualPaper.BOOK: "แผนปฏิบัติราชการประจำปี",
-            AnnualPaper.RANKING: "บัญชีลำดับความสำคัญของโครงการ",
-            AnnualPaper.MINISTRIES: f"บัญชีคำขอถึงกระทรวง ({letter}.3)",
-            AnnualPaper.BRIEFS: f"โครงการแบบย่อ ({letter}.1-1)",
-        }[self]
-
-
-def stored_as(form: Format) -> AnnualPaper:
-    """Return the document that a sealed action plan stores in the place of a five-year form."""
-    return AnnualPaper.RANKING if form is Format.SUMMARY else AnnualPaper.BOOK
+from workflows.plans.models import Document, Edition
 
 
 class AnnualPrinter:
@@ -110,3 +89,24 @@ class AnnualPrinter:
         # Word takes its page numbers from a PDF. The briefs come last, so that PDF can leave them out.
         short = replace(book, appendices=[replace(one, sheets=[]) for one in book.appendices])
         return as_word_book(book, style, as_pdf_book(short, style, self._file)[1])
+
+
+@dataclass(frozen=True, slots=True)
+class PrintableEdition:
+    """The content file of an action plan's edition, and the facts that its documents add."""
+
+    file: bytes
+    facts: AnnualFacts
+
+    def printer(self, imprint: Imprint, style: Style) -> AnnualPrinter:
+        """Return the printer for a template version."""
+        return AnnualPrinter(self.file, imprint, self.facts, style)
+
+    def with_replies(self, session: Session, edition: Edition, today: dt.date) -> PrintableEdition:
+        """Return a copy that includes the screening results and the ministries' answers."""
+        return replace(self, facts=with_replies(session, self.facts, edition, today))
+
+
+def read_edition(session: Session, document: Document, edition: Edition, file: bytes) -> PrintableEdition:
+    """Read everything that the documents of an edition need, so that printing needs no transaction."""
+    return PrintableEdition(file, facts_of(session, document, edition, from_file(file)))

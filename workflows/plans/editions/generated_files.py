@@ -3,16 +3,17 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Final
 
 from sqlalchemy.orm import Session
 
+from workflows.core.hooks import Hook
 from workflows.errors import DomainError
 from workflows.plans.editions.required_files import SendingStep
 from workflows.plans.errors import NotUploaded
 from workflows.plans.models import PlanFile
-from workflows.plans.states import WRITTEN, FileRole
+from workflows.plans.states import WRITTEN
 
 Writer = Callable[[Session, PlanFile], None]
 """Keeps the bytes of a draft's file for good, and lets the file name them."""
@@ -23,45 +24,35 @@ Examiner = Callable[[Session, PlanFile, SendingStep], Iterable[DomainError]]
 Refresher = Callable[[Session, PlanFile, dt.datetime], None]
 """Updates the hash of a file that a new draft copied from a sealed edition."""
 
-_REFRESHERS: Final[dict[str, Refresher]] = {}
-_WRITERS: Final[dict[str, Writer]] = {}
-_EXAMINERS: Final[dict[str, Examiner]] = {}
-
-
-def written_by(role: FileRole, writer: Writer) -> None:
-    """Say who writes the files of a role."""
-    _WRITERS[role] = writer
-
-
-def examined_by(role: FileRole, examiner: Examiner) -> None:
-    """Say who looks into the files of a role before they go on or are decided on."""
-    _EXAMINERS[role] = examiner
-
-
-def refreshed_by(role: FileRole, refresher: Refresher) -> None:
-    """Register the function that updates copied files of a role."""
-    _REFRESHERS[role] = refresher
+FILE_WRITERS: Final = Hook[Mapping[str, Writer]]("file writers")
+"""The function that writes the files of each role."""
+FILE_EXAMINERS: Final = Hook[Mapping[str, Examiner]]("file examiners")
+"""The function that examines the files of each role before they are sent on or decided on."""
+FILE_REFRESHERS: Final = Hook[Mapping[str, Refresher]]("file refreshers")
+"""The function that updates the copied files of each role."""
 
 
 def refresh_copies(session: Session, files: Iterable[PlanFile], now: dt.datetime) -> None:
     """Update the generated files of a new draft, whose data may have changed since the last edition."""
+    refreshers = FILE_REFRESHERS.find() or {}
     for file in files:
-        if file.role in _REFRESHERS:
-            _REFRESHERS[file.role](session, file, now)
+        if file.role in refreshers:
+            refreshers[file.role](session, file, now)
 
 
 def objections_to(session: Session, files: Iterable[PlanFile], step: SendingStep) -> Iterator[DomainError]:
     """Yield for what the written ones among the files of an edition do not pass a step."""
+    examiners = FILE_EXAMINERS.find() or {}
     for file in files:
-        if file.role in _EXAMINERS:
-            yield from _EXAMINERS[file.role](session, file, step)
+        if file.role in examiners:
+            yield from examiners[file.role](session, file, step)
 
 
 def write_out(session: Session, files: Iterable[PlanFile]) -> None:
     """Let those among the files of a draft be written that were not uploaded."""
     for file in files:
         if file.role in WRITTEN:
-            _WRITERS[file.role](session, file)
+            FILE_WRITERS.get()[file.role](session, file)
 
 
 def ensure_uploaded(role: str) -> None:

@@ -8,6 +8,7 @@ from typing import Final, Protocol
 
 from sqlalchemy.orm import Session
 
+from workflows.core.hooks import Hook
 from workflows.plans.models import PlanFile
 from workflows.plans.states import FileRole
 from workflows.read_cache import once_per_reading
@@ -36,29 +37,24 @@ class Printer(Protocol):
         ...
 
 
-_PRINTERS: Final[dict[str, Printer]] = {}
-
-
-def printed_by(printer: Printer) -> None:
-    """Say who prints content."""
-    _PRINTERS[FileRole.CONTENT] = printer
+CONTENT_PRINTER: Final = Hook[Printer]("content printer")
 
 
 def order_papers(session: Session, files: Iterable[PlanFile], now: dt.datetime) -> None:
     """Let the papers of an edition with these files be made; one without content has none."""
     for file in _printed(files):
-        _PRINTERS[file.role].order(session, file, now)
+        CONTENT_PRINTER.get().order(session, file, now)
 
 
 def ensure_printed(session: Session, files: Iterable[PlanFile]) -> None:
     """Refuse a decision on an edition whose papers are still to come."""
     for file in _printed(files):
-        _PRINTERS[file.role].ensure_ready(session, file)
+        CONTENT_PRINTER.get().ensure_ready(session, file)
 
 
 def printed_from(session: Session, files: Iterable[PlanFile]) -> list[Mapping[str, object]]:
     """Return the papers of an edition as the audit trail names them."""
-    return [paper for file in _printed(files) for paper in _PRINTERS[file.role].listed(session, file)]
+    return [paper for file in _printed(files) for paper in CONTENT_PRINTER.get().listed(session, file)]
 
 
 def stand_ins(session: Session, files: Iterable[PlanFile]) -> StandIns:
@@ -69,7 +65,7 @@ def stand_ins(session: Session, files: Iterable[PlanFile]) -> StandIns:
 
 @once_per_reading
 def _stand_ins(session: Session, *files: PlanFile) -> StandIns:
-    return _PRINTERS[FileRole.CONTENT].stand_for(session, files)
+    return CONTENT_PRINTER.get().stand_for(session, files)
 
 
 def roles_among(files: Iterable[PlanFile], also: StandIns) -> set[str]:
@@ -78,4 +74,6 @@ def roles_among(files: Iterable[PlanFile], also: StandIns) -> set[str]:
 
 
 def _printed(files: Iterable[PlanFile]) -> list[PlanFile]:
-    return [file for file in files if file.role in _PRINTERS]
+    if CONTENT_PRINTER.find() is None:
+        return []
+    return [file for file in files if file.role == FileRole.CONTENT]

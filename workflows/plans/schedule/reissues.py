@@ -3,17 +3,19 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Collection, Sequence
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass, replace
+from typing import Final
 
 from sqlalchemy import Select, or_, select
 from sqlalchemy.orm import Session
 
 from workflows.calendar import Period, due_of, end_of, read_calendar
 from workflows.calendar_steps import CALENDAR_NAMES
+from workflows.core.hooks import Hook
 from workflows.organization.areas import areas_of
 from workflows.plans.errors import CalendarRefused
-from workflows.plans.models import Cycle, CycleDue, CycleUnit, Document, Step
+from workflows.plans.models import Cycle, CycleDue, CycleReissue, CycleUnit, Document, Step
 from workflows.plans.schedule.cycle_dates import CYCLE_DUE, read_cycle_date
 from workflows.plans.schedule.cycles import due_row
 from workflows.plans.states import CycleState, StepState
@@ -51,6 +53,20 @@ class Preview:
     stay_closed: tuple[str, ...]  # titles of the plans whose collection is over: no date opens it again
     overtaken: tuple[tuple[str, dt.datetime], ...]  # later steps that would be due before it: name and date
     undercut: tuple[tuple[str, dt.datetime], ...]  # earlier steps that would be due after it
+
+
+@dataclass(frozen=True, slots=True)
+class ReissuedDate:
+    """The new date that an order has given to a step, and the open tasks that it concerns."""
+
+    order: CycleReissue
+    day: dt.date
+    following: Sequence[FollowingTask]
+    moved: Sequence[FollowingTask]  # Each has the due date that it had before the order.
+
+
+DATE_REISSUED: Final = Hook[Callable[[Session, ReissuedDate, dt.datetime], None]]("date reissued")
+"""Runs after the tasks have their new due dates, in the same transaction."""
 
 
 def following(session: Session, cycle: Cycle, step: str, unit: str = "") -> list[FollowingTask]:

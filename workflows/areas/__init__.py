@@ -1,0 +1,1 @@
+"""One declaration for each area that contributes something to the engine."""
