@@ -17,6 +17,7 @@ from workflows.budget.positions import position_of
 from workflows.budget.statements import NewLine, NewStatement
 from workflows.budget.states import Expense, Outcome, State, StatementKind
 from workflows.budget.years import activities_of
+from workflows.core.letter_numbers import is_same_letter_number, letter_number_key
 
 
 @dataclass(frozen=True, slots=True)
@@ -65,10 +66,12 @@ def after_letter(
         raise InvalidEntry(field="lines")
     if letter.stated_total not in {None, sum(line.amount for line in letter.lines)}:
         raise TotalMismatch(field="stated_total")
+    if not letter_number_key(letter.reference):
+        raise InvalidEntry(field="reference")
     if previous is None:
         return letter
-    same = select(Statement.id).filter_by(year_id=previous.year_id, kind=letter.kind, reference=letter.reference)
-    if session.scalar(same.where(is_valid()).limit(1)):
+    numbers = select(Statement.reference).filter_by(year_id=previous.year_id, kind=letter.kind).where(is_valid())
+    if any(is_same_letter_number(number, letter.reference) for number in session.scalars(numbers)):
         raise AlreadyRecorded(field="reference")
     added = {line.key: line.amount for line in letter.lines}
     lines = [

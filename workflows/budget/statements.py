@@ -76,6 +76,7 @@ def duplicate_of(session: Session, year_id: int, new: NewStatement) -> Statement
     wanted = select(Statement).where(Statement.year_id == year_id, Statement.kind == new.kind, is_valid())
     if new.supersedes_id:
         wanted = wanted.where((Statement.id == new.supersedes_id) | (Statement.supersedes_id == new.supersedes_id))
+        # The number is compared as typed, because a correction may change only its spelling.
         wanted = wanted.where(Statement.as_of == new.as_of, Statement.reference == new.reference.strip())
         wanted = wanted.where(Statement.last_movement == new.last_movement)
     elif new.kind in {StatementKind.SPENDING, StatementKind.ALLOTMENT}:

@@ -15,6 +15,7 @@ from workflows.approvals.commands import Attachment, Target
 from workflows.approvals.models import ApprovalRequest
 from workflows.approvals.queries import files_of
 from workflows.calendar import day_of
+from workflows.core.letter_numbers import is_same_letter_number, letter_number_key
 from workflows.organization.authority import Authority
 from workflows.organization.capacities import Directory, filled
 from workflows.organization.roles import split_group
@@ -29,7 +30,6 @@ from workflows.paper_records.errors import (
     ProcessBlocked,
 )
 from workflows.plans.editions.documents import get_document
-from workflows.plans.letter_numbers import comparable_number
 from workflows.plans.models import Document, PaperKind, PaperRecord, Step
 from workflows.plans.paper_source import RECORDED_FROM_PAPER, audited
 from workflows.plans.queries.letters import submission_letters
@@ -94,7 +94,7 @@ def ensure_date(uow: UnitOfWork, date: dt.date, *, earliest: dt.date | None, fie
 
 def ensure_new(uow: UnitOfWork, document: Document, letter: Letter, *, kind: PaperKind, sender: str) -> None:
     """Refuse a letter without a number, or one that is on record. Offices restart their numbers each year."""
-    if not (number := comparable_number(letter.number)):
+    if not letter_number_key(letter.number):
         raise PaperIncomplete(field=NUMBER)
     same_sender = (PaperRecord.document_id == document.id, PaperRecord.kind == kind, PaperRecord.sender == sender)
     known = [(one.reference, one.dated) for one in uow.session.scalars(select(PaperRecord).where(*same_sender))]
@@ -102,7 +102,7 @@ def ensure_new(uow: UnitOfWork, document: Document, letter: Letter, *, kind: Pap
         known += submission_letters(uow, document)
     for reference, dated in known:
         is_same_period = dated.year == letter.dated.year or abs(dated - letter.dated) < _HALF_A_YEAR
-        if is_same_period and comparable_number(reference) == number:
+        if is_same_period and is_same_letter_number(reference, letter.number):
             raise LetterRecordedAlready(field=NUMBER)
 
 

@@ -19,12 +19,12 @@ from workflows.content.rows import as_file, read_file
 from workflows.content.sealing import name_in_draft
 from workflows.content.working_copy import WorkingCopy
 from workflows.core.fiscal_years import fiscal_year
+from workflows.core.letter_numbers import is_same_letter_number, letter_number_key
 from workflows.files.kinds import DOCX, ODT, PDF
 from workflows.organization.scope import adopt, adopted_on
 from workflows.organization.units import get_unit
 from workflows.plans.editions.documents import add_edition, seal
 from workflows.plans.families import DEVELOPMENT_CYCLE
-from workflows.plans.letter_numbers import comparable_number
 from workflows.plans.models import Cycle, Document, PlanFile
 from workflows.plans.schedule.cycles import add_units, open_plans, unit_of_cycle
 from workflows.plans.states import CycleKind, CycleState, DocumentState, EditionState, FileRole, ReviewStage
@@ -64,7 +64,7 @@ class RegisterPlan(Command):
     def check(self, uow: UnitOfWork) -> Target:
         check_unit(uow, uow.actor, self.unit)
         self._check_date(uow)
-        if not (comparable_number(self.letter) and self.letter.isprintable() and len(self.letter) <= LONGEST_LETTER):
+        if not (letter_number_key(self.letter) and self.letter.isprintable() and len(self.letter) <= LONGEST_LETTER):
             raise errors.LetterInvalid(field="letter")
         if self.scan is None and uow.actor.id != SYSTEM.id:
             raise errors.ScanMissing(field="scan")
@@ -121,9 +121,7 @@ class RegisterPlan(Command):
 
     def _check_other_plans(self, session: Session) -> None:
         for registration, document, *_rest in registered_for(session, [self.unit]):
-            if document.plan_key != self.supersedes and comparable_number(registration.letter) == comparable_number(
-                self.letter
-            ):
+            if document.plan_key != self.supersedes and is_same_letter_number(registration.letter, self.letter):
                 raise errors.LetterRepeated(field="letter", registered=document.plan_key)
         # A later revision may exist: the registered plan is then the one that it revised.
         rival = session.scalar(

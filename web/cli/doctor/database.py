@@ -27,6 +27,7 @@ from engine import (
 from web.accounts.unattended import unattended
 from web.audit.anchors.delivery import channels_of
 from web.audit.anchors.latest import is_anything_new, latest_anchor_at, undelivered
+from web.cli.doctor.allotments import allotment_letters
 from web.cli.doctor.database_access import shut_out
 from web.cli.doctor.findings import Finding, Status, failing, good, warning
 from web.cli.doctor.images import chapter_images
@@ -103,6 +104,7 @@ def _look(settings: Settings, database: Engine) -> Iterator[Finding]:
                 yield _who_is_told(read.session, read.now)
             yield _second_person(read.session, read.now, settings)
             yield from chapter_images(read.session, settings)
+            yield from allotment_letters(read.session)
             yield from single_sign_on(read.session, settings)
             if settings.emergency_account:
                 yield emergency_account(read.session, settings)
