@@ -314,7 +314,7 @@ def test_the_report_does_not_read_editions_again_that_are_too_large_to_cache(hea
     submit(hearing, 3)
 
     monkeypatch.setattr("workflows.content.public_editions._contents", Cache(0))
-    monkeypatch.delattr("workflows.opinions.public.from_file")
+    monkeypatch.delattr("workflows.content.public_editions.from_file")
 
     assert WHY in shown(hearing, REPORT)
 
