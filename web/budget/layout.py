@@ -8,10 +8,10 @@ from typing import Final, Literal, NamedTuple
 
 from flask_babel import LazyString
 
-from web.core.composition import Reading, present_user
+from web.core.composition import Reading, current_access
 from web.core.navigation import mark_section
 from workflows.budget.models import BudgetYear, YearProject
-from workflows.budget.permissions import Access, readable_year
+from workflows.budget.permissions import BudgetAccess, readable_year
 
 Area = Literal["budget", "monitoring"]
 
@@ -31,7 +31,7 @@ class YearFrame:
     """A year, and what the user may do with it."""
 
     year: BudgetYear
-    access: Access
+    access: BudgetAccess
 
     @property
     def may_write(self) -> bool:
@@ -59,14 +59,9 @@ _TABS: Final[dict[str, Tab]] = {}
 _SECTIONS: Final[dict[str, Loader]] = {}
 
 
-def current_access() -> Access:
-    """Return what the user may do in their current position."""
-    return Access(present_user().actor.groups)
-
-
 def year_frame(read: Reading, year_id: int, *, whole: bool = True) -> YearFrame:
     """Return the frame of a year that the user may read. Any other gives 404."""
-    access = current_access()
+    access = current_access(BudgetAccess)
     return YearFrame(readable_year(read.session, year_id, access, whole=whole), access)
 
 

@@ -4,11 +4,10 @@ from __future__ import annotations
 
 from flask import Response, abort, render_template
 
-from web.core.composition import Reading, reading
+from web.core.composition import Reading, current_access, reading
 from web.core.http.downloads import download
 from web.core.route_guards import background, signed_in
 from web.papers.reports import ONE_AT_A_TIME, download_report, requested_format
-from web.stakeholders.layout import current_access
 from workflows.calendar import day_of
 from workflows.committees.agenda import PackJob
 from workflows.committees.models import OPEN, Meeting
@@ -18,13 +17,14 @@ from workflows.papers.letter_kinds import SORTS
 from workflows.papers.letters import SUFFIXES
 from workflows.papers.meetings import documents
 from workflows.papers.meetings.notice import notice_of
+from workflows.stakeholders.permissions import ParticipationAccess
 
 
 @signed_in
 def notice(meeting_id: int) -> Response:
     """Print the notice with the agenda."""
     with reading() as read:
-        meeting = readable_meeting(read.session, meeting_id, current_access())
+        meeting = readable_meeting(read.session, meeting_id, current_access(ParticipationAccess))
         order, number = notice_of(read, meeting), meeting.number.replace("/", "-")
     if (suffix := requested_format()) not in SUFFIXES:
         abort(404)
@@ -38,7 +38,7 @@ def notice(meeting_id: int) -> Response:
 def minutes(meeting_id: int) -> Response:
     """Print the minutes."""
     with reading() as read:
-        meeting = readable_meeting(read.session, meeting_id, current_access())
+        meeting = readable_meeting(read.session, meeting_id, current_access(ParticipationAccess))
         report = documents.minutes(read.session, meeting, day_of(read.now))
     return download_report(report)
 
@@ -47,8 +47,8 @@ def minutes(meeting_id: int) -> Response:
 def pack(meeting_id: int) -> Response:
     """Download the latest pack."""
     with reading() as read:
-        meeting = readable_meeting(read.session, meeting_id, current_access())
-        found = readable_pack(read.session, meeting, current_access()) or abort(404)
+        meeting = readable_meeting(read.session, meeting_id, current_access(ParticipationAccess))
+        found = readable_pack(read.session, meeting, current_access(ParticipationAccess)) or abort(404)
         name = f"เอกสารประกอบการประชุม ครั้งที่ {meeting.number.replace('/', '-')}.pdf"
         return download(found.body, name, "application/pdf", ascii_name="meeting-pack.pdf")
 
@@ -58,14 +58,16 @@ def pack(meeting_id: int) -> Response:
 def progress(meeting_id: int) -> str:
     """Show how far the pack is."""
     with reading() as read:
-        meeting = readable_meeting(read.session, meeting_id, current_access())
+        meeting = readable_meeting(read.session, meeting_id, current_access(ParticipationAccess))
         return render_template("committees/_pack.html", meeting=meeting, **pack_state(read, meeting))
 
 
 def pack_state(read: Reading, meeting: Meeting) -> dict[str, object]:
     """Return the values of the template `_pack.html`."""
     return {
-        "pack": readable_pack(read.session, meeting, current_access()),
+        "pack": readable_pack(read.session, meeting, current_access(ParticipationAccess)),
         "job": PackJob.find(read.session, str(meeting.id)),
-        "may_order": meeting.stage in OPEN and not meeting.has_resolved and current_access().may_write(meeting.unit),
+        "may_order": meeting.stage in OPEN
+        and not meeting.has_resolved
+        and current_access(ParticipationAccess).may_write(meeting.unit),
     }

@@ -9,10 +9,10 @@ from werkzeug.wrappers import Response
 from web.committees import forms
 from web.committees.page import render, saved
 from web.committees.words import OUTCOMES
-from web.core.composition import Reading, directory, present_user, reading, unit_of_work
+from web.core.composition import Reading, current_access, directory, present_user, reading, unit_of_work
 from web.core.route_guards import signed_in
 from web.evaluation.page import scope_url
-from web.stakeholders.layout import current_access, writable_frame
+from web.stakeholders.layout import writable_frame
 from web.tasks.drafts import drop_draft
 from web.tasks.newer_drafts import ensure_told, newer_beside
 from web.tasks.other_positions import position_for
@@ -27,6 +27,7 @@ from workflows.committees.permissions import item_of, readable_meeting
 from workflows.committees.process import HOLD, MEETING
 from workflows.committees.resolutions import Notes, correct_vote, resolve, save_notes
 from workflows.plans.handover.shown_content import read_shown
+from workflows.stakeholders.permissions import ParticipationAccess
 
 
 @signed_in
@@ -34,7 +35,7 @@ def item(meeting_id: int, item_id: int) -> str | tuple[str, int] | Response:
     """Show an item, or save its notes together with any resolution."""
     sent, answers = request.form, None
     with reading() as read:
-        meeting = readable_meeting(read.session, meeting_id, current_access())
+        meeting = readable_meeting(read.session, meeting_id, current_access(ParticipationAccess))
         found = item_of(meeting, item_id)
         matter = matters_of(read, meeting).get(item_id) if meeting.stage in OPEN else None
         form = forms.ResolutionForm(read, meeting, matter) if matter else None

@@ -8,12 +8,13 @@ from werkzeug.wrappers import Response
 
 from engine import Task
 from web.committees import words
-from web.core.composition import Reading
+from web.core.composition import Reading, current_access
 from web.core.panels import Panels
 from web.core.task_slots import Contribution
-from web.stakeholders.layout import current_access, unit_frame
+from web.stakeholders.layout import unit_frame
 from workflows.committees.process import CALL, HOLD, MEETING
 from workflows.committees.seats import committee_name
+from workflows.stakeholders.permissions import ParticipationAccess
 
 
 def render(template: str, unit: str, **values: object) -> str:
@@ -35,10 +36,10 @@ def install_panels(panels: Panels) -> None:
 
 def _slots(read: Reading, task: Task) -> Contribution | None:
     meeting = MEETING.of_task(read.session, task)
-    if meeting is None or not current_access().may_read(meeting.unit):
+    if meeting is None or not current_access(ParticipationAccess).may_read(meeting.unit):
         return None
     action = MEETING.action_of(read, task)
-    is_own_work = action in (CALL, HOLD) and current_access().may_write(meeting.unit)
+    is_own_work = action in (CALL, HOLD) and current_access(ParticipationAccess).may_write(meeting.unit)
     context = {
         "id": meeting.id,
         "day": meeting.day,

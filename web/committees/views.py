@@ -12,10 +12,10 @@ from werkzeug.wrappers import Response
 
 from web.committees import documents, forms, items, seats
 from web.committees.page import render, saved
-from web.core.composition import present_user, reading, unit_of_work
+from web.core.composition import current_access, present_user, reading, unit_of_work
 from web.core.pagination import int_cursor, offset_page
 from web.core.route_guards import signed_in
-from web.stakeholders.layout import add_tab, current_access, unit_frame, writable_frame
+from web.stakeholders.layout import add_tab, unit_frame, writable_frame
 from web.tasks.waiting import waiting_block
 from workflows.calendar import BANGKOK, day_of
 from workflows.committees import agenda, meetings
@@ -25,6 +25,7 @@ from workflows.committees.permissions import readable_meeting, writable_meeting
 from workflows.committees.process import CALL, HOLD, MEETING
 from workflows.committees.resolutions import Attendance, record_attendance
 from workflows.plans.values import text
+from workflows.stakeholders.permissions import ParticipationAccess
 
 blueprint = Blueprint("committees", __name__)
 add_tab("committees.index", _l("Committee meetings"), 40)
@@ -76,10 +77,10 @@ def new(unit: str) -> tuple[str, int] | Response:
 def show(meeting_id: int) -> str:
     """Show a meeting with its agenda, its documents and its next step."""
     with reading() as read:
-        meeting = readable_meeting(read.session, meeting_id, current_access())
+        meeting = readable_meeting(read.session, meeting_id, current_access(ParticipationAccess))
         is_open = meeting.stage in OPEN
         block = waiting_block(read, MEETING, meeting)
-        keeps = current_access().may_write(meeting.unit)
+        keeps = current_access(ParticipationAccess).may_write(meeting.unit)
         matters = matters_of(read, meeting) if is_open else {}
         listed = {one.source for one in meeting.items}
         return render(
@@ -142,7 +143,7 @@ def change(meeting_id: int) -> Response:
 def schedule(meeting_id: int) -> tuple[str, int] | Response:
     """Postpone or move a meeting."""
     with reading() as read:
-        meeting = readable_meeting(read.session, meeting_id, current_access())
+        meeting = readable_meeting(read.session, meeting_id, current_access(ParticipationAccess))
         writable_frame(meeting.unit)
         form = forms.schedule_form(read, is_new=False)
         known = {"day": meeting.day, "starts": str(meeting.starts), "place": meeting.place, "reason": meeting.reason}
@@ -161,7 +162,7 @@ def schedule(meeting_id: int) -> tuple[str, int] | Response:
 def attendance(meeting_id: int) -> str | Response:
     """Record who attends, in person or through a representative."""
     with reading() as read:
-        meeting = readable_meeting(read.session, meeting_id, current_access())
+        meeting = readable_meeting(read.session, meeting_id, current_access(ParticipationAccess))
         writable_frame(meeting.unit)
         if request.method != "POST":
             return render("attendance", meeting.unit, meeting=meeting)

@@ -16,7 +16,7 @@ from web.core.config.settings import Settings
 from web.evaluation.page import load
 from web.evaluation.report import evaluation_report
 from web.project_changes.reports import request_report
-from workflows.budget.permissions import Access
+from workflows.budget.permissions import BudgetAccess
 from workflows.calendar import day_of
 from workflows.committees.agenda import PackJob, PackOrder
 from workflows.committees.errors import ItemChanged
@@ -68,7 +68,7 @@ class PackMaker(PackJob):
         if matter.scope:
             report = evaluation_report(load(read, matter.scope, latest=bool(matter.task)), day_of(read.now))
         elif matter.change:
-            report = request_report(read, matter.change.id, Access(frozenset(), system=True))
+            report = request_report(read, matter.change.id, BudgetAccess(frozenset(), system=True))
         else:
             store, site = file_store(self._settings), self._settings.site_on_paper
             return [*edition_documents(read.session, item, store, site=site, now=read.now)]

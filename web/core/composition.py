@@ -25,8 +25,10 @@ from workflows.files.kinds import chosen_kinds
 from workflows.files.limits import Limits
 from workflows.files.scanning import scanner_at
 from workflows.files.store import DirectoryStore
+from workflows.organization.permissions import Access
 
 EXTENSION = "saanphaen"
+_Policy = TypeVar("_Policy", bound=Access)
 _HANDED_ON = "saanphaen_reading"
 _AT_HAND = "saanphaen_readings_open"
 _SAVED = "saanphaen_saved"
@@ -74,6 +76,11 @@ def present_user() -> SignedIn:
     """Return who `current_user` stands for: through that, each attribute costs as much as finding them."""
     user: SignedIn = present_globals().get("_login_user") or current_user._get_current_object()  # noqa: SLF001
     return user
+
+
+def current_access(policy: type[_Policy]) -> _Policy:
+    """Return what a feature's policy allows the user in their current position."""
+    return policy(present_user().actor.groups)
 
 
 def directory() -> Directory:

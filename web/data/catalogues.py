@@ -7,9 +7,9 @@ from typing import Final
 from flask import abort, request
 
 from web.core.access_terms import CLUSTER, OVERSEERS, PROVINCE
-from web.core.composition import Reading, present_user
+from web.core.composition import Reading, current_access
 from workflows.data.models import Measure
-from workflows.data.permissions import Access, readable_measure
+from workflows.data.permissions import DataAccess, readable_measure
 from workflows.data.queries.catalogue import readable_catalogues
 
 PROVINCE_READERS: Final = PROVINCE | OVERSEERS | {"agency", "district_office", "local_government"}
@@ -18,14 +18,9 @@ READER_ROLES: Final = PROVINCE_READERS | CLUSTER
 """The roles that read any catalogue. Only they see "Data" in the navigation."""
 
 
-def current_access() -> Access:
-    """Return what the user may do in their current position."""
-    return Access(present_user().actor.groups)
-
-
 def current_catalogue(read: Reading) -> str:
     """Return the catalogue that the parameter `unit` names, or else the user's own."""
-    access = current_access()
+    access = current_access(DataAccess)
     if unit := request.values.get("unit"):
         return unit if access.may_read(unit) else abort(404)
     return next(iter(readable_catalogues(read.session, access)), None) or abort(403)
@@ -33,4 +28,4 @@ def current_catalogue(read: Reading) -> str:
 
 def visible_measure(read: Reading, measure_id: int) -> Measure:
     """Return a measure that the user may read. Any other gives 404."""
-    return readable_measure(read.session, measure_id, current_access())
+    return readable_measure(read.session, measure_id, current_access(DataAccess))

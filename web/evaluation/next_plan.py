@@ -6,13 +6,13 @@ from flask import Blueprint, abort, flash, redirect, render_template, request, u
 from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
-from web.budget.layout import current_access
-from web.core.composition import Reading, reading, unit_of_work
+from web.core.composition import Reading, current_access, reading, unit_of_work
 from web.core.navigation import mark_section
 from web.core.pagination import int_cursor
 from web.core.route_guards import signed_in
 from web.evaluation import words
 from web.evaluation.page import load, scope_url
+from workflows.budget.permissions import BudgetAccess
 from workflows.content.results import refresh_results
 from workflows.content.sealing import contents_of
 from workflows.evaluation.next_plan import answer_lesson, lessons_for
@@ -40,7 +40,7 @@ def show(cycle: str, unit: str) -> str:
             has_content=bool(contents_of(read.session, document)),
             lessons=lessons,
             opened=int_cursor("lesson") or next((one.lesson.id for one in lessons if one.is_open), None),
-            may_write=current_access().may_write(unit) and document.state not in FINAL_STATES,
+            may_write=current_access(BudgetAccess).may_write(unit) and document.state not in FINAL_STATES,
         )
 
 
@@ -72,6 +72,6 @@ def chapter(cycle: str, unit: str) -> Response:
 def _plan(read: Reading, cycle: str, unit: str) -> Document:
     """Return a development plan to its own unit, because the answers belong to its draft."""
     document = find_document(read.session, f"{cycle}/{unit}")
-    if document is None or document.is_action_plan or unit not in current_access().homes:
+    if document is None or document.is_action_plan or unit not in current_access(BudgetAccess).homes:
         abort(404)
     return document

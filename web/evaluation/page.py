@@ -10,10 +10,10 @@ from typing import Any
 from flask import abort, url_for
 from flask_babel import gettext as _
 
-from web.budget.layout import current_access
-from web.core.composition import Reading
+from web.core.composition import Reading, current_access
 from web.evaluation import words
 from web.text.formatting import long_date
+from workflows.budget.permissions import BudgetAccess
 from workflows.calendar import day_of
 from workflows.charts.specs import Bar, BarChart
 from workflows.core.fiscal_years import fiscal_year
@@ -111,7 +111,7 @@ def scope_url(scope: Scope, endpoint: str = "show", **query: Any) -> str:
 def readable_scope(read: Reading, key: str) -> Scope:
     """Return the scope that a URL names. It gives 404 unless it exists and the user reads the unit's ledger."""
     unit = key.partition("_")[0]
-    for scope in scopes_of(read.session, unit) if current_access().may_read(unit) else ():
+    for scope in scopes_of(read.session, unit) if current_access(BudgetAccess).may_read(unit) else ():
         if scope.key == key:
             return scope
     return abort(404)

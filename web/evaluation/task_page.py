@@ -7,12 +7,12 @@ from typing import Final
 from flask import url_for
 
 from engine import Task
-from web.budget.layout import current_access
-from web.core.composition import Reading
+from web.core.composition import Reading, current_access
 from web.core.panels import Panels
 from web.core.task_slots import Contribution
 from web.evaluation.page import load
 from workflows.budget.follow_up import EVALUATE, YEAR
+from workflows.budget.permissions import BudgetAccess
 from workflows.evaluation.next_plan import open_lessons
 from workflows.evaluation.scopes import Scope, previous_scope
 from workflows.plans.editions.documents import find_document
@@ -30,7 +30,7 @@ def _year_slots(read: Reading, task: Task) -> Contribution | None:
     if task.ended_at or YEAR.action_of(read, task) != EVALUATE:
         return None
     year = YEAR.of_task(read.session, task)
-    if year is None or not current_access().may_read(year.unit):
+    if year is None or not current_access(BudgetAccess).may_read(year.unit):
         return None
     view = load(read, Scope(year.unit, year.fiscal_year, year.fiscal_year), latest=True)
     context = {"url": url_for("evaluation.year", year_id=year.id), "gaps": [text for text, _url in view.gaps()]}
@@ -40,7 +40,7 @@ def _year_slots(read: Reading, task: Task) -> Contribution | None:
 def _plan_slots(read: Reading, task: Task) -> Contribution | None:
     is_first = task.element_id in _FIRST_STEPS and not task.ended_at
     document = find_document(read.session, task.business_key or "") if is_first else None
-    if document is None or document.unit not in current_access().homes:
+    if document is None or document.unit not in current_access(BudgetAccess).homes:
         return None
     if (scope := previous_scope(read.session, document)) is None:
         return None

@@ -10,14 +10,15 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.budget.layout import YearFrame, add_tab, current_access, year_frame
-from web.core.composition import Reading, directory, reading, unit_of_work
+from web.budget.layout import YearFrame, add_tab, year_frame
+from web.core.composition import Reading, current_access, directory, reading, unit_of_work
 from web.core.pagination import int_cursor, offset_page
 from web.core.route_guards import signed_in
 from web.evaluation import words
 from web.evaluation.page import load, readable_scope, scope_url
 from web.evaluation.report import evaluation_report
 from web.papers.reports import download_report
+from workflows.budget.permissions import BudgetAccess
 from workflows.budget.years import find_year
 from workflows.calendar import day_of
 from workflows.evaluation import commands
@@ -95,7 +96,7 @@ def conclude(scope: str) -> Response:
 
 
 def _page(read: Reading, scope: Scope) -> str:
-    view, access = load(read, scope), current_access()
+    view, access = load(read, scope), current_access(BudgetAccess)
     budget_year = find_year(read.session, scope.unit, scope.first) if scope.is_year else None
     others = (one for one in scopes_of(read.session, scope.unit) if one != scope)
     return render_template(

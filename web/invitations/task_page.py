@@ -9,11 +9,11 @@ from flask import has_request_context, request
 from flask_babel import gettext as _
 
 from engine import Task
-from web.core.composition import Reading
+from web.core.composition import Reading, current_access
 from web.core.panels import Panels
 from web.core.task_slots import Contribution
 from web.invitations.page import Meeting
-from web.stakeholders.layout import current_access, unit_frame
+from web.stakeholders.layout import unit_frame
 from web.task_forms.checks import QUESTIONS, question
 from web.tasks.drafts import Typed
 from workflows.invitations.queries import Invitee, headcount, invitees, name_key, walk_ins
@@ -21,6 +21,7 @@ from workflows.opinions.rounds import Round, find_round_of_run
 from workflows.plans.consultation.consultations import attendance_row
 from workflows.plans.editions.required_files import MINUTES
 from workflows.plans.states import Presence
+from workflows.stakeholders.permissions import ParticipationAccess
 from workflows.thai import shortened
 
 _ROWS = "v:uninvited:row"
@@ -40,7 +41,11 @@ def _round_of(read: Reading, task: Task) -> Round | None:
 
 def _slots(read: Reading, task: Task) -> Contribution | None:
     round_ = _round_of(read, task)
-    if round_ is None or not round_.consultation.meeting_date or not current_access().may_write(round_.document.unit):
+    if (
+        round_ is None
+        or not round_.consultation.meeting_date
+        or not current_access(ParticipationAccess).may_write(round_.document.unit)
+    ):
         return None
     url = Meeting(unit_frame(round_.document.unit), round_).url("show")
     return Contribution("invitations/slots/minutes.html", {"url": url, **headcount(read.session, round_.id)._asdict()})

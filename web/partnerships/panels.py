@@ -5,13 +5,14 @@ from __future__ import annotations
 from sqlalchemy import select
 
 from engine import Task
-from web.budget.layout import YearFrame, add_project_section, current_access
-from web.core.composition import Reading, present_user
+from web.budget.layout import YearFrame, add_project_section
+from web.core.composition import Reading, current_access, present_user
 from web.core.pagination import PAGE_SIZE
 from web.core.panels import Panels
 from web.core.task_slots import Contribution
 from workflows.budget.models import YearProject
 from workflows.calendar import day_of
+from workflows.organization.permissions import PlanningOfficeAccess
 from workflows.partnerships import offers, queries
 from workflows.partnerships.models import Offer, PartnershipEvent
 from workflows.partnerships.process import AGREEMENT
@@ -33,7 +34,7 @@ def _slots(read: Reading, task: Task) -> Contribution | None:
     partnership = commitment.partnership if commitment else AGREEMENT.of_task(session, task)
     if partnership is None:
         return None
-    access = current_access()
+    access = current_access(PlanningOfficeAccess)
     if not queries.may_read(partnership, access):
         return None
     context: dict[str, object] = {"partnership": partnership, "commitment": commitment}
@@ -49,7 +50,7 @@ def _slots(read: Reading, task: Task) -> Contribution | None:
 
 def _offer_slots(read: Reading, task: Task, offer: Offer) -> Contribution | None:
     """Show an offer to the planners, and without its contact details to those who got a step that the office added."""
-    access = current_access()
+    access = current_access(PlanningOfficeAccess)
     is_planner = access.may_write(offer.unit)
     if not is_planner and not task.is_offered_to(present_user().actor.id, access.groups):
         return None

@@ -15,8 +15,7 @@ from sqlalchemy.orm import selectinload
 
 from engine import UnitOfWork
 from web.approvals.forms import CommandForm
-from web.budget.layout import current_access
-from web.core.composition import Reading, directory, present_user, reading, transact
+from web.core.composition import Reading, current_access, directory, present_user, reading, transact
 from web.core.http.request_limits import takes_files
 from web.core.pagination import PAGE_SIZE, CursorPage, cursor_page, int_cursor
 from web.core.route_guards import signed_in
@@ -28,6 +27,7 @@ from web.tasks.other_positions import position_for
 from web.tasks.waiting import waiting_block, waiting_blocks
 from workflows.calendar import day_of
 from workflows.core.fiscal_years import to_common_year
+from workflows.organization.permissions import PlanningOfficeAccess
 from workflows.partnerships import commands, deliveries, offers, queries
 from workflows.partnerships.models import Commitment, Offer, Partnership, PartnershipEvent, ProofFile
 from workflows.partnerships.process import AGREEMENT, SETTLE
@@ -58,7 +58,7 @@ def index(unit: str) -> str:
             "partnerships/index.html", frame=frame, rows=rows, page=page, today=today,
             totals=queries.totals_of(session, queries.signed(unit)), late=queries.late_count(session, unit, today),
             offers=sum(offers.count(session, unit, state) for state in (OfferState.WAITING, OfferState.HELD)),
-            may_write=current_access().may_write(unit),
+            may_write=current_access(PlanningOfficeAccess).may_write(unit),
         )  # fmt: skip
 
 
@@ -88,7 +88,11 @@ def new(unit: str) -> ResponseReturnValue:
     _require_planner(unit)
     offer_id, is_signed = request.values.get("offer", type=int), not request.values.get("propose")
     with reading() as read:
-        offer = offers.readable_offer(read.session, unit, offer_id, current_access()) if offer_id else None
+        offer = (
+            offers.readable_offer(read.session, unit, offer_id, current_access(PlanningOfficeAccess))
+            if offer_id
+            else None
+        )
         form = forms.new_form(read, unit, offer, is_signed=is_signed)
 
     def create(uow: UnitOfWork) -> int:
@@ -110,7 +114,7 @@ def new(unit: str) -> ResponseReturnValue:
 def show(partnership_id: int) -> str:
     """Show an agreement with its commitments, deliveries and history."""
     with reading() as read:
-        session, access = read.session, current_access()
+        session, access = read.session, current_access(PlanningOfficeAccess)
         partnership = queries.readable_partnership(session, partnership_id, access)
         events, page = _page(read, PartnershipEvent, select(PartnershipEvent).filter_by(partnership_id=partnership_id))
         files = select(ProofFile).filter_by(partnership_id=partnership_id, is_agreement=True).order_by(ProofFile.id)
@@ -133,7 +137,7 @@ def show(partnership_id: int) -> str:
 
 def _delivering_position(read: Reading, partnership: Partnership) -> Capacity | None:
     """Return the person's other position, if that one follows a commitment."""
-    access = current_access()
+    access = current_access(PlanningOfficeAccess)
     owed = (row for row in partnership.commitments if row.is_open and not queries.may_deliver(row, access))
     tasks = next((COMMITMENT.open_tasks(read, commitment) for commitment in owed), [])
     return position_for(read, present_user(), next(iter(tasks), None))
@@ -164,9 +168,9 @@ def edit(partnership_id: int) -> ResponseReturnValue:
 def sign(partnership_id: int) -> ResponseReturnValue:
     """Record the signature of an approved agreement."""
     with reading() as read:
-        partnership = queries.readable_partnership(read.session, partnership_id, current_access())
-        if not commands.may_sign(read, partnership, present_user().actor.id, current_access()):
-            current_access().require_write(partnership.unit)
+        partnership = queries.readable_partnership(read.session, partnership_id, current_access(PlanningOfficeAccess))
+        if not commands.may_sign(read, partnership, present_user().actor.id, current_access(PlanningOfficeAccess)):
+            current_access(PlanningOfficeAccess).require_write(partnership.unit)
         form = forms.signature_form(read)
         approval = queries.approval_of(read.session, partnership)
 
@@ -182,8 +186,8 @@ def sign(partnership_id: int) -> ResponseReturnValue:
 def deliver(partnership_id: int, commitment_id: int) -> ResponseReturnValue:
     """Record a delivery with its proof."""
     with reading() as read:
-        partnership = queries.readable_partnership(read.session, partnership_id, current_access())
-        commitment = deliveries.owned_commitment(partnership, commitment_id, current_access())
+        partnership = queries.readable_partnership(read.session, partnership_id, current_access(PlanningOfficeAccess))
+        commitment = deliveries.owned_commitment(partnership, commitment_id, current_access(PlanningOfficeAccess))
         form, seen = forms.delivery_form(read, commitment), commitment.mark
     if request.method == "POST":
         seen = request.form.get("seen", "")
@@ -216,7 +220,7 @@ def change_state(partnership_id: int, transition: str) -> ResponseReturnValue:
 def download(partnership_id: int, proof_id: int) -> ResponseReturnValue:
     """Send the signed agreement or a proof."""
     with reading() as read:
-        queries.readable_partnership(read.session, partnership_id, current_access())
+        queries.readable_partnership(read.session, partnership_id, current_access(PlanningOfficeAccess))
         file = read.session.scalar(select(ProofFile).filter_by(id=proof_id, partnership_id=partnership_id)) or abort(
             404
         )
@@ -252,12 +256,12 @@ def _page(read: Reading, model: type[Row], query: Select[Row]) -> tuple[list[Row
 
 
 def _require_planner(unit: str) -> None:
-    current_access().require_write(unit_frame(unit).unit)
+    current_access(PlanningOfficeAccess).require_write(unit_frame(unit).unit)
 
 
 def _writable(read: Reading, partnership_id: int) -> Partnership:
-    partnership = queries.readable_partnership(read.session, partnership_id, current_access())
-    current_access().require_write(partnership.unit)
+    partnership = queries.readable_partnership(read.session, partnership_id, current_access(PlanningOfficeAccess))
+    current_access(PlanningOfficeAccess).require_write(partnership.unit)
     return partnership
 
 

@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 from flask import g, url_for
-from flask_login import current_user
 
-from web.core.composition import reading_at_hand
+from web.core.composition import current_access, reading_at_hand
 from workflows.content.baselines.catalogue import CatalogueValue, catalogues_for
 from workflows.content.baselines.choices import equal_value, series_by_name
 from workflows.content.checks.cited_baselines import Updates, baseline_updates
@@ -13,7 +12,7 @@ from workflows.content.checks.finding_types import OF_CITATIONS, Finding
 from workflows.content.kinds import Indicator
 from workflows.content.tree import Content
 from workflows.content.values import Citation
-from workflows.data.permissions import Access
+from workflows.data.permissions import DataAccess
 
 
 def usable_catalogues(unit: str) -> list[str]:
@@ -58,4 +57,4 @@ def baseline_update(content: Content, finding: Finding) -> CatalogueValue | None
 
 
 def _may_read(catalogue: str) -> bool:
-    return Access(frozenset(current_user.actor.groups)).may_read(catalogue)
+    return current_access(DataAccess).may_read(catalogue)

@@ -17,7 +17,7 @@ from web.project_changes.words import FIELDS
 from web.text.formatting import short_date
 from workflows.budget.errors import InsufficientFunds, InvalidEntry
 from workflows.budget.models import BudgetYear, YearProject
-from workflows.budget.permissions import Access
+from workflows.budget.permissions import BudgetAccess
 from workflows.budget.positions import position_of
 from workflows.budget.states import State
 from workflows.budget.years import activities_of
@@ -39,7 +39,12 @@ class ChangeForm:
     """The form for a project, or without one for spending the year's free funds."""
 
     def __init__(
-        self, read: Reading, year: BudgetYear, access: Access, project: YearProject | None, earlier: Proposal | None
+        self,
+        read: Reading,
+        year: BudgetYear,
+        access: BudgetAccess,
+        project: YearProject | None,
+        earlier: Proposal | None,
     ) -> None:
         session, self.year = read.session, year
         self.activities, self.position = activities_of(session, year.id), position_of(session, year.id)

@@ -16,7 +16,7 @@ from web.tasks.waiting import WaitingBlock, waiting_block
 from web.text.names import translated
 from workflows.approvals.queries import may_read, waiting_for
 from workflows.budget.models import BudgetYear
-from workflows.budget.permissions import Access, access_of
+from workflows.budget.permissions import BudgetAccess, access_of
 from workflows.matters import read_key
 from workflows.paper_records.recording import subject_of
 from workflows.project_changes.commands import may_manage
@@ -41,7 +41,7 @@ class PaperRoute:
 class ChangePage:
     """A change as one person sees it."""
 
-    def __init__(self, read: Reading, change: ProjectChange, year: BudgetYear, access: Access) -> None:
+    def __init__(self, read: Reading, change: ProjectChange, year: BudgetYear, access: BudgetAccess) -> None:
         self._read, self.change, self.year, self.access = read, change, year, access
         self.projects = readable_projects(change, year, access)
         self.decisions = decisions_of(read.session, change.id)

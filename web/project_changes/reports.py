@@ -9,14 +9,14 @@ from typing import Final
 from flask import Response, abort, request
 from flask_babel import force_locale
 
-from web.budget.layout import current_access, year_frame
-from web.core.composition import Reading, reading
+from web.budget.layout import year_frame
+from web.core.composition import Reading, current_access, reading
 from web.core.route_guards import signed_in
 from web.papers.reports import download_report
 from web.project_changes.page import ChangePage
 from web.project_changes.words import CASES, FIELDS, OUTCOMES, STATES, STEPS
 from workflows.budget.models import BudgetYear
-from workflows.budget.permissions import Access
+from workflows.budget.permissions import BudgetAccess
 from workflows.calendar import day_of
 from workflows.core.fiscal_years import fiscal_quarter, fiscal_year_end, fiscal_year_start, to_buddhist_year
 from workflows.core.money import format_fixed_baht, to_fixed_baht
@@ -41,11 +41,11 @@ _QUARTERS: Final = {"": 0, "1": 1, "2": 2, "3": 3, "4": 4}
 def print_request(change_id: int) -> Response:
     """Download a request with the projects that the user may read, its funding and its decisions."""
     with reading() as read:
-        report = request_report(read, change_id, current_access())
+        report = request_report(read, change_id, current_access(BudgetAccess))
     return download_report(report)
 
 
-def request_report(read: Reading, change_id: int, access: Access) -> Report:
+def request_report(read: Reading, change_id: int, access: BudgetAccess) -> Report:
     """Return a request as a report."""
     page = ChangePage(read, *queries.readable_change(read.session, change_id, access), access)
     with force_locale("th"):

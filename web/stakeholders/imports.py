@@ -12,14 +12,14 @@ from typing_extensions import override
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
-from web.core.composition import Reading
+from web.core.composition import Reading, current_access
 from web.core.http.request_limits import takes_files
 from web.core.pagination import offset_page
 from web.core.route_guards import signed_in
 from web.imports import flow, pages
 from web.imports.importer import Page, TableImporter
 from web.stakeholders import words
-from web.stakeholders.layout import current_access, writable_frame
+from web.stakeholders.layout import writable_frame
 from web.text.lists import finding_words, place_words, tree_notices
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.store import outcome_of
@@ -27,6 +27,7 @@ from workflows.lists.findings import Code, Finding
 from workflows.organization.geography import provinces
 from workflows.stakeholders import imports
 from workflows.stakeholders.import_review import REJECTED, STATUSES, Review
+from workflows.stakeholders.permissions import ParticipationAccess
 from workflows.stakeholders.register import Register
 
 
@@ -39,7 +40,7 @@ class StakeholderImporter(TableImporter):
     most_rows = imports.MAX_ROWS
 
     def __init__(self, province: str) -> None:
-        if province not in provinces() or not current_access().may_write(province):
+        if province not in provinces() or not current_access(ParticipationAccess).may_write(province):
             abort(404)
         self.scope = self.province = province
 

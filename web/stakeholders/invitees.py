@@ -11,12 +11,12 @@ from sqlalchemy import select
 from werkzeug.wrappers import Response
 
 from engine import Task, TaskFilter
-from web.core.composition import Reading, composition, present_user, reading, unit_of_work
+from web.core.composition import Reading, composition, current_access, present_user, reading, unit_of_work
 from web.core.http.request_limits import takes_long_form
 from web.core.panels import Panels
 from web.core.route_guards import signed_in
 from web.core.task_slots import Contribution
-from web.stakeholders.layout import current_access, unit_frame, writable_frame
+from web.stakeholders.layout import unit_frame, writable_frame
 from web.tasks.drafts import StaleDraft, find_draft, save_draft, sent_version
 from web.tasks.page import read_form
 from workflows.claiming import can_work_on, claim_for_work
@@ -26,6 +26,7 @@ from workflows.plans.models import Consultation, Document
 from workflows.plans.values import mapping, rows, text
 from workflows.stakeholders.coverage import Names, coverage_of, previous_consultation
 from workflows.stakeholders.errors import InviteesFixed, StakeholderChanged
+from workflows.stakeholders.permissions import ParticipationAccess
 from workflows.stakeholders.queries import stakeholders
 from workflows.thai import tidy
 
@@ -154,7 +155,7 @@ def _suggested(read: Reading, task: Task) -> dict[str, object]:
 
 def _slots(read: Reading, task: Task) -> Contribution | None:
     found = _consultation(read, task) if task.element_id in (MEETING[1], INVITING) else None
-    if found is None or not current_access().may_read(found[1]):
+    if found is None or not current_access(ParticipationAccess).may_read(found[1]):
         return None
     consultation, unit = found
     names, previous = Names(read.session, unit, read.now), previous_consultation(read.session, consultation)

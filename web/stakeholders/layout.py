@@ -7,10 +7,10 @@ from typing import Final
 
 from flask_babel import LazyString
 
-from web.core.composition import present_user
+from web.core.composition import current_access
 from web.core.navigation import mark_section
 from web.data.words import area_label
-from workflows.stakeholders.permissions import Access
+from workflows.stakeholders.permissions import ParticipationAccess
 
 _TABS: Final[dict[str, tuple[int, str, LazyString]]] = {}
 
@@ -20,7 +20,7 @@ class UnitFrame:
     """A province or cluster, and what the user may do there."""
 
     unit: str
-    access: Access
+    access: ParticipationAccess
 
     @property
     def name(self) -> str:
@@ -38,14 +38,9 @@ class UnitFrame:
         return {endpoint: label for _, endpoint, label in sorted(_TABS.values())}
 
 
-def current_access() -> Access:
-    """Return what the user may do in their current position."""
-    return Access(present_user().actor.groups)
-
-
 def unit_frame(unit: str) -> UnitFrame:
     """Return the frame of a unit that the user may read. Any other gives 404."""
-    access = current_access()
+    access = current_access(ParticipationAccess)
     access.require_read(unit)
     return UnitFrame(unit, access)
 

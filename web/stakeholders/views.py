@@ -12,17 +12,18 @@ from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from engine import fold
-from web.core.composition import Reading, reading
+from web.core.composition import Reading, current_access, reading
 from web.core.http.downloads import download_sheet
 from web.core.pagination import offset_page
 from web.core.route_guards import requires_role, signed_in
 from web.core.scope import served_choices
 from web.stakeholders import forms, imports, invitees, words
 from web.stakeholders.access import READERS
-from web.stakeholders.layout import add_tab, current_access, unit_frame
+from web.stakeholders.layout import add_tab, unit_frame
 from workflows.organization.abbreviations import in_full
 from workflows.organization.roles import split_group
 from workflows.spreadsheets import Sheet
+from workflows.stakeholders.permissions import ParticipationAccess
 from workflows.stakeholders.queries import Stakeholder, provinces_of, stakeholders
 from workflows.stakeholders.register import CONTACT_FIELDS
 
@@ -38,7 +39,7 @@ add_tab("stakeholders.register", _l("Stakeholders"), 10)
 @requires_role(*READERS)
 def index() -> Response | str:
     """Open the user's own unit, or list the units that they may read."""
-    access = current_access()
+    access = current_access(ParticipationAccess)
     units = {code: name for code, name in served_choices(clusters_too=True) if access.may_read(code)}
     own = units.keys() & {split_group(one)[1] for one in access.groups} or set(units)
     if len(own) == 1:

@@ -8,8 +8,9 @@ from flask import Blueprint, redirect, request, url_for
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, composition
-from web.stakeholders.layout import UnitFrame, add_tab, current_access, unit_frame, writable_frame
+from web.core.composition import Reading, composition, current_access
+from web.stakeholders.layout import UnitFrame, add_tab, unit_frame, writable_frame
+from workflows.stakeholders.permissions import ParticipationAccess
 from workflows.surveys.errors import SurveyNotFound
 from workflows.surveys.models import Survey
 from workflows.surveys.queries import get_survey
@@ -24,7 +25,7 @@ add_tab("surveys.index", _l("Surveys"), 30)
 def open_survey(read: Reading, survey_id: int, *, write: bool = False) -> tuple[Survey, UnitFrame]:
     """Return a survey that the user may read or change, with its unit's frame."""
     survey = get_survey(read.session, survey_id)
-    if not current_access().may_read(survey.unit):
+    if not current_access(ParticipationAccess).may_read(survey.unit):
         raise SurveyNotFound
     return survey, (writable_frame if write else unit_frame)(survey.unit)
 

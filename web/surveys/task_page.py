@@ -12,11 +12,10 @@ from flask_babel import gettext as _
 from werkzeug.exceptions import HTTPException
 
 from engine import EngineError, Task
-from web.core.composition import Reading, composition, reading, transact
+from web.core.composition import Reading, composition, current_access, reading, transact
 from web.core.cpu_slots import computing
 from web.core.panels import Panels
 from web.core.task_slots import Contribution
-from web.stakeholders.layout import current_access
 from workflows.calendar import day_of
 from workflows.errors import DomainError
 from workflows.papers.reports.printing import print_report
@@ -25,6 +24,7 @@ from workflows.plans.commands import attach_file
 from workflows.plans.editions.documents import find_document, get_document
 from workflows.plans.editions.submission_package import kept_with
 from workflows.plans.states import FileRole
+from workflows.stakeholders.permissions import ParticipationAccess
 from workflows.surveys.models import Survey
 from workflows.surveys.plan_input import answered_results, task_answers
 from workflows.surveys.queries import current_surveys, held_batches
@@ -44,7 +44,7 @@ def install_panels(panels: Panels) -> None:
 def _unit(task: Task) -> str:
     unit = (task.business_key or "").partition("/")[2]
     is_open = (task.process_id, task.element_id) == _STEP and not task.ended_at
-    return unit if is_open and current_access().may_read(unit) else ""
+    return unit if is_open and current_access(ParticipationAccess).may_read(unit) else ""
 
 
 def _slots(read: Reading, task: Task) -> Contribution | None:

@@ -2,17 +2,17 @@
 
 from __future__ import annotations
 
-import datetime as dt
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import nullcontext
 from dataclasses import dataclass, field
-from typing import Any, Final, Generic, NamedTuple, TypeVar
+from typing import Any, Final, Generic, TypeVar
 
 from sqlalchemy import select
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
 import engine
-from engine import Actor, Instance, Task, TaskFilter, TaskState, UnitOfWork
+from engine import Instance, Task, TaskFilter, TaskState, UnitOfWork
+from workflows.core.handler_context import Acting
 from workflows.definitions import bundle
 from workflows.matters import LONGEST_SUBJECT, matter_key
 from workflows.organization.geography import clusters
@@ -26,14 +26,6 @@ Record = TypeVar("Record")
 STARTING: Final = "starting_record"
 """The key in `Session.info` of the binding and the record whose instance is starting."""
 MAX_TASKS: Final = 100
-
-
-class Acting(NamedTuple):
-    """Replaces the unit of work in actions and service task handlers, which have none."""
-
-    session: Session
-    actor: Actor
-    now: dt.datetime
 
 
 @dataclass(frozen=True)

@@ -11,8 +11,9 @@ from sqlalchemy.orm import Session
 
 import engine
 from engine import Actor, EventListener, InstanceState, InvalidArgument, UnitOfWork
-from workflows.bindings.binding import STARTING, Acting, Binding, Effects, unit_variables
+from workflows.bindings.binding import STARTING, Binding, Effects, unit_variables
 from workflows.bindings.missing_steps import report_missing_steps
+from workflows.core.handler_context import Acting
 from workflows.organization.doers import FEATURE_PROCESSES
 from workflows.process_contracts import APPROVE, Action
 from workflows.process_listeners import by_process, for_processes

@@ -1,12 +1,10 @@
-"""What a ledger command needs from its transaction."""
+"""What a command needs from its transaction: the session, the actor and the time."""
 
 from __future__ import annotations
 
 from typing import TypeAlias
 
 from engine import UnitOfWork
-from workflows.bindings.binding import Acting
-
-__all__ = ["Acting", "Context"]
+from workflows.core.handler_context import Acting
 
 Context: TypeAlias = UnitOfWork | Acting

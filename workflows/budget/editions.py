@@ -7,7 +7,7 @@ from dataclasses import replace
 from sqlalchemy import select
 
 from engine import SYSTEM
-from workflows.budget.context import Acting, Context
+from workflows.budget.context import Context
 from workflows.budget.models import BudgetYear, YearProject
 from workflows.budget.years import ActivityRow, ProjectRow, activities_of, open_year, set_screening
 from workflows.calendar import day_of
@@ -18,6 +18,7 @@ from workflows.content.projects.project_issues import issues_of
 from workflows.content.rows import file_of_items, from_file, read_file
 from workflows.content.sealing import bytes_of, file_of
 from workflows.content.tree import Content, Item
+from workflows.core.handler_context import Acting
 from workflows.plans.models import Cycle, Document, Edition
 
 

@@ -2,48 +2,25 @@
 
 from __future__ import annotations
 
-from dataclasses import dataclass
-
 from sqlalchemy import ColumnElement, or_, select, true
 from sqlalchemy.orm import Session
+from typing_extensions import override
 
-from engine import SYSTEM, Actor, NotAuthorized
+from engine import Actor, NotAuthorized
 from workflows.budget.context import Context
 from workflows.budget.errors import BudgetNotFound
 from workflows.budget.lines import is_in_use
 from workflows.budget.models import BudgetYear, YearProject
-from workflows.data.permissions import OWNER_ROLES
-from workflows.organization.capacities import Directory
-from workflows.organization.geography import clusters, containing_units, provinces
-from workflows.organization.roles import split_group
-from workflows.organization.scope import planner_of
+from workflows.organization.geography import clusters, provinces
+from workflows.organization.permissions import PlanningOfficeAccess
 
 
-@dataclass(frozen=True, slots=True)
-class Access:
-    """What a person's positions allow. The system may do everything."""
+class BudgetAccess(PlanningOfficeAccess):
+    """The planning office keeps a unit's ledger. An office that does not read it all still reads its own projects."""
 
-    groups: frozenset[str]
-    system: bool = False
+    __slots__ = ()
 
-    @property
-    def offices(self) -> frozenset[str]:
-        """The agencies, district offices and local governments in which the person works."""
-        return frozenset(unit for role, unit in map(split_group, self.groups) if role in OWNER_ROLES.values())
-
-    @property
-    def homes(self) -> frozenset[str]:
-        """The units in which the person holds any other position."""
-        return frozenset(unit for role, unit in map(split_group, self.groups) if role not in OWNER_ROLES.values())
-
-    def may_read(self, unit: str) -> bool:
-        """Tell whether the person reads a unit's whole ledger, as its own staff and those above it do."""
-        return self.system or not self.homes.isdisjoint(containing_units(unit))
-
-    def may_write(self, unit: str) -> bool:
-        """Tell whether the person keeps a unit's ledger."""
-        return self.system or planner_of(unit) in self.groups
-
+    @override
     def require_write(self, unit: str) -> None:
         """Raise `NotAuthorized` unless the person keeps a unit's ledger."""
         if not self.may_write(unit):
@@ -62,13 +39,12 @@ class Access:
         return (YearProject.year_id == year.id) & readable
 
 
-def access_of(uow: Context, actor: Actor | None = None) -> Access:
+def access_of(uow: Context, actor: Actor | None = None) -> BudgetAccess:
     """Return what the actor may do in the capacity in which they act."""
-    actor = actor or uow.actor
-    return Access(Directory().groups_of(uow.session, actor, uow.now), system=actor.id == SYSTEM.id)
+    return BudgetAccess.of(uow.session, actor or uow.actor, uow.now)
 
 
-def readable_year(session: Session, year_id: int, access: Access, *, whole: bool = True) -> BudgetYear:
+def readable_year(session: Session, year_id: int, access: BudgetAccess, *, whole: bool = True) -> BudgetYear:
     """Return a year, or raise `BudgetNotFound`. Unless `whole` is set, owning one of its projects is enough."""
     year = session.get(BudgetYear, year_id) if 0 < year_id < 2**63 else None
     if year and access.may_read(year.unit):
@@ -78,7 +54,7 @@ def readable_year(session: Session, year_id: int, access: Access, *, whole: bool
     raise BudgetNotFound(year_id=year_id)
 
 
-def readable_project(session: Session, year: BudgetYear, project_id: int, access: Access) -> YearProject:
+def readable_project(session: Session, year: BudgetYear, project_id: int, access: BudgetAccess) -> YearProject:
     """Return a project of a year, or raise `BudgetNotFound`."""
     wanted = select(YearProject).where(access.projects(year), YearProject.id == project_id)
     project = session.scalar(wanted) if 0 < project_id < 2**63 else None

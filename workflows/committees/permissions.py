@@ -12,7 +12,7 @@ from workflows.organization.geography import clusters
 from workflows.organization.last_administrator import can_sign_in
 from workflows.organization.roles import group, split_group
 from workflows.organization.scope import planner_of
-from workflows.stakeholders.permissions import Access, access_of
+from workflows.stakeholders.permissions import ParticipationAccess, access_of
 
 
 def secretary_of(unit: str) -> str:
@@ -36,13 +36,13 @@ def signer_of(read: UnitOfWork, unit: str) -> str:
     return positions[0]
 
 
-def readable_pack(session: Session, meeting: Meeting, access: Access) -> Pack | None:
+def readable_pack(session: Session, meeting: Meeting, access: ParticipationAccess) -> Pack | None:
     """Return a meeting's pack to the unit's own staff. It holds drafts that those above the unit may not read."""
     is_own = any(split_group(one)[1] == meeting.unit for one in access.groups)
     return session.get(Pack, meeting.id) if is_own else None
 
 
-def readable_meeting(session: Session, meeting_id: int, access: Access) -> Meeting:
+def readable_meeting(session: Session, meeting_id: int, access: ParticipationAccess) -> Meeting:
     """Return a meeting, or raise `MeetingNotFound`."""
     if not 0 < meeting_id < 2**63 or (meeting := session.get(Meeting, meeting_id)) is None:
         raise MeetingNotFound

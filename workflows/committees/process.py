@@ -9,12 +9,13 @@ from sqlalchemy.orm import Session
 
 import engine
 from engine import InstanceState, UnitOfWork
-from workflows.bindings.binding import Acting, Binding, Effects
+from workflows.bindings.binding import Binding, Effects
 from workflows.calendar import day_of
 from workflows.committees.agenda import checked
 from workflows.committees.errors import InvalidAgenda, NotHeld, ShortNotice, WrongStage
 from workflows.committees.models import OPEN, Meeting, Stage, digest
 from workflows.committees.permissions import lock, writable_meeting
+from workflows.core.handler_context import Acting
 from workflows.organization.doers import COMMITTEE_MEETING
 from workflows.plans.values import text
 from workflows.process_contracts import Action, Contract, Ground, Reason, Required

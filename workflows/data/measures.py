@@ -15,12 +15,13 @@ from workflows.data import expiry
 from workflows.data.errors import DataChanged, InvalidField, MeasureExists
 from workflows.data.models import Measure, MeasureChange, MeasureName
 from workflows.data.periods import PeriodKind
-from workflows.data.permissions import OWNER_ROLES, access_of, readable_measure
+from workflows.data.permissions import access_of, readable_measure
 from workflows.data.states import Direction
 from workflows.data.versions import lock_catalogue, storable, text_key
 from workflows.organization.geography import provinces, provinces_around
 from workflows.organization.models import Unit
 from workflows.organization.office_names import same_name
+from workflows.organization.permissions import OWNER_ROLES
 from workflows.organization.roles import group
 from workflows.organization.scope import planner_of
 from workflows.organization.units import units_below

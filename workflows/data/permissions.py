@@ -3,39 +3,22 @@
 from __future__ import annotations
 
 import datetime as dt
-from dataclasses import dataclass
-from typing import Final
 
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM, Actor, NotAuthorized
+from engine import Actor, NotAuthorized
 from workflows.data.errors import MeasureNotFound
 from workflows.data.models import Measure
 from workflows.organization.authority import administers, is_auditor
-from workflows.organization.capacities import Directory
 from workflows.organization.geography import cluster_of, clusters, province_of, provinces
-from workflows.organization.roles import UnitKind, split_group
-from workflows.organization.scope import planner_of
-
-OWNER_ROLES: Final[dict[str, str]] = {
-    UnitKind.AGENCY: "agency",
-    UnitKind.DISTRICT: "district_office",
-    UnitKind.LOCAL: "local_government",
-}
-"""The kinds of office that can own a measure, with the role of their staff."""
+from workflows.organization.permissions import Access
+from workflows.organization.roles import split_group
 
 
-@dataclass(frozen=True, slots=True)
-class Access:
-    """What a person's positions allow. Commands and the worker act as the system, which may do everything."""
+class DataAccess(Access):
+    """The planning office manages a catalogue, and the office that owns a measure also edits it."""
 
-    groups: frozenset[str]
-    system: bool = False
-
-    @property
-    def offices(self) -> frozenset[str]:
-        """The agencies, district offices and local governments in which the person works."""
-        return frozenset(unit for role, unit in map(split_group, self.groups) if role in OWNER_ROLES.values())
+    __slots__ = ()
 
     @property
     def catalogues(self) -> list[str]:
@@ -55,7 +38,7 @@ class Access:
 
     def may_manage(self, catalogue: str) -> bool:
         """Tell whether the person adds measures, assigns owners and changes any measure of a catalogue."""
-        return is_catalogue(catalogue) and (self.system or planner_of(catalogue) in self.groups)
+        return is_catalogue(catalogue) and self.plans_for(catalogue)
 
     def may_edit(self, measure: Measure) -> bool:
         """Tell whether the person changes the values and description of a measure."""
@@ -79,12 +62,12 @@ def is_catalogue(unit: str) -> bool:
     return unit in provinces() or unit in clusters()
 
 
-def access_of(session: Session, actor: Actor, now: dt.datetime) -> Access:
+def access_of(session: Session, actor: Actor, now: dt.datetime) -> DataAccess:
     """Return what a person may do in the capacity in which they act."""
-    return Access(Directory().groups_of(session, actor, now), system=actor.id == SYSTEM.id)
+    return DataAccess.of(session, actor, now)
 
 
-def readable_measure(session: Session, measure_id: int, access: Access) -> Measure:
+def readable_measure(session: Session, measure_id: int, access: DataAccess) -> Measure:
     """Return a measure. Raise `MeasureNotFound` alike for an unknown one and for one of another province."""
     measure = session.get(Measure, measure_id) if 0 < measure_id < 2**63 else None
     if measure is None or not access.may_read(measure.catalogue):

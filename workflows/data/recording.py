@@ -18,7 +18,7 @@ from workflows.data.matching import Matching, Target
 from workflows.data.measures import set_archived
 from workflows.data.models import Measure
 from workflows.data.observations import Changes, Observation, Origin
-from workflows.data.permissions import Access, access_of
+from workflows.data.permissions import DataAccess, access_of
 from workflows.data.versions import History, Version, add_batch, append, lock_catalogue
 
 
@@ -93,7 +93,7 @@ def _compare(
     observations: list[Observation],
     origin: Origin,
     *,
-    access: Access,
+    access: DataAccess,
     requested: Collection[int],
 ) -> tuple[Matching, Comparison]:
     if not requested and not access.may_read(catalogue):

@@ -16,8 +16,9 @@ from sqlalchemy import select, update
 from sqlalchemy.orm import Session
 
 import engine
-from workflows.bindings.binding import Acting, Binding, Effects
+from workflows.bindings.binding import Binding, Effects
 from workflows.calendar import day_of
+from workflows.core.handler_context import Acting
 from workflows.data import recording
 from workflows.data.models import Measure
 from workflows.data.observations import Changes, Origin, Outcome

@@ -11,7 +11,7 @@ from sqlalchemy.orm import Session
 
 from workflows.data.decisions import disagreements
 from workflows.data.models import Series, Value
-from workflows.data.permissions import Access
+from workflows.data.permissions import DataAccess
 from workflows.data.states import VersionKind
 from workflows.data_requests.models import DataRequest
 from workflows.organization.models import Unit
@@ -26,7 +26,7 @@ def request_of_task(session: Session, task_id: str) -> DataRequest | None:
     return session.scalar(select(DataRequest).filter_by(task_id=task_id))
 
 
-def readable_request(session: Session, request_id: int, access: Access) -> DataRequest | None:
+def readable_request(session: Session, request_id: int, access: DataAccess) -> DataRequest | None:
     """Return a request to someone who reads its catalogue, where its answers are stored too."""
     request = session.get(DataRequest, request_id) if 0 < request_id < 2**63 else None
     return request if request is not None and access.may_read(request.catalogue) else None

@@ -10,7 +10,7 @@ from sqlalchemy import select
 
 import engine
 from engine import UnitOfWork
-from workflows.bindings.binding import Acting, Effects
+from workflows.bindings.binding import Effects
 from workflows.budget.context import Context
 from workflows.budget.errors import BudgetNotFound
 from workflows.budget.follow_up import EVALUATE, YEAR, hold_process
@@ -18,6 +18,7 @@ from workflows.budget.models import BudgetYear
 from workflows.budget.permissions import access_of
 from workflows.budget.writing import MAX_TEXT
 from workflows.calendar import day_of
+from workflows.core.handler_context import Acting
 from workflows.evaluation.errors import EvaluationChanged, EvaluationConcluded, InvalidText
 from workflows.evaluation.figures import OVERALL
 from workflows.evaluation.models import Evaluation, Note, Revised

@@ -9,7 +9,7 @@ from sqlalchemy import ColumnElement, Select, select, true
 from sqlalchemy.orm import Session
 
 from engine import InvalidArgument
-from workflows.budget.permissions import Access
+from workflows.budget.permissions import BudgetAccess
 from workflows.content.projects.project_search import Source, searched_by
 from workflows.content.sealing import contents_of
 from workflows.data.errors import MeasureNotFound
@@ -76,9 +76,9 @@ def masked_deadline(caller: Caller, item: WorkItem) -> WorkItem:
     return item if reader in KNOWS_SPEAKERS else replace(item, unit=item.home)
 
 
-def budget_access(caller: Caller) -> Access:
+def budget_access(caller: Caller) -> BudgetAccess:
     """Return which ledgers the account reads. An office reads only the projects that it owns."""
-    return Access(frozenset({_position(caller)}))
+    return BudgetAccess(frozenset({_position(caller)}))
 
 
 def measures_of(caller: Caller) -> ColumnElement[bool]:

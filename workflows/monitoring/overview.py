@@ -14,7 +14,7 @@ from workflows.budget.errors import BudgetNotFound
 from workflows.budget.follow_up import carry_over_limits, last_day
 from workflows.budget.lines import is_in_use
 from workflows.budget.models import BudgetYear, YearProject
-from workflows.budget.permissions import Access
+from workflows.budget.permissions import BudgetAccess
 from workflows.budget.positions import YearPosition, positions_of
 from workflows.monitoring.indicators import PlanIndicators, State, indicators_for
 from workflows.monitoring.national.figures import Report, latest_reports
@@ -117,7 +117,7 @@ class Overview:
         return sorted((one for one in self.reported.items() if one[1].late), key=lambda one: -one[1].days_late)
 
 
-def readable_units(session: Session, access: Access) -> list[str]:
+def readable_units(session: Session, access: BudgetAccess) -> list[str]:
     """Return the units that the installation serves and the person may read."""
     area = served(session)
     units = (one for one in (*clusters(), *provinces()) if area in containing_units(one))
@@ -132,7 +132,7 @@ def years_with_data(session: Session, units: Sequence[str]) -> set[int]:
 
 
 def overviews_of(
-    session: Session, access: Access, units: Sequence[str], fiscal_year: int, today: dt.date, *, scope: str = ""
+    session: Session, access: BudgetAccess, units: Sequence[str], fiscal_year: int, today: dt.date, *, scope: str = ""
 ) -> list[Overview]:
     """Return an overview for each unit. The national report that `scope` sees is preferred, so that dates agree.
 

@@ -11,9 +11,10 @@ from sqlalchemy.orm import Session
 
 import engine
 from engine import InstanceState, Prepared, Task
-from workflows.bindings.binding import Acting, Binding, Effects
+from workflows.bindings.binding import Binding, Effects
 from workflows.content.assignments.assign_parts import offices_to_ask
 from workflows.content.assignments.submit_parts import tell_of_part
+from workflows.core.handler_context import Acting
 from workflows.duties import TimedDuty
 from workflows.errors import DomainError
 from workflows.opinions.groups import get_group

@@ -12,10 +12,10 @@ from workflows.budget.states import State
 from workflows.content.kinds import Issue, Project
 from workflows.content.public_editions import find_sealed
 from workflows.content.queries import copy_of
-from workflows.data.permissions import OWNER_ROLES
 from workflows.opinions import public
 from workflows.organization.geography import cluster_of, provinces
 from workflows.organization.models import Unit
+from workflows.organization.permissions import OWNER_ROLES
 
 _RECENT: Final = 3  # plans, and budget years
 

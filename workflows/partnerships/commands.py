@@ -5,13 +5,14 @@ from __future__ import annotations
 from sqlalchemy import select
 
 from engine import SYSTEM, NotAuthorized, UnitOfWork
-from workflows.budget.permissions import Access, access_of
 from workflows.budget.writing import checked_text
 from workflows.organization.models import Unit
+from workflows.organization.permissions import PlanningOfficeAccess
 from workflows.paper_records.errors import DateOutOfOrder
 from workflows.partnerships import offers, tasks
 from workflows.partnerships.errors import PartnershipChanged
 from workflows.partnerships.models import Partnership
+from workflows.partnerships.permissions import access_of
 from workflows.partnerships.process import AGREEMENT, CLOSE, REVISE, SETTLE, SIGN
 from workflows.partnerships.queries import day_text, terms_of
 from workflows.partnerships.states import PENDING, SIGNED, State
@@ -53,7 +54,7 @@ def resubmit(uow: UnitOfWork, partnership_id: int, terms: Terms, *, seen: int | 
         tasks.start_partnership(uow, partnership)
 
 
-def may_sign(read: UnitOfWork, partnership: Partnership, person: str, access: Access) -> bool:
+def may_sign(read: UnitOfWork, partnership: Partnership, person: str, access: PlanningOfficeAccess) -> bool:
     """Tell whether a person may record the signatures: the open step's position may, or else the planners."""
     task = AGREEMENT.open_task(read, partnership, SIGN)
     if task is None or person == SYSTEM.id:
@@ -66,7 +67,9 @@ def sign(uow: UnitOfWork, partnership_id: int, signature: Proof) -> None:
     partnership = locked(uow, partnership_id)
     if not may_sign(uow, partnership, uow.actor.id, access_of(uow)):
         raise NotAuthorized(
-            "Only the position that has this step may record the signatures.", act="keep_budget", unit=partnership.unit
+            "Only the position that has this step may record the signatures.",
+            act="sign_partnership",
+            unit=partnership.unit,
         )
     if AGREEMENT.open_task(uow, partnership, SIGN) is None:
         raise PartnershipChanged

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from engine import NotAuthorized, UnitOfWork
-from workflows.budget.permissions import Access, access_of
 from workflows.budget.writing import checked_text
 from workflows.core.money import format_thai_baht
+from workflows.organization.permissions import PlanningOfficeAccess
 from workflows.partnerships.errors import PartnershipChanged, PartnershipNotFound
 from workflows.partnerships.models import Commitment, PartnerDelivery, Partnership
+from workflows.partnerships.permissions import access_of
 from workflows.partnerships.queries import day_text, may_deliver
 from workflows.partnerships.states import State
 from workflows.partnerships.tasks import update_tasks
@@ -15,7 +16,7 @@ from workflows.partnerships.terms import check_value, tally
 from workflows.partnerships.writing import Proof, locked, log, store_proof
 
 
-def owned_commitment(partnership: Partnership, commitment_id: int, access: Access) -> Commitment:
+def owned_commitment(partnership: Partnership, commitment_id: int, access: PlanningOfficeAccess) -> Commitment:
     """Return a commitment whose deliveries the person may record."""
     commitment = next((one for one in partnership.commitments if one.id == commitment_id), None)
     if commitment is None:
@@ -25,7 +26,9 @@ def owned_commitment(partnership: Partnership, commitment_id: int, access: Acces
     return commitment
 
 
-def commitment_with(partnership: Partnership, delivery_id: int, access: Access) -> tuple[Commitment, PartnerDelivery]:
+def commitment_with(
+    partnership: Partnership, delivery_id: int, access: PlanningOfficeAccess
+) -> tuple[Commitment, PartnerDelivery]:
     """Return a delivery that the person may withdraw, after its commitment."""
     for commitment in partnership.commitments:
         for delivery in commitment.deliveries:

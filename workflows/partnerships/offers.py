@@ -10,13 +10,15 @@ from sqlalchemy.orm import Session
 
 import engine
 from engine import UnitOfWork
-from workflows.bindings.binding import Acting, Binding, Effects
-from workflows.budget.permissions import Access, access_of
+from workflows.bindings.binding import Binding, Effects
+from workflows.core.handler_context import Acting
 from workflows.opinions import floods
 from workflows.organization.doers import SUPPORT_OFFER
 from workflows.organization.models import Unit
+from workflows.organization.permissions import PlanningOfficeAccess
 from workflows.partnerships.errors import PartnershipChanged, PartnershipNotFound, TooManyOffers
 from workflows.partnerships.models import Offer
+from workflows.partnerships.permissions import access_of
 from workflows.partnerships.states import OfferState
 from workflows.process_contracts import Action, FixedRole, Ground, Reason, single_task
 
@@ -58,7 +60,7 @@ def count(session: Session, unit: str, state: OfferState) -> int:
     return session.scalar(select(func.count(Offer.id)).filter_by(unit=unit, state=state)) or 0
 
 
-def readable_offer(session: Session, unit: str, offer_id: int, access: Access) -> Offer:
+def readable_offer(session: Session, unit: str, offer_id: int, access: PlanningOfficeAccess) -> Offer:
     """Return an offer to the unit's planners."""
     offer = session.get(Offer, offer_id) if 0 < offer_id < 2**63 else None
     if offer is None or offer.unit != unit or not access.may_write(unit):

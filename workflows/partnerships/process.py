@@ -10,9 +10,10 @@ from sqlalchemy.orm import Session
 
 import engine
 from engine import InstanceState, UnitOfWork
-from workflows.bindings.binding import Acting, Binding, Effects
+from workflows.bindings.binding import Binding, Effects
 from workflows.budget.writing import checked_text
 from workflows.calendar import day_of
+from workflows.core.handler_context import Acting
 from workflows.organization.doers import PARTNERSHIP
 from workflows.paper_records.errors import DateInFuture
 from workflows.partnerships.errors import InvalidTerms, PartnershipChanged, RecordMissing

@@ -10,9 +10,9 @@ from sqlalchemy import ColumnElement, Select, case, extract, func, select
 from sqlalchemy.orm import Session, contains_eager
 
 from workflows.budget.models import BudgetYear, YearProject
-from workflows.budget.permissions import Access
 from workflows.core.fiscal_years import FIRST_FISCAL_MONTH, buddhist_year, to_buddhist_year
 from workflows.core.money import format_thai_baht
+from workflows.organization.permissions import PlanningOfficeAccess
 from workflows.partnerships.errors import PartnershipNotFound
 from workflows.partnerships.models import Commitment, Partnership, PartnershipEvent, ProofFile
 from workflows.partnerships.states import SIGNED, State
@@ -28,7 +28,7 @@ class Total(NamedTuple):
     kept: int
 
 
-def readable_partnership(session: Session, partnership_id: int, access: Access) -> Partnership:
+def readable_partnership(session: Session, partnership_id: int, access: PlanningOfficeAccess) -> Partnership:
     """Return a partnership to the unit's staff, those above it, and the offices that own one of its commitments."""
     found = session.get(Partnership, partnership_id) if 0 < partnership_id < 2**63 else None
     if found is None or not may_read(found, access):
@@ -36,12 +36,12 @@ def readable_partnership(session: Session, partnership_id: int, access: Access) 
     return found
 
 
-def may_read(partnership: Partnership, access: Access) -> bool:
+def may_read(partnership: Partnership, access: PlanningOfficeAccess) -> bool:
     """Tell whether a person may open a partnership."""
     return access.may_read(partnership.unit) or any(one.owner_code in access.offices for one in partnership.commitments)
 
 
-def may_deliver(commitment: Commitment, access: Access) -> bool:
+def may_deliver(commitment: Commitment, access: PlanningOfficeAccess) -> bool:
     """Tell whether a person may record and withdraw a commitment's deliveries."""
     return access.may_write(commitment.partnership.unit) or commitment.owner_code in access.offices
 

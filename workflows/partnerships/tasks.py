@@ -6,11 +6,12 @@ from typing import Final
 
 import engine
 from engine import UnitOfWork
-from workflows.bindings.binding import Acting, Binding, Effects, stop_instance
-from workflows.data.permissions import OWNER_ROLES
+from workflows.bindings.binding import Binding, Effects, stop_instance
+from workflows.core.handler_context import Acting
 from workflows.organization.capacities import holders_of
 from workflows.organization.doers import PARTNER_COMMITMENT
 from workflows.organization.last_administrator import can_sign_in
+from workflows.organization.permissions import OWNER_ROLES
 from workflows.organization.roles import group
 from workflows.organization.scope import planner_of
 from workflows.organization.units import get_unit

@@ -8,12 +8,12 @@ from dataclasses import asdict, dataclass
 from engine import UnitOfWork
 from workflows.approvals.commands import Attachment
 from workflows.budget.context import Context
-from workflows.budget.permissions import access_of
 from workflows.budget.writing import checked_text
 from workflows.calendar import day_of
 from workflows.paper_records.errors import DateInFuture
 from workflows.partnerships.errors import PartnershipChanged, ProofMissing
 from workflows.partnerships.models import Partnership, PartnershipEvent, ProofFile
+from workflows.partnerships.permissions import access_of
 from workflows.partnerships.queries import readable_partnership
 
 

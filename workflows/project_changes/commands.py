@@ -7,7 +7,7 @@ from sqlalchemy import func, select
 from engine import NotAuthorized, UnitOfWork
 from workflows.budget.errors import BudgetNotFound
 from workflows.budget.models import BudgetYear
-from workflows.budget.permissions import Access, access_of
+from workflows.budget.permissions import BudgetAccess, access_of
 from workflows.budget.writing import checked_text, lock_year
 from workflows.organization.capacities import filled
 from workflows.organization.roles import split_group
@@ -24,7 +24,7 @@ from workflows.project_changes.routes import authority_of, position_for, table_i
 from workflows.project_changes.values import BODIES, ChangeState, digest
 
 
-def may_manage(change: ProjectChange, year: BudgetYear, access: Access) -> bool:
+def may_manage(change: ProjectChange, year: BudgetYear, access: BudgetAccess) -> bool:
     """Tell whether a person may withdraw a change or send it again."""
     return access.may_write(year.unit) or change.requester in access.groups
 

@@ -8,7 +8,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.budget.models import BudgetYear, Movement, YearActivity, YearProject
-from workflows.budget.permissions import Access
+from workflows.budget.permissions import BudgetAccess
 from workflows.budget.positions import positions_of
 from workflows.budget.states import MovementKind
 from workflows.project_changes.errors import NotCompensable
@@ -32,7 +32,9 @@ def compensations(session: Session, unit: str, after: int) -> dict[int, ProjectC
     return {one.proposal.compensation.activity_id: one for one in changes if one.proposal.compensation}
 
 
-def lapsed_contracts(session: Session, year: BudgetYear, access: Access | None = None) -> dict[int, LapsedContract]:
+def lapsed_contracts(
+    session: Session, year: BudgetYear, access: BudgetAccess | None = None
+) -> dict[int, LapsedContract]:
     """Return the uncompensated contracts of a unit's earlier years by activity id. An office gets only its own."""
     earlier = select(BudgetYear.id).where(BudgetYear.unit == year.unit, BudgetYear.fiscal_year < year.fiscal_year)
     lapsed = select(Movement.source_id).filter_by(kind=MovementKind.CONTRACT_LAPSE).where(Movement.year_id.in_(earlier))
@@ -57,7 +59,7 @@ def lapsed_contracts(session: Session, year: BudgetYear, access: Access | None =
 
 
 def checked_compensation(
-    session: Session, year: BudgetYear, activity_id: int, amount: int, access: Access | None = None
+    session: Session, year: BudgetYear, activity_id: int, amount: int, access: BudgetAccess | None = None
 ) -> Compensation:
     """Return a compensation that a year may still make, or raise `NotCompensable`."""
     contract = lapsed_contracts(session, year, access).get(activity_id)

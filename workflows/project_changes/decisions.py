@@ -12,12 +12,13 @@ from sqlalchemy.orm import Session
 import engine
 from engine import Task, UnitOfWork
 from workflows.approvals.requests import expire
-from workflows.bindings.binding import Acting, Binding, Effects
+from workflows.bindings.binding import Binding, Effects
 from workflows.budget.context import Context
 from workflows.budget.errors import InvalidEntry
 from workflows.budget.models import BudgetYear
 from workflows.budget.writing import lock_year
 from workflows.calendar import day_of
+from workflows.core.handler_context import Acting
 from workflows.organization.capacities import Directory
 from workflows.paper_records.errors import DateInFuture, DateOutOfOrder, PaperIncomplete
 from workflows.paper_records.recording import DATE, NUMBER, subject_of

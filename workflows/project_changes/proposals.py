@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 from engine import NotAuthorized
 from workflows.budget.errors import BudgetNotFound, InsufficientFunds, InvalidEntry
 from workflows.budget.models import BudgetYear
-from workflows.budget.permissions import Access, readable_year
+from workflows.budget.permissions import BudgetAccess, readable_year
 from workflows.budget.positions import position_of
 from workflows.budget.writing import check_amount, checked_text
 from workflows.budget.years import activities_of
@@ -62,7 +62,7 @@ def continuation(contract: LapsedContract, amount: int | None = None) -> Edit:
     return Edit(texts=texts, added=[(contract.activity.name, amount or contract.amount)])
 
 
-def requester_of(year: BudgetYear, access: Access) -> str:
+def requester_of(year: BudgetYear, access: BudgetAccess) -> str:
     """Return the position in which a reader of the year may request changes, or an empty text."""
     if access.may_write(year.unit):
         return planner_of(year.unit)
@@ -79,7 +79,7 @@ def district_codes(unit: str) -> list[str]:
     return [one.code.rpartition("-")[2] for province in provinces_around(unit) for one in districts_of(province)]
 
 
-def propose(session: Session, access: Access, request: Request) -> Proposal:
+def propose(session: Session, access: BudgetAccess, request: Request) -> Proposal:
     """Return what sending a request would seal, or raise what prevents it."""
     year = readable_year(session, request.year_id, access, whole=False)
     if not requester_of(year, access):
@@ -114,7 +114,7 @@ def ensure_not_pending(session: Session, year_id: int, differences: Sequence[Dif
 
 
 class _Builder:
-    def __init__(self, session: Session, year: BudgetYear, access: Access) -> None:
+    def __init__(self, session: Session, year: BudgetYear, access: BudgetAccess) -> None:
         self.session, self.year, self.access = session, year, access
         self.activities = activities_of(session, year.id)
         self.position = position_of(session, year.id)

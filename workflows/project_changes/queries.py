@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from workflows.budget.errors import BudgetNotFound
 from workflows.budget.models import BudgetYear, YearActivity, YearProject
-from workflows.budget.permissions import Access
+from workflows.budget.permissions import BudgetAccess
 from workflows.budget.positions import YearPosition
 from workflows.budget.states import Outcome, State
 from workflows.project_changes.models import ChangeDecision, ChangedProject, ProjectChange
@@ -42,7 +42,7 @@ class ReportEntry:
     decisions: dict[str, ChangeDecision]
 
 
-def readable_changes(year: BudgetYear, access: Access, project_uid: str = "") -> Select[ProjectChange]:
+def readable_changes(year: BudgetYear, access: BudgetAccess, project_uid: str = "") -> Select[ProjectChange]:
     """Select a year's changes, newest first. An office reads those that it sent or that concern its projects."""
     wanted = select(ProjectChange).filter_by(year_id=year.id).order_by(ProjectChange.number.desc())
     linked = select(ChangedProject.change_id)
@@ -52,7 +52,7 @@ def readable_changes(year: BudgetYear, access: Access, project_uid: str = "") ->
     return wanted.where(ProjectChange.id.in_(linked.filter_by(uid=project_uid))) if project_uid else wanted
 
 
-def readable_change(session: Session, change_id: int, access: Access) -> tuple[ProjectChange, BudgetYear]:
+def readable_change(session: Session, change_id: int, access: BudgetAccess) -> tuple[ProjectChange, BudgetYear]:
     """Return a change with its year, or raise `BudgetNotFound`."""
     if 0 < change_id < 2**63 and (change := session.get(ProjectChange, change_id)):
         year = session.get_one(BudgetYear, change.year_id)
@@ -61,7 +61,7 @@ def readable_change(session: Session, change_id: int, access: Access) -> tuple[P
     raise BudgetNotFound(change_id=change_id)
 
 
-def readable_projects(change: ProjectChange, year: BudgetYear, access: Access) -> list[Difference]:
+def readable_projects(change: ProjectChange, year: BudgetYear, access: BudgetAccess) -> list[Difference]:
     """Return a change's differences without those of other offices' projects, which an office may not read."""
     whole = access.may_read(year.unit)
     return [

@@ -1,30 +1,27 @@
-"""Who may read and change a unit's stakeholders, invitations, surveys, meetings and partnerships."""
+"""Who may read and change a unit's stakeholders, invitations, surveys and meetings."""
 
 from __future__ import annotations
 
-from dataclasses import dataclass
 from typing import Final
 
 from engine import Actor, NotAuthorized, NotFound
-from workflows.budget import permissions as budget
 from workflows.budget.context import Context
 from workflows.organization.geography import clusters, provinces
+from workflows.organization.permissions import Access
 from workflows.organization.roles import group
 
 WRITER_ROLES: Final = frozenset({"province_strategy", "province_committee", "cluster_office", "cluster_committee"})
 
 
-@dataclass(frozen=True, slots=True)
-class Access:
-    """What a person's positions allow. The system may do everything."""
+class ParticipationAccess(Access):
+    """A unit's staff and those above it read its records. Its planners and its committee secretary change them."""
 
-    groups: frozenset[str]
-    system: bool = False
+    __slots__ = ()
 
     def may_read(self, unit: str) -> bool:
         """Tell whether the person works at a province or cluster, or above it."""
         is_known = unit in provinces() or unit in clusters()
-        return is_known and budget.Access(self.groups, self.system).may_read(unit)
+        return is_known and self.works_at_or_above(unit)
 
     def may_write(self, unit: str) -> bool:
         """Tell whether the person is a unit's planner or committee secretary. Only they see contact details."""
@@ -43,7 +40,6 @@ class Access:
             raise NotAuthorized(message, act="keep_participation", unit=unit)
 
 
-def access_of(uow: Context, actor: Actor | None = None) -> Access:
+def access_of(uow: Context, actor: Actor | None = None) -> ParticipationAccess:
     """Return what the actor may do in the capacity in which they act."""
-    found = budget.access_of(uow, actor)
-    return Access(found.groups, found.system)
+    return ParticipationAccess.of(uow.session, actor or uow.actor, uow.now)

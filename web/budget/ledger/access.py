@@ -19,7 +19,7 @@ from web.core.access_terms import (
     page_lines,
     under,
 )
-from workflows.data.permissions import OWNER_ROLES
+from workflows.organization.permissions import OWNER_ROLES
 
 READERS: Final = PROVINCE | CLUSTER | REGION | NATION
 READER_ROLES: Final = READERS | set(OWNER_ROLES.values())

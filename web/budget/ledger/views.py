@@ -9,10 +9,10 @@ from sqlalchemy import select
 from werkzeug.wrappers import Response
 
 from engine import Task
-from web.budget.layout import add_tab, current_access, year_frame
+from web.budget.layout import add_tab, year_frame
 from web.budget.ledger import projects, statements, words
 from web.budget.ledger.access import READER_ROLES
-from web.core.composition import Reading, directory, reading
+from web.core.composition import Reading, current_access, directory, reading
 from web.core.pagination import cursor_page, int_cursor
 from web.core.panels import Panels
 from web.core.route_guards import requires_role, signed_in
@@ -21,6 +21,7 @@ from web.data.words import area_label
 from web.tasks.waiting import waiting_block
 from workflows.budget.follow_up import RECORD_DOCUMENT, YEAR
 from workflows.budget.models import BudgetYear, YearEvent
+from workflows.budget.permissions import BudgetAccess
 from workflows.budget.positions import position_of, positions_of
 from workflows.calendar import day_of
 from workflows.core.fiscal_years import fiscal_year
@@ -40,7 +41,7 @@ add_tab("budget.history", _l("History"), 90)
 @requires_role(*READER_ROLES)
 def index() -> Response | str:
     """List the units' budgets of one fiscal year. Someone who sees only one unit goes straight to its current year."""
-    access = current_access()
+    access = current_access(BudgetAccess)
     with reading() as read:
         visible = read.session.scalars(select(BudgetYear).where(access.years()).order_by(BudgetYear.unit)).all()
         numbers = sorted({one.fiscal_year for one in visible}, reverse=True)
@@ -98,7 +99,7 @@ def install_panels(panels: Panels) -> None:
 
 def _added_step_slots(read: Reading, task: Task) -> Contribution | None:
     year = YEAR.of_task(read.session, task)
-    if year is None or YEAR.action_of(read, task) or not current_access().may_read(year.unit):
+    if year is None or YEAR.action_of(read, task) or not current_access(BudgetAccess).may_read(year.unit):
         return None
     label = _("Budget for fiscal year %(year)s", year=year.fiscal_year)
     return Contribution("tasks/slots/record.html", {"label": label, "url": url_for("budget.overview", year_id=year.id)})
@@ -109,6 +110,6 @@ def _document_slots(read: Reading, task: Task) -> Contribution | None:
     if action is None or (kind := RECORD_DOCUMENT.get(action)) is None:
         return None
     year = YEAR.of_task(read.session, task)
-    if year is None or not current_access().may_write(year.unit):
+    if year is None or not current_access(BudgetAccess).may_write(year.unit):
         return None
     return Contribution("budget/slots/document.html", {"year_id": year.id, "kind": kind})

@@ -10,9 +10,8 @@ from typing import Final
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.composition import Reading, directory
+from web.core.composition import Reading, current_access, directory
 from web.core.forms.page_forms import choice_field, choices, date_field, folded, page_form, schema, text_field
-from web.data.catalogues import current_access
 from web.data.words import KINDS
 from web.task_forms import TaskForm
 from web.text.formatting import long_date
@@ -20,7 +19,7 @@ from web.text.names import translated
 from workflows.data.expiry import DEFAULT_DELAY_DAYS
 from workflows.data.measures import MAX_LENGTHS, RANGES, Description, possible_owners, recent_changes
 from workflows.data.models import Measure, MeasureChange
-from workflows.data.permissions import is_catalogue
+from workflows.data.permissions import DataAccess, is_catalogue
 from workflows.data.states import Direction
 from workflows.organization.scope import planner_of
 from workflows.organization.units import get_unit
@@ -57,7 +56,7 @@ def measure_form(read: Reading, catalogue: str, measure: Measure | None = None) 
         _text("meaning") | {"type": "textarea"},
         _choice("direction", _DIRECTIONS),
     ]
-    if current_access().may_manage(catalogue):
+    if current_access(DataAccess).may_manage(catalogue):
         owners = {code: _owner_name(read, code) for code in (catalogue, measure.owner if measure else catalogue)}
         owners |= {one.code: translated(one.name_th) for one in possible_owners(read.session, catalogue)}
         fields.append(_choice("owner", owners))

@@ -9,10 +9,10 @@ from flask import Blueprint, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, reading, unit_of_work
+from web.core.composition import Reading, current_access, reading, unit_of_work
 from web.core.pagination import int_cursor
 from web.core.route_guards import requires_role, signed_in
-from web.data.catalogues import current_access, current_catalogue, visible_measure
+from web.data.catalogues import current_catalogue, visible_measure
 from web.data.editing.access import MANAGERS
 from web.data.editing.measure_form import change_log, described, measure_form
 from web.data.editing.sources_page import sources_page, submitted_choices
@@ -30,6 +30,7 @@ from workflows.data.measures import (
     lock_measure,
 )
 from workflows.data.models import Measure
+from workflows.data.permissions import DataAccess
 from workflows.data.recording import preview, record
 
 blueprint = Blueprint("data_editing", __name__, url_prefix="/data/measures")
@@ -173,13 +174,13 @@ def withdraw(measure_id: int) -> Response:
 
 def _managed(read: Reading) -> str:
     catalogue = current_catalogue(read)
-    current_access().require_manage(catalogue)
+    current_access(DataAccess).require_manage(catalogue)
     return catalogue
 
 
 def _editable(read: Reading, measure_id: int) -> Measure:
     measure = visible_measure(read, measure_id)
-    current_access().require_edit(measure)
+    current_access(DataAccess).require_edit(measure)
     return measure
 
 

@@ -11,9 +11,8 @@ from sqlalchemy import select
 from typing_extensions import override
 
 from engine import UnitOfWork
-from web.core.composition import Reading, present_user
+from web.core.composition import Reading, current_access, present_user
 from web.core.pagination import offset_page
-from web.data.catalogues import current_access
 from web.data.imports.review import review_of
 from web.data.imports.undo import warnings_for
 from web.imports import pages
@@ -27,6 +26,7 @@ from workflows.data.imports.table import DataOptions, DataTable
 from workflows.data.models import Measure
 from workflows.data.observations import Outcome
 from workflows.data.periods import kind_of
+from workflows.data.permissions import DataAccess
 from workflows.data.versions import lock_catalogue
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.reading import read_table
@@ -47,7 +47,7 @@ class DataImporter(TableImporter):
     most_rows = MOST_ROWS
 
     def __init__(self, catalogue: str) -> None:
-        access = current_access()
+        access = current_access(DataAccess)
         if not may_import(access, catalogue):
             abort(403 if access.may_read(catalogue) else 404)
         self.scope = self.province = catalogue

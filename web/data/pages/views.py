@@ -8,12 +8,12 @@ from flask import Blueprint, render_template, request
 from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, reading, reading_at_hand
+from web.core.composition import Reading, current_access, reading, reading_at_hand
 from web.core.http.downloads import download_sheet
 from web.core.pagination import offset_page
 from web.core.route_guards import requires_role, signed_in
 from web.data import words
-from web.data.catalogues import READER_ROLES, current_access, current_catalogue, visible_measure
+from web.data.catalogues import READER_ROLES, current_catalogue, visible_measure
 from web.data.pages import sentences
 from web.data.pages.exports import measure_sheet, series_sheet
 from web.data.pages.indicator import series_context
@@ -22,6 +22,7 @@ from web.data.uses import measure_uses
 from workflows.calendar import day_of
 from workflows.data.decisions import open_disagreements
 from workflows.data.expiry import is_expired
+from workflows.data.permissions import DataAccess
 from workflows.data.queries.catalogue import MeasureFilter, find_measures, owners_in, readable_catalogues
 from workflows.data.queries.comparisons import map_figures, map_periods
 from workflows.data.queries.series import province_around, series_in_area
@@ -54,7 +55,7 @@ def index() -> str:
             archived=state == "archived",
         )
         found = find_measures(read.session, unit, wanted)
-        page, access = offset_page("page", len(found)), current_access()
+        page, access = offset_page("page", len(found)), current_access(DataAccess)
         return render_template(
             "data/index.html",
             unit=unit,
@@ -103,7 +104,7 @@ def show_measure(measure_id: int) -> str:
             uses=uses,
             today=day_of(read.now),
             owner=sentences.owner_name(read.session.get_one(Unit, measure.owner), measure.catalogue),
-            may_edit=current_access().may_edit(measure),
+            may_edit=current_access(DataAccess).may_edit(measure),
             disagreements=open_disagreements(read.session, measure.id),
             **(series_context(read.session, measure, series, uses) if series else {"period": ""}),
         )
@@ -152,7 +153,7 @@ def export(measure_id: int) -> Response:
 def count_matching_measures(text: str) -> int:
     """Count the measures that a search finds in the user's default catalogue."""
     with reading_at_hand() as read:
-        units = readable_catalogues(read.session, current_access())
+        units = readable_catalogues(read.session, current_access(DataAccess))
         return len(find_measures(read.session, units[0], MeasureFilter(text[:_MAX_SEARCH]))) if units else 0
 
 

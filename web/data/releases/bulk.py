@@ -12,14 +12,15 @@ from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from sqlalchemy import select
 
-from web.core.composition import Reading, reading
+from web.core.composition import Reading, current_access, reading
 from web.core.forms.page_forms import add_error
 from web.core.route_guards import requires_role
-from web.data.catalogues import READER_ROLES, current_access
+from web.data.catalogues import READER_ROLES
 from web.data.releases.forms import bulk_form, initial_values
 from web.data.releases.submission import Submission
 from web.task_forms import BoundForm
 from workflows.data.models import Measure
+from workflows.data.permissions import DataAccess
 from workflows.data.releases.preview import default_terms, was_released
 from workflows.data.releases.queries import find_release
 
@@ -89,14 +90,14 @@ def _listed(read: Reading) -> list[Measure]:
     ids = [int(one) for one in re.findall(r"\b[0-9]{1,9}\b", request.args.get("measures", ""))[:_MAX_LISTED]]
     wanted = select(Measure).where(Measure.id.in_(ids), Measure.archived_at.is_(None))
     found = read.session.scalars(wanted.order_by(Measure.catalogue, Measure.id))
-    return [one for one in found if current_access().may_read(one.catalogue)]
+    return [one for one in found if current_access(DataAccess).may_read(one.catalogue)]
 
 
 def _editable(measures: list[Measure]) -> list[Measure]:
-    return list(filter(current_access().may_edit, measures))[:MAX_MEASURES]
+    return list(filter(current_access(DataAccess).may_edit, measures))[:MAX_MEASURES]
 
 
 def _page(measures: list[Measure], form: BoundForm | None) -> str:
-    others = [one for one in measures if not current_access().may_edit(one)]
+    others = [one for one in measures if not current_access(DataAccess).may_edit(one)]
     later = max(len(measures) - len(others) - MAX_MEASURES, 0)
     return render_template("data/releases/bulk.html", measures=measures, form=form, others=others, later=later)

@@ -9,15 +9,16 @@ from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from sqlalchemy import select
 
-from web.core.composition import Reading, directory, reading, reading_at_hand, transact
+from web.core.composition import Reading, current_access, directory, reading, reading_at_hand, transact
 from web.core.route_guards import signed_in
-from web.data.catalogues import current_access, visible_measure
+from web.data.catalogues import visible_measure
 from web.data.releases.forms import initial_values, release_form
 from web.data.releases.submission import Submission
 from web.task_forms import BoundForm
 from web.task_forms.values import clean_text
 from web.text.typed_text import whole
 from workflows.data.models import Measure
+from workflows.data.permissions import DataAccess
 from workflows.data.releases import commands
 from workflows.data.releases.description import LONGEST_LINE
 from workflows.data.releases.models import Release
@@ -75,7 +76,7 @@ def withdraw(measure_id: int) -> ResponseReturnValue:
 
 def _editable(read: Reading, measure_id: int) -> Measure:
     measure = visible_measure(read, measure_id)
-    current_access().require_edit(measure)
+    current_access(DataAccess).require_edit(measure)
     return measure
 
 

@@ -9,13 +9,13 @@ from flask import url_for
 from flask_babel import gettext as _
 
 from engine import Task
-from web.core.composition import Reading, present_user
+from web.core.composition import Reading, current_access, present_user
 from web.core.panels import Panels, Subject
 from web.core.task_slots import Contribution
-from web.data.catalogues import current_access
 from web.data.requests.choice_widget import ChoiceWidget
 from web.data.requests.grid_widget import GridWidget
 from web.text.names import translated
+from workflows.data.permissions import DataAccess
 from workflows.data_requests.expiry_tasks import SUBJECT, UPDATE_REQUEST
 from workflows.data_requests.process import PLAN_REQUESTS
 from workflows.data_requests.queries import request_of_task, requests_of_plan
@@ -38,7 +38,11 @@ def install_panels(panels: Panels) -> None:
 
 def _added_step_slots(read: Reading, task: Task) -> Contribution | None:
     request = UPDATE_REQUEST.of_task(read.session, task)
-    if request is None or UPDATE_REQUEST.action_of(read, task) or not current_access().may_read(request.catalogue):
+    if (
+        request is None
+        or UPDATE_REQUEST.action_of(read, task)
+        or not current_access(DataAccess).may_read(request.catalogue)
+    ):
         return None
     url = url_for("data_requests.show", request_id=request.id)
     return Contribution("tasks/slots/record.html", {"label": _("Open the data request"), "url": url})
@@ -52,7 +56,9 @@ def _subjects(_read: Reading, keys: Sequence[str], /, *, linked: bool) -> Mappin
 def _choice(read: Reading, task: Task) -> ChoiceWidget | None:
     is_planning = PLAN_REQUESTS.action_of(read, task) == REQUEST_DATA
     document = find_document(read.session, task.business_key or "") if is_planning else None
-    return ChoiceWidget(read, document.unit) if document and current_access().may_read(document.unit) else None
+    return (
+        ChoiceWidget(read, document.unit) if document and current_access(DataAccess).may_read(document.unit) else None
+    )
 
 
 def grid_of(read: Reading, task: Task) -> GridWidget | None:
@@ -63,13 +69,13 @@ def grid_of(read: Reading, task: Task) -> GridWidget | None:
     if task.is_offered_to(user.person_id, user.actor.groups):
         owed = return_of(read.session, task)
         return GridWidget(read, request, files_of(read.session, owed) if owed else ())
-    return GridWidget(read, request) if current_access().may_read(request.catalogue) else None
+    return GridWidget(read, request) if current_access(DataAccess).may_read(request.catalogue) else None
 
 
 def _summary(read: Reading, task: Task) -> Contribution | None:
     if (task.process_id, task.element_id) not in _USE_ANSWERS:
         return None
     requests = requests_of_plan(read.session, task.business_key or "")
-    if not requests or not current_access().may_read(requests[0][0].catalogue):
+    if not requests or not current_access(DataAccess).may_read(requests[0][0].catalogue):
         return None
     return Contribution("data/requests/slots/answers.html", {"requests": requests})

@@ -6,15 +6,16 @@ from flask import Blueprint, Response, abort, g, render_template
 from flask_babel import gettext as _
 
 from engine import Task
-from web.core.composition import Reading, present_user, reading, reading_at_hand
+from web.core.composition import Reading, current_access, present_user, reading, reading_at_hand
 from web.core.http.downloads import download
 from web.core.pagination import cursor_page, int_cursor
 from web.core.route_guards import requires_role, signed_in
 from web.core.visibility import opens_task
-from web.data.catalogues import READER_ROLES, current_access, current_catalogue
+from web.data.catalogues import READER_ROLES, current_catalogue
 from web.data.requests.notes import note_text
 from web.data.requests.tables import sheets_of, tables_of
 from web.data.requests.task_page import grid_of
+from workflows.data.permissions import DataAccess
 from workflows.data_requests.answers import Answer
 from workflows.data_requests.grid import load_grid
 from workflows.data_requests.models import DataRequest
@@ -58,8 +59,8 @@ def show(request_id: int) -> str:
             answers={key: Answer.stored(text) for key, text in asked.answers.items()},
             disputed=disputed_numbers(read.session, asked),
             note_text=note_text,
-            may_edit=current_access().may_edit,
-            may_record=is_open and asked.plan_key and current_access().may_manage(asked.catalogue),
+            may_edit=current_access(DataAccess).may_edit,
+            may_record=is_open and asked.plan_key and current_access(DataAccess).may_manage(asked.catalogue),
             opens_task=is_open and opens_task(read, present_user(), asked.task_id or ""),
         )
 
@@ -84,7 +85,7 @@ def answered_request(plan_key: str, office: str) -> dict[str, int] | None:
             by_plan[plan_key] = {
                 one.office: {"id": one.id, "answered": one.answered, "asked": one.asked}
                 for one, _name in requests_of_plan(read.session, plan_key)
-                if one.answered_at and current_access().may_read(one.catalogue)
+                if one.answered_at and current_access(DataAccess).may_read(one.catalogue)
             }
     return by_plan[plan_key].get(office)
 
@@ -98,4 +99,4 @@ def attached_grids(task: Task) -> list[str]:
 
 
 def _visible(read: Reading, request_id: int) -> DataRequest:
-    return readable_request(read.session, request_id, current_access()) or abort(404)
+    return readable_request(read.session, request_id, current_access(DataAccess)) or abort(404)

@@ -10,15 +10,16 @@ from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
-from web.core.composition import Reading, composition, directory, reading, reading_at_hand, transact
+from web.core.composition import Reading, composition, current_access, directory, reading, reading_at_hand, transact
 from web.core.kept_pages import keep_page
 from web.core.pagination import PAGE_SIZE, Page, int_cursor, offset_page, page_number
 from web.core.route_guards import background, requires_role, signed_in
-from web.data.catalogues import current_access, current_catalogue
+from web.data.catalogues import current_catalogue
 from web.data.imports.importer import MOST_FILES
 from web.data.subscriptions import words
 from web.data.subscriptions.access import MANAGERS
 from web.data.subscriptions.transport import CheckedTransport
+from workflows.data.permissions import DataAccess
 from workflows.data.subscriptions import commands, queries
 from workflows.data.subscriptions.addresses import parse_address
 from workflows.data.subscriptions.ckan import Ckan
@@ -122,7 +123,7 @@ def subscription_of_import(import_id: int) -> dict[str, object] | None:
 
 def _managed_catalogue(read: Reading) -> str:
     unit = current_catalogue(read)
-    current_access().require_manage(unit)
+    current_access(DataAccess).require_manage(unit)
     return unit
 
 
@@ -159,7 +160,7 @@ def _list_page(template: str, errors: Sequence[str] = ()) -> str:
 
 def _subscription_page(template: str, subscription_id: int) -> str:
     with reading() as read:
-        subscription = queries.managed_subscription(read.session, subscription_id, current_access())
+        subscription = queries.managed_subscription(read.session, subscription_id, current_access(DataAccess))
         people = queries.possible_owners(read.session, subscription.catalogue, read.now)
         owners = directory().names_of(read.session, people)
         return render_template(template, subscription=subscription, owners=owners, **_status(read, [subscription]))

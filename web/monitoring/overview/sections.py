@@ -12,8 +12,7 @@ from flask_babel import gettext as _
 from flask_babel import ngettext
 
 from engine import COUNT_LIMIT, TaskList
-from web.budget.layout import current_access
-from web.core.composition import Reading, present_user
+from web.core.composition import Reading, current_access, present_user
 from web.core.visibility import task_filter
 from web.monitoring.indicators.words import STATES
 from web.monitoring.overview.words import DELIVERIES, TONES
@@ -22,6 +21,7 @@ from web.tasks.inbox import at_most
 from web.text.formatting import number, short_date
 from web.text.names import translated
 from workflows.budget.models import BudgetYear, YearProject
+from workflows.budget.permissions import BudgetAccess
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.monitoring.indicators import IndicatorStatus, State
 from workflows.monitoring.overview import Overview
@@ -58,7 +58,7 @@ class Section:
 
 def step(overview: Overview, text: str, url: str) -> Line:
     """Return the step that fills a gap: a link for planners, and for other readers who takes it."""
-    if current_access().may_write(overview.unit):
+    if current_access(BudgetAccess).may_write(overview.unit):
         return Line(text, url, tone="step")
     return Line(_("Planning office: %(step)s", step=text), tone="step")
 
@@ -74,7 +74,7 @@ def register_step(overview: Overview) -> Line:
 
 def decisions(read: Reading, overview: Overview, *, printed: bool = False) -> Section:
     """Take the reader's tasks, the pending changes and the warnings in turn, so that no kind hides another."""
-    access, year = current_access(), overview.year
+    access, year = current_access(BudgetAccess), overview.year
     tasks, notes, changes = {}, [], []
     warnings: list[Line] = []
     # The printed sheet addresses the head of the unit, so it leaves out the tasks of anyone else.

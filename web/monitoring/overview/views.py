@@ -11,9 +11,9 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import func, select
 from werkzeug.wrappers import Response
 
-from web.budget.layout import YearFrame, add_tab, current_access, year_frame
+from web.budget.layout import YearFrame, add_tab, year_frame
 from web.budget.ledger.access import READER_ROLES, READERS
-from web.core.composition import Reading, reading
+from web.core.composition import Reading, current_access, reading
 from web.core.http.downloads import download_sheet
 from web.core.pagination import int_cursor, offset_page
 from web.core.route_guards import requires_role, signed_in
@@ -24,6 +24,7 @@ from web.monitoring.overview.sheet import SHEET_ROWS, sheet_of
 from web.papers.reports import download_report
 from workflows import calendar
 from workflows.budget.models import BudgetYear
+from workflows.budget.permissions import BudgetAccess
 from workflows.core import fiscal_years
 from workflows.monitoring.national.targets import targets_of
 from workflows.monitoring.overview import Overview, overviews_of, readable_units, years_with_data
@@ -40,12 +41,12 @@ _YEARS: Final = range(2500, 2700)
 def index() -> Response | str:
     """Compare the reader's units. With one unit, show its summary, and give an agency its own projects."""
     with reading() as read:
-        units = readable_units(read.session, current_access())
+        units = readable_units(read.session, current_access(BudgetAccess))
         year = _chosen_year(read, units)
         if len(units) == 1:
             return _summary(read, units[0], year)
         if not units:
-            nearest = select(BudgetYear.id).where(current_access().years())
+            nearest = select(BudgetYear.id).where(current_access(BudgetAccess).years())
             if year_id := read.session.scalar(nearest.order_by(func.abs(BudgetYear.fiscal_year - year)).limit(1)):
                 return redirect(url_for("progress.index", year_id=year_id), 303)
         rows = _compared(read, units, year)
@@ -66,7 +67,7 @@ def index() -> Response | str:
 def export(kind: str) -> Response:
     """Download the comparison."""
     with reading() as read:
-        units = readable_units(read.session, current_access())
+        units = readable_units(read.session, current_access(BudgetAccess))
         year = _chosen_year(read, units)
         return download_sheet(comparison.comparison_sheet(_compared(read, units, year), year), kind)
 
@@ -116,7 +117,7 @@ def promises(year_id: int) -> str:
 def _overview(read: Reading, code: str, year: int) -> Overview:
     if year not in _YEARS:
         abort(404)
-    return overviews_of(read.session, current_access(), [code], year, calendar.day_of(read.now))[0]
+    return overviews_of(read.session, current_access(BudgetAccess), [code], year, calendar.day_of(read.now))[0]
 
 
 def _sections(read: Reading, overview: Overview, *, printed: bool = False) -> dict[str, sections.Section]:
@@ -133,7 +134,7 @@ def _summary(read: Reading, code: str, year: int) -> str:
     return render_template(
         "monitoring/overview/summary.html",
         overview=overview,
-        frame=YearFrame(overview.year, current_access()) if overview.year else None,
+        frame=YearFrame(overview.year, current_access(BudgetAccess)) if overview.year else None,
         spending=money_section(read, overview),
         partners=partner_lines(read, overview),
         sections=_sections(read, overview),
@@ -161,7 +162,7 @@ def _years(read: Reading, units: Sequence[str], shown: int) -> list[int]:
 
 
 def _scope() -> str:
-    return min(current_access().homes & clusters().keys(), default=NATION)
+    return min(current_access(BudgetAccess).homes & clusters().keys(), default=NATION)
 
 
 def _order() -> str:
@@ -170,5 +171,7 @@ def _order() -> str:
 
 
 def _compared(read: Reading, units: Sequence[str], year: int) -> list[Overview]:
-    rows = overviews_of(read.session, current_access(), units, year, calendar.day_of(read.now), scope=_scope())
+    rows = overviews_of(
+        read.session, current_access(BudgetAccess), units, year, calendar.day_of(read.now), scope=_scope()
+    )
     return comparison.sorted_units(rows, _order())

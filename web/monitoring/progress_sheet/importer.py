@@ -13,14 +13,14 @@ from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
 from engine import UnitOfWork
-from web.budget.layout import current_access
-from web.core.composition import Reading
+from web.core.composition import Reading, current_access
 from web.core.forms.page_forms import UNTIL_TODAY, add_error, date_field, page_form, schema
 from web.core.pagination import offset_page
 from web.imports.importer import Page, TableImporter
 from web.imports.pages import reasons_workbook
 from web.task_forms import BoundForm
 from web.text.lists import finding_words, place_words, tree_notices
+from workflows.budget.permissions import BudgetAccess
 from workflows.budget.years import find_year
 from workflows.calendar import day_of
 from workflows.core.fiscal_years import fiscal_year
@@ -49,7 +49,7 @@ class SheetImporter(TableImporter):
     }
 
     def __init__(self, read: Reading, unit: str, year: int) -> None:
-        if not current_access().may_write(unit):
+        if not current_access(BudgetAccess).may_write(unit):
             abort(404)
         opened = find_year(read.session, unit, year)
         self.province, self.fiscal_year, self.scope = unit, year, f"{unit}/{year}"

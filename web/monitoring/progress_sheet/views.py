@@ -7,8 +7,8 @@ from typing import Final
 from flask import Blueprint, abort, request
 from werkzeug.wrappers import Response
 
-from web.budget.layout import current_access, writable_frame, year_frame
-from web.core.composition import reading
+from web.budget.layout import writable_frame, year_frame
+from web.core.composition import current_access, reading
 from web.core.http.downloads import download_sheet
 from web.core.http.request_limits import takes_files
 from web.core.pagination import int_cursor
@@ -16,6 +16,7 @@ from web.core.route_guards import requires_role, signed_in
 from web.imports import flow, pages
 from web.monitoring.progress_sheet.access import ROLES
 from web.monitoring.progress_sheet.importer import SheetImporter
+from workflows.budget.permissions import BudgetAccess
 from workflows.budget.years import FISCAL_YEARS
 from workflows.calendar import day_of
 from workflows.core.fiscal_years import fiscal_year
@@ -70,7 +71,7 @@ def download(year_id: int) -> Response:
 
 
 def _own_importer() -> SheetImporter:
-    access, year = current_access(), int_cursor("year", request.form) or int_cursor("year") or 0
+    access, year = current_access(BudgetAccess), int_cursor("year", request.form) or int_cursor("year") or 0
     unit = min(filter(access.may_write, access.homes), default="")
     with reading(hand_on=True) as read:
         return SheetImporter(read, unit, year if year in FISCAL_YEARS else fiscal_year(day_of(read.now)))

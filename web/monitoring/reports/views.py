@@ -13,9 +13,9 @@ from sqlalchemy import select
 from werkzeug.wrappers import Response
 
 from engine import Task
-from web.budget.layout import YearFrame, add_project_section, add_tab, current_access, writable_frame, year_frame
+from web.budget.layout import YearFrame, add_project_section, add_tab, writable_frame, year_frame
 from web.budget.ledger.words import AMOUNTS
-from web.core.composition import Reading, directory, reading, unit_of_work
+from web.core.composition import Reading, current_access, directory, reading, unit_of_work
 from web.core.http.downloads import download_sheet
 from web.core.http.request_limits import takes_long_form
 from web.core.pagination import cursor_page, int_cursor, offset_page
@@ -28,6 +28,7 @@ from web.task_forms.widgets import WidgetState
 from web.tasks.waiting import WaitingBlock, waiting_blocks
 from workflows.budget.errors import BudgetNotFound
 from workflows.budget.models import BudgetYear, YearProject
+from workflows.budget.permissions import BudgetAccess
 from workflows.calendar import day_of
 from workflows.core.money import to_baht
 from workflows.monitoring.reports.answers import CHANGED
@@ -67,7 +68,7 @@ def _added_step_slots(read: Reading, task: Task) -> Contribution | None:
     asked = REPORT.of_task(read.session, task)
     if asked is None or REPORT.action_of(read, task):
         return None
-    access = current_access()
+    access = current_access(BudgetAccess)
     reads_all = access.may_read(read.session.get_one(BudgetYear, asked.year_id).unit)
     rows = projects_of(read.session, asked, day_of(read.now))
     rows = [row for row in rows if reads_all or row.project.owner in access.offices]

@@ -13,8 +13,8 @@ from werkzeug.wrappers import Response
 
 from engine import Task, TaskFilter
 from web.approvals.forms import bind
-from web.budget.layout import add_tab, current_access, year_frame
-from web.core.composition import Reading, directory, reading, unit_of_work
+from web.budget.layout import add_tab, year_frame
+from web.core.composition import Reading, current_access, directory, reading, unit_of_work
 from web.core.forms import page_forms as forms
 from web.core.pagination import offset_page
 from web.core.panels import Panels
@@ -25,6 +25,7 @@ from web.monitoring.signals import words
 from web.task_forms import BoundForm
 from web.task_forms.date_limits import TODAY
 from workflows.budget.models import BudgetYear, YearProject
+from workflows.budget.permissions import BudgetAccess
 from workflows.calendar import day_of
 from workflows.monitoring.signals import commands, queries
 from workflows.monitoring.signals.commands import WARNING
@@ -162,7 +163,7 @@ def _largest_first(signal: Signal) -> list[SignalItem]:
 
 def _fundable(read: Reading, signal: Signal, year: BudgetYear) -> dict[int, str]:
     """Return the uids of the projects for which the user can request the leftover money."""
-    if signal.rule != Rule.LEFTOVER or not current_access().may_write(year.unit):
+    if signal.rule != Rule.LEFTOVER or not current_access(BudgetAccess).may_write(year.unit):
         return {}
     flagged = select(YearProject).join(SignalItem).where(SignalItem.signal_id == signal.id, SignalItem.active)
     return {one.id: one.uid for one in read.session.scalars(flagged)}
@@ -177,7 +178,7 @@ def _task_slots(read: Reading, task: Task) -> Contribution | None:
     decision = WARNING.of_task(read.session, task)
     if decision is None:
         return None
-    signal, access = read.session.get_one(Signal, decision.signal_id), current_access()
+    signal, access = read.session.get_one(Signal, decision.signal_id), current_access(BudgetAccess)
     year, keys = read.session.get_one(BudgetYear, signal.year_id), set(decision.item_keys)
     reads_all, own = (
         access.may_read(year.unit),

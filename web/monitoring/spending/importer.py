@@ -9,11 +9,11 @@ from flask_babel import lazy_gettext as _l
 from typing_extensions import override
 
 from engine import UnitOfWork
-from web.budget.layout import current_access
-from web.core.composition import Reading
+from web.core.composition import Reading, current_access
 from web.imports.importer import Importer, Page
 from web.monitoring.spending import page
 from web.text.spending import spending_message
+from workflows.budget.permissions import BudgetAccess
 from workflows.budget.years import find_year
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.store import Parsed, outcome_of
@@ -30,7 +30,7 @@ class SpendingImporter(Importer):
     endings = (".xlsx", ".xlsm", ".xls", ".ods", ".csv", ".tsv", ".txt")
 
     def __init__(self, scope: str = "") -> None:
-        access = current_access()
+        access = current_access(BudgetAccess)
         allowed = (one for one in ([scope] if scope else sorted(access.homes)) if may_record(access, one))
         self.scope = next(allowed, "") or abort(404)
 

@@ -12,9 +12,9 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
-from web.budget.layout import add_tab, current_access, year_frame
+from web.budget.layout import add_tab, year_frame
 from web.budget.ledger.access import READERS
-from web.core.composition import Reading, reading, transact
+from web.core.composition import Reading, current_access, reading, transact
 from web.core.http.downloads import download_sheet
 from web.core.http.request_limits import takes_files
 from web.core.pagination import int_cursor
@@ -23,6 +23,7 @@ from web.imports import flow, pages
 from web.monitoring.spending import page
 from web.monitoring.spending.access import RECORDERS
 from web.monitoring.spending.importer import SpendingImporter
+from workflows.budget.permissions import BudgetAccess
 from workflows.budget.positions import position_of
 from workflows.budget.years import find_year
 from workflows.calendar import day_of
@@ -122,7 +123,7 @@ def apply(import_id: int) -> Response:
 
 
 def _scope_and_year(read: Reading) -> tuple[str, int]:
-    access, known = current_access(), {*provinces(), *clusters()}
+    access, known = current_access(BudgetAccess), {*provinces(), *clusters()}
     scope = request.args.get("scope") or min(access.homes & known, default=NATION)
     if scope != NATION and not (scope in known and access.may_read(scope)):
         abort(404)
@@ -131,8 +132,9 @@ def _scope_and_year(read: Reading) -> tuple[str, int]:
 
 
 def _context(read: Reading, scope: str, number: int) -> dict[str, Any]:
+    access = current_access(BudgetAccess)
     return {
-        "scope": scope, "number": number, "spending": page, "may_record": may_record(current_access(), scope),
+        "scope": scope, "number": number, "spending": page, "may_record": may_record(access, scope),
         "year": find_year(read.session, scope, number), "targets": targets_of(read.session, scope, number),
     }  # fmt: skip
 

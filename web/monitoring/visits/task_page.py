@@ -10,13 +10,13 @@ from flask_babel import gettext as _
 from sqlalchemy import select
 
 from engine import Task
-from web.budget.layout import current_access
-from web.core.composition import Reading
+from web.core.composition import Reading, current_access
 from web.core.task_slots import Contribution
 from web.monitoring.visits.words import VERDICTS
 from web.task_forms.values import Raw
 from web.task_forms.widgets import WidgetState
 from workflows.budget.models import BudgetYear, YearProject
+from workflows.budget.permissions import BudgetAccess
 from workflows.calendar import day_of
 from workflows.monitoring.visits import tasks
 from workflows.monitoring.visits.checks import CompletionCheck
@@ -80,7 +80,7 @@ def added_step_slots(read: Reading, task: Task) -> Contribution | None:
     if request is None or tasks.CHECK_REQUEST.action_of(read, task):
         return None
     year = read.session.get_one(BudgetYear, request.year_id)
-    if not current_access().may_read(year.unit):
+    if not current_access(BudgetAccess).may_read(year.unit):
         return None
     project_ids = {int(key.partition("-")[0]) for key in request.checks}
     projects = select(YearProject).where(YearProject.id.in_(project_ids)).order_by(YearProject.id)

@@ -13,8 +13,8 @@ from sqlalchemy.orm import selectinload
 from werkzeug.wrappers import Response
 
 from engine import TaskFilter
-from web.budget.layout import YearFrame, add_project_section, current_access
-from web.core.composition import Reading, composition, directory, reading, unit_of_work
+from web.budget.layout import YearFrame, add_project_section
+from web.core.composition import Reading, composition, current_access, directory, reading, unit_of_work
 from web.core.cpu_slots import computing
 from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.forms.page_forms import add_error
@@ -27,6 +27,7 @@ from web.plans.images import send_image
 from web.plans.uploads import told_refusal
 from web.task_forms import BoundForm
 from workflows.budget.models import YearProject
+from workflows.budget.permissions import BudgetAccess
 from workflows.calendar import day_of
 from workflows.files.errors import FileRefused, ImageRefused
 from workflows.files.photographs import read_photograph
@@ -54,7 +55,7 @@ def install_panels(panels: Panels) -> None:
 def new(year_id: int, project_id: int) -> str:
     """Show the form for a visit."""
     with reading() as read:
-        site = commands.site_of(read.session, year_id, project_id, current_access())
+        site = commands.site_of(read.session, year_id, project_id, current_access(BudgetAccess))
         site.require_edit()
         return _render("form", site, bound=forms.visit_form(read, site.project))
 
@@ -64,7 +65,7 @@ def new(year_id: int, project_id: int) -> str:
 def record(year_id: int, project_id: int) -> Response | tuple[str, int]:
     """Save the text before any photograph, because it arrives even on a weak connection."""
     with unit_of_work() as uow:
-        site = commands.site_of(uow.session, year_id, project_id, current_access())
+        site = commands.site_of(uow.session, year_id, project_id, current_access(BudgetAccess))
         site.require_edit()
         bound = forms.visit_form(uow, site.project)
         try:
@@ -131,7 +132,7 @@ def withdraw(year_id: int, visit_id: int) -> Response:
 def upload(year_id: int, visit_id: int) -> Response | tuple[Response | str, int]:
     """Keep every usable photograph, and name the others with their causes."""
     with reading() as read:
-        site, visit = commands.readable_visit(read.session, year_id, visit_id, current_access())
+        site, visit = commands.readable_visit(read.session, year_id, visit_id, current_access(BudgetAccess))
         site.require_edit(visit)
     refusals = list(_store_uploads(year_id, visit_id))
     if request.accept_mimetypes.best == "application/json":
@@ -146,7 +147,7 @@ def upload(year_id: int, visit_id: int) -> Response | tuple[Response | str, int]
 def photo(year_id: int, visit_id: int, site_photo_id: int) -> Response:
     """Serve a photograph, or its thumbnail, to the project's readers."""
     with reading() as read:
-        _site, visit = commands.readable_visit(read.session, year_id, visit_id, current_access())
+        _site, visit = commands.readable_visit(read.session, year_id, visit_id, current_access(BudgetAccess))
         found = photos.photo_of(visit, site_photo_id)
         return send_image(found.small_sha256 if "small" in request.args else found.sha256, "no-store")
 
@@ -196,14 +197,14 @@ def _render(name: str, site: commands.Site, **context: object) -> str:
 
 def _correction(year_id: int, visit_id: int, bound: BoundForm | None = None) -> str:
     with reading() as read:
-        site, visit = commands.readable_visit(read.session, year_id, visit_id, current_access())
+        site, visit = commands.readable_visit(read.session, year_id, visit_id, current_access(BudgetAccess))
         site.require_edit(visit)
         return _render("form", site, visit=visit, bound=bound or forms.visit_form(read, site.project, visit))
 
 
 def _page(year_id: int, visit_id: int, bound: BoundForm | None = None, refusals: Sequence[str] = ()) -> str:
     with reading() as read:
-        site, visit = commands.readable_visit(read.session, year_id, visit_id, current_access())
+        site, visit = commands.readable_visit(read.session, year_id, visit_id, current_access(BudgetAccess))
         people = {visit.recorded_by, visit.changed_by, *(one.approved_by for one in visit.photos)}
         return _render(
             "show",

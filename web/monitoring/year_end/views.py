@@ -12,8 +12,8 @@ from sqlalchemy import select
 
 from engine import Task, UnitOfWork
 from web.approvals.forms import CommandForm, bind
-from web.budget.layout import YearFrame, add_project_section, add_tab, current_access, writable_frame, year_frame
-from web.core.composition import Reading, reading, transact
+from web.budget.layout import YearFrame, add_project_section, add_tab, writable_frame, year_frame
+from web.core.composition import Reading, current_access, reading, transact
 from web.core.forms.page_forms import date_field, page_form, reason_field, schema
 from web.core.http.request_limits import takes_long_form
 from web.core.panels import Panels
@@ -23,7 +23,7 @@ from web.monitoring.year_end.list_form import ListForm
 from web.project_changes.form import Component, money_field, satang_of
 from workflows.budget.follow_up import RECORD_YEAR_END, YEAR, carry_over_limits
 from workflows.budget.models import BudgetYear, YearActivity, YearProject
-from workflows.budget.permissions import readable_project
+from workflows.budget.permissions import BudgetAccess, readable_project
 from workflows.budget.positions import Position, YearPosition, position_of
 from workflows.calendar import day_of
 from workflows.core.fiscal_years import fiscal_year
@@ -187,7 +187,7 @@ def _slots(read: Reading, task: Task) -> Contribution | None:
     if task.ended_at or YEAR.action_of(read, task) not in RECORD_YEAR_END:
         return None
     year = YEAR.of_task(read.session, task)
-    if year is None or not current_access().may_write(year.unit):
+    if year is None or not current_access(BudgetAccess).may_write(year.unit):
         return None
     return Contribution("monitoring/year_end/slots/list.html", {"year_id": year.id})
 

@@ -8,10 +8,9 @@ from typing import Final
 
 from flask import flash, jsonify, redirect, render_template, request, url_for
 from flask_babel import gettext as _
-from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from web.core.composition import reading, reading_at_hand, transact
+from web.core.composition import current_access, reading, reading_at_hand, transact
 from web.core.route_guards import signed_in
 from web.plans.baselines import usable_catalogues
 from web.plans.workspace import Workspace, place_of, workspace
@@ -27,7 +26,7 @@ from workflows.content.live.datasets import cited_measures, list_measures
 from workflows.content.live.resolving import measure_of, resolve
 from workflows.content.live.task_answers import waiting_answers
 from workflows.data.models import Measure
-from workflows.data.permissions import Access
+from workflows.data.permissions import DataAccess
 from workflows.richtext.blocks import Block
 
 _PARAMETERS: Final = ("measure", "series", "period", "issue")
@@ -106,5 +105,5 @@ def measures_to_release(unit: str, chapter: Section) -> list[Measure]:
 @blueprint.app_template_global()
 def release_url(measure: Measure) -> str:
     """Return the page that releases a measure, or for other people the page that names its owner."""
-    may_release = Access(frozenset(current_user.actor.groups)).may_edit(measure)
+    may_release = current_access(DataAccess).may_edit(measure)
     return url_for("data_releases.show" if may_release else "data.measure", measure_id=measure.id)

@@ -16,8 +16,9 @@ from workflows.action_plans.ministries.errors import EntryMissing, ObjectionOpen
 from workflows.action_plans.ministries.models import AgencyPlan, Objection
 from workflows.approvals.commands import Attachment, Command, Target
 from workflows.approvals.models import ApprovalRequest
-from workflows.bindings.binding import Acting, Binding, Effects
+from workflows.bindings.binding import Binding, Effects
 from workflows.calendar import day_of
+from workflows.core.handler_context import Acting
 from workflows.organization.capacities import filled
 from workflows.organization.doers import AGENCY_OBJECTION
 from workflows.organization.models import Unit

@@ -7,8 +7,8 @@ from functools import partial
 from typing import Final
 
 from engine import HandlerContext, TaskHandler
-from workflows.budget.context import Acting
 from workflows.budget.editions import open_from_edition
+from workflows.core.handler_context import Acting
 from workflows.organization.capacities import filled
 from workflows.organization.roles import UnitKind, group
 from workflows.organization.units import members_at, units_below

@@ -10,7 +10,7 @@ from sqlalchemy import BigInteger, Row, Select, case, cast, func, or_, select
 from sqlalchemy.orm import Session
 
 from workflows.budget.models import BudgetYear, YearActivity, YearProject
-from workflows.budget.permissions import Access
+from workflows.budget.permissions import BudgetAccess
 from workflows.budget.states import Outcome, State
 from workflows.plans.models import CycleUnit, Document
 
@@ -54,7 +54,7 @@ class Totals(NamedTuple):
 class CycleProjects:
     """The matching projects that a person may read: those of their units, or those that their office owns."""
 
-    def __init__(self, session: Session, cycle_id: int, access: Access, filters: Filters) -> None:
+    def __init__(self, session: Session, cycle_id: int, access: BudgetAccess, filters: Filters) -> None:
         self._session = session
         units = session.scalars(select(CycleUnit).where(CycleUnit.cycle_id == cycle_id)).all()
         self.units = [one for one in units if access.may_read(one.unit)]

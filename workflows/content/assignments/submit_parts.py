@@ -10,7 +10,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 import engine
-from workflows.bindings.binding import Acting, Binding, Effects
+from workflows.bindings.binding import Binding, Effects
 from workflows.content.alignment import trees_of
 from workflows.content.at_hand import content_of
 from workflows.content.checks.blocking_rules import MISPRINTS, FindingsBlock, blocking, comments_block, rules_on_the_way
@@ -22,6 +22,7 @@ from workflows.content.ownership.assigned_parts import NOBODY, Assigned
 from workflows.content.ownership.contract import CONTRACT, HAND_IN
 from workflows.content.ownership.office_shares import Share
 from workflows.content.tree import Content
+from workflows.core.handler_context import Acting
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify
 from workflows.organization.capacities import holders_of_any

@@ -17,7 +17,7 @@ from workflows.data import recording
 from workflows.data.imports.garbage import collector_paused
 from workflows.data.imports.table import DataOptions, DataTable
 from workflows.data.observations import Change, Changes, Origin, Outcome
-from workflows.data.permissions import Access
+from workflows.data.permissions import DataAccess
 from workflows.data.states import Channel
 from workflows.imports.codec import dump
 from workflows.imports.errors import PreviewOutdated
@@ -61,7 +61,7 @@ class Comparison:
         return hashlib.sha256(repr(parts).encode()).hexdigest() if parts else ""
 
 
-def may_import(access: Access, catalogue: str) -> bool:
+def may_import(access: DataAccess, catalogue: str) -> bool:
     """Tell whether a person may upload files. `recording` limits an office to the measures that it owns."""
     return access.may_manage(catalogue) or catalogue in map(province_of, access.offices)
 

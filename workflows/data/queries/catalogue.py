@@ -10,7 +10,7 @@ from sqlalchemy.orm import Session
 
 from engine import fold
 from workflows.data.models import Measure
-from workflows.data.permissions import Access
+from workflows.data.permissions import DataAccess
 from workflows.organization.geography import clusters, provinces
 from workflows.organization.models import Unit
 from workflows.organization.name_order import name_order
@@ -28,7 +28,7 @@ class MeasureFilter:
     archived: bool = False
 
 
-def readable_catalogues(session: Session, access: Access) -> list[str]:
+def readable_catalogues(session: Session, access: DataAccess) -> list[str]:
     """Return the catalogues that a person can choose, with their default first."""
     filled = select(Unit.code).where(exists().where(Measure.catalogue == Unit.code))
     if not access.reads_all:

@@ -10,7 +10,7 @@ from typing import Final, NamedTuple
 from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from workflows.data.permissions import Access
+from workflows.data.permissions import DataAccess
 from workflows.data.subscriptions.errors import SubscriptionNotFound
 from workflows.data.subscriptions.models import SubscribedTable, Subscription, TableState
 from workflows.imports.models import ImportState, StoredImport
@@ -43,7 +43,9 @@ class TableStatus(NamedTuple):
         return self.stored is None and self.state is TableState.WAITING
 
 
-def managed_subscription(session: Session, subscription_id: int, access: Access, *, lock: bool = False) -> Subscription:
+def managed_subscription(
+    session: Session, subscription_id: int, access: DataAccess, *, lock: bool = False
+) -> Subscription:
     """Return a subscription that the person manages, or raise `SubscriptionNotFound`."""
     query = select(Subscription).filter_by(id=min(subscription_id, 2**63 - 1))
     found = session.scalar(query.with_for_update().execution_options(populate_existing=True) if lock else query)

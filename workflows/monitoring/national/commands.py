@@ -16,7 +16,7 @@ from sqlalchemy import select
 from engine import NotAuthorized
 from workflows.budget.context import Context
 from workflows.budget.errors import InvalidEntry
-from workflows.budget.permissions import Access, access_of
+from workflows.budget.permissions import BudgetAccess, access_of
 from workflows.budget.writing import checked_text
 from workflows.calendar import day_of
 from workflows.core.fiscal_years import fiscal_month_end
@@ -38,7 +38,7 @@ class InvalidTarget(DomainError):
     code = "spending_target_invalid"
 
 
-def may_record(access: Access, scope: str) -> bool:
+def may_record(access: BudgetAccess, scope: str) -> bool:
     """Tell whether a person records reports and targets for a unit or the nation."""
     if scope == NATION:
         return access.system or any(group(role, NATION) in access.groups for role in NATIONAL_ROLES)

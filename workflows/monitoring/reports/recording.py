@@ -13,7 +13,7 @@ from engine import NotAuthorized, UnitOfWork
 from workflows.budget.context import Context
 from workflows.budget.errors import BudgetNotFound, InvalidEntry
 from workflows.budget.models import BudgetYear, YearProject
-from workflows.budget.permissions import Access, access_of
+from workflows.budget.permissions import BudgetAccess, access_of
 from workflows.budget.writing import checked_text, lock_year, stamp, writable_year
 from workflows.calendar.moments import day_of
 from workflows.monitoring.reports.models import CheckSchedule, Report, ReportSchedule
@@ -39,7 +39,7 @@ class NewReport:
     parts: Mapping[str, object] | None = None
 
 
-def may_report(access: Access, year: BudgetYear, project: YearProject) -> bool:
+def may_report(access: BudgetAccess, year: BudgetYear, project: YearProject) -> bool:
     """Tell whether a person works in the project's owner office or is one of the unit's planners."""
     return access.may_write(year.unit) or project.owner in access.offices
 

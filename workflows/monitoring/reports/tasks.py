@@ -9,12 +9,12 @@ from sqlalchemy import CompoundSelect, func, select, union_all
 
 import engine
 from engine import Prepared, UnitOfWork
-from workflows.bindings.binding import Acting, Binding, Effects
+from workflows.bindings.binding import Binding, Effects
 from workflows.budget.models import BudgetYear, YearEvent
 from workflows.budget.writing import lock_year
 from workflows.calendar.moments import day_of
 from workflows.core.fiscal_years import buddhist_year
-from workflows.data.permissions import OWNER_ROLES
+from workflows.core.handler_context import Acting
 from workflows.duties import TimedDuty
 from workflows.errors import DomainError
 from workflows.monitoring.reports.answers import read_reply
@@ -24,6 +24,7 @@ from workflows.monitoring.reports.recording import append_reports
 from workflows.organization.capacities import filled
 from workflows.organization.doers import PROGRESS_REPORT
 from workflows.organization.models import Unit
+from workflows.organization.permissions import OWNER_ROLES
 from workflows.organization.roles import group
 from workflows.organization.scope import planner_of
 from workflows.process_contracts import Action, Ground, Reason, single_task

@@ -12,13 +12,13 @@ from sqlalchemy.orm import Session
 
 import engine
 from engine import NotAuthorized, UnitOfWork
-from workflows.bindings.binding import Acting, Binding, Effects
+from workflows.bindings.binding import Binding, Effects
 from workflows.budget.errors import BudgetChanged, BudgetNotFound, InvalidEntry
 from workflows.budget.models import BudgetYear, YearProject
-from workflows.budget.permissions import Access, access_of, readable_year
+from workflows.budget.permissions import BudgetAccess, access_of, readable_year
 from workflows.budget.writing import checked_text
 from workflows.calendar.moments import day_of
-from workflows.data.permissions import OWNER_ROLES
+from workflows.core.handler_context import Acting
 from workflows.errors import DomainError
 from workflows.monitoring.signals.models import Signal, SignalDecision, SignalItem
 from workflows.monitoring.signals.queries import signal_of
@@ -28,6 +28,7 @@ from workflows.monitoring.signals.summary import item_states, summarize
 from workflows.organization.capacities import filled
 from workflows.organization.doers import WARNING_ACTION
 from workflows.organization.models import Unit
+from workflows.organization.permissions import OWNER_ROLES
 from workflows.organization.roles import group
 from workflows.organization.scope import planner_of
 from workflows.process_contracts import Action, Ground, Reason, single_task
@@ -58,7 +59,7 @@ class InvalidDate(DomainError):
     code = "signal_date_invalid"
 
 
-def may_decide(access: Access, unit: str) -> bool:
+def may_decide(access: BudgetAccess, unit: str) -> bool:
     """Tell whether a person is one of the unit's planners or leaders."""
     return access.may_write(unit) or any(group(role, unit) in access.groups for role in LEADERS)
 

@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 from engine import NotAuthorized, TaskFilter, UnitOfWork
 from workflows.budget.errors import BudgetChanged, BudgetNotFound, InvalidEntry
 from workflows.budget.models import BudgetYear, YearProject
-from workflows.budget.permissions import Access, access_of, readable_project, readable_year
+from workflows.budget.permissions import BudgetAccess, access_of, readable_project, readable_year
 from workflows.budget.writing import checked_text, lock_year, stamp
 from workflows.calendar.moments import day_of
 from workflows.monitoring.reports.recording import may_report, reschedule_checks
@@ -42,7 +42,7 @@ class Site(NamedTuple):
 
     year: BudgetYear
     project: YearProject
-    access: Access
+    access: BudgetAccess
 
     def may_edit(self, visit: Visit | None = None) -> bool:
         """Planners, leaders and the owner record visits. Only planners change those of another position."""
@@ -57,13 +57,13 @@ class Site(NamedTuple):
             raise NotAuthorized(message, act="keep_budget", unit=self.year.unit)
 
 
-def site_of(session: Session, year_id: int, project_id: int, access: Access) -> Site:
+def site_of(session: Session, year_id: int, project_id: int, access: BudgetAccess) -> Site:
     """Return a project that the person reads, or raise `BudgetNotFound`."""
     year = readable_year(session, year_id, access, whole=False)
     return Site(year, readable_project(session, year, project_id, access), access)
 
 
-def readable_visit(session: Session, year_id: int, visit_id: int, access: Access) -> tuple[Site, Visit]:
+def readable_visit(session: Session, year_id: int, visit_id: int, access: BudgetAccess) -> tuple[Site, Visit]:
     """Return a visit that the person reads, or raise `BudgetNotFound`."""
     visit = session.get(Visit, visit_id, populate_existing=True) if 0 < visit_id < 2**63 else None
     if visit is None or visit.withdrawn:

@@ -12,10 +12,11 @@ from sqlalchemy.orm import Session
 
 import engine
 from engine import Prepared, UnitOfWork
-from workflows.bindings.binding import Acting, Binding, Effects
+from workflows.bindings.binding import Binding, Effects
 from workflows.budget.models import BudgetYear
 from workflows.budget.writing import MAX_TEXT, checked_text, lock_year, stamp
 from workflows.calendar.moments import day_of, moment_of
+from workflows.core.handler_context import Acting
 from workflows.duties import TimedDuty
 from workflows.monitoring.reports.models import CheckSchedule
 from workflows.monitoring.reports.recording import reschedule_checks

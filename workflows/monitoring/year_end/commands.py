@@ -10,7 +10,7 @@ from workflows.budget import follow_up
 from workflows.budget.errors import BudgetChanged, BudgetNotFound, FundsInUse, InvalidEntry
 from workflows.budget.funds import Move, append_moves, move
 from workflows.budget.models import BudgetYear, YearActivity, YearProject
-from workflows.budget.permissions import Access, access_of
+from workflows.budget.permissions import BudgetAccess, access_of
 from workflows.budget.positions import Position, position_of
 from workflows.budget.states import MovementKind
 from workflows.budget.writing import check_amount, checked_text, lock_year, writable_year
@@ -22,7 +22,7 @@ from workflows.project_changes.errors import ChangePending
 from workflows.project_changes.queries import pending_changes
 
 
-def may_release(access: Access, year: BudgetYear, project: YearProject) -> bool:
+def may_release(access: BudgetAccess, year: BudgetYear, project: YearProject) -> bool:
     """Tell whether a person is a planner or works in the project's office."""
     return access.may_write(year.unit) or project.owner in access.offices
 

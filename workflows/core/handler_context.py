@@ -1,0 +1,18 @@
+"""The transaction in which an action or a service task handler changes records."""
+
+from __future__ import annotations
+
+import datetime as dt
+from typing import NamedTuple
+
+from sqlalchemy.orm import Session
+
+from engine import Actor
+
+
+class Acting(NamedTuple):
+    """Replaces the unit of work in actions and service task handlers, which have none."""
+
+    session: Session
+    actor: Actor
+    now: dt.datetime
