@@ -119,26 +119,7 @@ scale: setup ## simulate a multi-server installation with nginx, workers, Postgr
 
 .PHONY: bench
 bench: setup system ## measure speed, storage and memory on SQLite and PostgreSQL (BENCH="--quick http" selects)
-	$(BIN)/saanphaen bench $(BENCH)
-	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.adoption)
-	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.first_visit)
-	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.task_pages)
-	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.plan_tasks)
-	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.shared_rules)
-	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.insight)
-	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.data_pages)
-	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.monitoring_pages)
-	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.plan_book)
-	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.ranking)
-	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.evaluation)
-	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.check_in)
-	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.stakeholders)
-	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.surveys)
-	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.committees)
-	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.signals)
-	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.partnerships)
-	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.api_jobs)
-	$(if $(BENCH),,$(BIN)/python -m tests.benchmarks.api_planning)
+	$(BIN)/saanphaen bench --scenarios $(BENCH)
 
 .PHONY: docs
 docs: $(VENV)/.ready ## build the searchable manual into build/docs/html; a broken internal link fails the build

@@ -72,7 +72,13 @@ setup(
     packages=[
         *find_namespace_packages(
             include=["engine*", "workflows*", "web*"],
-            exclude=["engine.standalone*", "web.frontend.*", "web.release", "web.static.dist-*"],
+            exclude=[
+                "engine.standalone*",
+                "web.benchmarks.scenarios",
+                "web.frontend.*",
+                "web.release",
+                "web.static.dist-*",
+            ],
         ),
         "saanphaen",
         MIGRATIONS,

@@ -3,11 +3,16 @@
 from __future__ import annotations
 
 import json
+import time
 from contextlib import closing
 
 from lxml import etree
 
-from engine import Ports, ProcessEngine, StuckProblem, with_layout
+from engine import Ports, ProcessEngine, StuckProblem, validate, with_layout
+from engine.services.stuck_versions import StuckVersions
+from engine.validation.stuck.constraints import solve
+from engine.validation.stuck.findings import find_stuck
+from engine.validation.stuck.symbols import substituted
 from tests.support.bpmn import process
 from workflows.definitions import bundle
 
@@ -75,3 +80,31 @@ def joined_before(xml, step):
 def without_layout(root):
     etree.strip_elements(root, "{*}incoming", "{*}outgoing", "{*}BPMNDiagram")
     return etree.tostring(root)
+
+
+def injected(process_id):
+    """Yield the kind of fault, the changed element, and the files."""
+    files, name = bundle(process_id), f"{process_id}.bpmn"
+    process = validate(files).definitions[0].processes[0]
+    for element in process.elements.values():
+        if len(element.incoming) > 1 and element.kind != "parallelGateway":
+            yield "join of alternatives", element.id, {**files, name: joined_before(files[name], element.id)}
+        if element.default_flow:
+            root = etree.fromstring(files[name])
+            del root.xpath("//*[@id=$id]", id=element.id)[0].attrib["default"]
+            (flow,) = root.xpath("//*[@id=$id]", id=element.default_flow)
+            flow.getparent().remove(flow)
+            yield "default flow deleted", element.id, {**files, name: without_layout(root)}
+
+
+def search_time(engine, process_id):
+    """Return the milliseconds of processor time that the search of a deployed process takes with empty caches."""
+    with engine.reading() as read:
+        version = read.deployments.latest(process_id).id
+        versions = StuckVersions(read.deployments._tx)
+        assert not versions.find(version)
+        for cache in (find_stuck, solve, substituted):
+            cache.cache_clear()
+        started = time.process_time()
+        versions.find(version)
+    return (time.process_time() - started) * 1000

@@ -9,9 +9,9 @@ from sqlalchemy import Connection
 
 from engine import Prepared
 from engine.store.pipeline import Pipeline
-from tests.benchmarks.plan_tasks import drafted_plan
 from tests.support.by_forms import Clerks
 from tests.support.product import Product
+from web.benchmarks.scenarios.plan_tasks import drafted_plan
 from web.cli.bench import http, installation
 from web.cli.bench.clients import complete
 from web.cli.bench.served import InProcess, in_this_process

@@ -4,9 +4,8 @@ from __future__ import annotations
 
 import pytest
 
-from tests.benchmarks.stuck_paths import injected
 from tests.support.bpmn import process
-from tests.support.stuck import NO, YES, alternatives, choice, form, strict_engine, stuck_in
+from tests.support.stuck import NO, YES, alternatives, choice, form, injected, strict_engine, stuck_in
 from tests.unit.decisions.models import decision, dmn, table
 from workflows.core.process_ids import ORDER
 from workflows.definitions import bundle

@@ -13,7 +13,7 @@ from sqlalchemy import make_url
 
 from web.cli import cli
 from web.cli.bench import completion, stores
-from web.cli.bench.measures import MEASURES
+from web.cli.bench.catalogue import MEASURES, SCENARIOS
 from web.cli.bench.rows import Row
 from web.cli.bench.run import Run
 from web.cli.bench.throwaway_postgres import Postgres
@@ -83,6 +83,21 @@ def test_the_list_names_every_measure() -> None:
     assert wanted | {"public", "peer"} == set(MEASURES)
     assert all(name in listed.stdout for name in MEASURES)
     assert [line["name"] for line in json.loads(bench("--list", "--json").stdout)] == list(MEASURES)
+
+
+def test_the_scenarios_are_listed_on_request() -> None:
+    listed = json.loads(bench("--list", "--json", "--scenarios").stdout)
+
+    assert [line["name"] for line in listed] == [*MEASURES, *SCENARIOS]
+
+
+def test_an_installed_package_says_that_it_has_no_scenarios(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("web.cli.bench.command.has_scenarios", lambda: False)
+
+    refused = bench("surveys")
+
+    assert refused.exit_code == 1
+    assert "Run `make bench` in a checkout" in refused.output
 
 
 def test_an_unknown_name_is_wrong_usage_and_measures_nothing() -> None:

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import importlib
 import math
 from collections.abc import Iterator
 from pathlib import Path
@@ -11,7 +10,7 @@ import pytest
 
 from tests.support.turns import IN_FULL
 from web.cli.bench import opinions
-from web.cli.bench.measures import MEASURES
+from web.cli.bench.catalogue import MEASURES, SCENARIOS, load
 from web.cli.bench.run import Run
 from web.cli.bench.stores import SqliteStore, sqlite_store
 
@@ -30,7 +29,7 @@ def store(sqlite_template: Path) -> Iterator[SqliteStore]:
 @pytest.mark.usefixtures("warm_starts")
 @pytest.mark.parametrize("name", [name for name in MEASURES if name not in {*ONLY_IN_FULL, "opinions"}])
 def test_a_measure_tells_its_figure(name: str, store: SqliteStore) -> None:
-    measure = importlib.import_module(f"web.cli.bench.{name.replace('-', '_')}").measure
+    measure = load(name)
 
     rows = list(measure(Run(store, quick=True)))
 
@@ -39,6 +38,19 @@ def test_a_measure_tells_its_figure(name: str, store: SqliteStore) -> None:
     assert all(found.partition("/")[0] == name for found in names)
     assert name in names or name == "instances"  # it has shapes, and no figure for all of them
     assert all(math.isfinite(row.value) and math.isfinite(row.floor or 0) for row in rows)
+
+
+def test_every_scenario_loads() -> None:
+    assert [name for name in SCENARIOS if not callable(load(name))] == []
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", SCENARIOS if IN_FULL else ["stakeholders"])
+def test_a_scenario_reports_its_figures(name: str, store: SqliteStore) -> None:
+    rows = list(load(name)(Run(store, quick=True)))
+
+    assert {row.name.partition("/")[0] for row in rows} == {name}
+    assert all(math.isfinite(row.value) for row in rows)
 
 
 @pytest.mark.slow

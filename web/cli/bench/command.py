@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
+from web.cli.bench.catalogue import MEASURES, SCENARIOS, has_scenarios
 from web.cli.output import say, say_json, steps, table
 
 if TYPE_CHECKING:
@@ -40,6 +41,7 @@ _WORDS: Final = {"goal": "✓ goal", "must": "✓ must", "short": "✗ short"}
 )
 @click.option("--profile", is_flag=True, help="Show which functions take the most time. This slows the run down.")
 @click.option("--strict", is_flag=True, help="Exit with status 1 if a required target is missed.")
+@click.option("--scenarios", is_flag=True, help="Include the benchmarks of whole features, in a source checkout.")
 @click.pass_context
 def command(
     ctx: click.Context,
@@ -52,6 +54,7 @@ def command(
     postgres: str | None,
     profile: bool,
     strict: bool,
+    scenarios: bool,
 ) -> None:
     """Run the named benchmarks, or all of them. docs/performance.md explains the results.
 
@@ -59,18 +62,22 @@ def command(
     plain SQL. Use their ratio to compare machines. Benchmarks use temporary databases and do not touch the
     installation's data.
     """
-    from web.cli.bench.measures import MEASURES, STORES, Wish
+    from web.cli.bench.measures import STORES, Wish
     from web.cli.bench.served import NotServed
     from web.cli.bench.stores import NoServer
 
+    needs_checkout = scenarios or not SCENARIOS.keys().isdisjoint(names)
+    if needs_checkout and not has_scenarios():
+        raise click.ClickException(_NO_SCENARIOS)
+    available = MEASURES | SCENARIOS if needs_checkout else MEASURES
     if listed:
-        _list(MEASURES, as_json=as_json)
+        _list(available, as_json=as_json)
         return
-    unknown = [name for name in names if name not in MEASURES]
+    unknown = [name for name in names if name not in available]
     if unknown:
-        raise click.BadParameter(f"{', '.join(unknown)}: expected one of {', '.join(MEASURES)}", param_hint="NAME")
+        raise click.BadParameter(f"{', '.join(unknown)}: expected one of {', '.join(available)}", param_hint="NAME")
     wish = Wish(
-        names=list(dict.fromkeys(names)) or list(MEASURES),
+        names=list(dict.fromkeys(names)) or list(available),
         stores=stores or STORES,
         postgres=postgres,
         quick=quick,
@@ -116,6 +123,7 @@ def _tidy_when_ended() -> Iterator[None]:
         signal.signal(signal.SIGTERM, before)
 
 
+_NO_SCENARIOS: Final = "An installed package has no scenarios. Run `make bench` in a checkout of the source."
 _NO_POSTGRES: Final = (
     "*** NO POSTGRESQL on this machine: its rows are left out. Install the server, or name one by --postgres URL. ***"
 )

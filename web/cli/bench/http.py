@@ -67,7 +67,7 @@ def _in_this_process(run: Run) -> Iterator[Row]:
         installation.installed(url, "bench-approval") as engine,
         in_this_process(url) as client,
     ):
-        _prepare(engine, [place], run.size(200, 40))
+        prepare(engine, [place], run.size(200, 40))
         person = installation.planner(place)
         browser = InProcess(0, client=client)
         browser.sign_in(person.id.lower(), _PASSWORD)
@@ -83,12 +83,12 @@ def _in_this_process(run: Run) -> Iterator[Row]:
 def product_side(url: str, places: Sequence[str], runs: int, *, processes: int = PROCESSES) -> Iterator[Side]:
     """Serve the product with so many waiting runs in these provinces: their drafts, then their signatures."""
     with installation.installed(url, "bench-approval") as engine:
-        _prepare(engine, places, runs)
+        prepare(engine, places, runs)
         with product(url, processes=processes, threads=THREADS) as server, ExitStack() as lines:
 
             def clients(role: str, person: Callable[[str], Actor]) -> list[Client]:
                 return [
-                    Client(_signed_in(server, lines, person(place).id), _open_tasks(engine, f"{role}@{place}", runs))
+                    Client(signed_in(server, lines, person(place).id), _open_tasks(engine, f"{role}@{place}", runs))
                     for place in places
                 ]
 
@@ -116,14 +116,14 @@ def bare_side(url: str, places: Sequence[str], runs: int, *, processes: int = PR
 
             def clients(role: str) -> list[Client]:
                 return [
-                    Client(_signed_in(server, lines, f"{role}@{place}"), rows.open_tasks_of(f"{role}@{place}"))
+                    Client(signed_in(server, lines, f"{role}@{place}"), rows.open_tasks_of(f"{role}@{place}"))
                     for place in places
                 ]
 
             yield Side(server, [partial(clients, "planner"), partial(clients, "governor")])
 
 
-def _prepare(engine: ProcessEngine, places: Sequence[str], runs: int) -> None:
+def prepare(engine: ProcessEngine, places: Sequence[str], runs: int) -> None:
     """Give the people of these provinces accounts, and start so many runs in all."""
     secret = hash_password(_PASSWORD)
     now = SystemClock().now()
@@ -138,7 +138,7 @@ def _prepare(engine: ProcessEngine, places: Sequence[str], runs: int) -> None:
         engine.start("bench-approval", installation.offices(place), f"bench:http:{number}")
 
 
-def _signed_in(server: Server, lines: ExitStack, login: str) -> Browser:
+def signed_in(server: Server, lines: ExitStack, login: str) -> Browser:
     """Sign a browser in that hangs up with the other `lines`: a server that stops waits for open ones."""
     browser = lines.enter_context(closing(Browser(server.port)))
     browser.sign_in(login, _PASSWORD)

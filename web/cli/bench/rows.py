@@ -58,6 +58,43 @@ def bar_of(row: Row) -> Bar | None:
     return next((_BARS[key] for key in keys if key in _BARS), None)
 
 
+_SCENARIO_TARGETS: Final = {
+    "check-in": 100,
+    "data-pages/indicator": 50,
+    "data-pages/indicator-in-plan": 50,
+    "data-pages/map-provinces": 100,
+    "data-pages/map-districts": 100,
+    "data-pages/profile": 200,
+    "data-pages/catalogue": 200,
+    "data-pages/import": 5,
+    "monitoring-pages/governor": 200,
+    "monitoring-pages/national": 500,
+    "monitoring-pages/public": 200,
+    "plan-book": 30,
+    "plan-tasks/draft/open-after-edit": 100,
+    "ranking/move": 100,
+    "ranking/national-list": 300,
+    "signals": 30,
+    "surveys/results": 300,
+    "surveys/groups": 300,
+    **{
+        f"api-jobs/{page}/{polls}-polls": limit
+        for page, limit in (("inbox", 40), ("open-task", 100), ("complete-task", 200))
+        for polls in (0, 60)
+    },
+    **{
+        f"insight/{page}{caches}": limit
+        for page, limit in (("heatmap", 300), ("heatmap-cycle", 300), ("deadline-impact", 2_000))
+        for caches in ("", "/empty-caches")
+    },
+    **{
+        f"plan-tasks/{step}/{request}": limit
+        for step in ("draft", "plan_meeting", "sign_invitation", "committee_resolution", "sign_submission")
+        for request, limit in (("open", 100), ("check", 200), ("complete", 200))
+    },
+}
+"""The upper limits of the scenarios' rows, in each row's own unit."""
+
 _BARS: Final = {
     ("completion", "sqlite"): Bar(5, 2.5),
     ("completion", "postgresql"): Bar(2.5, 1.5),
@@ -125,6 +162,7 @@ _BARS: Final = {
         for page in ("list", "project", "workspace", "chapter")
         for when in ("", "-changed")
     },
+    **{(name, ""): Bar(limit, limit, of_ratio=False) for name, limit in _SCENARIO_TARGETS.items()},
 }
 
 

@@ -4,12 +4,16 @@ Each year has 25 projects, an act, and a spending statement and reports for each
 each month. Statements and reports are inserted in bulk, because their commands would take many minutes.
 """
 
+from __future__ import annotations
+
 import datetime as dt
 import random
+from collections.abc import Mapping, Sequence
+from typing import Any
 
 from sqlalchemy import insert, select
 
-from engine import SYSTEM
+from engine import SYSTEM, ProcessEngine, UnitOfWork
 from tests.support.budget import MILLION
 from workflows.budget.models import Line, Share, Statement
 from workflows.budget.states import Outcome
@@ -22,12 +26,14 @@ from workflows.monitoring.national.figures import Figures
 from workflows.monitoring.reports.models import Report
 from workflows.organization.geography import clusters, provinces
 
+ALL_UNITS = (*provinces(), *clusters())
 PROJECTS, STANDBY, YEARS = 25, 2, 5
 
 
-def build(engine, units=None):
+def build(engine: ProcessEngine, units: Sequence[str]) -> dict[tuple[str, int], int]:
     """Return the ids of the years up to the clock's day, by unit and fiscal year."""
-    chance, units, found = random.Random(2569), units or [*provinces(), *clusters()], {}
+    chance = random.Random(2569)
+    years = {}
     for age in reversed(range(YEARS)):
         with engine.unit_of_work(SYSTEM) as uow:
             today = day_of(uow.now)
@@ -44,17 +50,17 @@ def build(engine, units=None):
         quarters = {month: day for month, day in days.items() if month % 3 == 0 or day == today}
         for unit in units:
             with engine.unit_of_work(SYSTEM) as uow:
-                found[unit, year] = _year(uow, unit, year, quarters, chance)
-    return found
+                years[unit, year] = _year(uow, unit, year, quarters, chance)
+    return years
 
 
-def _figures(budget, share):
+def _figures(budget: int, share: float) -> Figures:
     used = min(budget, int(budget * share))
     paid = min(used, int(used * share))
     return Figures(budget, used - paid, paid)
 
 
-def _year(uow, unit, year, quarters, chance):
+def _year(uow: UnitOfWork, unit: str, year: int, quarters: Mapping[int, dt.date], chance: random.Random) -> int:
     rows = [
         ProjectRow(
             f"p{rank}",
@@ -68,38 +74,45 @@ def _year(uow, unit, year, quarters, chance):
     ]
     year_id = open_year(uow, unit, year, rows).id
     activities, start = list(activities_of(uow.session, year_id).values()), fiscal_month_end(year, 0)
-    speeds = {one: chance.uniform(0.3, 1.4) for one in activities[:-STANDBY]}
-    results = {one.uid: (Outcome.Y1 if one in speeds else Outcome.Y2, one.requested) for one in activities}
+    speeds = {activity: chance.uniform(0.3, 1.4) for activity in activities[:-STANDBY]}
+    requested = {activity: activity.requested or 0 for activity in activities}
+    results = {
+        activity.uid: (Outcome.Y1 if activity in speeds else Outcome.Y2, requested[activity]) for activity in activities
+    }
     set_screening(uow, year_id, results, on=start)
     common = stamp(uow, year_id)
-    _statement(uow, common, "act", start, {one: Figures(one.requested, None, None) for one in speeds})
+    _statement(uow, common, "act", start, {activity: Figures(requested[activity], 0, 0) for activity in speeds})
     for month, day in quarters.items():
-        money = {one: _figures(one.requested, speed * month / 12) for one, speed in speeds.items()}
+        money = {activity: _figures(requested[activity], speed * month / 12) for activity, speed in speeds.items()}
         _statement(uow, common, "spending", day, money)
         reports = [
             {
-                "project_id": one.project_id,
+                "project_id": activity.project_id,
                 "percent": min(100, int(speed * month * 10)),
                 "expected_end": fiscal_month_end(year, 11) + dt.timedelta(days=int(max(0, 0.7 - speed) * month * 40)),
             }
-            for one, speed in speeds.items()
+            for activity, speed in speeds.items()
         ]
-        uow.session.execute(insert(Report), [common | {"as_of": day, "source": "sheet"} | one for one in reports])
+        uow.session.execute(insert(Report), [common | {"as_of": day, "source": "sheet"} | report for report in reports])
     return year_id
 
 
-def _statement(uow, common, kind, day, money):
-    session, total = uow.session, sum(one.budget for one in money.values())
+def _statement(uow: UnitOfWork, common: dict[str, Any], kind: str, day: dt.date, money: Mapping[Any, Figures]) -> None:
+    session, total = uow.session, sum(activity.budget for activity in money.values())
     blank = dict.fromkeys(("reference", "file_name", "file_sha256", "sha256"), "")
     session.add(statement := Statement(**common, **blank, kind=kind, as_of=day, total=total, last_movement=0))
     session.flush()
     lines = [
-        {"statement_id": statement.id, "position": place, "key": one.uid, "text": one.name}
-        | {"amount": figures.budget, "committed": figures.committed, "paid": figures.paid}
+        {"statement_id": statement.id, "position": place, "key": activity.uid, "text": activity.name}
+        | {"amount": figures.budget}
+        | ({"committed": figures.committed, "paid": figures.paid} if kind == "spending" else {})
         | dict.fromkeys(("umbrella", "category", "code"), "")
-        for place, (one, figures) in enumerate(money.items(), 1)
+        for place, (activity, figures) in enumerate(money.items(), 1)
     ]
     session.execute(insert(Line), lines)
     ids = dict(session.execute(select(Line.key, Line.id).filter_by(statement_id=statement.id)).all())
-    shares = [{"line_id": ids[one.uid], "version": 1, "activity_id": one.id, "amount": one.requested} for one in money]
-    session.execute(insert(Share), [common | one for one in shares])
+    shares = [
+        {"line_id": ids[activity.uid], "version": 1, "activity_id": activity.id, "amount": activity.requested}
+        for activity in money
+    ]
+    session.execute(insert(Share), [common | share for share in shares])

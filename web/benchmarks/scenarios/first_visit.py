@@ -1,50 +1,52 @@
-"""Times what a newcomer waits for: `python -m tests.benchmarks.first_visit`."""
+"""Times what a newcomer waits for: the start of the demo and its first pages."""
 
 from __future__ import annotations
 
 import time
 from collections import defaultdict
+from collections.abc import Iterator, Mapping
 from functools import partial
 
 import requests
 from lxml import html
 
 from tests.support.demo import running_demo
+from web.cli.bench.rows import Row
+from web.cli.bench.run import Run
 from web.cli.bench.timing import Times
 from web.demo.people import PLANNER
 
 STARTS, REQUESTS = 3, 20
 
 
-def fetch(visitor, url):
+def _fetch(visitor: requests.Session, url: str) -> str:
     answer = visitor.get(url)
     answer.raise_for_status()
     return answer.text
 
 
-def measure_pages(address, language, times):
+def _time_pages(address: str, language: str, times: Mapping[str, Times]) -> None:
     with requests.Session() as visitor:
-        token = html.fromstring(fetch(visitor, address)).xpath("//input[@name='csrf_token']/@value")[0]
+        token = html.fromstring(_fetch(visitor, address)).xpath("//input[@name='csrf_token']/@value")[0]
         visitor.post(f"{address}/demo/switch", {"csrf_token": token, "person": PLANNER, "language": language})
-        inbox = html.fromstring(fetch(visitor, f"{address}/tasks"))
+        inbox = html.fromstring(_fetch(visitor, f"{address}/tasks"))
         assert inbox.get("lang") == language
         pages = {"task": inbox.xpath("//*[@data-row-link]/@href")[0], "help": "/help", "help-search": "/help?q=Excel"}
         for name, path in pages.items():
             for _ in range(REQUESTS):
-                times[f"{name}-{language}"].take(partial(fetch, visitor, address + path))
+                times[f"{name}-{language}"].take(partial(_fetch, visitor, address + path))
 
 
-def main():
-    times = defaultdict(Times)
-    for _ in range(STARTS):
+def measure(run: Run) -> Iterator[Row]:
+    """Yield the median times. The demo runs on SQLite."""
+    if run.store.name != "sqlite":
+        return
+    times: dict[str, Times] = defaultdict(Times)
+    for _ in range(run.size(STARTS, 1)):
         began = time.perf_counter()
         with running_demo() as address:
             times["start"].wall.append((time.perf_counter() - began) * 1000)
             for language in ("th", "en"):
-                measure_pages(address, language, times)
+                _time_pages(address, language, times)
     for name, taken in times.items():
-        print(f"first-visit/{name}\t{taken.median:.0f} ms")
-
-
-if __name__ == "__main__":
-    main()
+        yield run.row(f"first-visit/{name}", taken.median)

@@ -1,4 +1,4 @@
-"""Times the planner's and governor's tasks on a large plan: `python -m tests.benchmarks.plan_tasks [sqlite] ...`.
+"""Times the planner's and governor's tasks on a large plan.
 
 Each plan goes from its draft to its submission through the pages' own forms. Every task is opened and completed once,
 and the draft is opened again after an edit. The first plan warms up the process and is reported separately.
@@ -7,21 +7,25 @@ and the draft is opened again after an edit. The first plan warms up the process
 from __future__ import annotations
 
 import io
-import math
-import statistics
-import sys
 import time
 from collections import defaultdict
+from collections.abc import Iterator
 from contextlib import closing
 from dataclasses import replace
+from typing import Any
 from unittest.mock import patch
 
-from tests.benchmarks.databases import main
 from tests.support.by_forms import Clerks
 from tests.support.product import Product
+from web.benchmarks.scenarios.measuring import (
+    as_in_production,
+    database_and_folder,
+    latency_rows,
+)
 from web.cli.bench import content_plans
 from web.cli.bench.bulk import settle
-from web.cli.serve.processes import tune_collector
+from web.cli.bench.rows import Row
+from web.cli.bench.run import Run
 from web.core.composition import EXTENSION
 from workflows.content.kinds import Project
 from workflows.content.working_copy import writing
@@ -32,25 +36,28 @@ from workflows.replay.player import sample_pdf
 from workflows.replay.scenes import BESIDE_CONTENT
 
 PROJECTS, PLANS = 150, 20
-# Milliseconds at p95. "check" answers with the confirmation page.
-TARGETS = {"open": 100, "open-after-edit": 100, "check": 200, "complete": 200}
 
 
 class TimedTasks:
     """Completes tasks through their pages, and keeps the server's time for each request in `times`."""
 
-    def __init__(self, product):
-        self.product, self.times, self.printing_seconds = product, defaultdict(list), 0
-        self._clerks, self._requests = Clerks(product, with_details=False), []
-        self._serve, product.app.wsgi_app = product.app.wsgi_app, self._timed
+    def __init__(self, product: Product) -> None:
+        self.product = product
+        self.times: dict[tuple[str, str], list[float]] = defaultdict(list)
+        self.printing_seconds = 0.0
+        self._clerks = Clerks(product, with_details=False)
+        self._requests: list[tuple[str, float]] = []
+        self._serve = product.app.wsgi_app
+        product.app.wsgi_app = self._timed
 
-    def _timed(self, environ, start_response):
+    def _timed(self, environ: dict[str, Any], start_response: object) -> object:
         began = time.perf_counter()
         response = self._serve(environ, start_response)
         self._requests.append((environ["PATH_INFO"], (time.perf_counter() - began) * 1000))
         return response
 
-    def do(self, key, element, outcome="", **answers):
+    def do(self, key: str, element: str, outcome: str = "", **answers: object) -> None:
+        """Open a task and complete it. The request "check" is answered with the confirmation page."""
         self._print()
         url = f"/tasks/{self._clerks.find(key, element).id}"
         self._clerks.do(key, element, outcome, **answers)
@@ -60,7 +67,7 @@ class TimedTasks:
             self.times[element, "check"].append(check)
         self.times[element, "complete"].append(completion)
 
-    def edit_draft(self, key):
+    def edit_draft(self, key: str) -> None:
         """Open the draft task, rename a project and return to the task."""
         url = f"/tasks/{self._clerks.find(key, 'draft').id}"
         self._clerks.take(key, "draft")
@@ -70,7 +77,7 @@ class TimedTasks:
         self._clerks.take(key, "draft")
         self.times["draft", "open-after-edit"].append(self._times_of(url)[-1])
 
-    def _print(self):
+    def _print(self) -> None:
         """Print the first plan's forms, for which its decisions must wait. Later plans get a placeholder."""
         press, began = Press(self.product.engine, site=""), time.perf_counter()
         if self.printing_seconds:
@@ -79,11 +86,11 @@ class TimedTasks:
         elif press.print_due():
             self.printing_seconds = time.perf_counter() - began
 
-    def _times_of(self, url):
+    def _times_of(self, url: str) -> list[float]:
         return [milliseconds for path, milliseconds in self._requests if path == url]
 
 
-def drafted_plan(product, year, projects):
+def drafted_plan(product: Product, year: int, projects: int) -> str:
     """Open a cycle, and return the key of a plan whose draft is ready to be handed in."""
     key = f"{product.open_cycle([content_plans.UNIT], fiscal_year=year, first_year=2571)}/{content_plans.UNIT}"
     product.act(key, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
@@ -100,7 +107,7 @@ def drafted_plan(product, year, projects):
     return key
 
 
-def submit(tasks, key):
+def _submit(tasks: TimedTasks, key: str) -> None:
     product = tasks.product
     letter = {"document_number": f"ลป 0017.2/{key[2:6]}", "document_date": product.day()}
     tasks.edit_draft(key)
@@ -112,22 +119,15 @@ def submit(tasks, key):
     tasks.do(key, "sign_submission", "sign", **letter)
 
 
-def measure(database, folder, *, plans=PLANS, projects=PROJECTS):
-    with closing(Product(database, folder)) as product:
+def measure(run: Run) -> Iterator[Row]:
+    """Yield the worker's time to print the forms, then the times of each task's requests."""
+    with database_and_folder(run) as (database, folder), closing(Product(database, folder)) as product:
         tasks = TimedTasks(product)
-        tune_collector()
-        for year in range(2571, 2572 + plans):
-            key = drafted_plan(product, year, projects)
-            settle(database)
-            submit(tasks, key)
-    print(f"plan-tasks/print: {tasks.printing_seconds:.1f} s in the worker, before the committee can approve")
+        with as_in_production(run, database):
+            for year in range(2571, 2572 + run.size(PLANS, 1)):
+                key = drafted_plan(product, year, run.size(PROJECTS, 5))
+                settle(database)
+                _submit(tasks, key)
+    yield run.row("plan-tasks/print", tasks.printing_seconds, unit="s")
     for (element, request), (first, *times) in tasks.times.items():
-        p95, target = sorted(times)[math.ceil(0.95 * len(times)) - 1], TARGETS[request]
-        print(
-            f"plan-tasks/{element}/{request}: first plan {first:.0f} ms, median {statistics.median(times):.0f} ms,"
-            f" p95 {p95:.0f} ms (target {target} ms: {'met' if p95 <= target else 'MISSED'})"
-        )
-
-
-if __name__ == "__main__":
-    main(sys.argv[1:], measure)
+        yield from latency_rows(run, f"plan-tasks/{element}/{request}", times, first=first)

@@ -6,52 +6,69 @@ import datetime as dt
 import json
 import random
 from collections import defaultdict
+from collections.abc import Callable, Iterator
 from itertools import count
+from typing import Any
 
-from sqlalchemy import func, insert, select, text
+from sqlalchemy import Connection, Table, func, insert, select, text
 
-from engine import Base
+from engine import Base, ProcessEngine
 from workflows import demo
 from workflows.organization.geography import clusters, provinces
 from workflows.replay import fy2570
 from workflows.replay.cast import NU1, PROVINCES
 
+Record = dict[str, Any]
+
 OFFICE_FACTOR = 10  # The demo asks 3 offices for data and 5 for opinions. A copy asks 30 and 50.
 OFFICE_STEPS = {"return_data", "give_opinion"}
 TABLES = (  # in the order of their foreign keys
-    "bpm_process_instance", "bpm_state_part", "bpm_task", "bpm_history", "plan_cycle", "plan_cycle_due",
-    "plan_cycle_unit", "plan_document", "plan_step", "clock_clock", "clock_event",
-)  # fmt: skip
+    "bpm_process_instance",
+    "bpm_state_part",
+    "bpm_task",
+    "bpm_history",
+    "plan_cycle",
+    "plan_cycle_due",
+    "plan_cycle_unit",
+    "plan_document",
+    "plan_step",
+    "clock_clock",
+    "clock_event",
+)
 
 
 class Copier:
     """Collects changed copies of existing rows, and inserts them together."""
 
-    def __init__(self, connection):
+    def __init__(self, connection: Connection) -> None:
         self.connection = connection
         self.tables = {name: Base.metadata.tables[name] for name in TABLES}
         self.ids = {
-            name: count(connection.scalar(select(func.max(table.c.id))) + 1)
+            name: count((connection.scalar(select(func.max(table.c.id))) or 0) + 1)
             for name, table in self.tables.items()
             if "id" in table.c
         }
-        self.originals, self.copies = {}, defaultdict(list)
-        self.move = lambda moment: moment
+        self.originals: dict[tuple[str, str, object], list[Record]] = {}
+        self.copies: dict[str, list[Record]] = defaultdict(list)
+        self.move: Callable[[dt.datetime], dt.datetime] = lambda moment: moment
 
-    def find(self, name, column, value):
+    def find(self, name: str, column: str, value: object) -> list[Record]:
+        """Return the original rows of a table that have this value in a column."""
         if (name, column, value) not in self.originals:
             table = self.tables[name]
             query = select(table).where(table.c[column] == value).order_by(*table.primary_key)
             self.originals[name, column, value] = [dict(row) for row in self.connection.execute(query).mappings()]
         return self.originals[name, column, value]
 
-    def copy(self, table, row, /, **changes):
+    def copy(self, table: str, row: Record, /, **changes: object) -> Record:
+        """Note a copy of a row, with moved times and a new ID."""
         moved = {column: self.move(value) for column, value in row.items() if isinstance(value, dt.datetime)}
         new = row | moved | changes | ({"id": next(self.ids[table])} if table in self.ids else {})
         self.copies[table].append(new)
         return new
 
-    def flush(self):
+    def flush(self) -> None:
+        """Insert the copies that were noted."""
         for name, table in self.tables.items():
             if rows := self.copies.pop(name, None):
                 self._insert(table, rows)
@@ -61,28 +78,30 @@ class Copier:
                     {"table": name, "last": next(self.ids[name])},
                 )
 
-    def _insert(self, table, rows):
+    def _insert(self, table: Table, rows: list[Record]) -> None:
         if self.connection.dialect.name != "postgresql":
             self.connection.execute(insert(table), rows)
             return
+        driver: Any = self.connection.connection.driver_connection
         with (
-            self.connection.connection.driver_connection.cursor() as cursor,
+            driver.cursor() as cursor,
             cursor.copy(f"COPY {table.name} ({', '.join(rows[0])}) FROM STDIN") as stream,
         ):
             for row in rows:
                 stream.write_row(tuple(row.values()))
 
 
-def fill(engine):
+def fill(engine: ProcessEngine) -> None:
     """Extend the demo to four finished cycles and one running cycle. The copies' audit hashes do not verify."""
     dice = random.Random(2571)
+    areas: dict[str, Any] = {**provinces(), **clusters()}
     with engine.unit_of_work() as uow:
         copier = Copier(uow.session.connection())
         for code, years_back in (*((fy2570.CYCLE, years) for years in (3, 2, 1, 0)), (demo.CYCLE, 0)):
             earlier = dt.timedelta(weeks=52 * years_back)
             copier.move = _mover(uow.now, 1, earlier)
             cycle = _cycle(copier, code, years_back)
-            for unit, area in {**provinces(), **clusters()}.items():
+            for unit, area in areas.items():
                 if not years_back and unit in {*PROVINCES, NU1}:
                     continue
                 source = dice.choice(PROVINCES) if unit in provinces() else NU1
@@ -95,11 +114,11 @@ def fill(engine):
             copier.flush()
 
 
-def _mover(start, pace, earlier):
+def _mover(start: dt.datetime, pace: float, earlier: dt.timedelta) -> Callable[[dt.datetime], dt.datetime]:
     return lambda moment: start + (moment - start) * pace - earlier
 
 
-def _cycle(copier, code, years_back):
+def _cycle(copier: Copier, code: str, years_back: int) -> Record:
     (cycle,) = copier.find("plan_cycle", "code", code)
     if not years_back:
         return cycle
@@ -112,8 +131,9 @@ def _cycle(copier, code, years_back):
     return new
 
 
-def _copy_plan(copier, original, cycle, unit):
-    key, ids = f"{cycle['code']}/{unit}", {}
+def _copy_plan(copier: Copier, original: Record, cycle: Record, unit: str) -> None:
+    key = f"{cycle['code']}/{unit}"
+    ids: dict[int, int] = {}
     plan = copier.copy("plan_document", original, cycle_id=cycle["id"], unit=unit, plan_key=key)
     for old in copier.find("bpm_process_instance", "business_key", original["plan_key"]):
         parent = ids.get(old["parent_id"], old["parent_id"])
@@ -137,7 +157,7 @@ def _copy_plan(copier, original, cycle, unit):
     plan["process_instance_id"] = ids[int(original["process_instance_id"])]
 
 
-def _copy_task(copier, task, instance, plan):
+def _copy_task(copier: Copier, task: Record, instance: Record, plan: Record) -> Iterator[int]:
     """Yield the IDs of a task's copies. An open task is copied once, to match the instance's stored state."""
     owner = {"instance_id": instance["id"], "business_key": plan["plan_key"]}
     for number in range(OFFICE_FACTOR if task["element_id"] in OFFICE_STEPS and task["ended_at"] else 1):

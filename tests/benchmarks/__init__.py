@@ -1,1 +1,0 @@
-"""Benchmarks that `make bench` runs after those of `saanphaen bench`."""

@@ -1,0 +1,44 @@
+"""Times `/api/v1` on a plan with 500 projects and five years of quarterly reports."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import closing
+from dataclasses import replace
+
+from tests.support.api import Api
+from tests.support.paper_records import LoneOffice
+from web import create_app
+from web.benchmarks.scenarios.evaluation import fill
+from web.benchmarks.scenarios.measuring import (
+    as_in_production,
+    database_and_folder,
+    latency_rows,
+    time_page,
+)
+from web.cli.bench.rows import Row
+from web.cli.bench.run import Run
+from web.core.people_directory import OrganizationDirectory
+
+PAGE_SIZE = 100
+
+
+def measure(run: Run) -> Iterator[Row]:
+    """Yield the times of three lists of projects."""
+    with database_and_folder(run) as (database, folder), closing(LoneOffice(database, folder)) as office:
+        fill(office)
+        settings = replace(office.settings, api=True)
+        office.app = create_app(settings, engine=office.engine, people=OrganizationDirectory())
+        client = Api(office).client(office.unit, ["plans"])
+        plan = min(client.get("/api/v1/plans").json["items"], key=lambda item: item["fiscalYear"])
+        year = client.get("/api/v1/budget-years").json["items"][0]
+        lists = {
+            "edition": f"plans/{plan['id']}/editions/1/projects",
+            "search": "projects",
+            "budget": f"budget-years/{year['id']}/projects",
+        }
+        with as_in_production(run, database):
+            for name, path in lists.items():
+                url = f"/api/v1/{path}?limit={PAGE_SIZE}"
+                assert len(client.get(url).json["items"]) == PAGE_SIZE
+                yield from latency_rows(run, f"api-planning/{name}", time_page(client, url, "uid", run.size(40, 3)))

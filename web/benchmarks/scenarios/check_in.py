@@ -1,0 +1,37 @@
+"""Times the check-in of 300 invitees at one desk, and the printing of their letters."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Iterator
+from contextlib import closing
+
+from tests.support.invitations import MEETING, links_of, planner, to_the_invitations
+from tests.support.product import Product
+from web.benchmarks.scenarios.measuring import (
+    as_in_production,
+    database_and_folder,
+    latency_rows,
+    seconds_since,
+)
+from web.cli.bench.rows import Row
+from web.cli.bench.run import Run
+
+
+def measure(run: Run) -> Iterator[Row]:
+    """Yield the time of a check-in, then that of the letters."""
+    with database_and_folder(run) as (database, folder), closing(Product(database, folder)) as product:
+        to_the_invitations(product, run.size(300, 10))
+        desk = planner(product)
+        desk.get(f"{MEETING}/door")
+        times = []
+        with as_in_production(run, database):
+            for link in links_of(product):
+                began = time.perf_counter()
+                answer = desk.post(f"{MEETING}/door", {"scan_token": link}, headers={"X-Fragment": "1"})
+                times.append(1000 * (time.perf_counter() - began))
+                assert 'data-result="arrived"' in answer.text
+            yield from latency_rows(run, "check-in", times)
+            began = time.perf_counter()
+            assert desk.get(f"{MEETING}/letters.pdf").data.startswith(b"%PDF")
+            yield seconds_since(run, "check-in/letters", began)

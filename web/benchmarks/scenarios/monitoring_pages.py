@@ -1,0 +1,43 @@
+"""Measures the monitoring pages at 94 units and five years."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import closing
+
+from tests.support.product import Product
+from web.benchmarks.scenarios.measuring import (
+    as_in_production,
+    database_and_folder,
+    latency_rows,
+    time_request,
+)
+from web.benchmarks.scenarios.monitoring_data import ALL_UNITS, build
+from web.cli.bench.rows import Row
+from web.cli.bench.run import Run
+from workflows.monitoring.releases.commands import release_year
+from workflows.monitoring.signals.recompute import recompute
+
+MORNING = "2026-09-15T09:00:00+07:00"  # late in a fiscal year, when it has the most rows
+REQUESTS = 100
+
+
+def measure(run: Run) -> Iterator[Row]:
+    """Yield the times of the governor's, the national and the public page."""
+    with database_and_folder(run) as (database, folder), closing(Product(database, folder, morning=MORNING)) as product:
+        years = build(product.engine, run.size(ALL_UNITS, ("TH-52", "TH-96")))
+        numbers = sorted({year for _unit, year in years})
+        with product.engine.unit_of_work() as uow:
+            recompute(uow, [years["TH-52", year] for year in numbers])
+            for year in numbers:
+                release_year(uow, years["TH-52", year])
+        with as_in_production(run, database):
+            for name, position, path, expected in (
+                ("governor", "governor@TH-52", "/monitoring?year=", "data-amount"),
+                ("national", "nesdc@TH", "/monitoring?year=", 'data-unit="TH-96"'),
+                ("public", "", "/p/TH-52/delivery/", "data-amount"),
+            ):
+                browser = product.browser(product.holder(position).actor.id) if position else product.app.test_client()
+                urls = (f"{path}{numbers[turn % len(numbers)]}" for turn in range(run.size(REQUESTS, 3) + 1))
+                first, *times = (time_request(browser, url, expected) for url in urls)
+                yield from latency_rows(run, f"monitoring-pages/{name}", times, first=first)

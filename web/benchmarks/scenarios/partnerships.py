@@ -1,0 +1,34 @@
+"""Times the pages of a province with 200 agreements and 1,000 commitments."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import closing
+
+from tests.support.partnerships import pledge, recorded
+from tests.support.project_changes import ChangeOffice
+from web.benchmarks.scenarios.measuring import (
+    database_and_folder,
+    latency_rows,
+    time_page,
+)
+from web.cli.bench.bulk import settle
+from web.cli.bench.rows import Row
+from web.cli.bench.run import Run
+
+PAGES = {"list": "/participation/TH-55/partnerships", "summary": "/budget/1/summary", "public": "/p/TH-55/support"}
+
+
+def measure(run: Run) -> Iterator[Row]:
+    """Yield the times of the list, the budget's summary and the public page."""
+    with (
+        database_and_folder(run) as (database, folder),
+        closing(ChangeOffice(database, folder, fiscal_year=2570)) as office,
+    ):
+        for number in range(run.size(200, 3)):
+            with office.engine.unit_of_work() as uow:
+                recorded(uow, office.unit, *(pledge(uow, days=number + row, about="water") for row in range(5)))
+        settle(database)
+        browser = office.browser("planner")
+        for name, page in PAGES.items():
+            yield from latency_rows(run, f"partnerships/{name}", time_page(browser, page, "ส่งมอบแล้ว", run.size(40, 3)))

@@ -1,0 +1,101 @@
+"""Measures the job that prints a 300-page book with 60 tables and 40 images, as PDF and Word."""
+
+from __future__ import annotations
+
+import io
+import os
+import random
+import re
+import time
+from collections.abc import Iterator, Sequence
+from contextlib import closing
+from dataclasses import replace
+from typing import Any
+
+from PIL import Image
+
+from engine import UnitOfWork
+from tests.support.drafting import LAMPANG, bring_to_draft
+from tests.support.product import Product
+from tests.support.rich_chapter import numbered, paragraph
+from web.benchmarks.scenarios.measuring import (
+    database_and_folder,
+    seconds_since,
+)
+from web.cli.bench.rows import Row
+from web.cli.bench.run import Run
+from web.core.composition import EXTENSION
+from workflows.content import commands, queries
+from workflows.content.images import add_image
+from workflows.content.kinds import Section
+from workflows.files.reencoding import reencode
+from workflows.papers.books import Bindery, ask_for_book, book_beside
+from workflows.richtext.blocks import Block, BlockKind
+from workflows.richtext.blocks import Run as TextRun
+from workflows.richtext.grid import table_of
+
+PAGES_PER_CHAPTER = 15
+CHAPTERS = 20  # each with three tables and two images
+WORDS = ("จังหวัด", "พัฒนา", "เกษตร", "ประชาชน", "แหล่งน้ำ", "ส่งเสริม", "การ", "และ", "ชุมชน", "รายได้", "ท่องเที่ยว", " ")
+
+
+def _picture(chance: random.Random, kind: str) -> Any:
+    """Return a distinct 1600 by 1200 image: a smooth JPEG like a photograph, or a PNG with flat areas like a map."""
+    small, file = Image.frombytes("RGB", (160, 120), chance.randbytes(160 * 120 * 3)), io.BytesIO()
+    small.resize((1600, 1200), Image.Resampling.BICUBIC if kind == "jpeg" else Image.Resampling.NEAREST).save(
+        file, kind
+    )
+    return reencode(file.getvalue())
+
+
+def _blocks(chance: random.Random, images: Sequence[Any]) -> Iterator[Block]:
+    def text(words: int) -> str:
+        return "แผน" + "".join(chance.choices(WORDS, k=words))
+
+    for years in (3, 5, 8):
+        yield paragraph(text(4), kind=BlockKind.HEADING)
+        yield from (paragraph(text(100)) for _ in range(17))
+        yield Block(runs=(TextRun(text=text(20)), TextRun(footnote=text(10))))
+        yield from (numbered(text(10), level=at % 3) for at in range(6))
+        rows = [[text(4), *(f"{chance.randrange(10**8):,}" for _ in range(years))] for _ in range(25)]
+        table = table_of([["รายการ", *map(str, range(2563, 2563 + years))], *rows], header_rows=1)
+        yield Block(kind=BlockKind.TABLE, table=table, caption=text(5), source=text(3))
+    yield from (Block(kind=BlockKind.IMAGE, image=replace(image, width=80), caption=text(5)) for image in images)
+
+
+def _write_chapters(product: Product, chapters: int) -> None:
+    chance = random.Random(1)
+    store = product.app.extensions[EXTENSION].files
+    bring_to_draft(product)
+    for _ in range(chapters):
+        encoded = [_picture(chance, kind) for kind in ("jpeg", "png")]
+        with product.engine.unit_of_work() as uow:
+            images = [add_image(uow, store, LAMPANG, picture) for picture in encoded]
+            blocks = tuple(replace(block, id=f"b{at}") for at, block in enumerate(_blocks(chance, images)))
+            commands.add(uow, LAMPANG, Section(name="ข้อมูล", blocks=blocks))
+
+
+def _content_file(uow: UnitOfWork) -> Any:
+    return queries.content_file(uow, LAMPANG, None)[1]
+
+
+def measure(run: Run) -> Iterator[Row]:
+    """Yield the job's time and the book's size. The job hardly uses the database, so it runs on SQLite alone."""
+    if run.store.name != "sqlite":
+        return
+    chapters = run.size(CHAPTERS, 1)
+    with database_and_folder(run) as (database, folder), closing(Product(database, folder)) as product:
+        _write_chapters(product, chapters)
+        with product.engine.unit_of_work() as uow:
+            ask_for_book(uow, _content_file(uow))
+        began = time.perf_counter()
+        cpu_before = sum(os.times()[:4])
+        Bindery(product.engine, site="", files=product.app.extensions[EXTENSION].files).print_due()
+        yield seconds_since(run, "plan-book", began)
+        yield run.row("plan-book/cpu", sum(os.times()[:4]) - cpu_before, unit="s")
+        with product.engine.reading() as read:
+            book = book_beside(read.session, _content_file(read))
+            assert book is not None
+            pages = len(re.findall(rb"/Type\s*/Page\b", book.pdf or b""))
+            assert pages >= PAGES_PER_CHAPTER * chapters, (pages, book.troubles)
+        yield run.row("plan-book/pages", pages, unit="pages")

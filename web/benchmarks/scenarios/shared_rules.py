@@ -1,0 +1,52 @@
+"""Times two-person approval and masking."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Iterator
+from contextlib import closing
+from functools import partial
+from typing import Any
+
+from engine import Actor, ProcessEngine, UnitOfWork
+from tests.support.approval_cases import CASES
+from tests.support.clock import ManualClock
+from web.cli.bench.rows import Row
+from web.cli.bench.run import Run
+from web.cli.bench.timing import Times
+from workflows import install
+from workflows.approvals import changes
+from workflows.personal_data.masking import PUBLIC
+from workflows.replay import cast
+
+ROUNDS = 5
+OPINION = "ขอเพิ่มงบฝายเป็น 10,800,000 บาท ในปี 2571 เพราะหน้าแล้งน้ำไม่พอใช้ ติดต่อ (053) 123-456 "
+
+
+def _request_and_approve(engine: ProcessEngine, build: Callable[[UnitOfWork], Any]) -> None:
+    with engine.unit_of_work(Actor("demo-th-system-admin")) as uow:
+        request = changes.submit(uow, build(uow)).request
+        assert request is not None
+        number = request.id
+    with engine.unit_of_work(Actor("demo-th-second-admin")) as uow:
+        changes.approve(uow, number)
+
+
+def measure(run: Run) -> Iterator[Row]:
+    """Yield the median times of two approvals, then those of masking a short and a long text."""
+    approvals: dict[str, Times] = defaultdict(Times)
+    for _ in range(run.size(ROUNDS, 1)):
+        clock = ManualClock("2026-03-02T02:00:00+00:00")
+        with run.database() as database, closing(install.open_engine(database, clock=clock)) as engine:
+            with engine.unit_of_work() as uow:
+                cast.seed(uow.session, uow.now)
+            for action in ("appoint", "reminders"):
+                approvals[action].take(partial(_request_and_approve, engine, dict(CASES)[action]))
+    for name, taken in approvals.items():
+        yield run.row(f"shared-rules/approval/{name}", taken.median)
+    for length in (10_000, 100_000):
+        text = (OPINION * (length // len(OPINION) + 1))[:length]
+        masking = Times()
+        for _ in range(ROUNDS):
+            masking.take(partial(PUBLIC.mask, text))
+        yield run.row(f"shared-rules/masking/{length}", masking.median)

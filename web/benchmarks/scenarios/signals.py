@@ -1,0 +1,55 @@
+"""Measures the job that recomputes the warnings of 94 units and five years."""
+
+from __future__ import annotations
+
+import statistics
+import time
+import timeit
+from collections.abc import Iterator
+from contextlib import closing
+
+from sqlalchemy import func, select, update
+
+from engine import SYSTEM, ProcessEngine
+from tests.support.clock import ManualClock
+from web.benchmarks.scenarios.measuring import (
+    as_in_production,
+)
+from web.benchmarks.scenarios.monitoring_data import ALL_UNITS, build
+from web.cli.bench.rows import Row
+from web.cli.bench.run import Run
+from workflows import install
+from workflows.monitoring.signals.models import SignalCheck, SignalItem
+from workflows.monitoring.signals.recompute import RecomputeSignals
+
+RUNS = 3
+
+
+def _recompute_all(engine: ProcessEngine, expected: int) -> float:
+    """Make every year due, and return the seconds that the job needs for them."""
+    with engine.unit_of_work(SYSTEM) as uow:
+        uow.session.execute(update(SignalCheck).values(due_at=uow.now))
+    began = time.perf_counter()
+    counts: list[int] = []
+    while 0 not in counts:
+        with engine.unit_of_work(SYSTEM) as uow:
+            counts.append(RecomputeSignals().run(uow))
+    assert sum(counts) == expected
+    return time.perf_counter() - began
+
+
+def measure(run: Run) -> Iterator[Row]:
+    """Yield the slowest of three runs, their processor time, the number of warnings, and the cost of an idle poll."""
+    clock = ManualClock("2026-07-06T09:00:00+07:00")
+    with run.database() as database, closing(install.open_engine(database, clock=clock)) as engine:
+        years = len(build(engine, run.size(ALL_UNITS, ALL_UNITS[:2])))
+        with as_in_production(run, database):
+            began = time.process_time()
+            yield run.row("signals", max(_recompute_all(engine, years) for _ in range(RUNS)), unit="s")
+            yield run.row("signals/cpu", (time.process_time() - began) / RUNS, unit="s")
+            with engine.reading() as read:
+                items = read.session.scalar(select(func.count(SignalItem.id)))
+                polls = timeit.repeat(lambda: RecomputeSignals().earliest(read.session), number=1, repeat=20)
+    assert items
+    yield run.row("signals/flagged", items, unit="items")
+    yield run.row("signals/idle-poll", statistics.median(polls) * 1000)

@@ -1,0 +1,42 @@
+"""Times the import of a list of 1,000 stakeholders, which is the limit, and the register's page afterwards."""
+
+from __future__ import annotations
+
+import io
+import time
+from collections.abc import Iterator
+from contextlib import closing
+
+from tests.support.list_files import workbook
+from tests.support.paper_records import LoneOffice
+from tests.support.stakeholders import HEAD
+from tests.support.surveys import submit
+from web.benchmarks.scenarios.measuring import (
+    as_in_production,
+    database_and_folder,
+    latency_rows,
+    seconds_since,
+    time_page,
+)
+from web.cli.bench.rows import Row
+from web.cli.bench.run import Run
+from workflows.stakeholders.imports import MAX_ROWS
+from workflows.stakeholders.queries import stakeholders
+
+
+def measure(run: Run) -> Iterator[Row]:
+    """Yield the time of the import, then that of the page."""
+    count = run.size(MAX_ROWS, 10)
+    rows = [[number, f"กลุ่มสตรีสมมติ {number}", "ปัว", None, f"081000{number:04}"] for number in range(1, count + 1)]
+    with database_and_folder(run) as (database, folder), closing(LoneOffice(database, folder)) as office:
+        browser = office.browser("planner")
+        url = f"/participation/{office.unit}/stakeholders"
+        file = (io.BytesIO(workbook(HEAD, *rows)), "list.xlsx")
+        began = time.perf_counter()
+        submit(browser, browser.post(f"{url}/import", {"file": file}).location, f"//form[contains(@action, '{url}')]")
+        yield seconds_since(run, "stakeholders/import", began)
+        with office.engine.reading() as read:
+            assert len(stakeholders(read.session, office.unit, read.now)) == count + 1
+        with as_in_production(run, database):
+            times = time_page(browser, url, "data-register", run.size(20, 3))
+        yield from latency_rows(run, "stakeholders/register", times)

@@ -1,0 +1,36 @@
+"""Injects faults into the shipped diagrams and counts the refusals."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+from itertools import islice
+
+from tests.support.stuck import injected, search_time, strict_engine
+from web.cli.bench.rows import Row
+from web.cli.bench.run import Run
+from workflows.core.process_ids import ORDER
+from workflows.definitions import bundle
+
+
+def measure(run: Run) -> Iterator[Row]:
+    """Yield each diagram's search time, then the refusals of each kind of fault. It runs on SQLite in memory."""
+    if run.store.name != "sqlite":
+        return
+    made: Counter[str] = Counter()
+    refused: Counter[str] = Counter()
+    with strict_engine() as engine:
+        for process_id in ORDER:
+            engine.deploy(bundle(process_id))
+        for process_id in ORDER:
+            yield run.row(f"stuck-paths/{process_id}/cpu", search_time(engine, process_id))
+            for kind, element_id, files in islice(injected(process_id), run.size(None, 1)):
+                with engine.reading() as read:
+                    problems = read.deployments.check_proposed(files, goes_back=True)
+                errors = [(problem.rule, problem.element_id) for problem in problems if problem.severity == "error"]
+                made[kind] += 1
+                refused[kind] += bool(errors)
+                if len(errors) != 1:
+                    run.notes.append(f"{process_id}, {kind} at {element_id}: {errors}")
+    for kind, count in made.items():
+        yield run.row(f"stuck-paths/refused/{kind.replace(' ', '-')}", refused[kind], unit=f"of {count}")

@@ -1,0 +1,84 @@
+"""Measures the task pages and clicks of the statutory path in a browser."""
+
+from __future__ import annotations
+
+import logging
+import statistics
+import tempfile
+import time
+from collections import defaultdict
+from collections.abc import Iterator
+from functools import partial
+from http import HTTPStatus
+from pathlib import Path
+from typing import Any
+
+from playwright.sync_api import sync_playwright
+
+from tests.support.browser import launch, one_address, served
+from tests.support.task_targets.clicks import Clicks
+from tests.support.task_targets.demo_run import demo_run, load_demo
+from tests.support.task_targets.pages import TaskPages
+from tests.support.task_targets.scripts import reach_draft, statutory_path
+from tests.support.warm_pages import new_page
+from web.cli.bench.rows import Row
+from web.cli.bench.run import Run
+
+REQUESTS = 9
+UNITS = {
+    "start": "px",
+    "height-1280": "px",
+    "height-360": "px",
+    "controls": "controls",
+    "server": "ms",
+    "clicks": "clicks",
+    "fields": "fields",
+}
+
+
+def _server_time(pages: TaskPages, task: Any) -> int:
+    """Return the median processor time for the page in ms; other load affects it less than elapsed time."""
+    client = pages.run.app.test_client()
+    times = []
+    for cookie in pages.page.context.cookies():
+        client.set_cookie(cookie["name"], cookie["value"])
+    for _ in range(REQUESTS):
+        began = time.thread_time()
+        assert client.get(f"/tasks/{task.id}").status_code == HTTPStatus.OK
+        times.append(time.thread_time() - began)
+    return round(statistics.median(times) * 1000)
+
+
+def _complete_in_browser(pages: TaskPages, figures: list[tuple[str, str, float]], task: Any, scene: Any) -> None:
+    if scene is None:
+        return
+    counted = Clicks(pages, task)
+    counted.open_from_inbox()
+    page = pages.measure(task)
+    milliseconds = _server_time(pages, task)
+    counted.complete(scene.outcome, {**scene.variables, "comment": scene.comment})
+    values = (page.start, page.desk_height, page.height, page.controls, milliseconds, counted.clicks, counted.fields)
+    step = task.element_id
+    figures += [(step, name, value) for name, value in zip(UNITS, values, strict=True) if value]
+
+
+def measure(run: Run) -> Iterator[Row]:
+    """Yield the figures of each task's page, then their totals. The demo runs on SQLite."""
+    if run.store.name != "sqlite":
+        return
+    logging.getLogger("werkzeug").setLevel(logging.ERROR)
+    figures: list[tuple[str, str, float]] = []
+    with tempfile.TemporaryDirectory() as folder, sync_playwright() as playwright, one_address():
+        load_demo(Path(folder))
+        with demo_run(Path(folder)) as demo, served(demo.app) as address:
+            reach_draft(demo)
+            pages = TaskPages(demo, new_page(launch(playwright), "phone"), address)
+            demo.visit = partial(_complete_in_browser, pages, figures)
+            statutory_path(demo)
+    totals: dict[str, float] = defaultdict(float)
+    for step, name, value in figures:
+        yield run.row(f"task-pages/{step}/{name}", value, unit=UNITS[name])
+        totals[name] += value
+    for name, unit in UNITS.items():
+        if name != "start":
+            yield run.row(f"task-pages/total/{name}", totals[name], unit=unit)
