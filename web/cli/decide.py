@@ -10,7 +10,6 @@ from typing import TYPE_CHECKING, Any, Final
 import click
 
 from web.cli.feel_values import read_moment, read_variables, say_value, warn, working_days
-from web.cli.gate_findings import in_one_line
 
 if TYPE_CHECKING:
     from engine import Outcome, Problem, TableRecord
@@ -80,6 +79,7 @@ def _beside(file: Path, most: int) -> dict[str, bytes]:
 
 def _say(outcome: Outcome | None, problems: tuple[Problem, ...], *, as_json_: bool) -> None:
     from engine import as_json
+    from web.cli.gate_findings import in_one_line
 
     failures = () if outcome is None else outcome.failures
     if not as_json_:

@@ -15,7 +15,6 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
-from web.cli import demo_processes
 from web.cli.output import progress, say
 from web.core.config.file import VARIABLE
 
@@ -88,6 +87,7 @@ def _fill(settings: Settings, *, fresh: bool) -> None:
 def _load(settings: Settings, url: str) -> None:
     from engine import SystemClock
     from web.accounts.demo import create_demo_accounts
+    from web.cli import demo_processes
     from web.core.demo_clock import DemoClock
     from web.demo.sample_import import add_sample_import
     from web.demo.sample_proposal import add_sample_proposal
@@ -138,6 +138,8 @@ def _remove(path: Path) -> None:
 
 def _run(settings: Settings, listener: socket.socket) -> None:
     """Serve and work in two processes of their own until a signal, or until one of them ends by itself."""
+    from web.cli import demo_processes
+
     asked = _Asked()
     signal.signal(signal.SIGTERM, asked)
     signal.signal(signal.SIGINT, asked)

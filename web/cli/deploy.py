@@ -7,7 +7,6 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
-from web.cli.gate_findings import write_problems
 from web.cli.output import say
 
 if TYPE_CHECKING:
@@ -40,6 +39,7 @@ def command(ctx: click.Context, *, files: tuple[Path, ...], note: str, version_t
     """
     from engine import DeploymentRejected
     from web.cli.context import opened
+    from web.cli.gate_findings import write_problems
     from workflows.bindings.upgrade import adopt_running_cases
     from workflows.install import BINDINGS
     from workflows.shipped.commands import Kept, upgrade_all
@@ -65,6 +65,8 @@ def command(ctx: click.Context, *, files: tuple[Path, ...], note: str, version_t
 
 
 def _tell(deployment: Deployment) -> None:
+    from web.cli.gate_findings import write_problems
+
     write_problems(deployment.warnings)
     for definition in deployment.definitions:
         is_new = definition.id in deployment.new_ids

@@ -12,7 +12,6 @@ from typing import TYPE_CHECKING, Any, Final
 
 import click
 
-from web.cli.gate_findings import write_problems
 from web.cli.output import say, say_json
 
 if TYPE_CHECKING:
@@ -81,6 +80,7 @@ def command(ctx: click.Context, *, files: tuple[str, ...], as_json: bool, togeth
     file is not readable BPMN XML.
     """
     from engine import Limits, Severity
+    from web.cli.gate_findings import write_problems
 
     limits = Limits(max_problems=1_000_000)
     given = _read(dict.fromkeys(files), limits.max_bytes)

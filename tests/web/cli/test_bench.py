@@ -92,7 +92,7 @@ def test_the_scenarios_are_listed_on_request() -> None:
 
 
 def test_an_installed_package_says_that_it_has_no_scenarios(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr("web.cli.bench.command.has_scenarios", lambda: False)
+    monkeypatch.setattr("web.cli.bench.catalogue.has_scenarios", lambda: False)
 
     refused = bench("surveys")
 

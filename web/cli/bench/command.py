@@ -13,7 +13,6 @@ from typing import TYPE_CHECKING, Final
 
 import click
 
-from web.cli.bench.catalogue import MEASURES, SCENARIOS, has_scenarios
 from web.cli.output import say, say_json, steps, table
 
 if TYPE_CHECKING:
@@ -62,6 +61,7 @@ def command(
     plain SQL. Use their ratio to compare machines. Benchmarks use temporary databases and do not touch the
     installation's data.
     """
+    from web.cli.bench.catalogue import MEASURES, SCENARIOS, has_scenarios
     from web.cli.bench.measures import STORES, Wish
     from web.cli.bench.served import NotServed
     from web.cli.bench.stores import NoServer

@@ -7,8 +7,6 @@ import threading
 
 import click
 
-from web.cli.lean_log import load_lean_log
-
 
 @click.command("serve", short_help="Run the web server.")
 @click.option("--workers", type=click.IntRange(1, 64), help="The number of web processes. Default: SAANPHAEN_WORKERS.")
@@ -25,6 +23,8 @@ def command(*, workers: int | None, threads: int | None, with_parent: bool, sock
     Run `saanphaen worker` as well, or timers and reminders will not fire. On SIGTERM, the server finishes the requests
     in progress and stops. When root starts it, it runs as the service account.
     """
+    from web.cli.lean_log import load_lean_log
+
     gc.set_threshold(1_000_000)  # starting leaves almost no garbage; each web process then sets its own threshold
     load_lean_log()
     from web.cli.context import begin_service, read_settings
