@@ -10,6 +10,8 @@ from contextlib import ExitStack
 from dataclasses import dataclass
 from typing import Final, Self
 
+import structlog
+
 from web.cli.bench.catalogue import load
 from web.cli.bench.rows import Row
 from web.cli.bench.run import Run, told
@@ -51,6 +53,8 @@ class Bench:
             told_by = logging.getLogger("engine")
             opened.callback(told_by.setLevel, told_by.level)
             told_by.setLevel(logging.ERROR)
+            opened.callback(structlog.configure, wrapper_class=structlog.get_config()["wrapper_class"])
+            structlog.configure(wrapper_class=structlog.make_filtering_bound_logger(logging.ERROR))
             self._open = opened.pop_all()
         return self
 
