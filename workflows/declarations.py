@@ -4,24 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, Generic, TypeVar
+from typing import TYPE_CHECKING, Any
 
 from workflows.approvals.commands import ChangeCommand, Command
 from workflows.core.hooks import Provider
+from workflows.core.ordering import Ordered
 from workflows.organization.authority import Authority
 
 if TYPE_CHECKING:
     from engine import Duty, EventListener, ProcessEngine
-
-Item_co = TypeVar("Item_co", covariant=True)
-
-
-@dataclass(frozen=True)
-class Ordered(Generic[Item_co]):
-    """An item and its position among the items of that kind from all areas. The lowest number comes first."""
-
-    order: int
-    item: Item_co
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -43,19 +34,3 @@ class Area:
     """Functions that subscribe to the events of all database sessions. A second call must change nothing."""
     start_up: Sequence[Ordered[Callable[[ProcessEngine], object]]] = ()
     """Functions that run whenever the engine opens, for example to correct the data of an earlier release."""
-
-
-def in_order(entries: Iterable[Ordered[Item_co]]) -> tuple[Item_co, ...]:
-    """Return the items, sorted by their order numbers.
-
-    Raises:
-        ValueError: Two items have the same number.
-    """
-    items: dict[int, Item_co] = {}
-    for entry in entries:
-        if entry.order in items:
-            raise ValueError(
-                f"Expected unique order numbers, but {items[entry.order]!r} and {entry.item!r} have {entry.order}."
-            )
-        items[entry.order] = entry.item
-    return tuple(items[order] for order in sorted(items))

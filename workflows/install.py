@@ -39,8 +39,9 @@ from workflows.bindings.listener import action_listener
 from workflows.bindings.upgrade import adopt_running_cases
 from workflows.calendar import BANGKOK, DueDates, UnitCalendar, WorkingDaysBetween, seed_holidays
 from workflows.content.queries import changed_by
+from workflows.core.ordering import Ordered, in_order
 from workflows.core.process_ids import SHIPPED
-from workflows.declarations import Area, Ordered, in_order
+from workflows.declarations import Area
 from workflows.definitions import bundle, messages
 from workflows.deploy_rules.added_roles import added_roles
 from workflows.deploy_rules.added_steps import steps_on_one_way

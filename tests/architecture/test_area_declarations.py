@@ -8,10 +8,11 @@ from pathlib import Path
 
 import pytest
 
+import web
 import workflows
 from workflows import install
 from workflows.core.hooks import Hook
-from workflows.declarations import Ordered, in_order
+from workflows.core.ordering import Ordered, in_order
 
 SOURCES = [path.read_text(encoding="utf-8") for path in Path(workflows.__file__).parent.rglob("*.py")]
 
@@ -53,3 +54,11 @@ def test_a_hook_without_a_provider_says_what_to_do():
     assert hook.find() is None
     with pytest.raises(LookupError, match=r"'example'.*workflows\.install"):
         hook.get()
+
+
+def test_each_hook_of_the_pages_has_exactly_one_provider():
+    sources = [path.read_text(encoding="utf-8") for path in Path(web.__file__).parent.rglob("*.py")]
+    defined = [name for source in sources for name in re.findall(r'= Hook\[.*\]\(\s*"(.+)"', source)]
+    provided = [provider.hook.name for area in web.installed_areas() for provider in area.provides]
+
+    assert sorted(provided) == sorted(set(defined)) == sorted(defined) != []

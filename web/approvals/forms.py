@@ -16,7 +16,7 @@ from werkzeug.wrappers import Response
 
 from engine import ConcurrentUpdate
 from web.approvals.descriptions import describe
-from web.approvals.refusals import mark_refusal
+from web.approvals.refusals import MARK_REFUSAL
 from web.core.composition import Reading, composition, reading, transact, trying
 from web.core.error_pages.field_errors import UNFIT, fields_of
 from web.core.forms.page_forms import mark
@@ -111,7 +111,7 @@ class CommandForm:
             self.show(error)
             return None
         except UNFIT as error:
-            self.problems += mark_refusal(error, None)
+            self.problems += MARK_REFUSAL.get()(error, None)
             return None
         if state == RequestState.WAITING:
             return redirect(url_for("confirmations.show", number=number), code=303)
@@ -121,7 +121,7 @@ class CommandForm:
 
     def show(self, error: DomainError) -> None:
         """Put an error of the domain at the field that its fact `field` or its code names."""
-        message = " ".join(mark_refusal(error, None))
+        message = " ".join(MARK_REFUSAL.get()(error, None))
         files = {file.key: file for file in self.files}
         controls = {one.field.key: one for one in self.bound.walk() if one.field.has_value and not one.hidden}
         key = next((key for key in fields_of(error) if key in files or key in controls), "")
@@ -130,7 +130,7 @@ class CommandForm:
         elif key:
             mark(self.bound, controls[key], message)
         else:
-            self.problems += mark_refusal(error, self.bound)
+            self.problems += MARK_REFUSAL.get()(error, self.bound)
 
 
 def bind(form: TaskForm, values: Mapping[str, object]) -> BoundForm:

@@ -2,14 +2,15 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from typing import Final
 
 from engine import EngineError
-from web.core.hooks import Hook
 from web.task_forms import BoundForm
+from workflows.core.hooks import Hook
 from workflows.errors import DomainError
 
-mark_refusal: Final[Hook[[DomainError | EngineError, BoundForm | None], list[str]]] = Hook("mark_refusal")
+MARK_REFUSAL: Final = Hook[Callable[[DomainError | EngineError, BoundForm | None], list[str]]]("mark refusal")
 """Marks the field that an error is about, and returns the messages that belong to no field.
 
 A command can complete a task, so the task page provides this, and both show the same messages.

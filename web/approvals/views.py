@@ -9,7 +9,7 @@ from werkzeug.wrappers import Response
 
 from engine import NotAuthorized
 from web.approvals.descriptions import HEADINGS, describe
-from web.approvals.refusals import mark_refusal
+from web.approvals.refusals import MARK_REFUSAL
 from web.core.composition import Reading, directory, reading, transact
 from web.core.pagination import CursorPage, int_cursor
 from web.core.route_guards import signed_in
@@ -79,7 +79,7 @@ def confirm(number: int) -> Response | tuple[str, int]:
             return _page(number, problem=_("The sender's service account has expired or was revoked.")), 409
         return _page(number, problem=_("The person who entered it no longer has the permission to do so.")), 409
     except DomainError as error:
-        return _page(number, problem=" ".join(mark_refusal(error, None))), 409
+        return _page(number, problem=" ".join(MARK_REFUSAL.get()(error, None))), 409
     flash(_("You have confirmed the record."), "done")
     with reading() as read:
         return redirect(describe(read, command_of(asked)).result_url or url_for(".show", number=number), code=303)

@@ -9,7 +9,7 @@ from flask_babel import lazy_gettext as _l
 from web.audit import blueprint as audit_blueprint
 from web.audit.access import ROUTES as AUDIT_ACCESS
 from web.core.navigation import PEOPLE, SYSTEM, Place
-from web.core.web_area import Ordered, WebArea
+from web.core.web_area import WebArea
 from web.first_steps import blueprint as first_steps_blueprint
 from web.first_steps.access import ROUTES as FIRST_STEPS_ACCESS
 from web.operations import blueprint as operations_blueprint
@@ -24,6 +24,7 @@ from web.rights.access import ROUTES as ACCESS_TABLE_ACCESS
 from web.service_accounts.access import ROUTES as SERVICE_ACCOUNTS_ACCESS
 from web.service_accounts.error_messages import MESSAGES as SERVICE_ACCOUNTS_MESSAGES
 from web.service_accounts.views import blueprint as service_accounts_blueprint
+from workflows.core.ordering import Ordered
 
 AREA: Final = WebArea(
     blueprints=(
@@ -37,12 +38,12 @@ AREA: Final = WebArea(
         access_table_blueprint,
     ),
     access=(
-        Ordered(AUDIT_ACCESS, order=80),
-        Ordered(FIRST_STEPS_ACCESS, order=510),
-        Ordered(OPERATIONS_ACCESS, order=560),
-        Ordered(PRIVACY_ACCESS, order=570),
-        Ordered(ACCESS_TABLE_ACCESS, order=590),
-        Ordered(SERVICE_ACCOUNTS_ACCESS, order=620),
+        Ordered(80, AUDIT_ACCESS),
+        Ordered(510, FIRST_STEPS_ACCESS),
+        Ordered(560, OPERATIONS_ACCESS),
+        Ordered(570, PRIVACY_ACCESS),
+        Ordered(590, ACCESS_TABLE_ACCESS),
+        Ordered(620, SERVICE_ACCOUNTS_ACCESS),
     ),
     navigation=(
         Place(

@@ -33,7 +33,7 @@ from web.budget.ledger.views import install_panels as install_ledger_panels
 from web.budget.statements.access import ROUTES as STATEMENTS_ACCESS
 from web.budget.statements.views import blueprint as statements_blueprint
 from web.core.navigation import Place
-from web.core.web_area import Ordered, WebArea
+from web.core.web_area import WebArea
 from web.evaluation.access import ROUTES as EVALUATION_ACCESS
 from web.evaluation.error_messages import MESSAGES as EVALUATION_MESSAGES
 from web.evaluation.next_plan import blueprint as next_plan_blueprint
@@ -67,6 +67,7 @@ from web.project_changes import blueprint as project_changes_blueprint
 from web.project_changes import install_panels as install_project_changes_panels
 from web.project_changes.access import ROUTES as PROJECT_CHANGES_ACCESS
 from web.project_changes.error_messages import MESSAGES as PROJECT_CHANGES_MESSAGES
+from workflows.core.ordering import Ordered
 
 AREA: Final = WebArea(
     blueprints=(
@@ -93,25 +94,25 @@ AREA: Final = WebArea(
         next_plan_blueprint,
     ),
     access=(
-        Ordered(LEDGER_ACCESS, order=180),
-        Ordered(PROGRESS_SHEET_ACCESS, order=190),
-        Ordered(SPENDING_ACCESS, order=200),
-        Ordered(INDICATORS_ACCESS, order=210),
-        Ordered(RELEASES_ACCESS, order=220),
-        Ordered(STATEMENTS_ACCESS, order=230),
-        Ordered(MONITORING_OVERVIEW_ACCESS, order=240),
-        Ordered(PROGRESS_REPORTS_ACCESS, order=250),
-        Ordered(SIGNALS_ACCESS, order=260),
-        Ordered(VISITS_ACCESS, order=270),
-        Ordered(YEAR_END_ACCESS, order=280),
-        Ordered(ACTION_PLAN_RULES_ACCESS, order=300),
-        Ordered(PROJECT_CHANGES_ACCESS, order=350),
-        Ordered(EVALUATION_ACCESS, order=380),
-        Ordered(SCREENING_ACCESS, order=440),
-        Ordered(MINISTRIES_ACCESS, order=450),
-        Ordered(ACTION_PLAN_OVERVIEW_ACCESS, order=470),
-        Ordered(RANKING_ACCESS, order=480),
-        Ordered(PROPOSALS_ACCESS, order=490),
+        Ordered(180, LEDGER_ACCESS),
+        Ordered(190, PROGRESS_SHEET_ACCESS),
+        Ordered(200, SPENDING_ACCESS),
+        Ordered(210, INDICATORS_ACCESS),
+        Ordered(220, RELEASES_ACCESS),
+        Ordered(230, STATEMENTS_ACCESS),
+        Ordered(240, MONITORING_OVERVIEW_ACCESS),
+        Ordered(250, PROGRESS_REPORTS_ACCESS),
+        Ordered(260, SIGNALS_ACCESS),
+        Ordered(270, VISITS_ACCESS),
+        Ordered(280, YEAR_END_ACCESS),
+        Ordered(300, ACTION_PLAN_RULES_ACCESS),
+        Ordered(350, PROJECT_CHANGES_ACCESS),
+        Ordered(380, EVALUATION_ACCESS),
+        Ordered(440, SCREENING_ACCESS),
+        Ordered(450, MINISTRIES_ACCESS),
+        Ordered(470, ACTION_PLAN_OVERVIEW_ACCESS),
+        Ordered(480, RANKING_ACCESS),
+        Ordered(490, PROPOSALS_ACCESS),
     ),
     navigation=(
         Place(
@@ -132,19 +133,19 @@ AREA: Final = WebArea(
         ),
     ),
     task_panels=(
-        Ordered(install_progress_reports_panels, order=30),
-        Ordered(install_signals_panels, order=40),
-        Ordered(install_visits_panels, order=50),
-        Ordered(install_year_end_panels, order=60),
-        Ordered(install_project_changes_panels, order=80),
-        Ordered(install_ministries_panels, order=90),
-        Ordered(install_screening_panels, order=100),
-        Ordered(install_action_plan_rules_panels, order=110),
-        Ordered(install_action_plan_overview_panels, order=130),
-        Ordered(install_ranking_panels, order=140),
-        Ordered(install_proposals_panels, order=170),
-        Ordered(install_evaluation_panels, order=220),
-        Ordered(install_ledger_panels, order=230),
+        Ordered(30, install_progress_reports_panels),
+        Ordered(40, install_signals_panels),
+        Ordered(50, install_visits_panels),
+        Ordered(60, install_year_end_panels),
+        Ordered(80, install_project_changes_panels),
+        Ordered(90, install_ministries_panels),
+        Ordered(100, install_screening_panels),
+        Ordered(110, install_action_plan_rules_panels),
+        Ordered(130, install_action_plan_overview_panels),
+        Ordered(140, install_ranking_panels),
+        Ordered(170, install_proposals_panels),
+        Ordered(220, install_evaluation_panels),
+        Ordered(230, install_ledger_panels),
     ),
     error_messages=(
         ACTION_PLANS_MESSAGES,

@@ -12,14 +12,15 @@ from web.core.forms.confirm_questions import register as install_confirm_questio
 from web.core.navigation import blueprint as navigation_blueprint
 from web.core.people_picker import blueprint as people_picker_blueprint
 from web.core.preferences import install_preferences
-from web.core.web_area import Ordered, WebArea
+from web.core.web_area import WebArea
 from web.help import blueprint as help_blueprint
 from web.help.access import ROUTES as HELP_ACCESS
 from web.refused import register as install_form_redisplay
+from workflows.core.ordering import Ordered
 
 AREA: Final = WebArea(
     blueprints=(navigation_blueprint, people_picker_blueprint, help_blueprint),
-    access=(Ordered(CORE_ACCESS, order=10), Ordered(HELP_ACCESS, order=310)),
+    access=(Ordered(10, CORE_ACCESS), Ordered(310, HELP_ACCESS)),
     set_up=(
         install_preferences,
         install_changes,

@@ -7,7 +7,7 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.core.navigation import Place
-from web.core.web_area import Ordered, WebArea
+from web.core.web_area import WebArea
 from web.data.editing.access import ROUTES as EDITING_ACCESS
 from web.data.editing.views import blueprint as editing_blueprint
 from web.data.error_messages import MESSAGES as DATA_MESSAGES
@@ -20,6 +20,7 @@ from web.data.releases.bulk import blueprint as bulk_releases_blueprint
 from web.data.releases.views import blueprint as releases_blueprint
 from web.data.subscriptions.access import ROUTES as SUBSCRIPTIONS_ACCESS
 from web.data.subscriptions.views import blueprint as subscriptions_blueprint
+from workflows.core.ordering import Ordered
 
 AREA: Final = WebArea(
     blueprints=(
@@ -31,11 +32,11 @@ AREA: Final = WebArea(
         subscriptions_blueprint,
     ),
     access=(
-        Ordered(PAGES_ACCESS, order=120),
-        Ordered(EDITING_ACCESS, order=140),
-        Ordered(IMPORTS_ACCESS, order=150),
-        Ordered(RELEASES_ACCESS, order=160),
-        Ordered(SUBSCRIPTIONS_ACCESS, order=170),
+        Ordered(120, PAGES_ACCESS),
+        Ordered(140, EDITING_ACCESS),
+        Ordered(150, IMPORTS_ACCESS),
+        Ordered(160, RELEASES_ACCESS),
+        Ordered(170, SUBSCRIPTIONS_ACCESS),
     ),
     navigation=(
         Place(

@@ -11,7 +11,7 @@ from web.analytics.access import ROUTES as ANALYTICS_ACCESS
 from web.clocks import blueprint as due_dates_blueprint
 from web.clocks.access import ROUTES as DUE_DATES_ACCESS
 from web.core.navigation import DATES, PLANNING, Place
-from web.core.web_area import Ordered, WebArea
+from web.core.web_area import WebArea
 from web.deadlines import blueprint as deadlines_blueprint
 from web.deadlines.access import ROUTES as DEADLINES_ACCESS
 from web.deadlines.error_messages import MESSAGES as DEADLINES_MESSAGES
@@ -19,6 +19,7 @@ from web.holidays import blueprint as holidays_blueprint
 from web.holidays.access import ROUTES as HOLIDAYS_ACCESS
 from web.ladders import blueprint as escalation_blueprint
 from web.ladders.access import ROUTES as ESCALATION_ACCESS
+from workflows.core.ordering import Ordered
 
 AREA: Final = WebArea(
     blueprints=(
@@ -29,11 +30,11 @@ AREA: Final = WebArea(
         analytics_blueprint,
     ),
     access=(
-        Ordered(DUE_DATES_ACCESS, order=90),
-        Ordered(DEADLINES_ACCESS, order=100),
-        Ordered(HOLIDAYS_ACCESS, order=520),
-        Ordered(ESCALATION_ACCESS, order=540),
-        Ordered(ANALYTICS_ACCESS, order=630),
+        Ordered(90, DUE_DATES_ACCESS),
+        Ordered(100, DEADLINES_ACCESS),
+        Ordered(520, HOLIDAYS_ACCESS),
+        Ordered(540, ESCALATION_ACCESS),
+        Ordered(630, ANALYTICS_ACCESS),
     ),
     navigation=(
         Place(

@@ -7,7 +7,7 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.core.navigation import DATES, Place
-from web.core.web_area import Ordered, WebArea
+from web.core.web_area import WebArea
 from web.notifications.access import ROUTES as NOTIFICATIONS_ACCESS
 from web.notifications.addresses import blueprint as addresses_blueprint
 from web.notifications.deliveries import blueprint as deliveries_blueprint
@@ -16,6 +16,7 @@ from web.notifications.feeds import blueprint as feeds_blueprint
 from web.notifications.message_texts import blueprint as message_texts_blueprint
 from web.notifications.settings import blueprint as settings_blueprint
 from web.notifications.views import blueprint as notifications_blueprint
+from workflows.core.ordering import Ordered
 
 AREA: Final = WebArea(
     blueprints=(
@@ -26,7 +27,7 @@ AREA: Final = WebArea(
         deliveries_blueprint,
         message_texts_blueprint,
     ),
-    access=(Ordered(NOTIFICATIONS_ACCESS, order=550),),
+    access=(Ordered(550, NOTIFICATIONS_ACCESS),),
     navigation=(
         Place(
             endpoint="deliveries.index",

@@ -13,20 +13,21 @@ from web.approvals import blueprint as approvals_blueprint
 from web.approvals.access import ROUTES as APPROVALS_ACCESS
 from web.approvals.error_messages import MESSAGES as APPROVALS_MESSAGES
 from web.core.navigation import PEOPLE, Place
-from web.core.web_area import Ordered, WebArea
+from web.core.web_area import WebArea
 from web.staffing import blueprint as staffing_blueprint
 from web.staffing.access import ROUTES as STAFFING_ACCESS
 from web.staffing.error_messages import MESSAGES as ORGANIZATION_MESSAGES
 from web.substitutes import blueprint as substitutes_blueprint
 from web.substitutes.access import ROUTES as SUBSTITUTES_ACCESS
+from workflows.core.ordering import Ordered
 
 AREA: Final = WebArea(
     blueprints=(*ACCOUNTS_BLUEPRINTS, staffing_blueprint, substitutes_blueprint, approvals_blueprint),
     access=(
-        Ordered(ACCOUNTS_ACCESS, order=20),
-        Ordered(APPROVALS_ACCESS, order=110),
-        Ordered(STAFFING_ACCESS, order=600),
-        Ordered(SUBSTITUTES_ACCESS, order=610),
+        Ordered(20, ACCOUNTS_ACCESS),
+        Ordered(110, APPROVALS_ACCESS),
+        Ordered(600, STAFFING_ACCESS),
+        Ordered(610, SUBSTITUTES_ACCESS),
     ),
     navigation=(
         Place(

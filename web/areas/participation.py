@@ -11,7 +11,7 @@ from web.committees.error_messages import MESSAGES as COMMITTEES_MESSAGES
 from web.committees.page import install_panels as install_committees_panels
 from web.committees.views import blueprint as committees_blueprint
 from web.core.navigation import PLANNING, Place
-from web.core.web_area import Ordered, WebArea
+from web.core.web_area import WebArea
 from web.invitations import blueprint as invitations_blueprint
 from web.invitations import install_panels as install_invitations_panels
 from web.invitations.access import ROUTES as INVITATIONS_ACCESS
@@ -32,6 +32,7 @@ from web.surveys import install_panels as install_surveys_panels
 from web.surveys.access import ROUTES as SURVEYS_ACCESS
 from web.surveys.blueprint import blueprint as surveys_blueprint
 from web.surveys.error_messages import MESSAGES as SURVEYS_MESSAGES
+from workflows.core.ordering import Ordered
 
 AREA: Final = WebArea(
     blueprints=(
@@ -43,12 +44,12 @@ AREA: Final = WebArea(
         partnerships_blueprint,
     ),
     access=(
-        Ordered(OPINIONS_ACCESS, order=330),
-        Ordered(PARTNERSHIPS_ACCESS, order=360),
-        Ordered(COMMITTEES_ACCESS, order=370),
-        Ordered(STAKEHOLDERS_ACCESS, order=390),
-        Ordered(INVITATIONS_ACCESS, order=400),
-        Ordered(SURVEYS_ACCESS, order=410),
+        Ordered(330, OPINIONS_ACCESS),
+        Ordered(360, PARTNERSHIPS_ACCESS),
+        Ordered(370, COMMITTEES_ACCESS),
+        Ordered(390, STAKEHOLDERS_ACCESS),
+        Ordered(400, INVITATIONS_ACCESS),
+        Ordered(410, SURVEYS_ACCESS),
     ),
     navigation=(
         Place(
@@ -71,12 +72,12 @@ AREA: Final = WebArea(
         ),
     ),
     task_panels=(
-        Ordered(install_invitations_panels, order=10),
-        Ordered(install_surveys_panels, order=20),
-        Ordered(install_stakeholders_panels, order=70),
-        Ordered(install_opinions_panels, order=250),
-        Ordered(install_partnerships_panels, order=260),
-        Ordered(install_committees_panels, order=270),
+        Ordered(10, install_invitations_panels),
+        Ordered(20, install_surveys_panels),
+        Ordered(70, install_stakeholders_panels),
+        Ordered(250, install_opinions_panels),
+        Ordered(260, install_partnerships_panels),
+        Ordered(270, install_committees_panels),
     ),
     error_messages=(
         OPINIONS_MESSAGES,

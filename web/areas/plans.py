@@ -8,7 +8,7 @@ from flask_babel import lazy_gettext as _l
 
 from web.core.navigation import PLANNING, SYSTEM, Place
 from web.core.panels import Panels
-from web.core.web_area import Ordered, WebArea
+from web.core.web_area import WebArea
 from web.cycles import blueprint as cycles_blueprint
 from web.cycles.access import ROUTES as CYCLES_ACCESS
 from web.cycles.error_messages import MESSAGES as CYCLES_MESSAGES
@@ -16,8 +16,7 @@ from web.data.requests.access import ROUTES as DATA_REQUESTS_ACCESS
 from web.data.requests.error_messages import MESSAGES as DATA_REQUESTS_MESSAGES
 from web.data.requests.task_page import install_panels as install_data_requests_panels
 from web.data.requests.views import blueprint as data_requests_blueprint
-from web.data.uses import citing_uses as citing_uses_hook
-from web.data.uses import measure_uses as measure_uses_hook
+from web.data.uses import CITING_USES, MEASURE_USES
 from web.enclosures import blueprint as required_files_blueprint
 from web.enclosures.access import ROUTES as REQUIRED_FILES_ACCESS
 from web.findings import install_panels as install_checks_panels
@@ -59,6 +58,7 @@ from web.writing import blueprint as writing_blueprint
 from web.writing import install_panels as install_writing_panels
 from web.writing.access import ROUTES as WRITING_ACCESS
 from web.writing.error_messages import MESSAGES as WRITING_MESSAGES
+from workflows.core.ordering import Ordered
 
 
 def _install_plans_panels(panels: Panels) -> None:
@@ -92,17 +92,17 @@ AREA: Final = WebArea(
         paper_records_blueprint,
     ),
     access=(
-        Ordered(PLANS_ACCESS, order=40),
-        Ordered(WRITING_ACCESS, order=50),
-        Ordered(CYCLES_ACCESS, order=60),
-        Ordered(DATA_REQUESTS_ACCESS, order=130),
-        Ordered(CHECKS_ACCESS, order=290),
-        Ordered(PAPER_RECORDS_ACCESS, order=320),
-        Ordered(DOCUMENTS_ACCESS, order=340),
-        Ordered(PROJECTS_ACCESS, order=420),
-        Ordered(REGISTRATION_ACCESS, order=460),
-        Ordered(REQUIRED_FILES_ACCESS, order=500),
-        Ordered(REFERENCES_ACCESS, order=580),
+        Ordered(40, PLANS_ACCESS),
+        Ordered(50, WRITING_ACCESS),
+        Ordered(60, CYCLES_ACCESS),
+        Ordered(130, DATA_REQUESTS_ACCESS),
+        Ordered(290, CHECKS_ACCESS),
+        Ordered(320, PAPER_RECORDS_ACCESS),
+        Ordered(340, DOCUMENTS_ACCESS),
+        Ordered(420, PROJECTS_ACCESS),
+        Ordered(460, REGISTRATION_ACCESS),
+        Ordered(500, REQUIRED_FILES_ACCESS),
+        Ordered(580, REFERENCES_ACCESS),
     ),
     navigation=(
         Place(
@@ -159,13 +159,13 @@ AREA: Final = WebArea(
         ),
     ),
     task_panels=(
-        Ordered(install_checks_panels, order=120),
-        Ordered(install_paper_records_panels, order=150),
-        Ordered(install_documents_panels, order=160),
-        Ordered(install_writing_panels, order=180),
-        Ordered(install_projects_panels, order=190),
-        Ordered(_install_plans_panels, order=200),
-        Ordered(install_data_requests_panels, order=210),
+        Ordered(120, install_checks_panels),
+        Ordered(150, install_paper_records_panels),
+        Ordered(160, install_documents_panels),
+        Ordered(180, install_writing_panels),
+        Ordered(190, install_projects_panels),
+        Ordered(200, _install_plans_panels),
+        Ordered(210, install_data_requests_panels),
     ),
     error_messages=(
         PAPER_RECORDS_MESSAGES,
@@ -178,5 +178,5 @@ AREA: Final = WebArea(
         CHECKS_MESSAGES,
         DOCUMENTS_MESSAGES,
     ),
-    provides=(measure_uses_hook.provided_by(measure_uses), citing_uses_hook.provided_by(citing_uses)),
+    provides=(MEASURE_USES.provided_by(measure_uses), CITING_USES.provided_by(citing_uses)),
 )

@@ -6,10 +6,10 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.approvals.refusals import mark_refusal as mark_refusal_hook
+from web.approvals.refusals import MARK_REFUSAL
 from web.core.navigation import PEOPLE, SYSTEM, Place
 from web.core.panels import Panels
-from web.core.web_area import Ordered, WebArea
+from web.core.web_area import WebArea
 from web.processes.access import ROUTES as PROCESSES_ACCESS
 from web.processes.error_messages import MESSAGES as PROCESSES_MESSAGES
 from web.processes.routes import blueprint as processes_blueprint
@@ -19,6 +19,7 @@ from web.processes.start import name_matters
 from web.tasks import blueprint as tasks_blueprint
 from web.tasks.access import ROUTES as TASKS_ACCESS
 from web.tasks.refusals import mark_refusal
+from workflows.core.ordering import Ordered
 
 
 def _install_processes_panels(panels: Panels) -> None:
@@ -30,7 +31,7 @@ def _install_processes_panels(panels: Panels) -> None:
 
 AREA: Final = WebArea(
     blueprints=(tasks_blueprint, processes_blueprint),
-    access=(Ordered(TASKS_ACCESS, order=30), Ordered(PROCESSES_ACCESS, order=70)),
+    access=(Ordered(30, TASKS_ACCESS), Ordered(70, PROCESSES_ACCESS)),
     navigation=(
         Place(
             endpoint="tasks.inbox",
@@ -59,7 +60,7 @@ AREA: Final = WebArea(
             order=270,
         ),
     ),
-    task_panels=(Ordered(_install_processes_panels, order=240),),
+    task_panels=(Ordered(240, _install_processes_panels),),
     error_messages=(PROCESSES_MESSAGES,),
-    provides=(mark_refusal_hook.provided_by(mark_refusal),),
+    provides=(MARK_REFUSAL.provided_by(mark_refusal),),
 )

@@ -76,7 +76,7 @@ def _install_areas(app: Flask, areas: Sequence[WebArea], panels: Panels) -> None
         for blueprint in area.blueprints:
             app.register_blueprint(blueprint)
         for provider in area.provides:
-            provider.install(app)
+            provider.hook.connect(provider.implementation)
     for area in areas:
         for set_up in area.set_up:
             set_up(app)

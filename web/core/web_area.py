@@ -3,26 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass, field
-from typing import Generic, TypeVar
+from dataclasses import dataclass
+from typing import Any
 
 from flask import Blueprint, Flask
 from flask_babel import LazyString
 
 from web.core.access_terms import Route
-from web.core.hooks import Provider
 from web.core.navigation import Place
 from web.core.panels import Panels
-
-Value = TypeVar("Value")
-
-
-@dataclass(frozen=True)
-class Ordered(Generic[Value]):
-    """A contribution with its position among those of all areas. Lower orders come first."""
-
-    value: Value
-    order: int = field(kw_only=True)
+from workflows.core.hooks import Provider
+from workflows.core.ordering import Ordered, in_order
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -49,13 +40,13 @@ class WebArea:
     navigation: Sequence[Place] = ()
     task_panels: Sequence[Ordered[Callable[[Panels], None]]] = ()
     error_messages: Sequence[Mapping[str, LazyString]] = ()
-    provides: Sequence[Provider] = ()
+    provides: Sequence[Provider[Any]] = ()
     set_up: Sequence[Callable[[Flask], None]] = ()
 
 
 def declared_routes(areas: Iterable[WebArea]) -> list[Route]:
     """Return the access expectations of these areas in their order."""
-    features = _in_order(entry for area in areas for entry in area.access)
+    features = in_order(entry for area in areas for entry in area.access)
     return [route for routes in features for route in routes]
 
 
@@ -64,10 +55,6 @@ def declared_places(areas: Iterable[WebArea]) -> list[Place]:
     return sorted((place for area in areas for place in area.navigation), key=lambda place: place.order)
 
 
-def declared_task_panels(areas: Iterable[WebArea]) -> list[Callable[[Panels], None]]:
+def declared_task_panels(areas: Iterable[WebArea]) -> Sequence[Callable[[Panels], None]]:
     """Return the functions that add to the task page in their order."""
-    return _in_order(entry for area in areas for entry in area.task_panels)
-
-
-def _in_order(entries: Iterable[Ordered[Value]]) -> list[Value]:
-    return [entry.value for entry in sorted(entries, key=lambda entry: entry.order)]
+    return in_order(entry for area in areas for entry in area.task_panels)

@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Callable, Collection
 from dataclasses import dataclass
 from decimal import Decimal
 from typing import Final, TypeAlias
 
 from web.core.composition import Reading
-from web.core.hooks import Hook
+from workflows.core.hooks import Hook
 from workflows.data.models import Measure
 
 CitedValue: TypeAlias = tuple[int, str, Decimal | None]
@@ -30,10 +30,10 @@ class MeasureUse:
     baseline_year: int | None
 
 
-measure_uses: Final[Hook[[Reading, Measure], list[MeasureUse]]] = Hook("measure_uses")
+MEASURE_USES: Final = Hook[Callable[[Reading, Measure], list[MeasureUse]]]("measure uses")
 """Returns the indicators that use a measure, in the plans that the signed-in person may read."""
 
-citing_uses: Final[Hook[[Reading, str, Collection[int], Collection[CitedValue]], list[MeasureUse]]] = Hook(
-    "citing_uses"
+CITING_USES: Final = Hook[Callable[[Reading, str, Collection[int], Collection[CitedValue]], list[MeasureUse]]](
+    "citing uses"
 )
 """Takes a catalogue, measure ids and values, and returns the indicators whose baseline cites one of the values."""

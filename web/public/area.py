@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.core.web_area import Ordered, WebArea
+from web.core.web_area import WebArea
 from web.public.access import ROUTES as PUBLIC_ACCESS
 from web.public.blueprint import blueprint as public_blueprint
+from workflows.core.ordering import Ordered
 
 AREA: Final = WebArea(
     blueprints=(public_blueprint,),
-    access=(Ordered(PUBLIC_ACCESS, order=430),),
+    access=(Ordered(430, PUBLIC_ACCESS),),
 )

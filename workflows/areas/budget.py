@@ -14,7 +14,7 @@ from workflows.action_plans.rules.checks import objections, record_of
 from workflows.budget.follow_up import YEAR, StartFollowUp
 from workflows.content.results import RESULT_SOURCE, ResultSource
 from workflows.content.sealing import ACTION_PLAN_CHECKER
-from workflows.declarations import Ordered
+from workflows.core.ordering import Ordered
 from workflows.evaluation.chapter import result_lines
 from workflows.evaluation.commands import YEAR_EVALUATION
 from workflows.evaluation.next_plan import open_lessons

@@ -9,7 +9,8 @@ from workflows.clocks import ClockKeeper, Deeds, LadderSweep
 from workflows.clocks.positions import OrganizationPositions
 from workflows.configuration.escalation import AssignPolicy, SavePolicy
 from workflows.configuration.holidays import ChangeCalendar, guard_calendar
-from workflows.declarations import Area, Ordered
+from workflows.core.ordering import Ordered
+from workflows.declarations import Area
 from workflows.definitions import basis_of
 from workflows.organization.areas import areas_of
 from workflows.organization.authority import Authority

@@ -9,7 +9,8 @@ from workflows.approvals.notices import NOTIFY_OF_REQUEST, WITHDRAW_REQUEST_NOTI
 from workflows.arrivals import ArrivalKeeper
 from workflows.arrivals.nobodys import tell_of_vacant
 from workflows.configuration.message_texts import ChangeMessageText
-from workflows.declarations import Area, Ordered
+from workflows.core.ordering import Ordered
+from workflows.declarations import Area
 from workflows.imports.subscription_notices import SUBSCRIPTION_NOTIFIER, SubscriptionNotifier
 from workflows.notifications.leaving import tell_of_dismissal, tell_of_service
 from workflows.notifications.orders import tell_of_end, tell_of_order, tell_of_other_end

@@ -6,7 +6,8 @@ from typing import TYPE_CHECKING, Final
 
 from workflows.configuration.approval_rule import ChangeApprovalRule
 from workflows.configuration.substitutes import ChangeSubstitutes
-from workflows.declarations import Area, Ordered
+from workflows.core.ordering import Ordered
+from workflows.declarations import Area
 from workflows.organization.absences import HandedOver
 from workflows.organization.authority import Authority
 from workflows.organization.words import keep_words

@@ -7,7 +7,7 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy.orm import Session
 
 from workflows.committees.process import MEETING
-from workflows.declarations import Ordered
+from workflows.core.ordering import Ordered
 from workflows.invitations.issuing import issue_links
 from workflows.opinions.contract import CONSULTATION
 from workflows.opinions.guards import guard_rounds, guarded

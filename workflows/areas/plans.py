@@ -17,10 +17,10 @@ from workflows.content.named_offices import offices_in_plans
 from workflows.content.projects.project_index import seal_and_index
 from workflows.content.queries import changed_by
 from workflows.content.sealing import LIVE_BLOCK_RESOLVER
+from workflows.core.ordering import Ordered
 from workflows.data.releases.listeners import RELEASE_LISTENER
 from workflows.data_requests.expiry_tasks import ExpiryTasks
 from workflows.data_requests.process import PLAN_REQUESTS, UPDATE_REQUEST
-from workflows.declarations import Ordered
 from workflows.definitions import stage_of
 from workflows.organization.authority import Authority
 from workflows.organization.barring import PLAN_AUTHORS

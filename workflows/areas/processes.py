@@ -5,7 +5,8 @@ from __future__ import annotations
 from typing import Final
 
 import engine
-from workflows.declarations import Area, Ordered
+from workflows.core.ordering import Ordered
+from workflows.declarations import Area
 from workflows.organization.authority import Authority
 
 

@@ -1,7 +1,7 @@
 """Hooks, through which an area calls code of a higher area without importing it.
 
 The lower area defines a `Hook` beside the code that calls it. The higher area lists `HOOK.provided_by(...)` in its
-declaration, and `workflows.install` connects the two for the whole process.
+declaration. `workflows.install` connects the two for the whole process, and `web.create_app` does so for the pages.
 """
 
 from __future__ import annotations

@@ -7,7 +7,8 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, TypeAlias
 
 from workflows.bindings.binding import Binding
-from workflows.declarations import Area, Ordered
+from workflows.core.ordering import Ordered
+from workflows.declarations import Area
 from workflows.plans.consultation.parties import Parties
 from workflows.plans.tracking.progress import WorkingDays
 from workflows.process_contracts import Contract

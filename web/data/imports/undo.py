@@ -12,7 +12,7 @@ from sqlalchemy import select
 from web.core.changes import value_kind
 from web.core.composition import Reading
 from web.data import words
-from web.data.uses import citing_uses
+from web.data.uses import CITING_USES
 from workflows.data.models import Measure, Series, Value, is_current
 from workflows.data.releases.queries import count_releases, list_releases, released_values
 from workflows.imports.models import StoredImport
@@ -35,7 +35,7 @@ def warnings_for(read: Reading, stored: StoredImport) -> Iterator[tuple[str, str
                 name=release.title,
             )
             yield sentence, url_for("data_releases.show", measure_id=release.measure_id)
-    for use in citing_uses(read, stored.scope, measure_ids, values):
+    for use in CITING_USES.get()(read, stored.scope, measure_ids, values):
         facts = {"plan": use.plan_title, "number": words.number_text(use.baseline), "name": use.indicator}
         yield (
             _("%(plan)s cites %(number)s as the baseline of “%(name)s”. The undo does not change it.", **facts),

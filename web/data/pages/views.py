@@ -18,7 +18,7 @@ from web.data.pages import sentences
 from web.data.pages.exports import measure_sheet, series_sheet
 from web.data.pages.indicator import series_context
 from web.data.pages.selection import selected_period, selected_series, series_options
-from web.data.uses import measure_uses
+from web.data.uses import MEASURE_USES
 from workflows.calendar import day_of
 from workflows.data.decisions import open_disagreements
 from workflows.data.expiry import is_expired
@@ -96,7 +96,7 @@ def show_measure(measure_id: int) -> str:
     """Show one value of a measure, by default the latest total."""
     with reading() as read:
         measure = visible_measure(read, measure_id)
-        series, uses = selected_series(read.session, measure), measure_uses(read, measure)
+        series, uses = selected_series(read.session, measure), MEASURE_USES.get()(read, measure)
         return render_template(
             "data/measure.html",
             measure=measure,
