@@ -31,7 +31,7 @@ def test_one_module_writes_spreadsheets():
     assert modules_with(r"csv\.(writer|DictWriter)|openpyxl import .*Workbook|xlsxwriter") == {
         "workflows/spreadsheets.py",
         "workflows/papers/excel.py",  # lays out the official forms, and fills cells with set_value
-        "workflows/calendar/workbooks.py",  # converts an upload to text for the importer
+        "workflows/calendar/imports.py",  # converts an upload to text for the importer
         "workflows/data/subscriptions/ckan.py",  # converts DataStore records to text for the importer
     }
 

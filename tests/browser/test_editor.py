@@ -12,7 +12,7 @@ from tests.support.bpmn import process
 from tests.support.browser import edit_new_draft, overflow, select_element, sign_in, violations
 from tests.support.played_pieces import play_pieces
 from tests.support.web import PLANNERS, Office
-from web.processes.drafts.new_diagram import new_diagram
+from web.processes.drafts.views import new_diagram
 from workflows.definitions import bundle
 from workflows.install import rules
 

@@ -9,7 +9,7 @@ from engine import SYSTEM, with_layout
 from tests.support.bpmn import process
 from tests.support.browser import edit_new_draft, open_editor, select_element, violations
 from tests.support.web import PLANNERS
-from web.processes.drafts.new_diagram import new_diagram
+from web.processes.drafts.views import new_diagram
 from workflows.definitions import bundle
 from workflows.translations.catalogue import has_thai
 

@@ -10,7 +10,7 @@ from playwright.sync_api import Page
 
 from tests.support.browser import edit_new_draft
 from tests.support.web import Office
-from web.processes.drafts.new_diagram import new_diagram
+from web.processes.drafts.views import new_diagram
 from web.processes.editor.pieces import READY
 from workflows import definitions
 from workflows.calendar_steps import CALENDAR

@@ -8,7 +8,7 @@ from playwright.sync_api import Page, expect
 from engine import DiagramSteps, validate
 from tests.support.browser import Complaints, edit_new_draft, look
 from tests.support.web import Office
-from web.processes.drafts.new_diagram import new_diagram
+from web.processes.drafts.views import new_diagram
 
 pytestmark = pytest.mark.browser
 XML = "async () => (await window.saanphaenEditor.modeler.saveXML()).xml"

@@ -8,7 +8,7 @@ import pytest
 
 from engine import DiagramSteps, EngineConfig, InstanceState, Ports, Rehearsal, validate
 from tests.support.played_pieces import Weekdays, play_pieces
-from web.processes.drafts.new_diagram import new_diagram
+from web.processes.drafts.views import new_diagram
 from web.processes.editor.pieces import READY
 from workflows.calendar import BANGKOK
 from workflows.install import rules

@@ -33,7 +33,7 @@ ALLOWED = {
         "weak hash",
     ): "as HMAC, which needs no resistance to collisions; Flask signs its cookies so",
     ("web/core/qr_codes.py", "raw markup"): "an SVG that the QR library draws from modules; holds no text",
-    ("web/accounts/slips.py", "raw markup"): "hands on the picture of web/core/qr_codes.py; makes none",
+    ("web/accounts/invite.py", "raw markup"): "hands on the picture of web/core/qr_codes.py; makes none",
     ("web/accounts/openid_client.py", "connects out"): "the providers that the settings name",
     ("web/cli/doctor/report_mail.py", "connects out"): "asks for the name of this machine",
     ("web/cli/doctor/website.py", "connects out"): "the pages of this machine, at the address where they listen",

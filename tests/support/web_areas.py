@@ -8,7 +8,7 @@ from web import installed_areas
 from web.core import access_expectations
 from web.core.access_terms import Route
 from web.core.web_area import declared_places, declared_routes
-from web.rights.page import sorted_by_heading
+from web.rights.views import sorted_by_heading
 
 PLACES: Final = declared_places(installed_areas())
 ROUTES: Final = sorted_by_heading(declared_routes(installed_areas()))

@@ -11,7 +11,7 @@ from typing import Any, Final
 from sqlalchemy import select
 
 from engine import HistoryFilter
-from web.audit.unfounded import unfounded_decisions, unsigned_letters
+from web.audit.comparing import unfounded_decisions, unsigned_letters
 from web.core.composition import file_store
 from web.core.config.settings import Settings
 from workflows import install

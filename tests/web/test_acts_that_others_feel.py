@@ -18,7 +18,7 @@ from tests.support.web import Browser
 from tests.web.test_date_limits import parts
 from tests.web.test_shown_editions import to_the_draft
 from web.core.people_directory import OrganizationDirectory
-from web.tasks.following import about_to_begin
+from web.tasks.confirmation import about_to_begin
 from workflows.plans.models import Consultation
 
 LAMPHUN = "TH-51"

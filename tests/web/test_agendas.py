@@ -14,7 +14,7 @@ from tests.support.bodies import MEETING, Bodies, fields_of
 from tests.support.by_forms import Clerks, words
 from tests.support.product import NESDC, Product
 from tests.web.test_what_bodies_record import BOTH, agenda, screened, text_of
-from web.tasks.history import IN_VIEW
+from web.tasks.details import IN_VIEW
 from workflows.plans.queries import observations, plan_summaries
 from workflows.plans.states import FileRole
 

@@ -20,7 +20,7 @@ from tests.web.test_bad_content import alarmed
 from tests.web.test_projects_of_offices import AGRI
 from tests.web.test_writing_together import two
 from web.backups.stores import named_files
-from web.cli.doctor.images import chapter_images
+from web.cli.doctor.database import chapter_images
 from web.core.composition import EXTENSION
 from web.privacy.retention import sweep
 from workflows.content import commands

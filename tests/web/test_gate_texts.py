@@ -14,7 +14,7 @@ from engine.validation import Known, validate
 from tests.support.bpmn import process
 from tests.support.broken_rules import CASES
 from tests.support.web import Office
-from web.processes.drafts.new_diagram import new_diagram
+from web.processes.drafts.views import new_diagram
 from web.processes.text.findings import told_all
 from web.processes.text.parser_reasons import reason_words
 

@@ -18,7 +18,7 @@ from workflows.definitions import bundle
 from workflows.organization.added_roles import add_role
 from workflows.organization.appointments import appoint
 from workflows.organization.scope import serve
-from workflows.organization.staff_lists.looking_up import look_up
+from workflows.organization.staff_lists.taking import look_up
 from workflows.organization.substitute_rules import Substitutes, change_rule
 from workflows.step_edits import NewStep, insert_step
 

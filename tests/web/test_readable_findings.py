@@ -11,7 +11,7 @@ from lxml import html
 from engine import SYSTEM, DeploymentRejected, validate
 from tests.support.bpmn import process
 from tests.unit.decisions.models import decision, dmn, literal, table
-from web.processes.drafts.new_diagram import new_diagram
+from web.processes.drafts.views import new_diagram
 from web.processes.drafts.words import law_words
 from web.processes.start import name_matters
 from web.processes.text.findings import told_all

@@ -21,8 +21,8 @@ from web.core.composition import EXTENSION
 from web.privacy.retention import sweep
 from web.public.worker import Teller
 from workflows.opinions.models import Contact
-from workflows.opinions.publishing import publish
 from workflows.opinions.receipts import issue
+from workflows.opinions.settling import publish
 from workflows.plans.models import Document, Opinion, OpinionGroup
 
 SITE, WISH, REASON = "https://plan.example.go.th", "ขอถนนเข้าบ้านป่าตาล", "ถนนสายนี้เป็นของกรมทางหลวง"

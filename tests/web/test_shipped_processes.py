@@ -12,7 +12,7 @@ from tests.support.bpmn import process
 from tests.support.customising import drafts_of, in_force, with_renamed_task, without_contracts
 from tests.web.cli.test_init import Machine
 from web.processes.text.choices import choices_of
-from web.processes.versions import overview
+from web.processes.versions import views
 from workflows import definitions, install
 from workflows.core.process_ids import ORDER, PROCESSES_BY_AREA, SHIPPED
 from workflows.definitions import bundle
@@ -77,7 +77,7 @@ def test_an_upgrade_adds_the_missing_processes_and_keeps_those_of_the_office(sql
 
 
 def test_the_list_is_grouped_by_area_and_continues_with_own_processes(product, monkeypatch):
-    monkeypatch.setattr(overview, "OWN_PROCESSES_OF_PAGE", 1)
+    monkeypatch.setattr(views, "OWN_PROCESSES_OF_PAGE", 1)
     for process_id in ("own-a", "own-b", "own-c"):
         deploy_own(product.engine, process_id)
     admin = browser_of(product)

@@ -1,8 +1,14 @@
-"""Pages on which administrators invite people: by mail, or by slips of paper that are printed, cut and handed over."""
+"""Pages on which administrators invite people: by mail, or by slips of paper that are printed, cut and handed over.
+
+What became of invitations: until when each can be used, and whether its letter has left.
+
+A slip of paper for one person: under which name to sign in, the address and code to type, the same as a picture.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+import datetime as dt
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Final
 
@@ -11,29 +17,39 @@ from flask_babel import LazyString, force_locale, ngettext
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
+from markupsafe import Markup
+from sqlalchemy import Select, func, select
+from sqlalchemy.orm import Session
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.accounts.account_log import Deed, keep_acts
-from web.accounts.invitation_status import count_letters, invitations_of
 from web.accounts.invitations import Admission, invite
-from web.accounts.invitees import MOST_AT_ONCE, Hindrance, count_invitees, find_invitees, positions_of
+from web.accounts.invitees import MOST_AT_ONCE, Hindrance, count_invitees, find_invitees, positions_of, wanted
 from web.accounts.link_mail import has_mail, post
-from web.accounts.links import Purpose, address_to_type
+from web.accounts.links import Purpose, address_of, address_to_type
+from web.accounts.models import OneTimeLink
 from web.accounts.reauthentication import confirmed
 from web.accounts.security_log import note
-from web.accounts.slips import slip_of
+from web.accounts.sign_in_methods import WaysIn
 from web.core.composition import Reading, composition, directory, reading, transact
 from web.core.http.submitted_forms import CARRIED
 from web.core.outbound.host_resolution import opens_here_only
 from web.core.pagination import UncountedPage, page_number
+from web.core.qr_codes import picture_of
 from web.core.route_guards import background, requires_role
 from web.core.scope import served_choices
+from web.text.template_texts import language
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.models import Delivery
 from workflows.notifications.own_settings import languages_of
+from workflows.notifications.states import DeliveryState
 from workflows.organization.geography import NATION, province_of
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.organization.titles import unit_name
 from workflows.organization.units import units_below
+
+_INVITATIONS: Final = Delivery.kind == str(MessageKind.INVITATION)
 
 PAGE: Final = 100
 LONGEST_CODE: Final = 64
@@ -44,6 +60,76 @@ HINDRANCES: Final[dict[Hindrance, LazyString]] = {
     Hindrance.SHARED_ADDRESS: _l("shares the address with others"),
 }
 blueprint = Blueprint("inviting", __name__, url_prefix="/users/invite")
+
+
+@dataclass(frozen=True, slots=True)
+class Slip:
+    """What stands on it."""
+
+    language: str
+    name: str
+    positions: Sequence[str]
+    later: Sequence[tuple[str, str]]  # with what one signs in from then on
+    by_address: bool  # the e-mail address opens it as well
+    code: str
+    picture: Markup
+    ends_at: dt.datetime
+
+
+def slip_of(admission: Admission, positions: Sequence[str], site_url: str) -> Slip:
+    """Return the slip of a person, in the language that is spoken at the moment."""
+    ways = WaysIn(composition().settings.sign_in_providers, admission.may_use_password, admission.has_password)
+    return Slip(
+        language=language(),
+        name=admission.name,
+        positions=positions,
+        later=ways.later(admission.lasting_login),
+        by_address=admission.login != admission.lasting_login and (admission.may_use_password or not ways.providers),
+        code=admission.token,
+        picture=picture_of(address_of(admission.token, site_url)),
+        ends_at=admission.ends_at,
+    )
+
+
+@dataclass(frozen=True, slots=True)
+class Invited:
+    """The latest invitation of one person."""
+
+    ends_at: dt.datetime | None  # None: there was none, or it is swept
+    letter: DeliveryState | None  # None: on paper
+    trouble: str
+
+
+def invitations_of(session: Session, persons: Mapping[str, int]) -> dict[str, Invited]:
+    """Return the latest invitations of people, who are given with their accounts."""
+    mine = (OneTimeLink.account_id.in_(persons.values()), OneTimeLink.purpose == Purpose.INVITATION)
+    newest = select(func.max(OneTimeLink.id)).where(*mine).group_by(OneTimeLink.account_id)
+    links = {link.account_id: link for link in session.scalars(select(OneTimeLink).where(OneTimeLink.id.in_(newest)))}
+    letters = select(Delivery).where(Delivery.id.in_(_newest_letters(list(persons))))
+    sent = {letter.person_id: letter for letter in session.scalars(letters)}
+    found = {}
+    for person, account in persons.items():
+        link, letter = links.get(account), sent.get(person)
+        is_its = link is not None and letter is not None and letter.created_at >= link.created_at
+        found[person] = Invited(
+            ends_at=link.ends_at if link is not None else None,
+            letter=DeliveryState(letter.state) if letter is not None and is_its else None,
+            trouble=letter.trouble if letter is not None and is_its else "",
+        )
+    return found
+
+
+def count_letters(session: Session, area: str, now: dt.datetime) -> dict[DeliveryState, int]:
+    """Count the letters to those of an area who are invited and have not come yet, by what became of them."""
+    persons = wanted(session, now, area, None, invited=True).subquery()
+    newest = _newest_letters(select(persons.c.id))
+    found = select(Delivery.state, func.count()).where(Delivery.id.in_(newest)).group_by(Delivery.state)
+    return {DeliveryState(state): count for state, count in session.execute(found)}
+
+
+def _newest_letters(persons: Collection[str] | Select[str]) -> Select[int]:
+    mine = select(func.max(Delivery.id)).where(_INVITATIONS, Delivery.person_id.in_(persons))
+    return mine.group_by(Delivery.person_id)
 
 
 @dataclass(frozen=True, slots=True)

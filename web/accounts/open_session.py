@@ -1,9 +1,13 @@
-"""A browser gets its session: opened in the place of an earlier one, renewed when rights grow, given up at the end."""
+"""A browser gets its session: opened in the place of an earlier one, renewed when rights grow, given up at the end.
+
+A browser in words, "Chrome, Windows", as far as it tells: enough to know one's own, and no more is kept.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
+from typing import Final
 
 from flask import request, session
 from flask_wtf.csrf import generate_csrf
@@ -14,12 +18,35 @@ from web.accounts.models import Account
 from web.accounts.names import keep_address
 from web.accounts.rights_stamp import needs_second_factor, stamp_of, usual_of
 from web.accounts.sessions import EndReason, Stage
-from web.accounts.user_agents import browser_in_words
 from web.core.composition import composition, directory
 from web.core.preferences import JUST_CHOSEN, settle_language, speak
 from web.core.users.identity import Capacity
 from web.core.visibility import count_work
 from workflows.organization.authority import administers
+
+# In this order: most browsers also name those whom they descend from.
+_BROWSERS: Final = (
+    ("Edg/", "Edge"),
+    ("EdgA/", "Edge"),
+    ("EdgiOS/", "Edge"),
+    ("OPR/", "Opera"),
+    ("SamsungBrowser/", "Samsung Internet"),
+    ("Line/", "LINE"),
+    ("FxiOS/", "Firefox"),
+    ("Firefox/", "Firefox"),
+    ("CriOS/", "Chrome"),
+    ("Chrome/", "Chrome"),
+    ("Safari/", "Safari"),
+)
+_SYSTEMS: Final = (
+    ("iPhone", "iPhone"),
+    ("iPad", "iPad"),
+    ("Android", "Android"),
+    ("Windows", "Windows"),
+    ("CrOS", "ChromeOS"),
+    ("Mac OS X", "macOS"),
+    ("Linux", "Linux"),
+)
 
 _TOKEN = "_user_id"  # noqa: S105 (where Flask-Login looks for it in the cookie)
 _SECOND_STEP = "second_step"
@@ -122,3 +149,9 @@ def _start_over() -> None:
     session.update(kept)
     session.permanent = True
     generate_csrf()  # now: two pages that are opened at once must not each make a token of their own
+
+
+def browser_in_words(user_agent: str) -> str:
+    """Return browser and system, empty when neither is known."""
+    known = (next((name for sign, name in table if sign in user_agent), "") for table in (_BROWSERS, _SYSTEMS))
+    return ", ".join(name for name in known if name)

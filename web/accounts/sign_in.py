@@ -1,4 +1,7 @@
-"""Pages of signing in and out: name and password, second step, capacity, the demo's one click."""
+"""Pages of signing in and out: name and password, second step, capacity, the demo's one click.
+
+Why the session of this browser is over, in words: for the page of signing in, and for a form that came too late.
+"""
 
 from __future__ import annotations
 
@@ -7,28 +10,72 @@ import math
 from collections.abc import Sequence
 
 from flask import Blueprint, abort, flash, make_response, redirect, render_template, request, session, url_for
+from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
-from flask_babel import ngettext
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
+from sqlalchemy.exc import DBAPIError
 from werkzeug.wrappers import Response
 
-from engine import SYSTEM, UnitOfWork
+from engine import SYSTEM, DatabaseUnavailable, UnitOfWork
 from web.accounts import open_session, second_factor, service, sessions, throttle
 from web.accounts.identities import may_use_password
 from web.accounts.names import find_account
 from web.accounts.open_session import Entrance
 from web.accounts.passwords import hash_password, is_outdated, is_password
 from web.accounts.security_log import note, warn
-from web.accounts.sessions import OpenSession, Stage
+from web.accounts.sessions import EndReason, OpenSession, Stage
 from web.accounts.throttle import Bucket, minutes_of
-from web.accounts.words import WHY, position_over, why_here
 from web.core.composition import Reading, composition, directory, reading, transact
 from web.core.cpu_slots import computing
 from web.core.encryption import SealBroken, present_sealer
-from web.core.error_pages.error_handlers import WHY_SIGNED_OUT
+from web.core.error_pages.error_handlers import WHY_SIGNED_OUT, ErrorText
 from web.core.preferences import own_page, settle_language
 from web.core.route_guards import public, signed_in
 from web.core.users.directory_port import DemoUnit
+
+WHY: dict[EndReason, LazyString] = {
+    EndReason.IDLE: _l("You were signed out due to inactivity. Your saved drafts are kept."),
+    EndReason.ABSOLUTE: _l("You were signed out because your session expired. Your saved drafts are kept."),
+    EndReason.AUTHORITY_CHANGED: _l("Your positions have changed. Sign in again to act in the new ones."),
+    EndReason.PASSWORD_CHANGED: _l("The password of this account was changed. Sign in with the new one."),
+    EndReason.FACTOR_CHANGED: _l("This account's two-factor authentication was changed. Sign in again."),
+    EndReason.IDENTITY_REMOVED: _l("A work account was unlinked from this account. Sign in again."),
+    EndReason.BY_OWNER: _l("This session was ended from another device of yours."),
+    EndReason.BY_ADMINISTRATOR: _l("An administrator has ended this session."),
+    EndReason.DISABLED: _l("This account is closed. If that is not right, ask your administrator."),
+}
+_NOT_CARRIED_OUT = _l("Your last action was not carried out. Your saved drafts are kept.")
+_POSITION_OVER: dict[EndReason | None, ErrorText] = {
+    EndReason.AUTHORITY_CHANGED: ErrorText(
+        _l("A position of yours has ended or changed."),
+        _NOT_CARRIED_OUT,
+        _l("The work of a position that has ended goes to whoever holds it now. Sign in again to see what is yours."),
+    ),
+    EndReason.DISABLED: ErrorText(
+        _l("Your positions have ended, or your account was closed."),
+        _NOT_CARRIED_OUT,
+        _l("Your work goes to whoever holds the position now. If that is not right, ask your administrator."),
+    ),
+}
+
+
+def position_over() -> ErrorText | None:
+    """Return the words for a form that was sent after a position had ended; it is shown, but not sent again."""
+    try:
+        return _POSITION_OVER.get(why_here())
+    except (DatabaseUnavailable, DBAPIError):
+        return None
+
+
+def why_here() -> EndReason | None:
+    """Return why somebody who was signed in has to sign in again; None where nobody was, or somebody is."""
+    token = open_session.present_token()
+    if token is None or current_user.is_authenticated:
+        return None
+    with reading() as read:
+        return sessions.why_ended(read.session, token, now=read.now, settings=composition().settings)
+
 
 blueprint = Blueprint("accounts", __name__)
 blueprint.record_once(lambda state: state.app.extensions.update({WHY_SIGNED_OUT: position_over}))

@@ -1,14 +1,22 @@
-"""Pages on which administrators look after accounts: end sessions, reset a second step, let somebody try again."""
+"""Pages on which administrators look after accounts: end sessions, reset a second step, let somebody try again.
+
+The letters with links that an account was sent: when, to which address, and what became of each.
+"""
 
 from __future__ import annotations
 
+import datetime as dt
 from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 from typing import Any, Final
 
 from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
+from flask_babel import LazyString, ngettext
 from flask_babel import gettext as _
-from flask_babel import ngettext
+from flask_babel import lazy_gettext as _l
 from flask_login import current_user
+from sqlalchemy import select
+from sqlalchemy.orm import Session
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
@@ -34,13 +42,18 @@ from web.accounts.own_sessions import ENDED_SHOWN, LARGEST_ID, REASONS
 from web.accounts.reauthentication import confirmed
 from web.accounts.rights_stamp import needs_second_factor
 from web.accounts.security_log import note
-from web.accounts.sent_letters import letters_of, remedy_of
 from web.accounts.sessions import EndReason
 from web.core.changes import submit_change
 from web.core.composition import Reading, composition, directory, reading, transact
 from web.core.pagination import cursor_page
 from web.core.route_guards import requires_role
+from web.text.notifications import DELIVERY_STATES, MESSAGE_KINDS, trouble_in_words
 from workflows.approvals.stored_forms import converts
+from workflows.notifications.channels import Channel
+from workflows.notifications.delivery_log import facts_of
+from workflows.notifications.kinds import OF_ACCOUNTS, MessageKind
+from workflows.notifications.models import Delivery
+from workflows.notifications.states import DeliveryState
 from workflows.organization.capacities import capacities_of_any
 from workflows.organization.errors import AdministratorNeeded
 from workflows.organization.last_administrator import is_appointed
@@ -48,8 +61,59 @@ from workflows.organization.people_search import Among, Others
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.organization.words import LONGEST
 
+SHOWN: Final = 5
+_REMEDIES: Final[dict[DeliveryState, LazyString]] = {
+    DeliveryState.WAITING: _l(
+        "It will be sent within a few minutes. If not, check the “Health” page: the worker may have stopped."
+    ),
+    DeliveryState.SENT: _l(
+        "The mail server accepted it. If the person cannot find it, check the address and ask them to look in their "
+        "spam folder. Then send a new link or print a slip."
+    ),
+    DeliveryState.DEAD: _l("Correct the address on the person's page, then send a new link, or print a slip."),
+    DeliveryState.DROPPED: _l("Send a new link, or print a slip."),
+}
+
 PAGE: Final = 50
 blueprint = Blueprint("users", __name__, url_prefix="/users")
+
+
+@dataclass(frozen=True, slots=True)
+class SentLetter:
+    """One letter in words."""
+
+    kind: LazyString | str
+    address: str  # empty where it is not known any more
+    at: dt.datetime  # when it left; when it was written, where it has not
+    state: DeliveryState
+    state_words: LazyString
+    trouble: LazyString | str
+
+
+def letters_of(session: Session, person_id: str) -> Sequence[SentLetter]:
+    """Return the last letters with links to the account of a person, the newest first."""
+    of_accounts = Delivery.kind.in_([str(kind) for kind in OF_ACCOUNTS])
+    mine = select(Delivery).where(Delivery.person_id == person_id, Delivery.channel == str(Channel.EMAIL), of_accounts)
+    rows = session.scalars(mine.order_by(Delivery.id.desc()).limit(SHOWN)).all()
+    facts = facts_of(session, rows)
+    return [
+        SentLetter(
+            kind=MESSAGE_KINDS.get(MessageKind(row.kind), row.kind),
+            address=str(facts[row.notification_id].get("to") or ""),
+            at=row.sent_at or row.created_at,
+            state=DeliveryState(row.state),
+            state_words=DELIVERY_STATES[DeliveryState(row.state)],
+            trouble=trouble_in_words(row.trouble),
+        )
+        for row in rows
+    ]
+
+
+def remedy_of(letters: Sequence[SentLetter]) -> LazyString:
+    """Return what to do for somebody who says that no letter has come."""
+    if not letters:
+        return _l("No link has been emailed to this person. Send one now, or print a slip.")
+    return _REMEDIES.get(letters[0].state, _REMEDIES[DeliveryState.DROPPED])
 
 
 @blueprint.get("")

@@ -1,4 +1,7 @@
-"""The register of who changed who may: appointments, orders, absences, and what else two people decide about that."""
+"""The register of who changed who may: appointments, orders, absences, and what else two people decide about that.
+
+The audit entries for the creation and revocation of service accounts.
+"""
 
 from __future__ import annotations
 
@@ -16,13 +19,13 @@ from sqlalchemy.orm import QueryableAttribute
 from engine import SYSTEM
 from web.audit.forms import Asked
 from web.audit.results import Found, Register, moment_at, numbers_in, ticks_of
-from web.audit.service_accounts import account_entries
 from web.audit.terms import capacity_of, causes_of, operators_of
 from web.core.changes import ACTS
 from web.core.composition import Reading, directory
 from web.core.display.acting_orders import order_in_words
 from web.core.display.change_authors import by_command, with_approver
 from web.core.users.former_names import NamesThen
+from web.service_accounts.words import FIELDS, scope_label, unit_label
 from web.staffing.terms import as_corrected
 from web.text.areas import area_name
 from web.text.formatting import period
@@ -32,6 +35,14 @@ from workflows.organization.absences import orders_of
 from workflows.organization.acting import signing_kind
 from workflows.organization.models import Absence, ActingOrder, Correction, Holding, ScopeChange
 from workflows.organization.term_changes import Dated, Days, How, TermChange, TermHistory, days_of, is_change
+from workflows.service_accounts.models import ServiceAccount
+from workflows.service_accounts.queries import OPERATOR_PREFIX
+
+_Column = QueryableAttribute[Any]
+_EVENTS: Final[Sequence[tuple[LazyString, _Column, _Column, _Column | None]]] = (
+    (_l("Add a service account"), ServiceAccount.created_at, ServiceAccount.created_by, ChangeRequest.answered_by),
+    (_l("Revoke a service account"), ServiceAccount.revoked_at, ServiceAccount.revoked_by, None),
+)
 
 Row = TypeVar("Row", Holding, ActingOrder, ChangeRequest, Absence, Correction, ScopeChange)
 _OTHER_ACTS: Final = ("dismiss", "substitutes", "lower_rule")
@@ -59,6 +70,42 @@ _CHANGED_A_TERM: Final = or_(
     ChangeRequest.id.in_(select(Correction.request_id).where(is_change(), Correction.request_id.is_not(None))),
     (ChangeRequest.kind == "") & ChangeRequest.answered_at.in_(select(Correction.recorded_at).where(is_change())),
 )
+
+
+def account_entries(
+    read: Reading, asked: Asked, place: Sequence[int] | None, limit: int, *, first_rank: int
+) -> Iterator[Found]:
+    """Yield up to `limit` entries of each kind before `place`, which is a time, a kind's rank and an id."""
+    for rank, (label, when, by, approver) in enumerate(_EVENTS, first_rank):
+        people = [by] if approver is None else [by, approver]
+        query = select(ServiceAccount, when, *people).where(when.is_not(None), *asked.days(when))
+        query = query.outerjoin(ChangeRequest, ChangeRequest.id == ServiceAccount.request_id)
+        if asked.person:
+            query = query.where(or_(*(column == asked.person for column in people)))
+        if place:
+            moment = moment_at(place[0])
+            query = query.where(when < moment if rank > place[1] else when <= moment)
+            query = query.where(or_(when < moment, ServiceAccount.id < place[2])) if rank == place[1] else query
+        rows = read.session.execute(query.order_by(when.desc(), ServiceAccount.id.desc()).limit(limit)).all()
+        names = directory().names_then(read.session, {person for row in rows for person in row[2:] if person})
+        for account, at, author, *second in rows:
+            if author.startswith(OPERATOR_PREFIX):
+                who = by_command(author.removeprefix(OPERATOR_PREFIX))
+            else:
+                who = names.both(author, second[0], at) if any(second) else names.shown(author, at)
+            yield Found(
+                place=f"{ticks_of(at)}-{rank}-{account.id}",
+                at=at,
+                act=str(label),
+                who=who,
+                about=account.name,
+                url=url_for("service_accounts.index", before=account.id + 1),
+                facts=[
+                    unit_label(read, account.unit),
+                    f"{FIELDS['responsible']}: {account.responsible}",
+                    *map(scope_label, account.scopes.splitlines()),
+                ],
+            )
 
 
 def _find(read: Reading, asked: Asked, before: str, limit: int) -> list[Found]:

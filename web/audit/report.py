@@ -1,7 +1,12 @@
-"""One plan on paper, for a chief: what was decided on which files, who read them, and whether the record holds."""
+"""One plan on paper, for a chief: what was decided on which files, who read them, and whether the record holds.
+
+The decisions on a plan in their order, with their remarks and with what the unit and the desk did between them.
+"""
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+from dataclasses import dataclass
 from functools import partial
 from typing import Final
 
@@ -10,6 +15,7 @@ from flask_login import current_user
 from sqlalchemy import case, func, select
 
 from web.audit.centre import (
+    circulars_by_whom,
     is_accepted,
     last_acceptance,
     last_signature,
@@ -19,25 +25,52 @@ from web.audit.centre import (
     unsigned_submissions,
 )
 from web.audit.comparing import compare
-from web.audit.course import course_of
 from web.audit.paper_records import confirmations_of
 from web.audit.proof import proof_of
 from web.audit.signatures import decided_before, people_in, rights_of, rights_to_skip, shortcut_to, signed_at
 from web.audit.views import blueprint
-from web.core.composition import directory, reading
+from web.core.composition import Reading, directory, reading
 from web.core.route_guards import requires_role
 from web.plans.edition_panel import committee_skipped, last_resolved, sent_unresolved
+from web.plans.history import Happening, between_decisions
 from web.plans.page import build_view, visible_document
+from web.plans.rejections import said_in_steps
 from workflows.organization.authority import AUDITOR
 from workflows.organization.bodies import Outcome
 from workflows.plans.access.read_log import editions_holding
 from workflows.plans.editions.required_files import INVITING
 from workflows.plans.models import FileRead, PlanFile
+from workflows.plans.queries import ObservationView, PlanPage
+from workflows.plans.queries.registers import DecisionView
 from workflows.plans.schedule.cycles import plan_key
 from workflows.registration.audit import matches_trail
 
 MOST_READERS: Final = 1_000
 _STILL_THERE: Final = (PlanFile.id == FileRead.file_id) & (PlanFile.sha256 == FileRead.sha256)
+
+
+@dataclass(frozen=True, slots=True)
+class Turn:
+    """One decision, and what followed it until the next."""
+
+    decision: DecisionView
+    remarks: Sequence[tuple[str, ObservationView | None]]  # each with its entry in the register, where it has one
+    followed: Sequence[Happening]
+
+
+def course_of(read: Reading, page: PlanPage) -> list[Turn]:
+    """Return the decisions on a plan, oldest first."""
+    between = between_decisions(page, circulars_by_whom(read, page), said_in_steps(read, page))
+    turns = []
+    for decision in reversed(page.decisions):
+        turns.append(Turn(decision, _remarks(page, decision), [one for one in between if one.at >= decision.at]))
+        between = [one for one in between if one.at < decision.at]
+    return turns[::-1]
+
+
+def _remarks(page: PlanPage, decision: DecisionView) -> list[tuple[str, ObservationView | None]]:
+    kept = {one.text: one for one in page.observations if one.decision_id == decision.id}
+    return [(text, kept.get(text)) for text in dict.fromkeys((*decision.remarks, *kept))]
 
 
 @blueprint.get("/plans/<cycle>/<unit>")

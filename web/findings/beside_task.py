@@ -1,12 +1,17 @@
-"""Findings beside a task: what blocks, before its button; what was set aside, before whoever decides."""
+"""Findings beside a task: what blocks, before its button; what was set aside, before whoever decides.
+
+What a form asks once about pinned remarks: a consent that passes over them, an answer that has changed nothing.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
 from functools import partial
+from typing import Final
 
 from flask import url_for
+from flask_babel import gettext as _
 
 from engine import Task
 from web.core.composition import Reading, composition, reading_at_hand
@@ -18,19 +23,21 @@ from web.findings.changes import (
     compared_once,
     differences,
     differences_between,
+    is_untouched,
     left_untouched,
     readable_bytes,
     summary_address,
 )
 from web.findings.earlier import SEEN, Sides
 from web.findings.pins import pinning_body
-from web.findings.questions import about_answers, about_pins
 from web.findings.shown import Shown, before_signature, counted_twice, is_own, shown
 from web.findings.substance import proposed_of
 from web.plans.broken_seals import alarm
 from web.plans.dossiers import contents_seen_before
 from web.plans.readable import readable_file
 from web.plans.workspace import place_of
+from web.task_forms.checks import QUESTIONS, question
+from web.task_forms.decisions import DECISION, PINNED
 from web.text.content import gap_words
 from web.text.names import translated
 from workflows.content.checks.blocking_rules import blocking, comments_block, examined, rules_at
@@ -43,6 +50,7 @@ from workflows.content.old_books import old_books
 from workflows.content.projects.budget_totals import unread_amounts
 from workflows.content.queries import unseen_parts
 from workflows.content.sealing import files_of_content
+from workflows.organization.bodies import Outcome
 from workflows.plans.editions.documents import find_document, find_edition, has_content
 from workflows.plans.editions.required_files import OPINING, SENDING_STEPS, SIGNING, STEPS, SendingStep, signing_of
 from workflows.plans.editions.task_edition import editions_before
@@ -50,10 +58,13 @@ from workflows.plans.errors import PlanNotFound
 from workflows.plans.handover.file_copies import announced_last
 from workflows.plans.handover.seal_on_send import stays_in_consultation
 from workflows.plans.models import Document, Edition, PlanFile
-from workflows.plans.pins import pending
+from workflows.plans.pins import pending, pinned_in
+from workflows.plans.queries.remarks import RemarkStanding, remarks_in
 from workflows.plans.states import EditionState
 from workflows.plans.tracking.waiting_for import REVIEW
 from workflows.read_cache import once_per_reading
+
+_PLAIN: Final = (Outcome.APPROVE, Outcome.AGREE, Outcome.AGREE_IN_PRINCIPLE, Outcome.NOTE)
 
 
 @dataclass(frozen=True, slots=True)
@@ -228,3 +239,36 @@ def _seal(read: Reading, file: PlanFile) -> dict[str, object]:
     if is_broken:
         alarm(file)
     return {"is_broken": is_broken}
+
+
+def about_pins(read: Reading, task: Task) -> dict[str, object]:
+    """Return the plans to which something is pinned in a task, and what a plain consent to them is asked."""
+    plans = pinned_in(read.session, task.id)
+    if not plans:
+        return {}
+    say = _(
+        "Remarks are pinned to this plan. With this outcome the plan continues as it is, and the unit answers them "
+        "only in next year's edition. To have them fixed now, return the plan. Otherwise, you can remove them."
+    )
+    if task.variables.get("arrival"):
+        asked = [question("outcome", say, outcome=one.value) for one in _PLAIN]
+    else:
+        asked = [question(DECISION, say, plan_key=key, decision=one.value) for key in plans for one in _PLAIN]
+    return {PINNED: plans, QUESTIONS: asked}
+
+
+def about_answers(read: Reading, task: Task) -> dict[str, object]:
+    """Return what is asked of a writer who calls a remark answered while its object is as it was."""
+    key = task.business_key or ""
+    plans = remarks_in(read.session, [key]) if has_content(read.session, key) else ()
+    say = _(
+        "The part this remark refers to is unchanged, and reviewers will see that. Change it first, or explain why "
+        "not in your answer."
+    )
+    asked = [
+        question("how", say, how=RemarkStanding.ANSWERED.value, id=str(remark.id))
+        for plan in plans
+        for remark in plan.that_are(RemarkStanding.OPEN)
+        if is_untouched(remark, key)
+    ]
+    return {QUESTIONS: asked} if asked else {}

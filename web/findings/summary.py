@@ -1,23 +1,31 @@
-"""What is signed, on one page: money, changes, targets, findings and remarks of an edition, and its code."""
+"""What is signed, on one page: money, changes, targets, findings and remarks of an edition, and its code.
+
+Where the way of an edition fell short of the rules, as the plan's page says it.
+"""
 
 from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import NamedTuple
 
 from flask import make_response, render_template, request, url_for
 from werkzeug.wrappers import Response
 
-from web.core.composition import reading
+from web.core.composition import Reading, reading
 from web.core.display.skipped_tasks import skipped_decision
+from web.core.partners import as_read
 from web.core.route_guards import signed_in
-from web.findings.around import deciding_on, replacing
+from web.findings.around import Deciding, deciding_on, replacing
 from web.findings.blueprint import blueprint
 from web.findings.causes import causes_of
 from web.findings.changes import MOST, differences, left_untouched, returns_before
 from web.findings.earlier import Sides
-from web.findings.shortfalls import shortfalls_of
 from web.findings.shown import counted_twice, is_own, shown
 from web.findings.substance import proposed_of
 from web.plans.content_words import name_of, only_typed
+from web.plans.edition_panel import sent_without, short_notices, unheard_sectors, went_unsigned
 from web.plans.files import damaged, write_down
+from web.plans.page import sent_as
 from web.plans.readable import readable_content
 from web.text.content import KINDS
 from workflows.content.checks.blocking_rules import blocking, examined, rules_at
@@ -30,9 +38,38 @@ from workflows.content.projects.budget_totals import money_by_issues, money_by_s
 from workflows.content.sealing import bytes_of
 from workflows.plans.access.read_log import ReadingWay
 from workflows.plans.editions.edition_status import signature_on
-from workflows.plans.editions.required_files import signing_of
-from workflows.plans.models import Edition
+from workflows.plans.editions.required_files import SIGNING, signing_of
+from workflows.plans.models import Document, Edition
+from workflows.plans.queries.notice import MeetingNotice
+from workflows.plans.queries.registers import SendingView, decisions_of, editions_of, sendings_of
 from workflows.plans.queries.remarks import remarks_in
+from workflows.plans.queries.rounds import consultations_of
+from workflows.plans.states import FileRole, Sector
+
+
+class Shortfalls(NamedTuple):
+    """Each is empty where nothing fell short."""
+
+    short: Sequence[MeetingNotice]
+    unheard: Mapping[int, Sequence[Sector]]
+    waived: Sequence[tuple[SendingView, str]]  # with the posts of its sender
+    unsigned: Sequence[FileRole]  # the papers without which it went on unsigned
+    lacks: Sequence[FileRole]  # those that are missing while the reader is to sign
+
+
+def shortfalls_of(read: Reading, document: Document, number: int, deciding: Deciding | None) -> Shortfalls:
+    """Return them of an edition that the signed-in person reads."""
+    session = read.session
+    rounds = consultations_of(session, document)
+    waived = as_read(read, document, sent_without(sendings_of(session, document), number))
+    is_unsigned = went_unsigned(decisions_of(session, document), number)
+    signs = deciding is not None and deciding.task.element_id == SIGNING
+    editions = editions_of(session, document) if is_unsigned or signs else ()
+    missing = next((one.missing for one in editions if one.number == number), ())
+    return Shortfalls(
+        short_notices(rounds, number), unheard_sectors(rounds, number), [(one, sent_as(read, one)) for one in waived],
+        unsigned=missing if is_unsigned else (), lacks=missing if signs else (),
+    )  # fmt: skip
 
 
 @blueprint.get("/plans/<cycle>/<unit>/files/<int:file_id>/content/summary")

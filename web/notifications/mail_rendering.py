@@ -1,14 +1,17 @@
-"""Writes what leaves: a message or a digest in the words of its person's language, plain and as HTML."""
+"""Writes what leaves: a message or a digest in the words of its person's language, plain and as HTML.
+
+What a letter tells, item by item, and how a list of them is read.
+"""
 
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
-from typing import Any
+from typing import Any, Final
 
 from flask import render_template, url_for
-from flask_babel import force_locale
+from flask_babel import force_locale, ngettext
 from flask_babel import gettext as _
 from flask_login import current_user, login_user
 
@@ -17,9 +20,8 @@ from web.core.composition import Reading, composition, directory
 from web.core.panels import Subject
 from web.core.users.identity import SignedIn
 from web.notifications.deputy_texts import IN_ONES_NAME, with_names
-from web.notifications.mail_items import Item, Line, lines_of, write_plain
-from web.notifications.new_task_texts import name_new_tasks, reason_of
-from web.notifications.sentences import OWNER, WITH_A_REASON, act_of, due_of, say
+from web.notifications.new_task_texts import name_new_tasks, reason_of, with_number
+from web.notifications.sentences import OWNER, WITH_A_REASON, Said, act_of, due_of, say
 from web.notifications.template_language import Part, Text, fill, parts_of, text_of
 from web.text.formatting import bangkok_date, long_date
 from web.text.names import load_translations
@@ -30,6 +32,51 @@ from workflows.notifications.dispatch import Parcel
 from workflows.notifications.kinds import OF_PROCESSES, Arrival, MessageKind
 from workflows.notifications.messages import Message
 from workflows.notifications.template_syntax import DIGEST, NEW_TASKS
+
+LONGEST_LIST: Final = 100
+"""So many lines a letter has; of what follows it says how much there is."""
+
+
+@dataclass(frozen=True, slots=True)
+class Item:
+    """One message of a letter: in words, what it is about, where it leads, and its facts as pairs for reading."""
+
+    message: Message
+    said: Said
+    url: str
+    facts: Sequence[tuple[str, str]]
+
+
+@dataclass(frozen=True, slots=True)
+class Line:
+    """Items that say the same, word for word, in one line with their number; or how many do not stand in the list."""
+
+    text: str
+    note: str = ""
+    about: str = ""
+    url: str = ""
+    count: int = 1  # of the items for which it stands
+
+
+def lines_of(items: Sequence[Item]) -> list[Line]:
+    """Return the items of a letter as its list has them."""
+    same: dict[tuple[str, ...], list[Item]] = {}
+    for item in items:
+        same.setdefault((item.said.text, item.said.note, item.said.about), []).append(item)
+    groups = list(same.values())
+    lines = [
+        Line(with_number(first.said.text, count), first.said.note, first.said.about, first.url, count)
+        for first, count in ((group[0], len(group)) for group in groups[:LONGEST_LIST])
+    ]
+    if left := sum(len(group) for group in groups[LONGEST_LIST:]):
+        lines.append(Line(ngettext("and %(num)d more item", "and %(num)d more items", left), count=left))
+    return lines
+
+
+def write_plain(lines: Sequence[Line]) -> Iterator[str]:
+    """Yield the lines of a list for letters without markup."""
+    for line in lines:
+        yield "\n  ".join(filter(None, (f"• {line.text}", line.note, line.about, line.url)))
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -1,8 +1,17 @@
-"""What somebody has asked for and a second administrator approves: the list, one of them, and the answer."""
+"""What somebody has asked for and a second administrator approves: the list, one of them, and the answer.
+
+Tries a change request, to show the approver what it changes or why it can no longer be approved.
+
+Builds the before-and-after tables for one page of a change request.
+"""
 
 from __future__ import annotations
 
-from typing import Final
+from collections.abc import Sequence
+from dataclasses import dataclass
+from http import HTTPStatus
+from itertools import groupby
+from typing import Any, Final, NamedTuple
 
 from flask import flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
@@ -10,28 +19,104 @@ from flask_login import current_user
 from werkzeug.datastructures import MultiDict
 from werkzeug.wrappers import Response
 
-from engine import EngineError
+from engine import ConcurrentUpdate, DatabaseUnavailable, EngineError
 from web.core.approvals import may_approve_repair, waiting_proposals, waiting_repairs
-from web.core.changes import action_of, overview_of, presentation_of, title_of
-from web.core.composition import directory, reading, transact
+from web.core.changes import Overview, Row, Section, action_of, overview_of, presentation_of, title_of, translate_rows
+from web.core.composition import Reading, directory, reading, transact, trying
+from web.core.error_pages.field_errors import refusal_of
 from web.core.forms.repair_fields import reason_problem
-from web.core.pagination import cursor_page, int_cursor
+from web.core.pagination import Page, cursor_page, int_cursor, offset_page
 from web.core.route_guards import opens, oversees, requires_role
-from web.operations.change_review import review, why_outdated
-from web.operations.change_tables import tables_of
 from web.operations.views import blueprint
+from workflows.approvals import changes
 from workflows.approvals.change_queries import find_changes, get_change
 from workflows.approvals.changes import DifferencesNotSeen, approve, close
-from workflows.approvals.commands import command_of
-from workflows.approvals.differences import fingerprint
-from workflows.approvals.lifecycle import RequestAnswered
+from workflows.approvals.commands import ChangeCommand, command_of
+from workflows.approvals.differences import Difference, fingerprint, read_differences
+from workflows.approvals.lifecycle import RequestAnswered, RequestOutdated
 from workflows.approvals.models import ChangeRequest, RequestState
+from workflows.content.diff.word_diff import Piece, redline
 from workflows.errors import DomainError
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.organization.words import LONGEST
 from workflows.thai import tidy
 
+ROWS_OF_PAGE: Final = 500
+_MAX_OPEN_ROUTINE_ROWS: Final = 5
+
+MAX_RECHECKED_ROWS: Final = 500
+"""A larger request is checked only on approval, because its dry run would block other writers on every page view."""
+
 ACTS_OF_PAGE: Final = 25
+
+
+class MarkedRow(NamedTuple):
+    """A translated row in which the words that differ are marked. An addition has no `before`."""
+
+    item: str
+    before: Sequence[Piece]
+    after: Sequence[Piece]
+
+
+class Table(NamedTuple):
+    """The rows of one section that are on this page."""
+
+    section: Section
+    rows: Sequence[MarkedRow]
+    is_open: bool
+
+
+def tables_of(read: Reading, overview: Overview) -> tuple[list[Table], Page]:
+    """Return the tables of the requested page. Long routine sections start collapsed on the first page."""
+    everything = [(section, row) for section, rows in overview.sections.items() for row in rows]
+    page = offset_page("page", len(everything), size=ROWS_OF_PAGE)
+    tables = []
+    for section, pairs in groupby(page.slice(everything), key=lambda pair: pair[0]):
+        rows = [row for _section, row in pairs]
+        marked = [_mark(row, words) for row, words in zip(rows, translate_rows(read, rows), strict=True)]
+        is_collapsed = section.routine and page.number == 1 and len(rows) > _MAX_OPEN_ROUTINE_ROWS
+        tables.append(Table(section, marked, not is_collapsed))
+    return tables, page
+
+
+def _mark(row: Difference, words: Row) -> MarkedRow:
+    if row.before and row.after:
+        return MarkedRow(words.item, *redline(words.before, words.after))
+    return MarkedRow(words.item, [(words.before, True)] if row.before else [], [(words.after, False)])
+
+
+@dataclass(slots=True)
+class Review:
+    """What the page of a request shows."""
+
+    command: ChangeCommand[Any] | None  # None for a form from an earlier release that is closed or no longer valid
+    rows: Sequence[Difference]
+    outdated: str = ""  # why it cannot be approved
+    is_unchecked: bool = False  # it waits, but is too large to check for a page view
+
+
+def review(asked: ChangeRequest) -> Review:
+    """Return the before and after of a request. A waiting request is tried in a transaction that is rolled back."""
+    found = Review(command_of(asked) if asked.kind else None, read_differences(asked.differences))
+    found.is_unchecked = asked.is_waiting and len(found.rows) > MAX_RECHECKED_ROWS
+    if asked.is_waiting and not found.is_unchecked:
+        try:
+            with trying() as trial:
+                found.command, found.rows = changes.review(trial, asked)
+                changes.rehearse(trial, found.command, asked)
+        except (DomainError, EngineError) as error:
+            found.outdated = why_outdated(found.command, error)
+    return found
+
+
+def why_outdated(command: ChangeCommand[Any] | None, error: DomainError | EngineError) -> str:
+    """Return the message for an error that prevents approval. A temporary database error is raised again."""
+    if isinstance(error, ConcurrentUpdate | DatabaseUnavailable):
+        raise error
+    own = presentation_of(command.kind).refusal if command is not None else None
+    is_general = isinstance(error, RequestOutdated | changes.RequesterNotAuthorized)
+    words = own(error) if own is not None and isinstance(error, DomainError) and not is_general else ""
+    return str(words or refusal_of(error, HTTPStatus.CONFLICT).words)
 
 
 @blueprint.get("/approvals")

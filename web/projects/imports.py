@@ -1,12 +1,19 @@
-"""The import of projects and indicators into a plan, and the export that can be imported again."""
+"""The import of projects and indicators into a plan, and the export that can be imported again.
+
+A list that an office has attached to its data: the way from there into the plan.
+
+Keeps the ticks and answers of a list's preview across its pages and across corrections.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import hashlib
+from collections.abc import Collection, Iterator, Mapping
+from contextlib import contextmanager
 from dataclasses import replace
-from typing import Any, ClassVar
+from typing import IO, Any, ClassVar, Final
 
-from flask import request, url_for
+from flask import abort, g, request, url_for
 from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -14,38 +21,46 @@ from flask_login import current_user
 from typing_extensions import override
 from werkzeug.wrappers import Response
 
-from engine import UnitOfWork
-from web.core.composition import Reading, reading
+from engine import NotAuthorized, UnitOfWork
+from web.core.composition import Reading, reading, reading_at_hand
 from web.core.http.downloads import download
 from web.core.http.request_limits import takes_files
 from web.core.pagination import offset_page
 from web.core.route_guards import signed_in
+from web.core.stored_files import open_stored
 from web.findings.shown import kinds_among, waiting_in
 from web.imports import flow, pages
 from web.imports.importer import Page, TableImporter
-from web.projects.attached import attached_list, open_attached
+from web.plans.files import write_down
+from web.plans.workspace import place_of
 from web.projects.blueprint import blueprint
 from web.projects.exports import as_sheets
-from web.projects.import_draft import save_ticks, saved_ticks, with_answers
 from web.projects.import_page import EDITED, SHOWN, Review, totals
 from web.projects.import_store import ListReader, apply_list, dump_list, load_list, rejected_lines
 from web.projects.plan_importer import PlanImporter
-from web.projects.space import project_space
+from web.projects.space import plan_for_lists, project_space
 from web.text.content import STATES, lacking_words
 from web.text.lists import place_words
 from web.writing.offices import office_names
-from workflows.content.imports.lines import Listed, ListKind, State
+from workflows.content.imports.lines import OF_PEOPLE, Doubt, Listed, ListKind, State
 from workflows.content.imports.taking import preview
 from workflows.content.imports.workbook import Table, returned_tables, tables_of
 from workflows.content.typed_names import typed_names, without_issue
 from workflows.content.values import Kind
 from workflows.files.kinds import XLSX
+from workflows.imports.drafts import draft_of, record_keys, update_draft, with_draft
 from workflows.imports.errors import PreviewOutdated
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.store import Parsed, outcome_of
 from workflows.lists.errors import FileUnreadable
 from workflows.lists.findings import Place
+from workflows.plans.access.read_log import ReadingWay
+from workflows.plans.errors import PlanClosed, PlanNotFound
+from workflows.plans.models import ReturnFile
+from workflows.plans.return_files import readable_file
 from workflows.spreadsheets import as_workbook
+
+_LONGEST_ID: Final = 18
 
 
 class ListImporter(PlanImporter, TableImporter):
@@ -237,3 +252,84 @@ def _confirmed(review: Review) -> frozenset[str]:
     """Return those of the guesses that were shown to which the form says yes."""
     ticks = request.form.getlist("confirm")
     return frozenset(key for key, *_words in review.guesses() if key in ticks or "all" in ticks)
+
+
+@blueprint.app_template_test()
+def a_list(file: ReturnFile) -> bool:
+    """Tell whether a file is a table."""
+    return file.name.lower().endswith((".xlsx", ".xlsm", ".xls", ".ods", ".csv"))
+
+
+@blueprint.app_template_global()
+def way_into_plan(key: str, file: ReturnFile) -> str:
+    """Return where the signed-in person takes an attached list into a plan; empty where they cannot."""
+    may: dict[str, bool] = g.setdefault("takes_lists", {})
+    if key not in may:
+        with reading_at_hand() as read:
+            try:
+                may[key] = bool(plan_for_lists(read, **place_of(key)))
+            except (NotAuthorized, PlanClosed, PlanNotFound):
+                may[key] = False
+    return url_for("projects.list_form", **place_of(key), attached=file.id) if may[key] else ""
+
+
+def attached_list(read: Reading, cycle: str, unit: str) -> ReturnFile | None:
+    """Return the attached file that a request names; raises PlanNotFound where it is not for the person."""
+    named = request.values.get("attached", "")
+    if not named.isdecimal() or len(named) > _LONGEST_ID:
+        return None
+    file = readable_file(read.session, plan_for_lists(read, cycle, unit)[0], int(named), current_user.actor)
+    read.session.expunge(file)
+    return file
+
+
+@contextmanager
+def open_attached(file: ReturnFile) -> Iterator[IO[bytes]]:
+    """Open a file, and log who reads it."""
+    stream, _size = open_stored(file) or abort(409)
+    with stream:
+        write_down(file, ReadingWay.SHOWN, goes_on=False)
+        yield stream
+
+
+def save_ticks(stored: StoredImport, review: Review, **ticked: Collection[Place]) -> None:
+    """Store the rows to `skip` and to `override`."""
+    boxes = _boxes(review)
+    update_draft(stored, **{name: [key for at, key in boxes[name].items() if at in ticked[name]] for name in ticked})
+
+
+def saved_ticks(stored: StoredImport, review: Review) -> Mapping[str, list[str]]:
+    """Return the form values of the ticked boxes, by field name."""
+    ticks = {}
+    for name, boxes in _boxes(review).items():
+        saved = set(draft_of(stored).get(name, ()))
+        ticks[name] = [review.number(line) for line in review.lines() if boxes.get(line.at) in saved]
+    return ticks
+
+
+def with_answers(parsed: Parsed, previous: StoredImport) -> Parsed:
+    """Apply the confirmed names and the answers about namesakes to a new reading of the same file."""
+    draft: dict[str, Any] = {"confirmed": [], "same": {}} | draft_of(previous)
+    if previous.content:
+        before = load_list(previous.content)
+        lines = zip(record_keys(line.at for line in before.lines), before.lines, strict=True)
+        draft["same"] |= {key: line.same_as for key, line in lines if line.same_as is not None}
+        draft["confirmed"] = sorted(before.confirmed)
+    if parsed.content and (draft["same"] or draft["confirmed"]):
+        listed = load_list(parsed.content)
+        lines = zip(record_keys(line.at for line in listed.lines), listed.lines, strict=True)
+        answered = [replace(line, same_as=draft["same"].get(key)) for key, line in lines]
+        parsed = replace(parsed, content=dump_list(replace(listed, lines=answered, confirmed=draft["confirmed"])))
+    return with_draft(parsed, draft)
+
+
+def _boxes(review: Review) -> Mapping[str, Mapping[Place, str]]:
+    """Return a key for each box. Consent to overwrite covers only the edits that the user saw."""
+    skip, override, lines = {}, {}, review.lines()
+    for key, line in zip(record_keys(line.at for line in lines), lines, strict=True):
+        if line.state in (State.CHANGED, State.REMOVED):
+            skip[line.at] = key
+        if line.state is State.CONFLICT or review.is_edited(line):
+            edits = [(cell.field, cell.old) for cell in line.cells if cell.doubt in (*OF_PEOPLE, Doubt.CONFLICT)]
+            override[line.at] = hashlib.sha256(ascii((key, line.uid, edits)).encode()).hexdigest()[:16]
+    return {"skip": skip, "override": override}

@@ -1,30 +1,48 @@
-"""Finds the page from which a refused form was sent, and answers with it; a form's own address leads there."""
+"""Finds the page from which a refused form was sent, and answers with it; a form's own address leads there.
+
+A request inside the present one, of the same person, to show another page.
+
+What a page tells its script of the limits of requests, so that a form that is too large stays where it is.
+"""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import suppress
 from http import HTTPStatus
+from typing import Final
 from urllib.parse import quote
 
 import structlog
-from flask import Flask, Response, current_app, make_response, redirect, request, url_for
+from flask import Flask, Response, current_app, g, make_response, redirect, request, session, url_for
+from flask.ctx import RequestContext
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.exceptions import HTTPException
+from werkzeug.test import EnvironBuilder
 
 from engine import NotAuthorized, NotFound
 from web.core.access_expectations import expected_routes, routes_by_key
-from web.core.error_pages.error_handlers import COMES_BACK, PROBLEM, TEXTS, WHY_SIGNED_OUT, ErrorText, error_page
+from web.core.error_pages.error_handlers import (
+    COMES_BACK,
+    PROBLEM,
+    TEXTS,
+    TOO_MUCH_TEXT,
+    WHY_SIGNED_OUT,
+    ErrorText,
+    error_page,
+    too_large_files,
+)
 from web.core.error_pages.field_errors import refusal_of
 from web.core.error_pages.other_positions import fitting_positions, refused_page
 from web.core.http.csrf_tokens import is_from_here, is_stale
+from web.core.http.request_limits import LONG_FORM, ordinary_limit
 from web.core.http.submitted_forms import SentForm, bring_back, find_sent_form, is_unread, sent_from
-from web.core.http.subrequests import inner_request
 from web.core.route_guards import Kind, access_of
-from web.refused.most_sent import most_sent
 from web.refused.refilling import WayOn, refilled
 from workflows.errors import DomainError
+
+_THE_SAME: Final = ("REMOTE_ADDR", "HTTP_COOKIE")
 
 log = structlog.get_logger("web")
 _ENDED_UNREAD = ErrorText(
@@ -119,3 +137,28 @@ def _opened(address: str) -> str:
             page = answer.get_data(as_text=True) if is_page else ""
         return page if 'id="messages"' in page else ""
     return ""
+
+
+def inner_request(address: str) -> RequestContext:
+    """Return the context of a GET request for a URL of this site."""
+    known: dict[str, str] = {name: str(request.environ[name]) for name in _THE_SAME if name in request.environ}
+    environ = EnvironBuilder(
+        address.removeprefix(request.script_root),
+        request.url_root,
+        headers=[("X-Request-ID", str(g.get("request_id", "")))],
+        environ_base=known,
+    ).get_environ()
+    app: Flask = current_app._get_current_object()  # type: ignore[attr-defined]  # noqa: SLF001 (the proxy's own)
+    mine = session._get_current_object()  # type: ignore[attr-defined]  # noqa: SLF001
+    return RequestContext(app, environ, session=mine)  # messages for the reader go to the reader's session
+
+
+def most_sent() -> dict[str, tuple[int, str]]:
+    """Return for each kind of form its bytes at most, and what is said of more."""
+    limit = int(current_app.config["MAX_CONTENT_LENGTH"])
+    files, text = too_large_files(limit), f"{TOO_MUCH_TEXT.happened} {TOO_MUCH_TEXT.todo}"
+    return {
+        "files": (limit, f"{files.happened} {files.todo}"),
+        "long": (LONG_FORM, text),
+        "text": (ordinary_limit(), text),
+    }

@@ -1,16 +1,20 @@
-"""How the approval pages show the staffing commands: headings, the before and after, and refusals."""
+"""How the approval pages show the staffing commands: headings, the before and after, and refusals.
+
+Groups the rows of a staff import for its approver, with ending terms and senior positions first.
+"""
 
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Callable, Mapping
+from collections import Counter
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any, Final, TypeVar
 
 from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.changes import presents, value_kind
+from web.core.changes import Overview, Section, presents, value_kind
 from web.core.composition import Reading
 from web.core.display.people import with_positions
 from web.staffing import confirmations
@@ -18,11 +22,11 @@ from web.staffing.confirmations import name_of, title_of
 from web.staffing.conflicts import changed_since_request
 from web.staffing.forms import refusal
 from web.staffing.import_command import ImportStaffList
-from web.staffing.import_overview import import_overview
 from web.text import labels
 from web.text.areas import area_name
-from web.text.formatting import long_date
+from web.text.formatting import long_date, number
 from web.text.template_texts import language
+from workflows.approvals.differences import Difference
 from workflows.errors import DomainError
 from workflows.organization.acting import ActingKind
 from workflows.organization.appointments import get_holding
@@ -35,12 +39,13 @@ from workflows.organization.errors import (
     StaffingRefused,
 )
 from workflows.organization.models import Unit
+from workflows.organization.roles import DECIDING, split_group
 from workflows.organization.staff_lists.taking import ListChanged
 from workflows.organization.titles import acting_title, unit_name
 from workflows.staffing.appointments import AddMember, AppointPerson, IssueActingOrder, NameSuccessor
 from workflows.staffing.conflicts import ChangedMeanwhile
 from workflows.staffing.people import CorrectPerson, RecordDeparture, UndoDeparture
-from workflows.staffing.preview import StaffingCommand
+from workflows.staffing.preview import Cell, StaffingCommand, label
 from workflows.staffing.terms import (
     CloseOffice,
     CorrectTerm,
@@ -50,6 +55,15 @@ from workflows.staffing.terms import (
     UndoAppointment,
     UndoEnd,
 )
+
+_ENDINGS: Final = Section(_l("Terms and service that end or are shortened"))
+_SENIOR: Final = Section(_l("Heads, deputies and committee secretaries"))
+_CHANGES: Final = Section(_l("Other changes to existing records"))
+_OFFICES: Final = Section(_l("Offices added"), routine=True)
+_APPOINTMENTS: Final = Section(_l("Other appointments"), routine=True)
+_NAMESAKES: Final = Section(_l("New people who share a name"))
+_SENIOR_ROLES: Final = DECIDING | {"deputy_governor", "province_office_head"}
+_NEW_PERSON: Final = label("new_person")
 
 C = TypeVar("C", bound=StaffingCommand[Any])
 
@@ -74,6 +88,46 @@ _LABELS: Final[Mapping[str, LazyString]] = {
     "same_email": _l("Others who use this email address"),
     "cannot_sign": _l("Helped to write this plan, and cannot sign it"),
 }
+
+
+def import_overview(command: ImportStaffList, rows: Sequence[Difference]) -> Overview:
+    """Return the file name, the number of new people and every row in its section."""
+    order = (_ENDINGS, _SENIOR, _CHANGES, _OFFICES, _APPOINTMENTS, _NAMESAKES)
+    sections: dict[Section, list[Difference]] = {section: [] for section in order}
+    for row in _merge_new_people(rows):
+        sections[_section_of(row)].append(row)
+    facts = [_("Imported file: %(name)s", name=command.file_name)] if command.file_name else []
+    if people := sum(row.item[0] == _NEW_PERSON for row in rows):
+        facts.append(_("New people: %(count)s", count=number(people)))
+    return Overview({section: found for section, found in sections.items() if found}, facts)
+
+
+def _merge_new_people(rows: Sequence[Difference]) -> list[Difference]:
+    """Show a new person's email address in the rows of their terms. Rows link by name, so namesakes stay separate."""
+    people = [row.after for row in rows if row.item[0] == _NEW_PERSON]
+    counts, appointed = Counter(person[0] for person in people), {row.item[0] for row in rows}
+    details = {name: (_NEW_PERSON, *email) for name, *email in people if counts[name] == 1 and name in appointed}
+    return [
+        row._replace(after=(*row.after, *details.get(row.item[0], ())))
+        for row in rows
+        if row.item[0] != _NEW_PERSON or row.after[0] not in details
+    ]
+
+
+def _section_of(row: Difference) -> Section:
+    if row.before and _last_day(row.after) < _last_day(row.before):
+        return _ENDINGS
+    if any(value.kind == "position" and split_group(value.code)[0] in _SENIOR_ROLES for value in row.item):
+        return _SENIOR
+    if row.before or any(value.kind == "person_with_positions" for value in row.item):
+        return _CHANGES
+    return {label("office"): _OFFICES, _NEW_PERSON: _NAMESAKES}.get(row.item[0], _APPOINTMENTS)
+
+
+def _last_day(cell: Cell) -> dt.date:
+    if any(label(code) in cell for code in ("ends_now", "ends_with_term", "cancelled")):
+        return dt.date.min
+    return next((dt.date.fromisoformat(value.code) for value in cell if value.kind == "last_day"), dt.date.max)
 
 
 def _day(code: str) -> str:

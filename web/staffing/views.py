@@ -1,8 +1,14 @@
-"""The positions of an office: who holds them, and the acts of administrators and heads on them."""
+"""The positions of an office: who holds them, and the acts of administrators and heads on them.
+
+What the page of a position shows: who is in it, what others have done there, and its forms.
+
+What others have done in a position by acting orders or as substitutes, as its page lists it.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
 from typing import Any, Final
 
 from flask import Blueprint, abort, redirect, render_template, request, url_for
@@ -11,21 +17,25 @@ from sqlalchemy import func, or_, select
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
-from web.core.composition import Reading, directory, reading
+from web.core.composition import Reading, composition, directory, reading
+from web.core.display.acting_orders import substitutions
 from web.core.forms.page_forms import (
     add_error,
 )
-from web.core.pagination import PAGE_SIZE, offset_page
+from web.core.pagination import PAGE_SIZE, Page, offset_page
+from web.core.panels import Subject
 from web.core.people_picker import heads_country
 from web.core.preferences import select_locale
 from web.core.route_guards import signed_in
 from web.core.scope import served_choices
-from web.staffing.allowed import check_position, may_staff, staffs_province
+from web.staffing.allowed import check_position, may_staff, own_rules, staffs_province
+from web.staffing.barred import barred_choices
 from web.staffing.confirmations import submit_and_confirm
 from web.staffing.forms import position_forms, refusal, stored_values
-from web.staffing.page import position_page
 from web.staffing.periods import known_days, optional_day
 from web.staffing.terms import Term, as_terms
+from web.task_forms import BoundForm
+from web.text.formatting import bangkok_date
 from web.text.ladders import present_names
 from workflows.approvals.lifecycle import RequestOutdated
 from workflows.approvals.stored_forms import StoredForm, converts
@@ -33,20 +43,102 @@ from workflows.errors import DomainError
 from workflows.organization.acting import ActingKind
 from workflows.organization.geography import NATION, province_of
 from workflows.organization.models import ActingOrder, Holding, Position, Unit
-from workflows.organization.roles import IN_PROVINCES
+from workflows.organization.roles import IN_PROVINCES, role_of, split_group
 from workflows.organization.scope import offered_positions
-from workflows.organization.staff import present_in
+from workflows.organization.staff import count_terms, present_in, terms_in
+from workflows.organization.substitutes import holders_at
 from workflows.organization.units import unit_names
+from workflows.plans.queries.by_order import DoneByOrder, count_done_by_order, done_by_order
 from workflows.plans.values import as_day
 from workflows.staffing.appointments import AppointPerson, IssueActingOrder
 from workflows.staffing.preview import StaffingCommand
 from workflows.staffing.rules import POLICY
 from workflows.staffing.terms import EndTerm
 
+LONGEST_PERSON: Final = 64
+_IN_PLACE: Final = {"kind": str(ActingKind.IN_PLACE)}  # the only kind of order that a vacant position takes
+
 MOST_NAMES: Final = 5
 """Of those who are in a position now, as the list of positions names them."""
 LONGEST_ID: Final = 19
 blueprint = Blueprint("staffing", __name__)
+
+
+@dataclass(frozen=True, slots=True)
+class DoneLine:
+    """A step with its plan, who did it, and by which order."""
+
+    step: DoneByOrder
+    subject: Subject | None  # none that the reader sees
+    who: str
+    order: str
+    for_whom: str  # where a colleague did it, who needs no order
+
+
+def done_by_others(read: Reading, position: str) -> tuple[Sequence[DoneLine], Page]:
+    """Return the page of that list which the address asks for."""
+    part = offset_page("done", count_done_by_order(read.session, position))
+    if not part.total:
+        return (), part
+    steps = done_by_order(read.session, position, limit=PAGE_SIZE, skip=part.offset)
+    subjects = composition().panels.subjects(read, sorted({one.business_key for one in steps}))
+    names = directory().names_then(read.session, {one.actor for one in steps})
+    orders = {one: directory().capacity_title(read.session, one) for one in {step.capacity for step in steps}}
+    away = substitutions(read, [one.task_id for one in steps])
+    lines = [
+        DoneLine(
+            one,
+            subjects.get(one.business_key),
+            names.shown(one.actor, one.at),
+            orders[one.capacity],
+            away.get(one.task_id, ""),
+        )
+        for one in steps
+    ]
+    return lines, part
+
+
+def position_page(read: Reading, position: str, bound: dict[str, BoundForm] | None = None) -> str:
+    """Return the page of a position; `bound` is the form that was refused, by its act."""
+    forms, bound = position_forms(read, position), bound or {}
+    today = {"start": bangkok_date(read.now).isoformat()}
+    part = offset_page("page", count_terms(read.session, position))
+    terms = as_terms(read, terms_in(read.session, position, read.now, limit=PAGE_SIZE, skip=part.offset))
+    may_appoint, (done, done_part) = may_staff(read, position), done_by_others(read, position)
+    holders = holders_at(read.session, position, read.now)
+    which, rules = request.form.get("which", ""), own_rules(read)
+    return render_template(
+        "staffing/position.html",
+        position=position,
+        title=directory().group_title(read.session, position),
+        terms=terms,
+        part=part,
+        sole=role_of(split_group(position)[0]).sole,
+        done=done,
+        done_part=done_part,
+        may_appoint=may_appoint,
+        outside={
+            "appoint": bool(rules.actions(begins=[position])),
+            "order": bool(rules.actions(orders=[position])),
+            "end": bool(rules.actions(ends=[position])),
+        },
+        barred=barred_choices(read, [position], without=holders),
+        may_order=may_staff(read, position, delegating=True),
+        reads_people=may_appoint or POLICY.audits(read.session, current_user.actor, read.now),
+        may_add=read.session.get_one(Unit, split_group(position)[1]).closed_at is None,
+        appointing=bound.get("appoint") or forms["appoint"].open({**today, **_chosen(read)}),
+        ordering=bound.get("order") or forms["order"].open(today if holders else today | _IN_PLACE),
+        ending=bound.get("end") or forms["end"].open({}),
+        failed=next(iter(bound), ""),
+        which=which,
+        too_late="end" in bound and all(term.over for term in terms if which == f"{term.act}:{term.id}"),
+    )
+
+
+def _chosen(read: Reading) -> dict[str, object]:
+    """Return who is to be appointed, where a link names somebody of the register."""
+    person = request.args.get("appoint", "")[:LONGEST_PERSON]
+    return {"person": person} if person in directory().names_of(read.session, [person]) else {}
 
 
 @blueprint.get("/positions")

@@ -1,7 +1,13 @@
-"""Lines of a table that are pasted into a list of a form: each goes into its row, as if it had been typed there."""
+"""Lines of a table that are pasted into a list of a form: each goes into its row, as if it had been typed there.
+
+Pasted names that are no row of a table with fixed rows go into the table that it names as `others`.
+
+Taking a paste back: the rows that it has added go, and the cells that it has filled hold what they held.
+"""
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -11,18 +17,20 @@ from typing import Final
 from flask_babel import gettext as _
 from flask_babel import ngettext
 
-from web.task_forms.other_names import others_of, put_others
-from web.task_forms.paste_report import Remark
+from web.task_forms.known_rows import CHOICES, JOINT
+from web.task_forms.paste_report import Put, Remark, Typed, Written
 from web.task_forms.repeated_lines import repeated_among, told_repeated
 from web.task_forms.schema import Field, FieldType, Option
-from web.task_forms.table_pasting import put_cells, takes_cells
+from web.task_forms.table_pasting import add_rows, put_cells, takes_cells
 from web.task_forms.tree import MAX_ROWS, Node, Tree
-from web.task_forms.undo_paste import UNPASTE, go_back, way_back
 from web.task_forms.values import Raw, plain_digits, show_value
 from workflows.lists.pasted import Line, place, read_lines, without_name
 from workflows.lists.values.date_order import writes_month_first
 from workflows.lists.values.dates import read_cell
 from workflows.thai import canonical, tidy
+
+UNPASTE: Final = "unpaste"
+"""Part of the name of the button that does it; its value says what the paste has changed."""
 
 PASTED: Final = "pasted"
 """Part of the name under which a list gets what was pasted."""
@@ -32,6 +40,53 @@ _WORDS: Final = frozenset({FieldType.TEXTFIELD, FieldType.TEXTAREA, FieldType.NU
 _CHOICES: Final = frozenset({FieldType.RADIO, FieldType.SELECT, FieldType.REFERENCE})
 _PARTICLES: Final = re.compile("ไว้|แล้ว|ครับ|ค่ะ")  # they leave a choice what it is: รับไว้, มาแล้ว
 OptionsOf = Callable[[Field], Sequence[Option]]
+
+
+def way_back(names: Sequence[str], before: Raw, after: Raw) -> str:
+    """Return what the button sends of the lists into which a paste may go; nothing where it has changed nothing."""
+    ways = [_way(name, before, after) for name in names]
+    return json.dumps({**ways[0], "others": ways[1:]}) if any(any(way.values()) for way in ways) else ""
+
+
+def _way(name: str, before: Raw, after: Raw) -> dict[str, object]:
+    rows = f"{name}:row"
+    added = set(after.get(rows, ())) - set(before.get(rows, ()))
+    left_out = {"", *added}
+    stood = {
+        cell: "".join(before.get(cell, ()))
+        for cell in after
+        if _row_of(name, cell) not in left_out and "".join(after[cell]) != "".join(before.get(cell, ()))
+    }
+    return {"added": sorted(added), "stood": stood}
+
+
+def go_back(names: Sequence[str], sent: str, now: dict[str, Sequence[str]]) -> bool:
+    """Take a paste out of what is typed; what was typed elsewhere since stays. False where `sent` is no way back."""
+    try:
+        first = json.loads(sent)
+        ways = [
+            ({str(row) for row in way["added"]}, {cell: str(text) for cell, text in way["stood"].items()})
+            for way in (first, *first.get("others", ()))
+        ]
+    except (ValueError, TypeError, KeyError, AttributeError, RecursionError):
+        return False
+    for name, (added, stood) in zip(names, ways, strict=False):
+        _take_out(name, added, stood, now)
+    return True
+
+
+def _take_out(name: str, added: set[str], stood: dict[str, str], now: dict[str, Sequence[str]]) -> None:
+    for cell in [cell for cell in now if _row_of(name, cell) in added]:
+        del now[cell]
+    if added:
+        now[f"{name}:row"] = [row for row in now.get(f"{name}:row", ()) if row not in added]
+    now.update({cell: [text] for cell, text in stood.items() if _row_of(name, cell)})
+
+
+def _row_of(name: str, cell: str) -> str:
+    """Return the row of the list to which an input belongs, if it does."""
+    row, inside, _key = cell.removeprefix(f"{name}:").partition(":")
+    return row if inside and cell.startswith(f"{name}:") else ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -234,3 +289,42 @@ def _message(count: int, left: int, repeated: int, *, is_emptied: bool = False) 
 def _told(lines: Sequence[Line]) -> tuple[str, ...]:
     ordered = sorted(lines, key=lambda line: line.number)
     return tuple(str(_("Line %(number)s: %(text)s", number=line.number, text=line.text)) for line in ordered)
+
+
+def others_of(entry: Field, tree: Tree) -> Node | None:
+    """Return the table for other names: one of any number of rows, which begins with a line of text."""
+    tables = (one for one in tree.walk() if one.field.table and not (one.row or one.field.fixed_rows))
+    found = next((one for one in tables if one.field.key == entry.others), None)
+    return found if found is not None and found.field.children[0].type is FieldType.TEXTFIELD else None
+
+
+def put_others(others: Node, put: Put, now: Typed, written: Written) -> bool:
+    """Take out of `put` the strangers that give the usual answer, such as "came"; tells whether any were.
+
+    Who stayed away or sent somebody was asked to come: such a line means a row that was not found.
+    """
+    rows = ((line.number, _cells(line, others.field, written)) for line in put.came)
+    taken = [Line(number, cells, cells) for number, cells in rows if cells[0]]
+    if not taken:
+        return False
+    added = add_rows(others, taken, now, written, start=(0, 0), known=())
+    placed = {line.number for line in taken} - {line.number for line in added.left}
+    put.strangers = [line for line in put.strangers if line.number not in placed]
+    facts = {"names": "”, “".join(line.cells[0] for line in taken if line.number in placed), "list": others.field.label}
+    told = _(
+        "Not found in this list, so added to “%(list)s”: “%(names)s”. Remove anyone who already has a row here.",
+        **facts,
+    )
+    put.remarks[:0] = [told] if placed else []
+    put.remarks += added.remarks
+    return bool(placed)
+
+
+def _cells(line: Line, table: Field, written: Written) -> list[str]:
+    """Return a line as a row of the table: the name with its office, and its choices; no numbers."""
+    cells = [cell for cell in line.cells if any(map(str.isalpha, cell))]
+    chosen = [
+        next((cell for cell in cells if entry.type in CHOICES and written(entry, cell)), "")
+        for entry in table.children[1:]
+    ]
+    return [JOINT.join(dict.fromkeys(cell for cell in cells if cell not in chosen)), *chosen]

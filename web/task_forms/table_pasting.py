@@ -1,4 +1,7 @@
-"""Cells of Excel or Word that are pasted into a list shown as a table: each keeps its column and its text."""
+"""Cells of Excel or Word that are pasted into a list shown as a table: each keeps its column and its text.
+
+The sector of a pasted name that says by itself what it is: ทต.คลองขุด is a local government.
+"""
 
 from __future__ import annotations
 
@@ -8,15 +11,20 @@ from typing import Final
 from flask_babel import gettext as _
 
 from web.task_forms.choice_pasting import choose
-from web.task_forms.headings import columns_of, is_heading, is_recognised
-from web.task_forms.known_rows import CHOICES, JOINT, Known, Names, known_beside
+from web.task_forms.headings import columns_of, field_headed, is_heading, is_recognised
+from web.task_forms.known_rows import CHOICES, JOINT, Known, Names, known_beside, written_out
 from web.task_forms.paste_report import Put, Typed, Written, accepted_words, short
 from web.task_forms.repeated_lines import TEXTS, repeated_among
 from web.task_forms.schema import Field, FieldType
-from web.task_forms.sectors import sectors_by_name
 from web.task_forms.tree import MAX_ROWS, Node, typed_rows
 from workflows.lists.paragraphs import rejoined
 from workflows.lists.pasted import Line, counts
+from workflows.organization.office_kinds import kind_of
+from workflows.organization.offices import SECTORS
+from workflows.organization.roles import UnitKind
+
+_SURE: Final = frozenset({UnitKind.LOCAL, UnitKind.DISTRICT, UnitKind.BUSINESS})
+"""An agency may be central, regional or an enterprise, and a club may be one of traders."""
 
 AT: Final = "pasted-at"
 """Part of the name under which a list is told in which of its inputs somebody pasted."""
@@ -258,3 +266,21 @@ def _not_taken(cells: Sequence[tuple[int, str]], column: Field) -> str:
     else:
         told = _("Row %(number)s: “%(text)s” does not fit “%(label)s”.", number=numbers, text=texts, label=label)
     return f"{told} {accepted_words(column, texts)}".strip()
+
+
+def sectors_by_name(parent: Field, rows: Sequence[str], now: Typed, written: Written) -> list[str]:
+    """Fill in the sector of those rows that have none and whose office tells it; returns what is to be said of it."""
+    asked = [child for child in parent.children if child.has_value]
+    sector, naming = field_headed("ภาคส่วน", asked), field_headed("หน่วยงาน", asked)
+    if sector is None or naming is None:
+        return []
+    count = 0
+    for row in rows:
+        entry, name = sector.in_row(parent, row), "".join(now.get(naming.in_row(parent, row).name, ()))
+        kinds = (kind_of(written_out(part)) for part in name.split(JOINT))
+        told = {SECTORS[kind] for kind in kinds if kind is not None and kind in _SURE}
+        if len(told) == 1 and not any(now.get(entry.name, ())) and (inputs := written(entry, told.pop())):
+            now.update(inputs)
+            count += 1
+    facts = {"label": sector.label, "count": count, "list": naming.label}
+    return [str(_("“%(label)s” of %(count)s rows is taken from “%(list)s”.", **facts))] if count else []

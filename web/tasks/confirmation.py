@@ -1,4 +1,7 @@
-"""What somebody reads who has finished a task: what it was, on which edition, and what comes next."""
+"""What somebody reads who has finished a task: what it was, on which edition, and what comes next.
+
+What follows a finished task where no task of its run is open yet: the worker starts it, or another run has it.
+"""
 
 from __future__ import annotations
 
@@ -12,10 +15,9 @@ from flask_babel import ngettext
 from markupsafe import Markup
 from sqlalchemy import select
 
-from engine import Task, TaskFilter
+from engine import ElementKind, InstanceState, Task, TaskFilter
 from web.core.composition import Reading, directory, present_user
 from web.core.confirm_effects import told_effects
-from web.tasks.following import about_to_begin
 from web.tasks.holders import NAMED, holders_of, with_the_rest
 from web.text import labels
 from web.text.names import translated
@@ -24,12 +26,17 @@ from workflows.effects import Effects
 from workflows.organization.bodies import Outcome
 from workflows.plans.editions.documents import find_document
 from workflows.plans.editions.edition_status import last_rejection
+from workflows.plans.editions.required_files import MEETING
 from workflows.plans.handover.shown_content import Shown
 from workflows.plans.models import Document
 from workflows.plans.review.agendas import going_on_from
 from workflows.plans.states import DocumentState
 from workflows.plans.steps import ANSWERS_POSTPONEMENT, ANSWERS_REJECTION
 from workflows.plans.tracking.plan_status import REVIEW, pending_of
+
+_ENTERED: Final = "element_entered"
+_NAMED: Final = frozenset({ElementKind.USER_TASK, ElementKind.CALL_ACTIVITY, ElementKind.SUB_PROCESS})
+_PASSED: Final = frozenset({ElementKind.SERVICE_TASK, ElementKind.SCRIPT_TASK, ElementKind.SEND_TASK})
 
 _DONE_MEANWHILE: Final = 20  # tasks of one run that others may finish in the same moment
 LOOKED_AT: Final = 100  # open tasks of one run; more are only counted
@@ -156,3 +163,26 @@ def _next_body(read: Reading, task: Task) -> str:
         return ""
     whom = ", ".join(directory().group_titles(read.session, review.groups).values())
     return f"{translated(review.name or CALENDAR_NAMES[review.step])} ({whom})"
+
+
+def about_to_begin(read: Reading, task: Task) -> str:
+    """Return the name of the step that is sure to come; empty where a condition or an event decides that."""
+    kinds = {element.kind for element in read.deployments.process(task.definition_id).elements.values()}
+    if ElementKind.CALL_ACTIVITY not in kinds and task.process_id != MEETING.process_id:
+        return ""  # a process that stands alone is spared the questions
+    lines = read.history.latest(task.instance_id, limit=1, kinds=(_ENTERED, "task_completed"))
+    if not lines or lines[0].kind != _ENTERED:
+        return ""  # the run has not moved: it waits for others
+    run = read.instances.get(task.instance_id)
+    process, at, leaves = read.deployments.process(run.definition_id), lines[0].element_id, False
+    if run.state is InstanceState.COMPLETED and run.parent_id is not None:
+        process = read.deployments.process(read.instances.get(run.parent_id).definition_id)
+        at, leaves = run.parent_element_id, True
+    element = process.elements.get(at or "")
+    for _step in process.elements:
+        if element is None or not (leaves or element.kind in _PASSED):
+            break
+        if len(element.outgoing) != 1 or element.multi_instance or element.standard_loop:
+            return ""
+        element, leaves = process.elements[process.flows[element.outgoing[0]].target], False
+    return " ".join((translated(element.name)).split()) if element is not None and element.kind in _NAMED else ""

@@ -1,10 +1,18 @@
-"""The pages of the workspace, and the save of a form in it."""
+"""The pages of the workspace, and the save of a form in it.
+
+Charts the actual values and targets of an indicator in a plan.
+
+The form of one object as a page gets it: all its fields, or those that stand on the page of its parent.
+"""
 
 from __future__ import annotations
 
-from dataclasses import replace
+import datetime as dt
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
+from decimal import Decimal
 from http import HTTPStatus
-from typing import Any
+from typing import Any, Final
 
 from flask import Blueprint, flash, jsonify, make_response, redirect, render_template, request, url_for
 from flask_babel import gettext as _
@@ -22,26 +30,123 @@ from web.task_forms import BoundForm
 from web.text.content import KINDS
 from web.text.formatting import clock_time
 from web.writing import words
-from web.writing.chart import chart_of
-from web.writing.forms import short_form, whole_form
 from web.writing.offices import assignment_form, office_names, said_on_handing_in
 from web.writing.page import Desk
+from workflows.charts import Line, LineChart, Point
 from workflows.content.alignment import trees_of
 from workflows.content.annual.requests import basis_of
+from workflows.content.codec import dumps
 from workflows.content.copying import can_carry_over
 from workflows.content.editing import chapter_text, form_fields, merging_save
+from workflows.content.editing.form_fields import BLOCKS
+from workflows.content.editing.merging_save import Outcome
 from workflows.content.errors import ChapterTooLarge, ImageUnavailable
-from workflows.content.kinds import Body, Indicator, Issue, Need, Section, Target
+from workflows.content.imports.lines import TARGETS, VALUES
+from workflows.content.kinds import BODIES, Body, Indicator, Issue, Need, Section, Target
+from workflows.content.merging import Clash
 from workflows.content.offers.queries import held_in
 from workflows.content.queries import last_writer
-from workflows.content.tree import Item
-from workflows.content.values import Kind
+from workflows.content.tree import Content, Item
+from workflows.content.values import Block, Kind, Link
 from workflows.content.working_copy import new_uid
+from workflows.core.fiscal_years import to_buddhist_year
 from workflows.lists.values.areas import names_within
 from workflows.organization.geography import provinces_around
+from workflows.richtext.lines import as_lines
+
+_YEARS_BEFORE: Final = 5
 
 blueprint = Blueprint("writing", __name__, url_prefix="/plans/<cycle>/<unit>/content")
 blueprint.add_app_template_global(content_address)
+
+
+@dataclass(frozen=True, slots=True)
+class Tick:
+    """An object to which another may be linked."""
+
+    key: str  # empty: the other one holds the link
+    name: str  # empty: it has been removed
+    uid: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class PartForm:
+    """The fields of an object with their texts."""
+
+    item: Item[Body]
+    prefix: str  # of the ids of its fields; none for the object of the page
+    values: Mapping[str, str]
+    base: str
+    ticks: Sequence[Tick]
+    clashes: Sequence[Clash[Any]]
+
+    @property
+    def blocks(self) -> list[Block]:
+        """The text of a chapter."""
+        return chapter_text.from_json(self.values[BLOCKS])
+
+    @property
+    def lines(self) -> str:
+        """The same in a plain field."""
+        return as_lines(self.blocks)
+
+    def years(self, row: str) -> list[tuple[str, int]]:
+        """Return the fields of targets or of actual values, each with its year."""
+        return sorted((key, int(key.partition(".")[2])) for key in self.values if key.startswith(f"{row}."))
+
+
+def whole_form(content: Content, whole: Content, item: Item[Body], refused: Outcome | None) -> PartForm:
+    """Return the form with all fields of an object; where a save has met another's, as that left it."""
+    body, ticks = item.body, _ticks(content, whole, item)
+    keys = [*form_fields.OWN[body.kind], *(one.key for one in ticks if one.key)]
+    if isinstance(body, Indicator):
+        last = content.frame.fiscal_year
+        keys += [*_years(body, TARGETS, content.frame.years), *_years(body, VALUES, range(last - _YEARS_BEFORE, last))]
+    return _form(item, "", keys, ticks, refused if refused and refused.uid == item.uid else None)
+
+
+def short_form(content: Content, item: Item[Body]) -> PartForm:
+    """Return the form that stands on the page above an object: the targets of an indicator, else the name."""
+    body = item.body
+    keys = _years(body, TARGETS, content.frame.years) if isinstance(body, Indicator) else ["name"]
+    return _form(item, f"{item.uid}-", keys, (), None)
+
+
+def _form(item: Item[Body], prefix: str, keys: Sequence[str], ticks: Sequence[Tick], left: Outcome | None) -> PartForm:
+    said = {key: form_fields.shown(item.body, key) for key in keys if key != BLOCKS}
+    if isinstance(item.body, Section) and BLOCKS in keys:
+        said[BLOCKS] = chapter_text.as_json(chapter_text.tidied(item.body.blocks))
+    values, base = ({key: side.get(key, said[key]) for key in said} for side in _sides(left))
+    return PartForm(item, prefix, values, dumps(base), ticks, left.clashes if left else ())
+
+
+def _sides(left: Outcome | None) -> tuple[Mapping[str, str], Mapping[str, str]]:
+    return (left.values, left.base) if left else ({}, {})
+
+
+def _years(body: Indicator, row: str, usual: range) -> list[str]:
+    had = (one.year for one in body.values if (one.target if row == TARGETS else one.actual) is not None)
+    typed = (
+        one.field for one in body.typed if one.field.startswith(f"{row}.") and form_fields.is_field(body, one.field)
+    )
+    return sorted({*(f"{row}.{year}" for year in (*usual, *had)), *typed})
+
+
+def _ticks(content: Content, whole: Content, item: Item[Body]) -> list[Tick]:
+    """Return what the person may link an object to, then its links that lead nowhere."""
+    kind = form_fields.LINKS_TO.get(item.body.kind)
+    if kind is None:
+        return []
+    own = {link.uid for link in item.body.links}
+    ticks = []
+    for other in content.every(BODIES[kind]):
+        is_theirs = other.uid not in own and any(link.uid == item.uid for link in other.body.links)
+        key = "" if is_theirs else form_fields.link_key(Link(kind=kind, uid=other.uid))
+        ticks.append(Tick(key, name_of(other), other.uid))
+    return [
+        *ticks,
+        *(Tick(form_fields.link_key(one), one.typed) for one in item.body.links if whole.linked(one) is None),
+    ]
 
 
 @blueprint.context_processor
@@ -191,3 +296,23 @@ def gone(cycle: str, unit: str, sent: merging_save.Sent, *, is_script: bool) -> 
         return make_response(jsonify(title=told), HTTPStatus.CONFLICT)
     back = url_for("writing.index", cycle=cycle, unit=unit)
     return make_response(render_template("writing/gone.html", told=told, typed=typed, back=back), HTTPStatus.CONFLICT)
+
+
+def chart_of(body: Indicator) -> LineChart | None:
+    """Return the chart of an indicator, or None until it has values for two years."""
+    actual = {one.year: _point(one.year, one.actual) for one in body.values if one.actual is not None}
+    if (baseline := body.baseline) is not None and baseline.year is not None:
+        actual.setdefault(baseline.year, _point(baseline.year, baseline.value, provisional=baseline.provisional))
+    targets = {one.year: _point(one.year, one.target) for one in body.values if one.target is not None}
+    if len({*actual, *targets}) <= 1:
+        return None
+    lines = (
+        Line(_("Actual values"), tuple(actual.values())),
+        Line(_("Target values"), tuple(targets.values()), target=True),
+    )
+    return LineChart(_("Actual values and targets by year; the fields below have the numbers"), lines, body.unit)
+
+
+def _point(year: int, value: Decimal, *, provisional: bool = False) -> Point:
+    day = dt.date(min(max(year, dt.MINYEAR), dt.MAXYEAR), 1, 1)
+    return Point(day, str(to_buddhist_year(year)), value, provisional)

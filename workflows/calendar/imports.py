@@ -1,11 +1,16 @@
 """Reads days off from files of other programs: tables of office tools and iCalendar, in all their encodings.
 
 Notes are no lines. Each line comes back with what it says, or with why it cannot be used.
+
+What the sheets of a workbook show as text, so that it can be mended on a page before it is read.
 """
 
 from __future__ import annotations
 
+import csv
 import datetime as dt
+import io
+import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
@@ -14,11 +19,12 @@ from typing import Final
 
 from workflows.calendar.entries import read_entries, unfolded
 from workflows.calendar.holiday_lists.context import Context
-from workflows.calendar.holiday_lists.headings import FIELDS, field_of, tables_of
+from workflows.calendar.holiday_lists.headings import FIELDS, field_of, headed_tables, tables_of
 from workflows.calendar.holiday_lists.lines import AreaOf, ReadLine, Trouble, kind_named
 from workflows.calendar.holiday_lists.rows import HolidayReader
 from workflows.calendar.seed import NATION, is_worked
-from workflows.calendar.workbooks import dated_sheets, sheets_of_text, text_of_workbook
+from workflows.calendar.written_dates import read_days
+from workflows.lists.cells.preparation import prepare
 from workflows.lists.errors import FileUnreadable, Reason
 from workflows.lists.findings import Finding
 from workflows.lists.formats.delimited_text import read_text
@@ -27,10 +33,20 @@ from workflows.lists.formats.html_tables import is_web_page
 from workflows.lists.interpretation.choices import Choices
 from workflows.lists.interpretation.interpreter import Interpreter
 from workflows.lists.interpretation.model import Interpretation
+from workflows.lists.merging import filled_down
 from workflows.lists.reading.driver import Reading, interpret
 from workflows.lists.reading.layouts import TableKind, sheet_tables
 from workflows.lists.row_tally import RowTally, check_grand_totals
-from workflows.lists.sheets import Opened, Row, Sheet
+from workflows.lists.sheets import Opened, Row, Sheet, shown
+from workflows.lists.values.dates import month_of
+from workflows.thai import canonical, tidy
+
+_SHEET: Final = re.compile(r"^=== (.+) ===[ \t]*\r?\n", re.MULTILINE)
+"""Stands above the lines of each sheet, unless the only sheet has a default name."""
+_DEFAULT_NAME: Final = re.compile(r"(?:sheet|table|แผ่น(?:งาน)?|ชีต) ?\d?|", re.IGNORECASE)
+_IN_NUMBERS: Final = re.compile(r"(?<!\d)(?:\d{1,2}[/.-]\d{1,2}[/.-]\d{2,4}|4\d{4}$)")
+_AFTER_DAY: Final = re.compile(r"(?<!\d)\d{1,2}\s*([ก-๙][ก-๙.]*)")
+_WIDEST_GAP: Final = 1_000  # empty rows that are written, so that lines are counted as in Excel
 
 __all__ = ["HolidayList", "ReadLine", "Trouble", "decode", "open_holidays", "read_holidays", "read_lines"]
 
@@ -154,3 +170,62 @@ def _with_repeats_marked(found: Iterator[ReadLine]) -> list[ReadLine]:
         seen.add(key)
         lines.append(replace(line, trouble=trouble))
     return lines
+
+
+def text_of_workbook(content: bytes) -> str:
+    """Return the sheets of a workbook as CSV, dates as 2027-04-13; those without a date only where none has one.
+
+    Hidden and struck-out cells are left out.
+
+    Raises:
+        FileUnreadable: It is no workbook, broken, locked by a password, or too large.
+    """
+    opened, _skipped = prepare(open_file(content), Interpreter())
+    dated = dated_sheets(opened.sheets)
+    written = io.StringIO()
+    table = csv.writer(written, lineterminator="\n")
+    for sheet in dated:
+        if len(dated) > 1 or not _DEFAULT_NAME.fullmatch(sheet.name or ""):
+            written.write(f"=== {sheet.name} ===\n")
+        table.writerows(_rows(sheet))
+    return written.getvalue()
+
+
+def dated_sheets(sheets: Sequence[Sheet]) -> list[Sheet]:
+    """Return the sheets that seem to list days, or all non-empty sheets if none does."""
+    filled = [sheet for sheet in sheets if sheet.rows]
+    return [
+        sheet
+        for sheet in filled
+        if any(_may_be_dated(shown(value)) for row in sheet.rows for value in row.values) or headed_tables(sheet)
+    ] or filled
+
+
+def sheets_of_text(text: str) -> Iterator[tuple[str, str]]:
+    """Yield the name and the text of each sheet; what is no workbook is one without a name."""
+    heads = list(_SHEET.finditer(text))
+    if not heads or text[: heads[0].start()].strip():
+        yield "", text
+        return
+    ends = [head.start() for head in heads[1:]] + [len(text)]
+    for head, end in zip(heads, ends, strict=True):
+        yield head[1], text[head.end() : end]
+
+
+def _may_be_dated(cell: str) -> bool:
+    """Tell whether a cell names a day, also in a sentence or in a way that is not understood: its sheet is shown."""
+    text = canonical(cell)
+    return bool(read_days(text)) or _IN_NUMBERS.search(text) is not None or any(map(month_of, _AFTER_DAY.findall(text)))
+
+
+def _rows(sheet: Sheet) -> list[list[str]]:
+    """Return the rows as texts, what is merged in each of them."""
+    merged = filled_down(sheet)
+    rows: list[list[str]] = []
+    before = 0
+    for row in sheet.rows:
+        rows += [[]] * min(row.number - before - 1, _WIDEST_GAP)
+        values = (value or merged.get((row.number, at)) for at, value in enumerate(row.values))
+        rows.append(["" if at in sheet.hidden_columns else tidy(shown(value)) for at, value in enumerate(values)])
+        before = row.number
+    return rows

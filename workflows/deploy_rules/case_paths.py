@@ -1,24 +1,35 @@
 """Finds the paths that a kind of case can take through a draft, taking the conditions on its flows into account.
 
 A condition that depends on anything besides the kind of case and the outcomes of decisions may go either way.
+
+Evaluates the condition of a flow when only some variables are known.
 """
 
 from __future__ import annotations
 
+import datetime as dt
 import re
 from collections.abc import Collection, Iterator, Mapping
-from typing import TYPE_CHECKING, Final
+from functools import lru_cache
+from typing import TYPE_CHECKING, Any, Final
 
-from engine import ElementKind, walk_from
-from workflows.deploy_rules.conditions import Known, holds
+from engine import ElementKind, FeelError, compile_expression, walk_from
 from workflows.deploy_rules.form_rules import read_forms
-from workflows.deploy_rules.lost_results import Given
+from workflows.deploy_rules.lost_results import Given, names_read
 from workflows.deploy_rules.outcomes import outcome_field
 from workflows.deploy_rules.ways import Line, Ways
 from workflows.process_contracts import APPROVE, Action, Contract
 
 if TYPE_CHECKING:
     from engine import Element, Process
+
+Known = Mapping[str, object]
+"""Values by variable name. The name of a part of a variable has a dot, as in `committee.outcome`."""
+
+_TOKEN: Final = re.compile(r'"(?:\\.|[^"\\])*"|[()\[\]{}]|\w+')
+_TAKES_THE_REST: Final = frozenset({"if", "between", "some", "every", "for", "function"})
+_READS_THE_CLOCK: Final = re.compile(r"\b(now|today)\s*\(")
+_ANY_MOMENT: Final = dt.datetime(2026, 1, 1, tzinfo=dt.UTC)
 
 _PART: Final = re.compile(r"[{,]\s*([^\s:,{}]+)\s*:\s*([^\s,{}]+)\s*(?=[,}])")
 _CHOOSING: Final = frozenset({ElementKind.EXCLUSIVE_GATEWAY, ElementKind.EVENT_BASED_GATEWAY})
@@ -217,3 +228,57 @@ def _nature(step: Element) -> tuple[object, ...]:
         step.message and step.message.name.text,
         [event.message.name.text for event in step.events if event.message],
     )
+
+
+def holds(condition: str, known: Known) -> bool | None:
+    """Return whether a condition is true, or None if that depends on something that is not known."""
+    for operator, decisive in (("or", True), ("and", False)):
+        operands = _operands(condition, operator)
+        if len(operands) > 1:
+            results = {holds(operand, known) for operand in operands}
+            if decisive in results:
+                return decisive
+            return None if None in results else not decisive
+    if _READS_THE_CLOCK.search(condition) or not all(name in known for name in _leaves(condition)):
+        return None
+    try:
+        return compile_expression(condition).evaluate(_nested(known), now=_ANY_MOMENT, zone=dt.UTC) is True
+    except FeelError:  # the engine's own rules report it
+        return None
+
+
+@lru_cache(maxsize=1024)
+def _operands(condition: str, operator: str) -> tuple[str, ...]:
+    """Split a condition at an operator that stands outside all brackets."""
+    operands = []
+    depth = start = 0
+    for token in _TOKEN.finditer(condition):
+        word = token[0]
+        if word in "([{":
+            depth += 1
+        elif word in ")]}":
+            depth -= 1
+        elif depth == 0 and word in _TAKES_THE_REST:
+            return (condition,)
+        elif depth == 0 and word == operator:
+            operands.append(condition[start : token.start()])
+            start = token.end()
+    return (*operands, condition[start:])
+
+
+@lru_cache(maxsize=1024)
+def _leaves(condition: str) -> frozenset[str]:
+    """Return the names that a condition reads, with `committee.outcome` in the place of `committee`."""
+    names = names_read(condition)
+    return frozenset(names - {name.partition(".")[0] for name in names if "." in name})
+
+
+def _nested(known: Known) -> dict[str, Any]:
+    variables: dict[str, Any] = {}
+    for name, value in known.items():
+        variable, _, part = name.partition(".")
+        if part:
+            variables.setdefault(variable, {})[part] = value
+        else:
+            variables[variable] = value
+    return variables

@@ -1,7 +1,11 @@
-"""Forms, books and letters as PDF: Typst sets a template in a process of its own, and gets all texts as data."""
+"""Forms, books and letters as PDF: Typst sets a template in a process of its own, and gets all texts as data.
+
+Prepares images for Typst, which may not open files and accepts only text as input.
+"""
 
 from __future__ import annotations
 
+import base64
 import calendar
 import datetime as dt
 import io
@@ -27,10 +31,12 @@ from workflows.papers.errors import FontRefused, NotPrinted, Trouble
 from workflows.papers.letter_layout import Block, Letter
 from workflows.papers.paragraphs import Paragraph, encoded_url
 from workflows.papers.passages import CAPTION_LISTS, Appendix, Book, Passage
-from workflows.papers.pdf_images import svg_images
 from workflows.papers.sheets import DRAFT, Cell, Forms, Row, Sheet, Table
 from workflows.papers.style import BUNDLED_FONT, Style, points_of, shipped_source
 from workflows.richtext.blocks import Run
+
+_PIXELS_PER_POINT: Final = 250 / 72
+_OVERSIZED: Final = 1.5  # a smaller excess is not worth encoding the image again
 
 SECONDS: Final = 30
 """Of the processor, for every 500 projects and for a book's chapters; by the clock four times as long."""
@@ -338,3 +344,25 @@ def _run_typesetter(folder: Path, seconds: int) -> subprocess.CompletedProcess[b
 
 def _out_of_memory() -> NotPrinted:
     return NotPrinted(Trouble.MEMORY, f"more than {MEMORY // 1024**2} MB of memory")
+
+
+def svg_images(book: Book) -> dict[str, bytes]:
+    """Return each image inside an SVG file, by hash. Large ones are reduced to print resolution."""
+    widths = {one.sha256: one.width for one in sorted(book.pictures(), key=lambda one: one.width)}
+    return {sha256: _as_svg(book.images[sha256], width) for sha256, width in widths.items() if sha256}
+
+
+def _as_svg(data: bytes, points: float) -> bytes:
+    from PIL import Image
+
+    with Image.open(io.BytesIO(data), formats=("PNG", "JPEG")) as image:
+        kind, pixels = str(image.format).lower(), max(round(points * _PIXELS_PER_POINT), 1)
+        if image.width > pixels * _OVERSIZED:
+            smaller = image if kind == "jpeg" else image.convert("RGBA" if image.has_transparency_data else "RGB")
+            smaller.thumbnail((pixels, image.height), reducing_gap=1)
+            smaller.save(file := io.BytesIO(), kind, quality=88, compress_level=3)
+            data = file.getvalue()
+    return (
+        b'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 100 100"><image width="100" height="100" '
+        b'preserveAspectRatio="none" href="data:image/%b;base64,%b"/></svg>' % (kind.encode(), base64.b64encode(data))
+    )

@@ -1,4 +1,7 @@
-"""Announces a change of the calendar: one revision, and the recount of the open due dates that comes of it."""
+"""Announces a change of the calendar: one revision, and the recount of the open due dates that comes of it.
+
+What the room of recounts refuses, and why.
+"""
 
 from __future__ import annotations
 
@@ -8,9 +11,9 @@ from typing import TYPE_CHECKING, Final
 from workflows.calendar import Change, change_calendar
 from workflows.calendar.errors import HolidayRefused
 from workflows.clocks.escalation import look_again, wait_for_count
+from workflows.errors import DomainError
 from workflows.organization.geography import areas_of_code
 from workflows.recounts.clocks import closing_of, count_clocks
-from workflows.recounts.errors import NoteRequired
 from workflows.recounts.models import Recount
 
 if TYPE_CHECKING:
@@ -19,6 +22,12 @@ if TYPE_CHECKING:
 FIRST_DAY: Final = dt.date(1957, 1, 1)
 LAST_DAY: Final = dt.date(2156, 12, 31)
 LONGEST_NAME: Final = 200
+
+
+class NoteRequired(DomainError):
+    """Expected a reason for a change of the calendar, but there is none."""
+
+    code = "note_required"
 
 
 def announce(uow: UnitOfWork, change: Change, *, note: str) -> Recount:

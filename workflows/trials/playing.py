@@ -1,4 +1,7 @@
-"""A draft played by one person in all roles: the engine itself, on a store and a clock that end with the trial."""
+"""A draft played by one person in all roles: the engine itself, on a store and a clock that end with the trial.
+
+What the engine tells of a trial while it goes on: tasks with the rules of their due dates, and messages.
+"""
 
 from __future__ import annotations
 
@@ -10,6 +13,8 @@ from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass
 from enum import StrEnum
 from typing import Final
+
+from sqlalchemy.orm import Session
 
 import engine
 from engine import (
@@ -30,7 +35,6 @@ from engine import (
 from workflows.calendar import day_of, moment_of
 from workflows.definitions import messages
 from workflows.install import config
-from workflows.trials.heard import Heard
 from workflows.trials.lending import Lent
 from workflows.trials.script import Answer, Choice, Date, LastDay, Message, Move, Script
 from workflows.trials.stand_ins import StandIns
@@ -45,6 +49,29 @@ MOST_SHOWN: Final = 100
 _CONFIG: Final = dataclasses.replace(
     config(), steps_without_wait=2_000, max_items=200, max_call_depth=10, job_retries=1
 )
+
+
+class Heard:
+    """A listener of the engine that remembers; what is told twice counts once."""
+
+    def __init__(self) -> None:
+        self.tasks: dict[str, engine.events.TaskCreated] = {}
+        self.ended: dict[str, dt.datetime] = {}
+        """When tasks were done or no longer needed, by their ids."""
+        self.messages: dict[int, engine.events.MessagePublished] = {}
+        self.run = ""
+        """The id of the first run that no other began; empty before there is one."""
+
+    def __call__(self, session: Session, event: object, now: dt.datetime) -> None:  # noqa: ARG002
+        """Remember one event."""
+        if isinstance(event, engine.events.TaskCreated):
+            self.tasks[event.task_id] = event
+        elif isinstance(event, engine.events.TaskCompleted | engine.events.TaskCancelled):
+            self.ended[event.task_id] = event.at
+        elif isinstance(event, engine.events.MessagePublished):
+            self.messages[event.message_id] = event
+        elif isinstance(event, engine.events.InstanceStarted) and event.parent_id is None:
+            self.run = self.run or event.instance_id
 
 
 class Hindrance(StrEnum):

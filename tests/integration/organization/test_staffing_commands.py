@@ -13,7 +13,7 @@ from web.accounts.address_changes import StoredAccounts
 from web.accounts.commands import IssueSignInSlip, ResetSecondFactor, SetAccountClosed, UnlinkIdentity
 from web.accounts.models import Account, AccountAct, Identity, OneTimeLink, SecondFactor
 from web.core.config.settings import Settings
-from web.first_steps.colleague import AddFirstColleague
+from web.first_steps.views import AddFirstColleague
 from web.privacy.anonymisation import anonymise
 from web.privacy.person import find_subject, named_subject
 from web.staffing.import_command import ImportStaffList, Preview, Selection

@@ -17,7 +17,7 @@ from workflows.notifications.kinds import MessageKind
 from workflows.organization.errors import UnknownUnit
 from workflows.plans.schedule.due_dates import CycleDueDates
 from workflows.recounts import preview, recounting
-from workflows.recounts.errors import NoteRequired
+from workflows.recounts.announcing import NoteRequired
 
 DAY_LATER = DUE + dt.timedelta(days=1)
 

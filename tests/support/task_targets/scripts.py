@@ -16,7 +16,7 @@ from tests.support.budget import funded_year
 from tests.support.committees import called_meeting
 from tests.support.progress import report, request_now
 from tests.support.signals import stored_signal
-from web.processes.drafts.new_diagram import new_diagram
+from web.processes.drafts.views import new_diagram
 from web.processes.editor.pieces import READY
 from workflows.action_plans.ministries.models import AgencyPlan
 from workflows.action_plans.ministries.objections import AddAgencyPlan, RaiseObjection

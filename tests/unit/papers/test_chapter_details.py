@@ -23,8 +23,7 @@ from workflows.content.diff.substance import has_changed_tables
 from workflows.content.imports.returned_book import revised
 from workflows.content.live.building import number_row, number_table
 from workflows.lists.documents.reading import read_text
-from workflows.papers.chapters.blocks import passages_of
-from workflows.papers.chapters.digits import svg_in_digits
+from workflows.papers.chapters.blocks import passages_of, svg_in_digits
 from workflows.papers.forms import laid_out
 from workflows.papers.pdf import as_pdf_book
 from workflows.papers.style import Digits, Style, shipped_source

@@ -9,7 +9,7 @@ from tests.support.bpmn import process as drawn
 from tests.support.bpmn_xml import bpmn_file, flow, line
 from tests.support.web import DECIDE_FILE
 from web.processes.text import step_order
-from web.processes.text.first_answers import first_answer
+from web.processes.text.condition_form import first_answer
 from web.processes.text.known_values import KnownValue, KnownValues
 from web.processes.text.step_order import StepOrder, steps_before
 from workflows.core.process_ids import ORDER

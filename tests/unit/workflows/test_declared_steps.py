@@ -8,7 +8,7 @@ from engine import DiagramSteps, EventKind, validate
 from tests.support.diagram_edits import DiagramEdit
 from workflows.core.process_ids import SHIPPED
 from workflows.definitions import bundle
-from workflows.deploy_rules.conditions import holds
+from workflows.deploy_rules.case_paths import holds
 from workflows.deploy_rules.declared_steps import DeclaredSteps
 from workflows.install import CONTRACTS
 from workflows.process_contracts import ACTION, shipped_process

@@ -13,9 +13,8 @@ from openpyxl import Workbook
 from web.text.areas import find_area
 from workflows.calendar import DayOff, Kind
 from workflows.calendar.exports import as_csv, as_icalendar
-from workflows.calendar.imports import ReadLine, Trouble, decode, read_lines
+from workflows.calendar.imports import ReadLine, Trouble, decode, read_lines, text_of_workbook
 from workflows.calendar.queries import HeldHoliday
-from workflows.calendar.workbooks import text_of_workbook
 from workflows.calendar.written_dates import read_date, read_days, writes_month_first
 from workflows.lists.errors import FileUnreadable
 

@@ -8,8 +8,7 @@ from collections import Counter
 import pytest
 
 from workflows.calendar import Kind, SeedHoliday
-from workflows.calendar.resolutions import MOVED, RESOLVED
-from workflows.calendar.seed import FIRST_YEAR, LAST_YEAR, shipped_holidays
+from workflows.calendar.seed import FIRST_YEAR, LAST_YEAR, MOVED, RESOLVED, shipped_holidays
 from workflows.organization.geography import regions
 
 HOLIDAYS = shipped_holidays()

@@ -8,7 +8,7 @@ from tests.support.change_forms import differences, send_all
 from tests.web.test_plan_pages import words
 from tests.web.test_staff_list_pages import GOOD, HEAD, fields, send, workbook
 from web.core.changes import ACTS
-from web.operations import change_review
+from web.operations import approvals
 from workflows.approvals import changes
 from workflows.approvals.change_queries import get_change
 
@@ -74,7 +74,7 @@ def test_a_large_request_is_checked_on_approval_but_not_on_a_page_view(two, firs
     asked = request_import(first, *GOOD)
     rows = differences(second.get(asked).text)
     second.post(request_import(first, GOOD[0]) + "/approved")
-    monkeypatch.setattr(change_review, "MAX_RECHECKED_ROWS", 2)
+    monkeypatch.setattr(approvals, "MAX_RECHECKED_ROWS", 2)
     monkeypatch.setattr(changes, "review", Mock(wraps=changes.review))
 
     assert differences(second.get(asked).text) == rows

@@ -8,8 +8,7 @@ from openpyxl import Workbook, load_workbook
 
 from tests.support.surveys import HEADINGS, PROBLEMS, csv_file, form_rows, results_of, submit
 from workflows.imports.models import StoredImport
-from workflows.surveys.imports.mapping import convert, suggest_uses
-from workflows.surveys.imports.options import infer_question
+from workflows.surveys.imports.mapping import convert, infer_question, suggest_uses
 from workflows.surveys.imports.reading import read_replies
 from workflows.surveys.models import Reply, Survey, WrittenAnswer
 

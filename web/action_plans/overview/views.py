@@ -1,23 +1,36 @@
-"""The pages that open an action plan and change its envelope."""
+"""The pages that open an action plan and change its envelope.
+
+The fields for opening an action plan and for its envelope.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 
 from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
 from flask_login import current_user
 from werkzeug.wrappers import Response
 
-from web.action_plans.overview.forms import envelope_form, envelope_key, opening_form, satang_in
 from web.action_plans.overview.page import action_plan, action_plan_request, action_plan_tabs
 from web.core.composition import Reading, reading, transact
-from web.core.forms.page_forms import add_error
+from web.core.forms.page_forms import (
+    A_DUE_DATE,
+    ON_A_PAPER,
+    add_error,
+    date_field,
+    folded,
+    page_form,
+    schema,
+    text_field,
+)
 from web.core.route_guards import signed_in
 from web.core.scope import own_unit
+from web.cycles.forms import calendar_field, year_field
 from web.cycles.unit_picker import UNITS_ID, none_chosen, read_country
 from web.plans.workspace import place_of
-from web.task_forms import BoundForm
+from web.projects.choices import read_amount
+from web.task_forms import BoundForm, TaskForm
 from web.text.areas import area_name
 from web.text.formatting import fiscal_year
 from workflows.action_plans.process.opening import action_cycle, open_action_plans, set_envelope
@@ -34,6 +47,8 @@ from workflows.plans.schedule.cycle_permissions import may_open_cycle
 from workflows.plans.schedule.cycles import find_cycle
 from workflows.plans.schedule.local_calendar import proposed_calendar
 from workflows.plans.states import CycleKind, is_action_key
+
+_LONGEST_AMOUNT = 60
 
 blueprint = Blueprint("action_plans", __name__, url_prefix="/action-plans")
 blueprint.add_app_template_global(action_plan_tabs)
@@ -132,3 +147,49 @@ def save_envelope(document_id: int) -> tuple[str, int] | Response:
 
 def _editable(read: Reading, document_id: int) -> Document:
     return writable(read, action_plan(read, document_id).plan_key, actor=current_user.actor)
+
+
+def envelope_key(unit: str) -> str:
+    """Return the key of the field for a unit's envelope."""
+    return f"envelope_{unit.replace('-', '')}"
+
+
+def opening_form(read: Reading, units: Mapping[str, str]) -> TaskForm:
+    """Return the form that opens a fiscal year for some units, which are given with their names."""
+    if len(units) == 1:
+        hint = _("Last year's amount is enough for now. You can change it later.")
+        near, further = [_amount(envelope_key(code), _("Budget envelope (baht)"), hint) for code in units], []
+    else:
+        amounts = [_amount(envelope_key(code), name) for code, name in units.items()]
+        near, further = (
+            [],
+            [folded({"type": "group", "label": _("Envelope of each unit (baht)"), "components": amounts})],
+        )
+    fields = (
+        year_field("fiscal_year", _("Fiscal year (B.E.)")),
+        *near,
+        calendar_field(_("Due dates"), A_DUE_DATE),
+        folded(text_field("number", _("Number of the circular"), longest=80, required=False)),
+        folded(date_field("date", _("Date of the circular"), required=False, within=ON_A_PAPER)),
+        *further,
+    )
+    return page_form(read, schema("action-opening", *fields))
+
+
+def envelope_form(read: Reading) -> TaskForm:
+    """Return the form that changes the envelope."""
+    final = {"type": "checkbox", "key": "final", "label": _("This is the officially announced amount")}
+    return page_form(read, schema("action-envelope", _amount("envelope", _("Budget envelope (baht)")), final))
+
+
+def satang_in(form: BoundForm, key: str) -> int | None:
+    """Return the amount in a field. An unreadable amount becomes an error of that field."""
+    typed = str(form.values.get(key) or "").strip()
+    satang = read_amount(typed) if typed else None
+    if typed and not satang:
+        add_error(form, key, _("Enter an amount in baht above zero, such as 250,000,000."))
+    return satang
+
+
+def _amount(key: str, label: str, hint: str = "") -> dict[str, object]:
+    return text_field(key, label, hint=hint, longest=_LONGEST_AMOUNT, required=False)

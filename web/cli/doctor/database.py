@@ -1,8 +1,12 @@
-"""What the doctor asks the database: does it answer, is it of this version, what waits, whose clock is right."""
+"""What the doctor asks the database: does it answer, is it of this version, what waits, whose clock is right.
+
+Checks that the file store has the images of chapters.
+"""
 
 from __future__ import annotations
 
 import datetime as dt
+import os
 import time
 from collections.abc import Iterator
 from typing import Final
@@ -30,9 +34,9 @@ from web.audit.anchors.latest import is_anything_new, latest_anchor_at, undelive
 from web.cli.doctor.allotments import allotment_letters
 from web.cli.doctor.database_access import shut_out
 from web.cli.doctor.findings import Finding, Status, failing, good, warning
-from web.cli.doctor.images import chapter_images
 from web.cli.doctor.providers import emergency_account, single_sign_on
 from web.cli.doctor.report_mail import addresses_of_administrators
+from web.core.composition import file_store
 from web.core.config.databases import is_read_only, revision_at
 from web.core.config.settings import Settings
 from web.operations.models import WorkerSign
@@ -40,6 +44,7 @@ from web.operations.words import NOBODY_IS_TOLD, how_to_start_a_worker
 from web.operations.worker import LATE_AFTER
 from web.text.notifications import trouble_in_words
 from workflows.arrivals.unsignable import unsignable
+from workflows.content.models import ContentImage
 from workflows.notifications.delivery_log import count_dead, refusals, waiting_since
 from workflows.organization.capacities import filled
 from workflows.organization.last_administrator import administrators
@@ -293,3 +298,14 @@ def _anchors(session: Session, now: dt.datetime, settings: Settings) -> Finding:
         told = _l("Anchors of the audit trail that were not sent yet: %(count)s.", count=waiting)
         return warning("anchors", told, **facts)
     return good("anchors", _l("The anchors of the audit trail are up to date."), **facts)
+
+
+def chapter_images(session: Session, settings: Settings) -> Iterator[Finding]:
+    """Count the images that cannot be read. An installation without images has no finding."""
+    store = file_store(settings)
+    hashes = session.scalars(select(ContentImage.sha256).where(ContentImage.uploaded_at.is_(None)).distinct()).all()
+    if missing := sum(not os.access(store.path_of(one), os.R_OK) for one in hashes):
+        words = _l("Missing images of chapters: %(count)s. Restore the files from a backup.", count=missing)
+        yield failing("images", words, missing=missing)
+    elif hashes:
+        yield good("images", _l("All images of chapters are present."), missing=0)

@@ -1,26 +1,39 @@
-"""The routes that change a measure or its values."""
+"""The routes that change a measure or its values.
+
+Prepares the periods for which sources disagree, and reads the owner's choices.
+"""
 
 from __future__ import annotations
 
+import re
 from dataclasses import asdict
+from decimal import Decimal
 from typing import Final
 
 from flask import Blueprint, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
+from sqlalchemy import select
+from sqlalchemy.orm import Session
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, current_access, reading, unit_of_work
-from web.core.pagination import int_cursor
+from web.core.composition import Reading, current_access, directory, reading, unit_of_work
+from web.core.pagination import int_cursor, offset_page
 from web.core.route_guards import requires_role, signed_in
 from web.data.catalogues import current_catalogue, visible_measure
 from web.data.editing.access import MANAGERS
 from web.data.editing.measure_form import change_log, described, measure_form
-from web.data.editing.sources_page import sources_page, submitted_choices
 from web.data.editing.value_form import ValueForm, require_confirmation
 from web.task_forms import BoundForm
 from web.text.typed_text import whole
 from workflows.calendar import day_of
-from workflows.data.decisions import choose, disagreements, open_disagreements, withdraw_series
+from workflows.data.decisions import (
+    Choice,
+    choices_for_source,
+    choose,
+    disagreements,
+    open_disagreements,
+    withdraw_series,
+)
 from workflows.data.measures import (
     Description,
     add_measure,
@@ -29,9 +42,13 @@ from workflows.data.measures import (
     edit_measure,
     lock_measure,
 )
-from workflows.data.models import Measure
+from workflows.data.models import Batch, Measure, Series
 from workflows.data.permissions import DataAccess
 from workflows.data.recording import preview, record
+
+PAGE_SIZE: Final = 50
+_FIELD: Final = re.compile(r"choice:(\d{1,18}):([\dQ-]{4,10})", re.ASCII)
+_VALUE: Final = re.compile(r"(\d{1,9}):(\d{1,9})", re.ASCII)
 
 blueprint = Blueprint("data_editing", __name__, url_prefix="/data/measures")
 _MAX_NOTE: Final = 1000
@@ -196,3 +213,37 @@ def _value_page(measure: Measure, form: BoundForm, shown: str) -> str:
 def _done(message: str, url: str) -> Response:
     flash(message, "done")
     return redirect(url, 303)
+
+
+def sources_page(read: Reading, measure: Measure) -> dict[str, object]:
+    """Return one page of disagreements, the open ones first, with their series and sources."""
+    found = sorted(disagreements(read.session, measure.id), key=lambda one: not one.is_open)
+    pagination = offset_page("page", len(found), size=PAGE_SIZE)
+    shown = pagination.slice(found)
+    versions = [version for one in shown for version in one.candidates]
+    batch_ids = {one.batch_id for one in versions} | {one.decision_id for one in versions if one.decision_id}
+    batches = {one.id: one for one in read.session.scalars(select(Batch).where(Batch.id.in_(batch_ids)))}
+    series = read.session.scalars(select(Series).where(Series.id.in_({one.series_id for one in shown})))
+    return {
+        "disagreements": shown,
+        "series": {one.id: one for one in series},
+        "batches": batches,
+        "numbers": {one: None if one.number is None else Decimal(one.number) for one in versions},
+        "names": directory().names_of(read.session, {one.recorded_by for one in batches.values()}),
+        "open_count": sum(one.is_open for one in found),
+        "sources": sorted({one.source for one in batches.values() if one.source}),
+        "last_batch_id": max((version.batch_id for one in found for version in one.candidates), default=0),
+        "pagination": pagination,
+    }
+
+
+def submitted_choices(session: Session, measure_id: int) -> list[Choice]:
+    """Return the choices in the submitted form. One for a single period overrides the source for all."""
+    source, seen = request.form.get("source"), request.form.get("last_batch", 0, type=int)
+    choices = choices_for_source(session, measure_id, source, seen) if source else []
+    choices += [
+        Choice(int(cell[1]), cell[2], int(versions[1]), int(versions[2]))
+        for name, value in request.form.items()
+        if (cell := _FIELD.fullmatch(name)) and (versions := _VALUE.fullmatch(value))
+    ]
+    return list({(one.series_id, one.period): one for one in choices}.values())

@@ -1,4 +1,7 @@
-"""The Monitoring entry: one unit's summary, or several units side by side."""
+"""The Monitoring entry: one unit's summary, or several units side by side.
+
+Words partners' support as one line of the summary, apart from the state's money.
+"""
 
 from __future__ import annotations
 
@@ -7,6 +10,7 @@ from typing import Final
 
 from flask import Blueprint, abort, redirect, render_template, request, url_for
 from flask_babel import force_locale
+from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import func, select
 from werkzeug.wrappers import Response
@@ -19,16 +23,19 @@ from web.core.pagination import int_cursor, offset_page
 from web.core.route_guards import requires_role, signed_in
 from web.monitoring.overview import comparison, sections, words
 from web.monitoring.overview.money import money_section, rows_url
-from web.monitoring.overview.partners import partner_lines
+from web.monitoring.overview.sections import Line
 from web.monitoring.overview.sheet import SHEET_ROWS, sheet_of
 from web.papers.reports import download_report
 from workflows import calendar
 from workflows.budget.models import BudgetYear
 from workflows.budget.permissions import BudgetAccess
+from workflows.calendar import day_of
 from workflows.core import fiscal_years
+from workflows.core.money import format_baht
 from workflows.monitoring.national.targets import targets_of
 from workflows.monitoring.overview import Overview, overviews_of, readable_units, years_with_data
 from workflows.organization.geography import NATION, clusters
+from workflows.partnerships import queries
 
 blueprint = Blueprint("monitoring", __name__)
 blueprint.record_once(lambda state: state.app.jinja_env.globals.update(summary_words=words))
@@ -175,3 +182,21 @@ def _compared(read: Reading, units: Sequence[str], year: int) -> list[Overview]:
         read.session, current_access(BudgetAccess), units, year, calendar.day_of(read.now), scope=_scope()
     )
     return comparison.sorted_units(rows, _order())
+
+
+def partner_lines(read: Reading, overview: Overview) -> list[Line]:
+    """Return the totals of the year's commitments, and the number of late ones of any year."""
+    unit, lines = overview.unit, []
+    url = url_for("partnerships.commitments", unit=unit, year=overview.fiscal_year)
+    for one in queries.totals_of(read.session, queries.signed(unit) & queries.in_year(unit, overview.fiscal_year)):
+        cash = _(
+            "%(delivered)s of %(promised)s baht delivered",
+            delivered=format_baht(one.delivered),
+            promised=format_baht(one.promised),
+        )
+        kind = _("Help in kind delivered: %(count)s of %(total)s", count=one.kept, total=one.commitments)
+        lines.append(Line(kind if one.in_kind else cash, url))
+    if late := queries.late_count(read.session, unit, day_of(read.now)):
+        url = url_for("partnerships.commitments", unit=unit, late=1)
+        lines.append(Line(_("Overdue commitments: %(count)s", count=late), url, tone="late"))
+    return [Line(_("Partners, outside the budget")), *lines] if lines else []

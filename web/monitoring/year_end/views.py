@@ -1,4 +1,7 @@
-"""The Year end tab, its smaller forms, and the leftover money on a project's page."""
+"""The Year end tab, its smaller forms, and the leftover money on a project's page.
+
+The year-end list as a form that keeps what was typed.
+"""
 
 from __future__ import annotations
 
@@ -14,27 +17,85 @@ from engine import Task, UnitOfWork
 from web.approvals.forms import CommandForm, bind
 from web.budget.layout import YearFrame, add_project_section, add_tab, writable_frame, year_frame
 from web.core.composition import Reading, current_access, reading, transact
+from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.forms.page_forms import date_field, page_form, reason_field, schema
 from web.core.http.request_limits import takes_long_form
 from web.core.panels import Panels
 from web.core.route_guards import signed_in
 from web.core.task_slots import Contribution
-from web.monitoring.year_end.list_form import ListForm
 from web.project_changes.form import Component, money_field, satang_of
+from web.task_forms import FormError
 from workflows.budget.follow_up import RECORD_YEAR_END, YEAR, carry_over_limits
 from workflows.budget.models import BudgetYear, YearActivity, YearProject
 from workflows.budget.permissions import BudgetAccess, readable_project
 from workflows.budget.positions import Position, YearPosition, position_of
+from workflows.budget.writing import checked_text
 from workflows.calendar import day_of
 from workflows.core.fiscal_years import fiscal_year
-from workflows.core.money import format_baht
+from workflows.core.money import MAX_SATANG, format_baht
 from workflows.errors import DomainError
+from workflows.lists.values.amounts import says_nothing, typed_money
 from workflows.monitoring.year_end import commands
-from workflows.monitoring.year_end.settlement import Settlement
+from workflows.monitoring.year_end.settlement import Decision, Row, Settlement
 from workflows.plans.values import as_day, text
 from workflows.project_changes.compensation import compensations
 
 blueprint = Blueprint("year_end", __name__, url_prefix="/budget/<int:year_id>")
+
+
+class ListForm:
+    """Inputs are named `carry-7`, `returned-7` and `reason-7`, with 0 for the money outside activities."""
+
+    def __init__(self, settlement: Settlement) -> None:
+        self.settlement = settlement
+        self.values: dict[str, str] = {}
+        self.problems: dict[str, str] = {}
+        self.decisions: dict[int | None, Decision] = {}
+        is_current = request.form.get("seen") == settlement.digest
+        for row in settlement.rows:
+            key, usual = row.key or 0, row.suggestion
+            shown = {
+                f"carry-{key}": format_baht(usual.carry),
+                f"returned-{key}": format_baht(usual.returned),
+                f"reason-{key}": "",
+            }
+            self.values |= shown
+            if is_current or request.form.get(f"reason-{key}"):  # an outdated list keeps only its exceptions
+                self.values |= {name: request.form.get(name, value) for name, value in shown.items()}
+                self._read(row)
+        if request.method == "POST" and not is_current:
+            self.problems["year-end"] = _("The figures have changed. Check the updated list and record it again.")
+
+    @property
+    def errors(self) -> list[FormError]:
+        """All problems, for the summary."""
+        return [FormError(name, message) for name, message in self.problems.items()]
+
+    def show(self, error: DomainError, name: str = "year-end") -> None:
+        """Put an error at its row, if it names one."""
+        if "activity_id" in error.facts:
+            name = f"reason-{error.facts['activity_id'] or 0}"
+        self.problems[name] = str(ERROR_MESSAGES[error.code])
+
+    def _read(self, row: Row) -> None:
+        key = row.key or 0
+        carry, returned = self._amount(f"carry-{key}"), self._amount(f"returned-{key}")
+        if carry is None or returned is None:
+            return
+        try:
+            decision = Decision(carry, returned, checked_text(self.values[f"reason-{key}"], "reason"))
+            self.settlement.moves(row, decision)
+            self.decisions[row.key] = decision
+        except DomainError as error:
+            self.show(error, f"reason-{key}")
+
+    def _amount(self, name: str) -> int | None:
+        typed = self.values[name].strip()
+        amount = 0 if says_nothing(typed) else typed_money(typed)
+        if amount is None or not 0 <= amount <= MAX_SATANG:
+            self.problems[name] = _("Enter an amount in baht, such as 1,250,000.50.")
+            return None
+        return amount
 
 
 @blueprint.get("/year-end")

@@ -1,15 +1,23 @@
-"""Drafts of processes: begun from a version or from nothing, proposed, and approved by a second person."""
+"""Drafts of processes: begun from a version or from nothing, proposed, and approved by a second person.
+
+The diagram with which a new process begins: one start, and nothing yet.
+
+A new draft beside the others of its process: it gets a name of its own, and who begins it is told of them.
+"""
 
 from __future__ import annotations
 
+import secrets
 from collections.abc import Callable
 from dataclasses import dataclass
+from itertools import count
 from typing import Final
 
 from flask import flash, redirect, request, url_for
 from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
+from markupsafe import escape
 from werkzeug.wrappers import Response
 
 from engine import (
@@ -18,21 +26,21 @@ from engine import (
     DraftChanged,
     DraftNotEditable,
     DraftOvertaken,
+    DraftState,
     InvalidArgument,
     LimitExceeded,
     NotAuthorized,
+    ProcessDefinition,
     UnitOfWork,
 )
 from web.core.approvals import approve_draft
-from web.core.composition import composition, reading, transact
+from web.core.composition import Reading, composition, directory, reading, transact
 from web.core.http.request_limits import takes_files
 from web.core.route_guards import requires_role
 from web.processes.blueprint import blueprint
 from web.processes.drafts.approvers import adopt
 from web.processes.drafts.comments import CommentsOpen, require_answers
 from web.processes.drafts.forms import proposal_form, said_in
-from web.processes.drafts.new_diagram import new_diagram
-from web.processes.drafts.others import others_open, own_title
 from web.processes.drafts.overtaken import catch_up
 from web.processes.drafts.page import draft_page, list_page
 from web.processes.drafts.uploads import drawn_in, read_upload
@@ -40,15 +48,69 @@ from web.processes.drafts.whole_versions import APPROVED, PROPOSED
 from web.processes.drafts.words import refusal_words
 from web.processes.text.findings import told_all
 from web.processes.trials.scenarios import ScenariosChanged, require_scenarios
+from web.text.names import translated
 from web.text.typed_text import whole
 from workflows.deploy_rules.required_steps import NEED_GROUNDS
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.trials.scenarios import take_over_scenarios
 
+_OPEN: Final = (DraftState.EDITING, DraftState.PROPOSED, DraftState.APPROVED)
+_MOST_TOLD: Final = 3
+
+_DIAGRAM: Final = """<?xml version="1.0" encoding="UTF-8"?>
+<bpmn:definitions xmlns:bpmn="http://www.omg.org/spec/BPMN/20100524/MODEL" \
+xmlns:bpmndi="http://www.omg.org/spec/BPMN/20100524/DI" xmlns:dc="http://www.omg.org/spec/DD/20100524/DC" \
+xmlns:saanphaen="https://saanphaen.org/schema/1.0" xmlns:zeebe="http://camunda.org/schema/zeebe/1.0" \
+xmlns:modeler="http://camunda.org/schema/modeler/1.0" id="definitions-{key}" \
+targetNamespace="https://saanphaen.org/process" modeler:executionPlatform="Camunda Cloud" \
+modeler:executionPlatformVersion="8.6.0">
+  <bpmn:process id="{key}" name="{name}" isExecutable="true">
+    <bpmn:startEvent id="start" />
+  </bpmn:process>
+  <bpmndi:BPMNDiagram id="diagram">
+    <bpmndi:BPMNPlane id="plane" bpmnElement="{key}">
+      <bpmndi:BPMNShape id="start_shape" bpmnElement="start">
+        <dc:Bounds x="180" y="160" width="36" height="36" />
+      </bpmndi:BPMNShape>
+    </bpmndi:BPMNPlane>
+  </bpmndi:BPMNDiagram>
+</bpmn:definitions>
+"""
+
 _NO_DIAGRAM: Final = _l("There is no diagram in this file that can be opened. Choose a .bpmn file.")
 
 
 LONGEST_TITLE = 200  # as the engine keeps it
+
+
+def own_title(read: Reading, version: ProcessDefinition) -> str:
+    """Return a name for a draft of a version that none of the latest drafts of its process has."""
+    taken = {draft.title for draft in read.drafts.find(process_id=version.key)}
+    said = {"name": (translated(version.name) or version.key)[:150], "number": version.version}
+    first = str(_("%(name)s (draft from version %(number)s)", **said))
+    further = (str(_("%(name)s (draft from version %(number)s, set %(nth)s)", nth=nth, **said)) for nth in count(2))
+    return next(title for title in further if title not in taken) if first in taken else first
+
+
+def others_open(read: Reading, draft: Draft) -> list[str]:
+    """Say which other drafts of the same process are open, and who has begun them; the newest first."""
+    found = read.drafts.find(states=_OPEN, process_id=draft.process_id, limit=_MOST_TOLD, after=draft.id)
+    others = found if draft.process_id else []
+    names = directory().names_of(read.session, {one.created_by for one in others})
+    return [
+        _(
+            "%(name)s has a draft of this process open, too: “%(title)s”. Whichever comes later has to be merged.",
+            name=names.get(one.created_by, one.created_by),
+            title=one.title,
+        )
+        for one in others
+    ]
+
+
+def new_diagram(name: str) -> dict[str, bytes]:
+    """Return the files of a new process with this name; its key says nothing and is not taken."""
+    key = f"process-{secrets.token_hex(4)}"
+    return {f"{key}.bpmn": _DIAGRAM.format(key=key, name=escape(name)).encode()}
 
 
 @blueprint.get("/processes/drafts")

@@ -1,36 +1,56 @@
-"""What would come of a repair, or has, in words."""
+"""What would come of a repair, or has, in words.
+
+What administrators must know of the tasks that a repair ends: who has them, and what their body said last.
+
+What a run has already taken from a value, and keeps when the value is corrected: who, until when, which way.
+"""
 
 from __future__ import annotations
 
 import datetime as dt
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
 from flask_babel import gettext as _
 
 from engine import (
+    Expression,
     Instance,
     InstanceState,
     ObstacleCode,
+    Process,
     RepairAct,
     RepairPlan,
     RepairStep,
     RepairVerdict,
+    Task,
+    TaskFilter,
     Waiting,
+    expressions_in,
 )
-from web.core.composition import Reading, composition, directory
+from web.core.composition import Reading, composition, directory, evaluate
 from web.core.display.instance_labels import element_names
 from web.processes.migrations.words import told_times
-from web.processes.repairs.at_stake import taken_by, undecided
 from web.processes.repairs.signatures import Signer, awaited_signers, goes_unsigned
-from web.processes.repairs.unaffected import left_as_it_is
 from web.processes.repairs.values import RunValues
 from web.processes.text.repairs import obstacle_words, place_words, waiting_words
 from web.processes.text.run_data import told_data, words_in
-from workflows.plans.editions.documents import find_document
+from web.processes.text.step_order import steps_before
+from web.text import labels
+from web.text.formatting import short_date
+from web.text.names import translated
+from workflows.organization.bodies import Outcome
+from workflows.organization.roles import split_group
+from workflows.paper_records.external_decisions import bodies_ahead
+from workflows.plans.editions.documents import find_document, get_document
+from workflows.plans.editions.task_edition import editions_before
 from workflows.plans.paper_source import RECORD_LETTER
+from workflows.plans.queries.registers import DecisionView, decisions_of, last_word
+
+MOST_TASKS = 200
+Values = Mapping[str, object]
 
 MOST_SHOWN: Final = 100
 
@@ -140,3 +160,136 @@ def _data(read: Reading, run: Instance, step: RepairStep, verdict: RepairVerdict
 
 def _groups(waiting: Waiting) -> Sequence[str]:
     return waiting.task.candidate_groups if waiting.task is not None else ()
+
+
+def taken_by(read: Reading, tasks: Sequence[Task]) -> list[str]:
+    """Return in words who has taken any of these tasks."""
+    taken = [(one.name, one.assignee) for one in tasks if one.assignee]
+    names = directory().names_then(read.session, {who for _name, who in taken})
+    return [
+        _("%(who)s has claimed “%(task)s” and may be working on it.", who=names.shown(who, read.now), task=name)
+        for name, who in dict.fromkeys(taken)
+    ]
+
+
+def undecided(read: Reading, task: Task) -> Iterator[str]:
+    """Yield which edition lies before a task, and its body's last word; of an agenda only the plans it was against."""
+    if (task.process_id, task.element_id) == RECORD_LETTER:
+        ahead = bodies_ahead(get_document(read.session, task.business_key or ""))
+        names = ", ".join(labels.label(labels.BODIES, body) for body in ahead)
+        yield _("The review of each of these bodies is recorded as skipped: %(bodies)s", bodies=names)
+        return
+    editions = editions_before(read.session, task)
+    bodies = {split_group(group)[0] for group in task.candidate_groups}
+    plans = composition().panels.subjects(read, sorted(editions))
+    for key, number in editions.items():
+        decisions = decisions_of(read.session, get_document(read.session, key))
+        last = last_word([one for one in decisions if one.edition and one.outcome != Outcome.SKIPPED], bodies)
+        if len(editions) == 1 or (last is not None and not last.consents):
+            whose = f"{plans[key].title}: " if key != task.business_key else ""
+            yield whose + _("Edition %(number)s continues without “%(task)s”.", number=number, task=task.name)
+            if last is not None:
+                yield _said(last)
+
+
+def _said(last: DecisionView) -> str:
+    said = _(
+        "The last decision of %(body)s on this plan was “%(outcome)s”, on edition %(number)s (%(date)s).",
+        body=labels.label(labels.BODIES, last.body),
+        outcome=labels.decision_words(last),
+        number=last.edition,
+        date=short_date(last.meeting_date or last.at),
+    )
+    return " ".join(filter(None, (labels.closed_up(said, last.body), last.comment and f"“{last.comment}”")))
+
+
+def left_as_it_is(read: Reading, run: Instance, corrected: Values) -> list[str]:
+    """Return in words what would have come otherwise with these values, and how that is put right."""
+    process = read.deployments.process(run.definition_id)
+    standing = list(dict.fromkeys(token.element_id for token in read.instances.tokens(run.id)))
+    said = [*_read_by_nothing(read, run, process, corrected), *_written_anew(process, standing, corrected)]
+    for listed in read.tasks.find(TaskFilter(instance_id=run.id), limit=MOST_TASKS):
+        settings = process.elements[listed.element_id].user_task
+        if settings is None:
+            continue
+        texts = (settings.candidate_groups, settings.candidate_users, settings.assignee, settings.due_date)
+        if any(_reads(text, corrected) for text in texts):
+            task = read.tasks.get(listed.id)
+            changed = [_changes(text, task.variables, corrected) for text in texts]
+            if any(changed[:-1]):
+                said += _of_doers(read, task, settings.candidate_groups, corrected)
+            if changed[-1]:
+                said.append(
+                    _("The due date of “%(step)s” was taken from this value, and stays.", step=translated(task.name))
+                )
+    names = element_names(process)
+    for step in dict.fromkeys(one for here in standing for one in steps_before(process, here)[1:]):
+        conditions = (process.flows[flow].condition for flow in process.elements[step].outgoing)
+        if any(_changes(text, run.variables, corrected) for text in conditions):
+            words = _(
+                "The path at “%(step)s” depends on this value. A path that was taken there stays; to change it, move "
+                "the plan to another step afterwards.",
+                step=names.get(step, step),
+            )
+            said.append(words)
+    return list(dict.fromkeys(said))
+
+
+def _read_by_nothing(read: Reading, run: Instance, process: Process, corrected: Values) -> Iterator[str]:
+    """Yield the new values that nothing in the version names; a process that is handed all may read them."""
+    if any(one.call and one.call.propagate_all_parent_variables for one in process.elements.values()):
+        return
+    files = read.deployments.bundle(run.definition_id).files.values()
+    texts = [text for _at, _place, text in expressions_in(process)]
+    texts += [file.content.decode(errors="replace") for file in files if file.kind != "diagram"]
+    for name in corrected:
+        if name not in run.variables and not any(name in text for text in texts):
+            yield _(
+                "No condition, step, form or table of this process reads “%(name)s”: this does not affect the plan's "
+                "path. Check the name; to continue without a step, skip that step.",
+                name=name,
+            )
+
+
+def _written_anew(process: Process, standing: Sequence[str], corrected: Values) -> Iterator[str]:
+    names = element_names(process)
+    for step in standing:
+        for output in process.elements[step].outputs:
+            if output.target in corrected and not _reads(output.source, corrected):
+                yield _(
+                    "Completing “%(step)s” will overwrite this correction.",
+                    step=names.get(step, step),
+                )
+
+
+def _of_doers(read: Reading, task: Task, groups: Expression | None, corrected: Values) -> Iterator[str]:
+    found = evaluate(groups.text, {**task.variables, **corrected}) if groups is not None and groups.is_feel else None
+    new = [one for one in (found if isinstance(found, list) else [found]) if isinstance(one, str)]
+    if set(new) == set(task.candidate_groups) and not _changes(groups, task.variables, corrected):
+        new = []
+    titles = directory().group_titles(read.session, {*new, *task.candidate_groups})
+    if new and not (task.candidate_groups or task.candidate_users or task.assignee):
+        whom = ", ".join(titles[one] for one in new)
+        yield _(
+            "“%(step)s” has had no assignee so far: with this value it goes to %(new)s.",
+            step=translated(task.name),
+            new=whom,
+        )
+        return
+    yield _(
+        "The assignee of “%(step)s” was taken from this value: the task stays with %(old)s. To give it to %(new)s, "
+        "choose “Repeat a step” for this step afterwards.",
+        step=task.name,
+        old=", ".join(titles[one] for one in task.candidate_groups) or _("the current assignee"),
+        new=", ".join(titles[one] for one in new) or _("the new assignee"),
+    )
+
+
+def _reads(text: Expression | None, values: Values) -> bool:
+    return text is not None and text.is_feel and any(name in text.text for name in values)
+
+
+def _changes(text: Expression | None, known: Values, corrected: Values) -> bool:
+    if text is None or not _reads(text, corrected):
+        return False
+    return evaluate(text.text, known) != evaluate(text.text, {**known, **corrected})

@@ -1,4 +1,7 @@
-"""A draft tried out: one person plays every role, moves the date, and sees what would happen; nothing is touched."""
+"""A draft tried out: one person plays every role, moves the date, and sees what would happen; nothing is touched.
+
+A trial that goes on by itself: everybody answers at noon of the last day, with examples and the first choice.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +19,6 @@ from engine import Awaited, DeploymentRejected
 from web.core.composition import Reading, reading, transact
 from web.core.route_guards import requires_role
 from web.processes.blueprint import blueprint
-from web.processes.trials.autoplay import go_on
 from web.processes.trials.forms import answered, begin_form, beginning_of, data_of, day_form, message_form, task_form
 from web.processes.trials.page import key_of, read_key, trial_page, why_not
 from web.task_forms import BoundForm
@@ -26,13 +28,50 @@ from workflows.calendar import OFFICE_OPENS, moment_of
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.trials.keeping import Kept, begin_trial, change_trial, find_trial
 from workflows.trials.lending import lend
-from workflows.trials.playing import Hindrance, MoveRefused, Trial, played
-from workflows.trials.script import Choice, Date, Message, Script
+from workflows.trials.playing import MOST_MOVES, Hindrance, MoveRefused, Trial, noon_of, played
+from workflows.trials.script import Answer, Choice, Date, LastDay, Message, Move, Script
 from workflows.trials.stand_ins import MESSAGES
 
 Answered = str | Response | tuple[str, int]
 Act = Callable[[Reading, Trial, Kept], str | None]
 """Does something in a trial; answers a page that must be mended first, else None."""
+
+
+def go_on(trial: Trial) -> None:
+    """Play on until the run has ended, or waits for something that only a person can say.
+
+    Raises:
+        MoveRefused: It cannot go on as it stands.
+    """
+    for _move in range(MOST_MOVES):
+        move = None if trial.is_over else _next(trial)
+        if move is None:
+            return
+        trial.do(move)
+
+
+def _next(trial: Trial) -> Move | None:
+    """Return what happens next when everybody takes the time there is, None where nothing does."""
+    if waiting := trial.tasks:
+        answer, task = min(waiting, key=lambda each: each[1].due_at or trial.now)
+        if task.due_at is not None and noon_of(task.due_at) > trial.now:
+            return LastDay(element_id=answer.element_id, place=answer.place)
+        return _by_example(trial, answer)
+    if expected := trial.expected:
+        first = expected[0]
+        values = MESSAGES.get(first.name, {})
+        return Message(name=first.name, key=first.correlation_key, values=values, signal=first.kind == "signal")
+    following = trial.next_move
+    return following[1] if following else None
+
+
+def _by_example(trial: Trial, answer: Answer) -> Answer:
+    task = trial.task(answer)
+    bound = answered(task_form(trial, task), task.variables, None, bangkok_date(trial.now))
+    if bound.errors:
+        raise MoveRefused(Hindrance.OWN_ANSWER)
+    outcome = str(bound.outcome.value) if bound.outcome else None
+    return dataclasses.replace(answer, values=dict(bound.values), outcome=outcome)
 
 
 @blueprint.get("/processes/drafts/<int:draft_id>/try")

@@ -1,16 +1,115 @@
-"""Deployed processes, and one version of one."""
+"""Deployed processes, and one version of one.
+
+The list of all processes: the shipped ones by area, and then the office's own.
+"""
 
 from __future__ import annotations
 
-from flask import render_template
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Final
 
+from flask import render_template
+from flask_babel import LazyString
+from flask_babel import lazy_gettext as _l
+
+from engine import InstanceState, ProcessDefinition
 from web.core.approvals import waiting_proposals
-from web.core.composition import reading
-from web.core.pagination import int_cursor
+from web.core.composition import Reading, reading
+from web.core.pagination import CursorPage, cursor_page, int_cursor
 from web.core.route_guards import oversees
 from web.processes.blueprint import blueprint
-from web.processes.versions.overview import read_overview
-from web.processes.versions.page import show_version
+from web.processes.versions.page import VersionLine, show_version, version_lines
+from web.text.names import translated
+from workflows.core.process_ids import PROCESSES_BY_AREA, SHIPPED, Area
+
+OWN_PROCESSES_OF_PAGE: Final = 50
+_TITLES: Final[Mapping[Area, LazyString]] = {
+    Area.STATUTORY_PLAN: _l("Statutory plan"),
+    Area.PLAN: _l("Writing and registering plans"),
+    Area.BUDGET: _l("Action plan and budget"),
+    Area.MONITORING: _l("Monitoring"),
+    Area.PARTICIPATION: _l("Participation"),
+    Area.DATA: _l("Data"),
+}
+_OWN_TITLE: Final = _l("Your office's own processes")
+
+
+@dataclass(frozen=True, slots=True)
+class ProcessLine:
+    """A process with the version in force, and the earlier versions on which cases are still under way."""
+
+    newest: VersionLine
+    earlier: Sequence[VersionLine]
+
+    @property
+    def under_way(self) -> int:
+        """The number of running or paused cases on all versions."""
+        return sum(version.under_way for version in (self.newest, *self.earlier))
+
+    @property
+    def stuck(self) -> int:
+        """The number of cases with an incident on all versions."""
+        return sum(version.stuck for version in (self.newest, *self.earlier))
+
+
+@dataclass(frozen=True, slots=True)
+class ProcessGroup:
+    """The processes under one heading."""
+
+    code: str
+    title: LazyString
+    lines: Sequence[ProcessLine]
+
+
+@dataclass(frozen=True, slots=True)
+class Overview:
+    """One page of the list. Only the office's own processes continue on further pages."""
+
+    groups: Sequence[ProcessGroup]
+    running: int
+    pagination: CursorPage
+
+
+def read_overview(read: Reading, after: int | None) -> Overview:
+    """Return the first page, or the office's own processes that follow the version `after`."""
+    latest = read.deployments.find(latest_only=True, limit=len(SHIPPED) + OWN_PROCESSES_OF_PAGE + 1, after=after)
+    own = [version for version in latest if version.key not in SHIPPED]
+    own, pagination = cursor_page("after", own, OWN_PROCESSES_OF_PAGE, lambda version: version.id)
+    own.sort(key=lambda version: translated(version.name) or version.key)
+    counts = read.instances.count_by_version()
+    lines = _lines(read, [*(_shipped(read, latest) if after is None else ()), *own], counts)
+    groups = [
+        ProcessGroup(area, _TITLES[area], [lines[key] for key in keys if key in lines])
+        for area, keys in PROCESSES_BY_AREA.items()
+    ]
+    groups.append(ProcessGroup("own", _OWN_TITLE, [lines[version.key] for version in own]))
+    running = sum(count.get(InstanceState.ACTIVE, 0) for count in counts.values())
+    return Overview([group for group in groups if group.lines], running, pagination)
+
+
+def _shipped(read: Reading, latest: Iterable[ProcessDefinition]) -> list[ProcessDefinition]:
+    """Return the shipped processes in force. An office with many processes of its own has some beyond `latest`."""
+    versions = {version.key: [version] for version in latest}
+    return [
+        version for key in SHIPPED for version in versions.get(key) or read.deployments.find(process_id=key, limit=1)
+    ]
+
+
+def _lines(
+    read: Reading, newest: Sequence[ProcessDefinition], counts: Mapping[int, Mapping[str, int]]
+) -> dict[str, ProcessLine]:
+    in_use = {
+        definition_id
+        for definition_id, count in counts.items()
+        if count.get(InstanceState.ACTIVE) or count.get(InstanceState.SUSPENDED)
+    }
+    earlier_ids = sorted(in_use - {version.id for version in newest}, reverse=True)
+    earlier = version_lines(read, [read.deployments.get(definition_id) for definition_id in earlier_ids], counts)
+    return {
+        line.definition.key: ProcessLine(line, [old for old in earlier if old.definition.key == line.definition.key])
+        for line in version_lines(read, newest, counts)
+    }
 
 
 @blueprint.get("/processes")

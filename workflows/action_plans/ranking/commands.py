@@ -1,4 +1,7 @@
-"""Changes the ranked list. Each command locks the plan, and refuses a page whose `version` of the list is outdated."""
+"""Changes the ranked list. Each command locks the plan, and refuses a page whose `version` of the list is outdated.
+
+Why a change to the ranked list is refused.
+"""
 
 from __future__ import annotations
 
@@ -7,7 +10,6 @@ from dataclasses import replace
 from typing import TYPE_CHECKING, Final, NamedTuple
 
 from engine import Actor, TaskFilter
-from workflows.action_plans.ranking.errors import RankingAmountInvalid, RankingChanged, RankingSealed, RankInvalid
 from workflows.action_plans.ranking.ranked_list import Ranked, RankedList, ranked_list
 from workflows.content.annual.requests import is_requested, request_of
 from workflows.content.history import undo as history
@@ -18,6 +20,7 @@ from workflows.content.tree import Content, Item
 from workflows.content.values import AMOUNTS, Money
 from workflows.content.working_copy import writable
 from workflows.core.money import SATANG_PER_BAHT
+from workflows.errors import DomainError
 from workflows.plans.editions.documents import last_number
 from workflows.plans.errors import PlanNotFound
 
@@ -27,6 +30,30 @@ if TYPE_CHECKING:
 RANKING_STEPS: Final = frozenset({"rank", "correct", "committee_resolution"})
 _GAP: Final = 2**32  # between new order keys, so that a move usually writes one project
 _MAX_TASKS: Final = 200
+
+
+class RankingChanged(DomainError):
+    """Expected the list that the page showed, but it has changed; review it and try again."""
+
+    code = "ranking_changed"
+
+
+class RankingSealed(DomainError):
+    """Expected a list that is being ranked, but it is sealed; it can change if the plan is returned."""
+
+    code = "ranking_sealed"
+
+
+class RankInvalid(DomainError):
+    """Expected a rank within the list, but got another; the fact `count` is the last one."""
+
+    code = "rank_invalid"
+
+
+class RankingAmountInvalid(DomainError):
+    """Expected an amount of zero or more, but got something else; the fact `field` names the activity."""
+
+    code = "ranking_amount_invalid"
 
 
 class Moved(NamedTuple):

@@ -1,11 +1,14 @@
-"""What a document does to the chapters of a plan: which heading becomes which chapter, and what is left out."""
+"""What a document does to the chapters of a plan: which heading becomes which chapter, and what is left out.
+
+Finds the numbers that the tables and figures of a document get in its plan.
+"""
 
 from __future__ import annotations
 
 import hashlib
 import re
-from collections import Counter, defaultdict
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from collections import ChainMap, Counter, defaultdict, deque
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import cache, partial
 from itertools import count, takewhile
@@ -15,7 +18,6 @@ from engine import fold
 from workflows.content.chapters import chapters_for, numbered
 from workflows.content.codec import checked, clean
 from workflows.content.errors import ContentRefused
-from workflows.content.imports.caption_numbers import caption_numbers
 from workflows.content.imports.lines import State
 from workflows.content.imports.paragraphs import Rewritten, blocks_of, rewritten
 from workflows.content.imports.returned_book import blocks_of_book, printed, revised
@@ -23,12 +25,13 @@ from workflows.content.kinds import Section
 from workflows.content.ownership.office_shares import Share
 from workflows.content.tree import Content, Item, by_parent, walk
 from workflows.content.working_copy import uid_of
+from workflows.lists.documents.blocks import chapter_blocks
 from workflows.lists.documents.headings import title_of
 from workflows.lists.documents.mentions import Label, mentions_in
 from workflows.lists.formats.docx.marks import DEEPEST_CHAPTER, Printed, digest, printed_as
 from workflows.lists.formats.docx.passages import LOSSES, NOTHING, Passage, Piece, Text
 from workflows.richtext.blocks import Block, BlockKind
-from workflows.richtext.numbering import Caption
+from workflows.richtext.numbering import Caption, number_book
 from workflows.richtext.walk import has_content
 
 _DEEPEST_NEW: Final = 2
@@ -289,3 +292,33 @@ def _arrange(content: Content, chapters: Sequence[Chapter]) -> list[Item[Section
 
 def _key(heading: str) -> str:
     return fold(title_of(heading)).replace(" ", "").rstrip(".:")
+
+
+def caption_numbers(
+    sections: Iterable[Item[Section]], imported: Mapping[str, Sequence[Passage]]
+) -> dict[str, Mapping[Label, Caption]]:
+    """Return what the labels mean in each imported chapter. A label that is used twice holds only in its chapter."""
+    numbers = number_book(
+        (one.uid, [replace(block, caption=block.id) if block.live else block for block in one.body.blocks])
+        for one in sections  # a live block has a number even before it has a caption
+    )
+    by_text: defaultdict[tuple[str, str], deque[Caption]] = defaultdict(deque)
+    for caption in numbers.captions.values():
+        by_text[caption.section, caption.text].append(caption)
+
+    def labelled(uid: str) -> Iterator[tuple[Label, Caption | None]]:
+        for block in chapter_blocks(imported[uid]):
+            alike = by_text[uid, block.caption]
+            found = alike.popleft() if alike else None
+            yield from ((one.label, found) for one in mentions_in(block.id))
+
+    own = {uid: list(labelled(uid)) for uid in imported}
+    shared = _unique(pair for pairs in own.values() for pair in pairs)
+    return {uid: ChainMap(_unique(pairs), shared) for uid, pairs in own.items()}
+
+
+def _unique(pairs: Iterable[tuple[Label, Caption | None]]) -> dict[Label, Caption]:
+    found: dict[Label, Caption | None] = {}
+    for label, caption in pairs:
+        found[label] = None if label in found else caption
+    return {label: caption for label, caption in found.items() if caption}

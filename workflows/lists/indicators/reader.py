@@ -1,30 +1,126 @@
-"""Reads a file of indicators as series of values."""
+"""Reads a file of indicators as series of values.
+
+Finds the indicator tables of a sheet.
+
+Reduces series to what a plan stores: yearly values of its own area.
+"""
 
 from __future__ import annotations
 
+from collections import defaultdict
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
+from decimal import Decimal
+from itertools import pairwise, takewhile
+from typing import Final
 
+from workflows.core.fiscal_years import to_buddhist_year
 from workflows.lists.columns import Said
-from workflows.lists.figures import read_figures
+from workflows.lists.figures import TABLE_TITLE, figures_kind, read_figures
 from workflows.lists.findings import Code, Finding
 from workflows.lists.formats.format_detection import open_file
-from workflows.lists.indicators.checks import check_values
+from workflows.lists.indicators.checks import check_values, is_additive
 from workflows.lists.indicators.context import FileContext
-from workflows.lists.indicators.detection import TABLES
-from workflows.lists.indicators.for_plan import own_lines, yearly_lines
-from workflows.lists.indicators.headings import MEASURE
+from workflows.lists.indicators.headings import FIELDS, LABELS, MEASURE, PART, field_of, is_enough
+from workflows.lists.indicators.locations import locate
+from workflows.lists.indicators.measures import split_unit
+from workflows.lists.indicators.periods import Frequency, Period, split_period
 from workflows.lists.indicators.rows import SheetReader
-from workflows.lists.indicators.series import IndicatorLine, Run, build_series, group_duplicates
+from workflows.lists.indicators.series import Figure, IndicatorLine, Run, build_series, group_duplicates
 from workflows.lists.indicators.short_regions import with_full_regions
 from workflows.lists.interpretation.choices import Aspect, CellRef, Choice, Choices, Origin
 from workflows.lists.interpretation.interpreter import Interpreter
-from workflows.lists.interpretation.model import Interpretation
+from workflows.lists.interpretation.model import Interpretation, RowRole
+from workflows.lists.other_rows import is_note
 from workflows.lists.reading.driver import Reading, interpret
 from workflows.lists.reading.layouts import with_said
 from workflows.lists.reading.validation import NONE
-from workflows.lists.sheets import Opened, Sheet
-from workflows.lists.tables import Table
+from workflows.lists.sheets import Opened, Row, Sheet, Value, shown
+from workflows.lists.tables import OF_YEAR, Table, guessed_tables, table_below
+from workflows.lists.values.amounts import says_nothing
+from workflows.lists.values.areas import PROVINCE, full_name
+from workflows.thai import tidy
+
+SUM, MEAN, LAST, SKIP = "sum", "mean", "last", "skip"
+_IN_A_YEAR: Final = {Frequency.QUARTER: 4, Frequency.MONTH: 12, Frequency.DAY: 365}
+_MEAN_DIGITS: Final = 4
+
+_BY_HEADINGS: Final = figures_kind(field_of, is_enough, LABELS, FIELDS, MEASURE)
+_MOST_TITLES: Final = 5  # rows
+_SAMPLE: Final = 20  # rows
+
+
+def own_lines(lines: Sequence[IndicatorLine], file: FileContext, findings: list[Finding]) -> list[IndicatorLine]:
+    """Leave out the series of other areas. One finding replaces those of their rows."""
+    others = [line for line in lines if file.is_elsewhere(line.location)]
+    if not others:
+        return list(lines)
+    placed = (line for line in lines if line.area or line.location.within or not line.is_total)  # not mixed totals
+    own = [line for line in placed if not file.is_elsewhere(line.location)]
+    rows = {one.at for line in lines for one in line.figures.values()}
+    rows -= {one.at for line in own for one in line.figures.values()}
+    file.interpreter.roles.update(dict.fromkeys(rows, RowRole.REJECTED))
+    findings[:] = [one for one in findings if one.at not in rows]
+    findings.append(Finding(code=Code.OTHER_AREAS, text=str(len({line.area or line.place for line in others}))))
+    provinces = {line.location.province for line in others}
+    if not own and len(provinces) == 1 and (province := provinces.pop()):
+        findings.append(Finding(code=Code.OTHER_PROVINCE, text=full_name(province)))
+    return own
+
+
+def yearly_lines(
+    lines: Sequence[IndicatorLine], interpreter: Interpreter, findings: list[Finding]
+) -> list[IndicatorLine]:
+    """Turn shorter periods into years as the user chooses. A yearly value that the file states takes precedence."""
+    result = [line for line in lines if line.frequency is Frequency.YEAR]
+    yearly = {(line.measure, line.unit, line.location): line for line in reversed(result)}
+    incomplete: set[int] = set()
+    for line in (one for one in lines if one.frequency is not Frequency.YEAR):
+        key = (line.measure, line.unit, line.location)
+        stated = yearly[key].values if key in yearly else {}
+        years: defaultdict[int, list[Figure]] = defaultdict(list)
+        for figure in (one for one in line.in_order() if one.value is not None):
+            year = figure.period.reporting_year(is_fiscal=line.is_fiscal)
+            if stated.get(year) is None:
+                years[year].append(figure)
+            else:
+                findings.append(Finding(code=Code.YEARLY_TOTAL_USED))
+        if not years or (method := _method(line, interpreter)) == SKIP:
+            continue
+        for year, figures in years.items():
+            if method != LAST and len(figures) < _IN_A_YEAR[line.frequency]:
+                incomplete.add(year)
+                continue
+            if key not in yearly:
+                yearly[key] = replace(line, frequency=Frequency.YEAR, figures={})
+                result.append(yearly[key])
+            yearly[key].figures[Period(year)] = _of_year(year, figures, method)
+    if named := ", ".join(str(to_buddhist_year(year)) for year in sorted(incomplete) if year):
+        findings.append(Finding(code=Code.INCOMPLETE_YEAR, text=named))
+    return result
+
+
+def _method(line: IndicatorLine, interpreter: Interpreter) -> str:
+    """Ask once for all amounts and once for all rates, because rates must not be added."""
+    subject, method = ("amounts", SUM) if is_additive(line) else ("rates", MEAN)
+    is_once_a_year = len({period[1:] for period in line.figures}) == 1
+    proposal = Choice(
+        aspect=Aspect.YEARLY_VALUE,
+        subject=subject,
+        value=LAST if is_once_a_year else method,
+        origin=Origin.ASSUMED,
+        source=CellRef(line.at.sheet, line.at.row),
+        options=(SUM, MEAN, LAST, SKIP),
+    )
+    name = line.name or line.measure
+    return interpreter.ask(proposal, "yearly_value" if name else "yearly_value_unnamed", measure=name or "").value
+
+
+def _of_year(year: int, figures: Sequence[Figure], method: str) -> Figure:
+    used = figures[-1:] if method == LAST else figures
+    value = sum((one.value for one in used if one.value), Decimal(0))
+    value = Decimal(f"{value / len(used):.{_MEAN_DIGITS}f}") if method == MEAN else value
+    return used[0]._replace(period=Period(year), value=value, is_provisional=any(one.is_provisional for one in used))
 
 
 @dataclass(frozen=True, slots=True)
@@ -94,3 +190,110 @@ def _named(
         line if line.measure else replace(line, measure=names.get(line.at.sheet), name=names.get(line.at.sheet))
         for line in lines
     ]
+
+
+def _detect(sheet: Sheet) -> list[Table]:
+    tables = _BY_HEADINGS.detect(sheet)
+    if not tables:
+        return list(filter(_is_statistical, map(_with_whole_header, guessed_tables(sheet, field_of))))
+    starts = _further_label_columns([one for one in tables if one.header_rows == tables[0].header_rows])
+    starts = starts or _repeated_headings(tables[0])
+    if not starts:
+        return _with_titles(sheet, tables)
+    found = []
+    for start, stop in pairwise([0, *starts, max(len(row.values) for row in sheet.rows)]):
+        rows = (Row(row.number, [*[None] * start, *row.values[start:stop]]) for row in sheet.rows)
+        side = replace(sheet, rows=[row for row in rows if any(value is not None for value in row.values)])
+        found += [
+            replace(one, sheet=sheet, span=range(start, stop)) for one in _with_titles(side, _BY_HEADINGS.detect(side))
+        ]
+    return found
+
+
+def _with_whole_header(table: Table) -> Table:
+    """Extend a guessed header row to the rows above and below it that share its heading of the labels."""
+    rows = {row.number: row.values for row in table.sheet.rows}
+    first, last = table.header_rows[0], table.header_rows[-1]
+
+    def is_header(number: int) -> bool:
+        cells = [value for value in rows.get(number, ()) if value is not None]
+        return len(cells) > 1 and all(map(_is_text, cells)) and not TABLE_TITLE.match(shown(cells[0]))
+
+    while rows[first][0] is None and is_header(first - 1):
+        first -= 1
+    while is_header(last + 1) and rows[last + 1][0] is None:
+        last += 1
+    return table_below(table.sheet, field_of, range(first, last + 1))
+
+
+def _further_label_columns(tables: Sequence[Table]) -> list[int]:
+    """Return where further tables begin beside the first: at labels after which the years start again."""
+    years = {one.at: one.field for table in tables for one in table.columns if (one.field or "").startswith(OF_YEAR)}
+    rows = tables[0].rows[:_SAMPLE]
+    starts = []
+    for before, after in pairwise(sorted(years)):
+        if years[after] == years[min(years)]:
+            between = range(before + 1, after)
+            starts += [
+                at
+                for at in between
+                if sum(at < len(row.values) and _is_text(row.values[at]) for row in rows) * 3 >= len(rows) > 0
+            ][:1]
+    return starts
+
+
+def _repeated_headings(table: Table) -> list[int]:
+    """Return where the headings start again, as they do when a long list is printed in two halves."""
+    columns = [one for one in table.columns if one.heading]
+    pairs = [(one.heading, after.heading) for one, after in pairwise(columns)]
+    if not pairs or len(set(pairs[0])) == 1 or not any(one.field in LABELS for one in columns[:2]):
+        return []
+    return [columns[index].at for index, pair in enumerate(pairs) if index and pair == pairs[0]]
+
+
+def _is_text(value: Value) -> bool:
+    return isinstance(value, str) and sum(map(str.isalpha, value)) > 1 and not says_nothing(value)
+
+
+def _with_titles(sheet: Sheet, tables: list[Table]) -> list[Table]:
+    """Give further tables their titles of several cells, such as a province on the left and a unit on the right."""
+    indexes = {row.number: index for index, row in enumerate(sheet.rows)}
+    for number in range(1, len(tables)):
+        before, table = tables[number - 1], tables[number]
+        first, end = indexes[before.header_rows[-1]] + 1, indexes[table.header_rows[0]]
+        rows = [*takewhile(_is_title, reversed(sheet.rows[max(first, end - _MOST_TITLES) : end]))][::-1]
+        titles = [
+            (CellRef(sheet.name, row.number, at), tidy(shown(value)))
+            for row in rows
+            for at, value in enumerate(row.values)
+            if value is not None
+        ]
+        if len(titles) > len(rows):
+            tables[number - 1] = replace(before, rows=[row for row in before.rows if row not in rows])
+            repeated = [*table.repeated_rows, *(row.number for row in rows)]
+            tables[number] = replace(
+                table, titles=titles, above=[text for _cell, text in titles], repeated_rows=repeated
+            )
+    return tables
+
+
+def _is_title(row: Row) -> bool:
+    first, *others = texts = [tidy(shown(value)) for value in row.values if value is not None]
+    return not is_note(texts) and bool(TABLE_TITLE.match(first) or all(split_unit(text)[1] for text in others))
+
+
+def _is_statistical(table: Table) -> bool:
+    """Return whether a table with unknown headings has periods, areas or sexes across it, or areas down it."""
+    texts = [column.heading for column in table.columns]
+    if any(text[:1].isdigit() and not any(split_period(text)[0]) for text in texts):
+        return False  # The first row holds values.
+    if sum(any(period) and not rest for period, rest in map(split_period, texts)) > 1:
+        return True
+    if sum(bool(PART.fullmatch(text)) or locate(text, (PROVINCE,), ()).is_certain for text in texts) > 1:
+        return True
+    rows = table.rows[:_SAMPLE]
+    names = {text for row in rows for value in row.values if (text := shown(value))[:1].isalpha()}
+    return 2 * sum(locate(name, (PROVINCE,), ()).is_certain for name in names) > max(len(rows), 2)
+
+
+TABLES: Final = replace(_BY_HEADINGS, detect=_detect)

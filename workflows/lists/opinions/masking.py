@@ -1,4 +1,7 @@
-"""Removes from an opinion list what identifies its senders, before the sheet is stored or shown."""
+"""Removes from an opinion list what identifies its senders, before the sheet is stored or shown.
+
+Decides by its cells whether a column that is not imported could identify the senders.
+"""
 
 from __future__ import annotations
 
@@ -11,16 +14,34 @@ from typing import Final
 from workflows.lists.errors import FileUnreadable
 from workflows.lists.interpretation.choices import Aspect, Choices, chosen
 from workflows.lists.masking import hidden_text, mask_sheet
-from workflows.lists.opinions.headings import CONTACT, IMPORTED, MARK, NAME, OTHER, PLACEHOLDERS, TEXT, sender_tables
+from workflows.lists.opinions.headings import (
+    CONTACT,
+    IMPORTED,
+    MARK,
+    NAME,
+    OTHER,
+    PLACEHOLDERS,
+    TEXT,
+    is_option,
+    sender_tables,
+)
+from workflows.lists.opinions.ratings import is_no_comment
 from workflows.lists.opinions.reader import digest_key, read_opinions
 from workflows.lists.opinions.rows import is_label, sender_in
 from workflows.lists.opinions.sender_names import Names, without_full_names
-from workflows.lists.opinions.unknown_columns import may_identify
 from workflows.lists.personal_numbers import mask_numbers
 from workflows.lists.reading.validation import validated
 from workflows.lists.sheets import Opened, Row, Sheet, letters, shown
 from workflows.lists.tables import Column, Table
+from workflows.lists.values.dates import read_date
 from workflows.lists.values.digests import digest_of
+from workflows.lists.values.person_names import split_name
+
+_ADDRESS: Final = re.compile(r"(?:บ้านเลขที่|เลขที่)?\s*\d[\d/]*\s*(?:ม\.|หมู่|ถ\.|ถนน|ซ\.|ซอย|ต\.|moo)", re.IGNORECASE)
+_NAME: Final = re.compile(r"(?:\S{2,12}|[!-~]{2,80})(?: \S{1,22}){0,3}")
+_REMARK: Final = re.compile(r"^\d+[.)]\s*|\s*[(,\n].*", re.DOTALL)
+_BORN_BEFORE: Final = 2015
+_ONE_IN: Final = 3
 
 _SUSPECT: Final = "suspect"
 _EMAIL: Final = re.compile(r"[\w.+-]{1,64}@[\w-]+\.[\w.-]+", re.ASCII)
@@ -98,3 +119,24 @@ def _masked(sheet: Sheet, tables: Sequence[Table], names: Names) -> Sheet:
         return None if nameless == text else mask_numbers(nameless)
 
     return mask_sheet(sheet, tables, special)
+
+
+def may_identify(texts: Sequence[str], *, may_be_opinions: bool) -> bool:
+    """Tell whether a third of a column's cells look like names, accounts, addresses or dates of birth.
+
+    Sentences do not. Neither do single words that repeat, or that may be the opinions of a file without any others.
+    """
+    answers = [text for text in texts if any(map(str.isalnum, text)) and not is_no_comment(text)]
+    distinct = set(answers)
+    found = [text for text in distinct if _looks_personal(text)]
+    if may_be_opinions or 2 * len(distinct) <= len(answers):
+        found = [text for text in found if " " in text or split_name(text)[0]]
+    return _ONE_IN * len(found) >= len(distinct) > 0
+
+
+def _looks_personal(text: str) -> bool:
+    if day := read_date(text) or read_date(text, month_first=True):
+        return day.year < _BORN_BEFORE
+    if is_option(text) or not any(map(str.isalpha, text)):
+        return False
+    return bool(_ADDRESS.match(text) or _NAME.fullmatch(split_name(_REMARK.sub("", text))[1]))

@@ -1,9 +1,13 @@
-"""The page on which a form is edited: its fields, what is asked about one of them, and the form as people get it."""
+"""The page on which a form is edited: its fields, what is asked about one of them, and the form as people get it.
+
+Whether diagrams and tables ask for an answer of a form: then it keeps its name.
+"""
 
 from __future__ import annotations
 
+import html
 import re
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
@@ -15,9 +19,9 @@ from web.core.composition import Reading, evaluate
 from web.core.forms.page_forms import add_error
 from web.processes.drafts.parts import Files, origin
 from web.processes.editor.forms.about import about_form
-from web.processes.editor.forms.asked import is_asked_for
 from web.processes.editor.forms.document import GROUP, LIST, FormDocument, Part, mark_of
 from web.processes.editor.forms.kinds import KINDS, OUTCOME, kind_of, label_of, name_of
+from web.processes.editor.forms.names import asks, spelled
 from web.processes.editor.forms.settings import open_settings, submit_settings
 from web.processes.editor.typed_together import Together, began_with, both_values, inputs_of, put_together
 from web.processes.editor.views import changed_by
@@ -37,6 +41,9 @@ from web.task_forms import (
 from web.task_forms.schema import set_apart
 from web.task_forms.translation import translated_form
 from web.text.formatting import bangkok_date
+
+_EXPRESSIONS: Final = re.compile(r""""=([^"]*)"|'=([^']*)'|>\s*=([^<]*)<|<(?:\w+:)?text>([^<]*)<""")
+"""Where BPMN and DMN have expressions: attributes and texts that begin with `=`, and the cells of tables."""
 
 Typed = Mapping[str, Sequence[str]]
 _PLACEHOLDER: Final = re.compile(r"\{\{\s*([^\W\d]\w*)\s*\}\}")
@@ -215,3 +222,18 @@ def forms_of(files: Files) -> dict[str, FormDocument | None]:
         except FormSchemaError:
             found[name] = None
     return found
+
+
+def is_asked_for(files: Files, name: str) -> bool:
+    """Tell whether a diagram or table of a draft asks for an answer by its name; a step that lists it does not ask."""
+    answer = spelled(name)
+    listed = re.compile(rf'<[^<>]*output\s+source="={re.escape(answer)}"\s+target="{re.escape(answer)}"[^<>]*>')
+    return any(asks(expression, name) for text in _texts(files) for expression in _in(listed.sub("", text)))
+
+
+def _texts(files: Files) -> Iterator[str]:
+    return (data.decode("utf-8", "replace") for name, data in files.items() if name.lower().endswith((".bpmn", ".dmn")))
+
+
+def _in(text: str) -> Iterator[str]:
+    return (html.unescape("".join(part or "" for part in found)) for found in _EXPRESSIONS.findall(text))

@@ -1,8 +1,11 @@
-"""What is asked about one field of a form, as a form of its own, and how the field's JSON says it."""
+"""What is asked about one field of a form, as a form of its own, and how the field's JSON says it.
+
+When a field is shown, as sentences to choose from; a form says the opposite: when it is hidden.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
 from decimal import Decimal
 from typing import Any, Final
 
@@ -11,7 +14,6 @@ from flask_babel import gettext as _
 from web.core.composition import Reading
 from web.core.forms.page_forms import add_error, choice_field, choices, page_form, schema, text_field
 from web.processes.editor.forms.care import CHECKS, add_unreadable, as_expression, care_fields, check_rows, write_checks
-from web.processes.editor.forms.conditions import conditions_for
 from web.processes.editor.forms.document import GROUP, LIST, Component, FormDocument, Part
 from web.processes.editor.forms.kinds import (
     KINDS,
@@ -25,11 +27,12 @@ from web.processes.editor.forms.kinds import (
     names_beside,
 )
 from web.processes.editor.forms.limits import LIMITS, limit_rows, limits_field, write_limits
-from web.processes.editor.forms.names import LONGEST_NAME, is_usable, made_name, rename
+from web.processes.editor.forms.names import LONGEST_NAME, is_usable, literal, made_name, rename, spelled
 from web.processes.editor.forms.options import option_rows, options_field, options_problem, write_options
 from web.processes.text.choices import Choice
 from web.task_forms import BoundForm
 from web.task_forms.numbers import plain_figures, unit_in
+from web.task_forms.reader import read_option
 
 Settings = Mapping[str, object]
 _PLACES: Final[Mapping[str, tuple[str, ...]]] = {
@@ -262,3 +265,54 @@ def _same(before: object, now: object) -> bool:
 
 def _is_nothing(value: object) -> bool:
     return value is None or value is False or value == ""
+
+
+def conditions_for(document: FormDocument, part: Part, present: str) -> list[Choice]:
+    """Return the sentences for a component; what its form says beside them stays, as it is written."""
+    choices: list[Choice] = []
+    others: dict[str, str] = {}
+    for other in _asked_beside(document, part):
+        for hide, words, is_offered in _sentences(other):
+            if is_offered:
+                choices.append({"value": hide, "label": words})
+            others[_plain(hide)] = words
+    if present and all(choice["value"] != present for choice in choices):
+        words = others.get(_plain(present)) or _("hidden when %(expression)s", expression=present.removeprefix("="))
+        choices.append({"value": present, "label": words})
+    return choices
+
+
+def _asked_beside(document: FormDocument, part: Part) -> Iterator[Part]:
+    """Yield the components whose answers a condition can ask for: those of its own row, and all outside of lists."""
+    own = document.holds(part)
+    lists = {one.id for one in document.parts() if one.component.get("type") == LIST}
+    for other in document.parts():
+        in_sight = other.inside not in lists or other.inside == part.inside
+        if other.id not in own and in_sight and name_of(other.component) and other.component.get("type") != LIST:
+            yield other
+
+
+def _sentences(part: Part) -> Iterator[tuple[str, str, bool]]:
+    """Yield expressions that hide, the words for when a field is in sight by them, and whether they are offered."""
+    component = part.component
+    name, field = spelled(name_of(component)), label_of(component) or name_of(component)
+    kind = kind_of(component)
+    values = component.get("values")
+    if kind == "checkbox":
+        yield f"={name} != true", _("“%(field)s” is ticked", field=field), True
+        yield f"={name} = true", _("“%(field)s” is not ticked", field=field), True
+    elif isinstance(values, list) and values and kind != GROUP:
+        for option in map(read_option, values):
+            said = {"field": field, "option": option.label}
+            if kind == "checklist":
+                hide = f"=list contains({name}, {literal(option.value)}) != true"
+                yield hide, _("“%(option)s” is among “%(field)s”", **said), True
+            else:
+                yield f"={name} != {literal(option.value)}", _("“%(field)s” is “%(option)s”", **said), True
+                yield f"={name} = {literal(option.value)}", _("“%(field)s” is not “%(option)s”", **said), False
+    else:
+        yield f"={name} = null", _("“%(field)s” is filled in", field=field), True
+
+
+def _plain(expression: str) -> str:
+    return "".join(expression.split())

@@ -1,4 +1,7 @@
-"""The form of one step: what it is called, who does it, until when, or what the system does there."""
+"""The form of one step: what it is called, who does it, until when, or what the system does there.
+
+In the form of a step: a role from a result, and who does the step for each of its answers.
+"""
 
 from __future__ import annotations
 
@@ -21,17 +24,26 @@ from web.processes.editor.steps.due_fields import (
     with_due,
     with_present,
 )
-from web.processes.editor.steps.result_fields import by_result_from, result_choices, result_fields
 from web.processes.text.choices import Choice, Choices, level_of
 from web.processes.text.diagram_values import for_both_levels, read_wait, read_who, usual_unit, write_wait, write_who
 from web.processes.text.known_values import KnownValue
-from web.processes.text.result_roles import RESULT
+from web.processes.text.result_roles import (
+    RESULT,
+    ByResult,
+    answers_of,
+    proposed,
+    read_by_result,
+    who_of,
+    write_by_result,
+)
 from web.processes.text.step_lines import TAKES_TIME
 from web.task_forms import BoundForm
 from workflows.organization.doers import OFFICE
 from workflows.organization.geography import NATION
 from workflows.organization.roles import IN_PROVINCES, ROLES, UnitKind
 from workflows.organization.units import get_unit
+
+_ELSE: Final = "else"
 
 _PICKED: Final[Mapping[ElementKind, tuple[str, ...]]] = {
     ElementKind.USER_TASK: ("role", "form"),
@@ -238,3 +250,54 @@ def _picker(
     """Return a choice of one; what a diagram says beside the options stays, as it is written."""
     known[f"{name}_choices"] = with_present(choices, str(known.get(name) or ""))
     return choice_field(name, label, hint=hint, required=False, valuesKey=f"{name}_choices")
+
+
+def result_choices(results: Sequence[KnownValue]) -> list[Choice]:
+    """Return the results as they stand among the roles."""
+    return [{"value": RESULT + one.name, "label": _("From a result: %(value)s", value=one.label)} for one in results]
+
+
+def result_fields(
+    present: str, results: Sequence[KnownValue], roles: Sequence[Choice], known: dict[str, object]
+) -> list[Mapping[str, object]]:
+    """Return for each result a role by answer, there while that result is chosen; `known` gets what they say."""
+    fields: list[Mapping[str, object]] = []
+    for number, value in enumerate(results):
+        chosen, shown = _chosen(value, present), only_if(f'role = "{RESULT}{value.name}"')
+        if (read := read_by_result(present)) is not None and read.value == value.name:
+            known["role"] = RESULT + value.name
+        asked = {
+            str(place): (_("If it is “%(answer)s”", answer=words), chosen.cases.get(answer, chosen.otherwise))
+            for place, (answer, words) in enumerate(answers_of(value).items())
+        }
+        for key, (label, who) in {**asked, _ELSE: (_("For any other answer, or none"), chosen.otherwise)}.items():
+            known[f"by_{number}_{key}"] = _role(who) or None
+            fields.append({**choice_field(f"by_{number}_{key}", label, values=list(roles)), "conditional": shown})
+    return fields
+
+
+def by_result_from(values: Mapping[str, object], present: str, results: Sequence[KnownValue]) -> str:
+    """Return who does a step as a filled form says it; empty where no result is chosen there."""
+    number = next((place for place, one in enumerate(results) if RESULT + one.name == values.get("role")), None)
+    if number is None:
+        return ""
+    value, before = results[number], _chosen(results[number], present)
+
+    def who(key: object, was: str) -> str:
+        role = str(values.get(f"by_{number}_{key}") or "")
+        stays = role == _role(was) and (read_who(was) or ("", ""))[1]  # a unit that was named
+        return was if stays else who_of(role)
+
+    cases = {
+        answer: who(place, before.cases.get(answer, before.otherwise)) for place, answer in enumerate(answers_of(value))
+    }
+    return write_by_result(ByResult(value.name, cases, who(_ELSE, before.otherwise)))
+
+
+def _chosen(value: KnownValue, present: str) -> ByResult:
+    read = read_by_result(present)
+    return read if read is not None and read.value == value.name else proposed(value, present)
+
+
+def _role(who: str) -> str:
+    return (read_who(who) or ("", ""))[0]
