@@ -106,7 +106,7 @@ soak: setup system ## run the reliability scenarios R1 to R18 in full, then `mak
 
 .PHONY: fuzz
 fuzz: setup ## give 20,000 damaged inputs to each of our parsers; this takes long (FUZZ_SEED=7 changes the inputs)
-	FUZZ_RUNS=$${FUZZ_RUNS:-20000} $(BIN)/python -m pytest tests/unit/validation/test_fuzz.py tests/unit/workflows/test_list_fuzz.py tests/unit/workflows/test_document_fuzz.py tests/web/test_form_fuzz.py -n 2 -q --timeout=0
+	FUZZ_RUNS=$${FUZZ_RUNS:-20000} $(BIN)/python -m pytest tests/unit/engine/validation/test_fuzz.py tests/unit/imports/test_list_fuzz.py tests/unit/plans/test_document_fuzz.py tests/web/core/test_form_fuzz.py -n 2 -q --timeout=0
 
 .PHONY: zones
 zones: setup system ## run every test without sampling, in three time zones
@@ -139,7 +139,7 @@ lock: $(VENV)/.ready ## pin the dependencies in the constraints files
 	$(BIN)/python -m web.release.shipped
 
 .PHONY: licences
-licences: $(VENV)/.ready ## list the dependencies' licences in docs/licences.md; an incompatible one fails
+licences: $(VENV)/.ready ## list the dependencies' licences in docs/reference/licences.md; an incompatible one fails
 	$(BIN)/python -m web.release.licences
 
 .PHONY: audit

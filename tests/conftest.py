@@ -17,21 +17,21 @@ from hypothesis import settings
 from hypothesis.internal.conjecture import providers
 
 from engine import open_database, upgrade
-from tests.support.compiled_once import keep_templates_in, share_what_is_compiled
-from tests.support.large_pages import LARGE_PAGES, gather_in_large_pages
-from tests.support.made_once import migrate_empty_files_once, servers
-from tests.support.no_installation import know_no_installation
-from tests.support.quick_storage import UNSYNCED, OnOneLine, keep_temporary_files_in_memory
-from tests.support.turns import IN_FULL
-from tests.support.warm_starts import Starter, starter
-from web.accounts import passwords
-from web.cli.bench.throwaway_postgres import Postgres, find_binaries, throw_away_server
-from workflows.papers import manuscripts
+from tests.support.environment.no_installation import know_no_installation
+from tests.support.speedups.compiled_once import keep_templates_in, share_what_is_compiled
+from tests.support.speedups.large_pages import LARGE_PAGES, gather_in_large_pages
+from tests.support.speedups.made_once import migrate_empty_files_once, servers
+from tests.support.speedups.quick_storage import UNSYNCED, OnOneLine, keep_temporary_files_in_memory
+from tests.support.speedups.turns import IN_FULL
+from tests.support.speedups.warm_starts import Starter, starter
+from web.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
+from web.organization.accounts.credentials import password_hashing
+from workflows.plans.documents import print_data
 
 if TYPE_CHECKING:
-    from tests.support.driver import Driver
-    from tests.support.post_office import PostOffice
+    from tests.support.engine.driver import Driver
     from tests.support.product import Product
+    from tests.support.servers.post_office import PostOffice
 
 pytest_plugins = ["tests.support.suites"]
 
@@ -97,10 +97,10 @@ def pytest_runtest_protocol(item: pytest.Item, nextitem: pytest.Item | None) -> 
 @pytest.fixture(scope="session", autouse=True)
 def cheap_hashes() -> Iterator[None]:
     """Hash passwords at next to no cost: thousands of sign-ins of tests are no attack that must be slowed down."""
-    hasher = passwords.Hasher(passes=1, kibibytes=8)
+    hasher = password_hashing.Hasher(passes=1, kibibytes=8)
     with pytest.MonkeyPatch.context() as patch:
-        patch.setattr(passwords, "_HASHER", hasher)
-        patch.setattr(passwords, "_NOBODY", hasher.hash("nobody has this password"))
+        patch.setattr(password_hashing, "_HASHER", hasher)
+        patch.setattr(password_hashing, "_NOBODY", hasher.hash("nobody has this password"))
         yield
 
 
@@ -131,10 +131,10 @@ def warm_starts(request: pytest.FixtureRequest, monkeypatch: pytest.MonkeyPatch)
 
 @pytest.fixture(scope="module")
 def blank_papers() -> Iterator[None]:
-    """For those who play a year and read no paper: tests/web/cli/test_demo.py prints those of the same plans."""
+    """For those who play a year and read no paper: tests/web/cli/server/test_demo.py prints those of the same plans."""
     with pytest.MonkeyPatch.context() as patch:
         if not IN_FULL:
-            patch.setattr(manuscripts, "printed", lambda *_given: b"paper")
+            patch.setattr(print_data, "printed", lambda *_given: b"paper")
         yield
 
 
@@ -191,7 +191,7 @@ def database_url(request: pytest.FixtureRequest) -> str:
 @pytest.fixture
 def driver(database_url: str) -> Iterator[Driver]:
     """An engine with a settable clock, on both kinds of database."""
-    from tests.support.driver import Driver
+    from tests.support.engine.driver import Driver
 
     driver = Driver(database_url)
     yield driver
@@ -201,7 +201,7 @@ def driver(database_url: str) -> Iterator[Driver]:
 @pytest.fixture
 def memory_driver() -> Iterator[Driver]:
     """An engine with a settable clock on a database in memory: for tests where storage is not the question."""
-    from tests.support.driver import Driver
+    from tests.support.engine.driver import Driver
 
     driver = Driver("sqlite://")
     yield driver
@@ -233,7 +233,7 @@ def shared_product(sqlite_template: Path, tmp_path_factory: pytest.TempPathFacto
 @pytest.fixture(scope="module")
 def mail_server(tmp_path_factory: pytest.TempPathFactory) -> Iterator[PostOffice]:
     """A mail server for all tests of a module; it is emptied before letters are sent."""
-    from tests.support.post_office import post_office
+    from tests.support.servers.post_office import post_office
 
     with post_office(tmp_path_factory.mktemp("mail")) as opened:
         yield opened

@@ -7,30 +7,32 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
+import workflows  # noqa: F401 - it keeps the old module paths of this package working too
+
 if TYPE_CHECKING:
     from flask import Flask
 
     from engine import ProcessEngine
     from web.core.config.settings import Settings
+    from web.core.declarations.web_area import WebArea
     from web.core.users.directory_port import Directory
-    from web.core.web_area import WebArea
 
 
 def installed_areas() -> tuple[WebArea, ...]:
     """Return the declarations of all areas, from the lowest layer to the highest."""
-    from web.areas.administration import AREA as ADMINISTRATION
-    from web.areas.budget import AREA as BUDGET
-    from web.areas.core import AREA as CORE
-    from web.areas.data import AREA as DATA
-    from web.areas.deadlines import AREA as DEADLINES
-    from web.areas.imports import AREA as IMPORTS
-    from web.areas.notifications import AREA as NOTIFICATIONS
-    from web.areas.organization import AREA as ORGANIZATION
-    from web.areas.participation import AREA as PARTICIPATION
-    from web.areas.plans import AREA as PLANS
-    from web.areas.processes import AREA as PROCESSES
-    from web.areas.simulation import AREA as SIMULATION
+    from web.administration.area import AREA as ADMINISTRATION
+    from web.budget.area import AREA as BUDGET
+    from web.core.area import AREA as CORE
+    from web.data.area import AREA as DATA
+    from web.deadlines.area import AREA as DEADLINES
+    from web.imports.area import AREA as IMPORTS
+    from web.notifications.area import AREA as NOTIFICATIONS
+    from web.organization.area import AREA as ORGANIZATION
+    from web.participation.area import AREA as PARTICIPATION
+    from web.plans.area import AREA as PLANS
+    from web.processes.area import AREA as PROCESSES
     from web.public.area import AREA as PUBLIC
+    from web.simulation.area import AREA as SIMULATION
 
     return (
         CORE,
@@ -60,8 +62,8 @@ def load_error_messages() -> None:
 
 def create_app(settings: Settings, *, engine: ProcessEngine, people: Directory) -> Flask:
     """Create the application, with the API if the settings turn it on."""
-    from web.core.assembly import assemble
     from web.core.composition import EXTENSION
+    from web.core.declarations.assembly import assemble
 
     load_error_messages()
     app = assemble(installed_areas(), settings, engine=engine, people=people)

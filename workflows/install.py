@@ -24,56 +24,56 @@ from engine import (
     Ports,
     TaskHandler,
 )
-from workflows.approvals.commands import register
-from workflows.areas.administration import AREA as ADMINISTRATION
-from workflows.areas.budget import AREA as BUDGET
-from workflows.areas.data import AREA as DATA
-from workflows.areas.deadlines import AREA as DEADLINES
-from workflows.areas.deadlines import calendar_recount
-from workflows.areas.notifications import AREA as NOTIFICATIONS
-from workflows.areas.organization import AREA as ORGANIZATION
-from workflows.areas.participation import AREA as PARTICIPATION
-from workflows.areas.plans import AREA as PLANS
-from workflows.areas.processes import AREA as PROCESSES
-from workflows.bindings.listener import action_listener
-from workflows.bindings.upgrade import adopt_running_cases
-from workflows.calendar import BANGKOK, DueDates, UnitCalendar, WorkingDaysBetween, seed_holidays
-from workflows.content.queries import changed_by
+from workflows.administration.area import AREA as ADMINISTRATION
+from workflows.administration.service_accounts.policy import TENANCY, ServiceAuthority
+from workflows.budget.area import AREA as BUDGET
+from workflows.budget.project_changes.queries import is_paper_decision
+from workflows.core.calendar import BANGKOK, DueDates, UnitCalendar, WorkingDaysBetween, seed_holidays
 from workflows.core.ordering import Ordered, in_order
 from workflows.core.process_ids import SHIPPED
-from workflows.declarations import Area
-from workflows.definitions import bundle, messages
-from workflows.deploy_rules.added_roles import added_roles
-from workflows.deploy_rules.added_steps import steps_on_one_way
-from workflows.deploy_rules.default_outcomes import default_outcomes
-from workflows.deploy_rules.exempting_answers import exempting_answers
-from workflows.deploy_rules.failed_actions import naming_missing_steps
-from workflows.deploy_rules.gate import NOT_APPROVED, definition_rules, known_offices
-from workflows.deploy_rules.lost_results import lost_results
-from workflows.deploy_rules.required_steps import NEED_GROUNDS, lawful_steps, required_steps
-from workflows.deploy_rules.table_contracts import DECISION_MISTAKES
-from workflows.organization.areas import areas_of
-from workflows.organization.capacities import Directory
+from workflows.data.area import AREA as DATA
+from workflows.deadlines.area import AREA as DEADLINES
+from workflows.deadlines.area import calendar_recount
+from workflows.deadlines.recalculation import Recounting
+from workflows.notifications.area import AREA as NOTIFICATIONS
+from workflows.organization.approvals.commands import register
+from workflows.organization.approvals.undo import UndoImport
+from workflows.organization.area import AREA as ORGANIZATION
+from workflows.organization.declarations import Area
 from workflows.organization.geography import NATION, areas_or_nation
 from workflows.organization.models import Unit
+from workflows.organization.positions.capacities import Directory
 from workflows.organization.roles import ROLES
+from workflows.organization.structure.calendar_areas import areas_of
 from workflows.organization.units import seed_units
+from workflows.participation.area import AREA as PARTICIPATION
 from workflows.plans.access.masked_variables import masked_history
+from workflows.plans.area import AREA as PLANS
 from workflows.plans.consultation.organization_parties import KnownParties
 from workflows.plans.consultation.parties import Parties
+from workflows.plans.content.queries import changed_by
 from workflows.plans.declarations import HandlerTable, PlanningArea
-from workflows.plans.paper_source import is_from_paper
+from workflows.plans.rules.paper_source import is_from_paper
 from workflows.plans.schedule.cycles import UnitOfCycle, unit_of_cycle
 from workflows.plans.schedule.due_dates import CycleDueDates
 from workflows.plans.signing.authorship import wrote
 from workflows.plans.signing.decision_steps import BodiesDecide
 from workflows.plans.tracking.progress import WorkingDays
-from workflows.process_contracts import Contract
-from workflows.project_changes.queries import is_paper_decision
-from workflows.recounts import Recounting
-from workflows.service_accounts.policy import TENANCY, ServiceAuthority
-from workflows.shipped.commands import deploy_if_missing, upgrade_all
-from workflows.undo.command import UndoImport
+from workflows.processes.area import AREA as PROCESSES
+from workflows.processes.bindings.listener import action_listener
+from workflows.processes.bindings.upgrade import adopt_running_cases
+from workflows.processes.contracts import Contract
+from workflows.processes.definitions import bundle, messages
+from workflows.processes.deploy_rules.added_roles import added_roles
+from workflows.processes.deploy_rules.added_steps import steps_on_one_way
+from workflows.processes.deploy_rules.default_outcomes import default_outcomes
+from workflows.processes.deploy_rules.exempting_answers import exempting_answers
+from workflows.processes.deploy_rules.failed_actions import naming_missing_steps
+from workflows.processes.deploy_rules.lost_results import lost_results
+from workflows.processes.deploy_rules.required_steps import NEED_GROUNDS, lawful_steps, required_steps
+from workflows.processes.deploy_rules.table_contracts import DECISION_MISTAKES
+from workflows.processes.deploy_rules.validation import NOT_APPROVED, definition_rules, known_offices
+from workflows.processes.shipped.commands import deploy_if_missing, upgrade_all
 
 if TYPE_CHECKING:
     from engine import ProcessEngine

@@ -15,12 +15,12 @@ from sqlalchemy.orm import Session
 from engine import Variables
 from tests.acceptance.story import Story
 from tests.support.clock import ManualClock
-from tests.support.driven_once import know_engine, known_ways
-from tests.support.made_once import fill_once
-from workflows.calendar import end_of, read_period
+from tests.support.speedups.driven_once import know_engine, known_ways
+from tests.support.speedups.made_once import fill_once
+from workflows.core.calendar import end_of, read_period
+from workflows.core.form_values import as_day
 from workflows.install import deploy_definitions, open_with
 from workflows.plans.consultation.parties import Party
-from workflows.plans.values import as_day
 
 __all__ = ["known_ways"]
 ROLES = (

@@ -10,20 +10,20 @@ from pathlib import Path
 from sqlalchemy import func, select
 
 from engine import Actor, ProcessEngine, Task
-from tests.support.answers import answer_all, with_effects
 from tests.support.clock import ManualClock
-from tests.support.comment_period import assume_meeting_day_over
-from tests.support.driven_once import driven_once
-from workflows.files.store import DirectoryStore
-from workflows.papers.press import Press
+from tests.support.participation.answers import answer_all, with_effects
+from tests.support.participation.comment_period import assume_meeting_day_over
+from tests.support.speedups.driven_once import driven_once
+from workflows.core.files.store import DirectoryStore
+from workflows.core.form_values import mapping, text
 from workflows.plans import commands
+from workflows.plans.documents.render_job import Press
 from workflows.plans.editions.required_files import DECIDING
 from workflows.plans.models import Decision, Document
+from workflows.plans.rules.steps import usual_calendar
 from workflows.plans.schedule.cycles import NewCycle, UnitOfCycle
 from workflows.plans.states import CycleKind, FileRole, Level
-from workflows.plans.steps import usual_calendar
-from workflows.plans.values import mapping, text
-from workflows.replay.scenes import PACKAGE
+from workflows.simulation.replay.scenes import PACKAGE
 
 A_PDF = b"%PDF-1.7\n1 0 obj\n<<>>\nendobj\ntrailer\n<<>>\n%%EOF\n"
 NESDC = Actor("nesdc-officer", "สศช.")

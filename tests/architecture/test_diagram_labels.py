@@ -13,7 +13,7 @@ from lxml import etree
 
 from workflows.core.process_ids import ORDER
 
-FOLDER = Path(__file__).resolve().parents[2] / "workflows" / "definitions"
+FOLDER = Path(__file__).resolve().parents[2] / "workflows" / "processes" / "definitions"
 DI = "{http://www.omg.org/spec/BPMN/20100524/DI}"
 DC = "{http://www.omg.org/spec/DD/20100524/DC}"
 WAY = "{http://www.omg.org/spec/DD/20100524/DI}waypoint"

@@ -5,7 +5,7 @@ import re
 import click
 import pytest
 
-from tests.support.manual import PAGES, ROOT, blocks, is_python
+from tests.support.environment.manual import PAGES, ROOT, blocks, is_python
 from web.cli import cli
 
 # A program is called at the start of a line, after a shell operator, or through a wrapper such as sudo.

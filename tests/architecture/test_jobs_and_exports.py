@@ -5,16 +5,16 @@ import re
 from tests.architecture.test_rules_of_the_house import ROOT, SOURCES
 
 
-def modules_with(pattern, *, outside=("web/cli/bench/",)):
+def modules_with(pattern, *, outside=("web/benchmarks/",)):
     found = {path.relative_to(ROOT).as_posix() for path in SOURCES if re.search(pattern, path.read_text("utf-8"))}
     return {name for name in found if not name.startswith(outside)}
 
 
 def test_features_start_no_threads_of_their_own():
-    found = modules_with(r"\b(Thread|ThreadPoolExecutor)\(", outside=("engine/", "web/cli/", "workflows/jobs/"))
+    found = modules_with(r"\b(Thread|ThreadPoolExecutor)\(", outside=("engine/", "web/cli/", "workflows/core/jobs/"))
 
     watcher = "web/api/v2/waiting.py"  # it wakes its own process's long polls, which the worker cannot do
-    assert found == {"web/opinions/report_files.py", watcher}, "See docs/development/background-jobs.md."
+    assert found == {"web/participation/opinions/report_files.py", watcher}, "See docs/development/background-jobs.md."
 
 
 def test_the_worker_runs_every_kind_of_queued_job():
@@ -29,9 +29,9 @@ def test_the_worker_runs_every_kind_of_queued_job():
 
 def test_one_module_writes_spreadsheets():
     assert modules_with(r"csv\.(writer|DictWriter)|openpyxl import .*Workbook|xlsxwriter") == {
-        "workflows/spreadsheets.py",
-        "workflows/papers/excel.py",  # lays out the official forms, and fills cells with set_value
-        "workflows/calendar/imports.py",  # converts an upload to text for the importer
+        "workflows/core/spreadsheets.py",
+        "workflows/plans/documents/rendering/excel.py",  # lays out the official forms, and fills cells with set_value
+        "workflows/deadlines/holidays/imports.py",  # converts an upload to text for the importer
         "workflows/data/subscriptions/ckan.py",  # converts DataStore records to text for the importer
     }
 

@@ -13,7 +13,7 @@ import grimp
 import pytest
 import waitress
 
-from tests.support.longest_first import LONGEST_FIRST
+from tests.support.speedups.longest_first import LONGEST_FIRST
 
 ROOT = Path(__file__).resolve().parents[2]
 PACKAGES = ("engine", "workflows", "web")
@@ -83,7 +83,7 @@ def test_no_browser_test_waits_for_text_that_the_content_policy_refuses() -> Non
         if name == "wait_for_function"
     ]
 
-    assert not waiting, "tests.support.browser.wait_until waits within the page"
+    assert not waiting, "tests.support.pages.browser.wait_until waits within the page"
 
 
 def test_test_names_are_unique_in_their_module() -> None:

@@ -9,14 +9,14 @@ import pytest
 from lxml import etree
 
 from engine.validation import Known, validate
-from web.task_forms import parse_form
+from web.core.task_forms import parse_form
 from workflows.core.process_ids import ORDER
-from workflows.definitions import bundle, stages
 from workflows.install import rules
 from workflows.plans.commands import REISSUED
-from workflows.plans.joining import PLANS_JOINED, UNITS_JOINED
+from workflows.plans.process.join_open_cycle import PLANS_JOINED, UNITS_JOINED
+from workflows.processes.definitions import bundle, stages
 
-FOLDER = Path(__file__).resolve().parents[2] / "workflows" / "definitions"
+FOLDER = Path(__file__).resolve().parents[2] / "workflows" / "processes" / "definitions"
 BPMN = "{http://www.omg.org/spec/BPMN/20100524/MODEL}"
 DI = "{http://www.omg.org/spec/BPMN/20100524/DI}"
 ACTS = ("userTask", "serviceTask", "callActivity", "sendTask", "receiveTask")

@@ -8,7 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from tests.support import suites, turns
+from tests.support import suites
+from tests.support.speedups import turns
 
 ROOT = Path(__file__).resolve().parents[2]
 MODULES = [path.relative_to(ROOT) for path in ROOT.glob("tests/**/test_*.py")]

@@ -9,24 +9,30 @@ from sqlalchemy import select
 
 from engine import SYSTEM, Actor, Base, NotAuthorized, RepairAct, RepairPlan, RepairStep
 from tests.architecture.test_rules_of_the_house import ROOT
-from tests.support.approval_cases import CASES, PLANNER
-from tests.support.bpmn import process
 from tests.support.clock import ManualClock
-from tests.support.walls import A_FORM
+from tests.support.engine.bpmn import process
+from tests.support.organization.approval_cases import CASES, PLANNER
+from tests.support.security.permissions import A_FORM
 from workflows import install
-from workflows.approvals import changes
-from workflows.approvals.lifecycle import as_requester
-from workflows.organization.second_person import ALWAYS, FOR_TWO, SecondPersonNeeded, acts_for_two, save_rule
-from workflows.replay import cast
+from workflows.organization.approvals import changes
+from workflows.organization.approvals.lifecycle import as_requester
+from workflows.organization.safeguards.two_person_rule import (
+    ALWAYS,
+    FOR_TWO,
+    SecondPersonNeeded,
+    acts_for_two,
+    save_rule,
+)
+from workflows.simulation.replay import people
 
 FIRST, SECOND = Actor("demo-th-system-admin"), Actor("demo-th-second-admin")
 each_case = pytest.mark.parametrize(("action", "build"), CASES, ids=[action for action, _ in CASES])
 INDIRECTLY_GUARDED = {
-    ("workflows.calendar.commands", "change_calendar"),
-    ("workflows.calendar.commands", "add_holidays"),
-    ("workflows.calendar.commands", "withdraw_holiday"),
-    ("workflows.recounts.announcing", "announce"),
-    ("workflows.organization.second_person", "save_rule"),
+    ("workflows.core.calendar.commands", "change_calendar"),
+    ("workflows.core.calendar.commands", "add_holidays"),
+    ("workflows.core.calendar.commands", "withdraw_holiday"),
+    ("workflows.deadlines.recalculation.commands", "announce"),
+    ("workflows.organization.safeguards.two_person_rule", "save_rule"),
 }
 
 
@@ -34,7 +40,7 @@ INDIRECTLY_GUARDED = {
 def engine():
     with closing(install.open_engine("sqlite://", clock=ManualClock("2026-03-02T02:00:00+00:00"))) as opened:
         with opened.unit_of_work() as uow:
-            cast.seed(uow.session, uow.now)
+            people.seed(uow.session, uow.now)
             save_rule(uow.session, FOR_TWO, reason="x", actor=SYSTEM, now=uow.now)
         diagram = process("one").start().user_task("a", groups="governor@TH-52", form="note").end()
         opened.deploy({"one.bpmn": diagram.xml(), "note.form": A_FORM})
@@ -144,7 +150,7 @@ def test_web_code_reaches_guarded_writes_only_from_commands():
     found = {
         module: names
         for module, source in sources().items()
-        if module.startswith("web.") and not module.startswith(("web.cli.", "web.demo."))
+        if module.startswith("web.") and not module.startswith(("web.cli.", "web.simulation.demo."))
         if "def apply(self, uow" not in source and (names := uses(source, guarded_writes()))
     }
 
@@ -154,9 +160,9 @@ def test_web_code_reaches_guarded_writes_only_from_commands():
 @pytest.mark.parametrize(
     "source",
     [
-        "from workflows.clocks.ladder_register import save_ladder as save",
-        "from workflows.papers import versions\nversions.add_version()",
-        "import workflows.recounts\nworkflows.recounts.announce()",
+        "from workflows.deadlines.due_dates.escalation_policy_changes import save_ladder as save",
+        "from workflows.plans.documents import versions\nversions.add_version()",
+        "import workflows.deadlines.recalculation\nworkflows.recounts.announce()",
     ],
 )
 def test_the_search_finds_a_direct_write(source):
@@ -165,7 +171,9 @@ def test_the_search_finds_a_direct_write(source):
 
 def test_only_the_approval_mechanism_opens_the_guards():
     opening = {
-        module for module, source in sources().items() if uses(source, {("workflows.running_command", "running")})
+        module
+        for module, source in sources().items()
+        if uses(source, {("workflows.core.database.running_command", "running")})
     }
 
-    assert opening == {"workflows.approvals.changes", "workflows.approvals.differences"}
+    assert opening == {"workflows.organization.approvals.changes", "workflows.organization.approvals.differences"}

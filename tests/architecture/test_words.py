@@ -11,10 +11,10 @@ from web.release.translations import catalogue_files, read_catalogue
 
 ROOT = Path(__file__).resolve().parents[2]
 SHIPPED = (
-    "workflows/definitions/**/*.bpmn",
-    "workflows/definitions/**/*.form",
+    "workflows/processes/definitions/**/*.bpmn",
+    "workflows/processes/definitions/**/*.form",
     "workflows/plans/**/*.py",
-    "web/help/pages/th/*.md",
+    "web/core/help/pages/th/*.md",
     "web/notifications/texts/*.th.txt",
 )
 QUOTED = re.compile(r"“([^”%{]*[ก-๙][^”%{]*)”")

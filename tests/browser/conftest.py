@@ -11,9 +11,9 @@ from typing import Any
 import pytest
 from playwright.sync_api import Browser, Page, expect, sync_playwright
 
-from tests.support.browser import launch, one_address, served
-from tests.support.drafting import prepare_drafting
-from tests.support.warm_pages import WarmPages, new_page
+from tests.support.pages.browser import launch, one_address, served
+from tests.support.plans.drafting import prepare_drafting
+from tests.support.speedups.warm_pages import WarmPages, new_page
 from tests.support.web import Office
 
 

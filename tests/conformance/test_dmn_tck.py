@@ -1,7 +1,7 @@
 """Decisions and FEEL measured by the DMN Technology Compatibility Kit: what passed may not fail again.
 
 The kit lies beside the project (`shared/conformance/dmn-tck`). Every case of every folder is run. No case is treated
-by its name; those that fail are listed with the reason in docs/dmn-support.md.
+by its name; those that fail are listed with the reason in docs/engine/dmn-support.md.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ from engine.feel.moments import read_date, read_date_time, read_duration, read_t
 from engine.problems import Severity
 
 KIT = Path(__file__).resolve().parents[3] / "shared" / "conformance" / "dmn-tck"
-SUPPORT = Path(__file__).resolve().parents[2] / "docs" / "dmn-support.md"
+SUPPORT = Path(__file__).resolve().parents[2] / "docs" / "engine" / "dmn-support.md"
 LEVELS = {"compliance-level-2": 126, "compliance-level-3": 1495}  # expected results there
 NOW = dt.datetime(2025, 5, 22, 8, 30, tzinfo=dt.UTC)
 ZONE = ZoneInfo("Asia/Bangkok")
@@ -80,7 +80,7 @@ def test_every_case_of_the_kit_comes_out_as_the_standard_says(
 
 
 def _listed_failures() -> set[tuple[str, str]]:
-    """Return the cases that docs/dmn-support.md says fail: rows of `folder`, cases and the reason."""
+    """Return the cases that docs/engine/dmn-support.md says fail: rows of `folder`, cases and the reason."""
     rows = re.findall(r"^\| `([\w-]+)` \| ([^|]+) \|", SUPPORT.read_text(encoding="utf-8"), re.MULTILINE)
     return {(folder, case) for folder, cases in rows for case in re.findall(r"[\w-]+", cases)}
 

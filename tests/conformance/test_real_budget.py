@@ -6,17 +6,17 @@ from contextlib import closing
 
 import pytest
 
-from tests.support.budget import funded_year
+from tests.support.budget.ledger import funded_year
+from tests.support.environment.reference_data import files_or_skip
 from tests.support.product import Product
-from tests.support.reference_data import files_or_skip
-from workflows.budget.imports import BudgetReader, apply_statement, stage_statements
-from workflows.budget.lines import lines_of
-from workflows.budget.matching.pairing import Change, compare
-from workflows.calendar import day_of
+from workflows.budget.ledger.imports import BudgetReader, apply_statement, stage_statements
+from workflows.budget.ledger.lines import lines_of
+from workflows.budget.ledger.matching.pairing import Change, compare
+from workflows.core.calendar import day_of
 from workflows.imports.models import ImportKind
+from workflows.imports.readers.formats.format_detection import open_file
 from workflows.imports.reading import read_table
 from workflows.imports.store import add_import
-from workflows.lists.formats.format_detection import open_file
 
 
 @pytest.mark.parametrize("bill", files_or_skip("real/budget/bill-2569-uttaradit.csv"), ids=lambda path: path.stem)

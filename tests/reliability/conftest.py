@@ -10,7 +10,7 @@ import pytest
 
 from tests.soak.harness.outcome import Outcome
 from tests.soak.harness.place import Place
-from web.cli.bench.throwaway_postgres import Postgres
+from web.benchmarks.throwaway_postgres import Postgres
 
 SEED = 20261125
 

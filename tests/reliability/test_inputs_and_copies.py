@@ -1,6 +1,6 @@
 """R9, R11, R12 and R14 in short: damaged uploads, a large inbox, versions, tampered history.
 
-R10 in short are the random models of tests/unit/interpreter, R13 the backup while people work of tests/integration/operations.
+R10 in short are the random models of tests/unit/engine/interpreter, R13 the backup while people work of tests/integration/administration/operations.
 """
 
 from __future__ import annotations

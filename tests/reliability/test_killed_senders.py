@@ -10,15 +10,15 @@ from pathlib import Path
 
 from engine import ProcessEngine
 from tests.support.clock import ManualClock
-from tests.support.post_office import PostOffice, post_office
-from tests.support.sending import Sending
+from tests.support.notifications.sending import Sending
+from tests.support.servers.post_office import PostOffice, post_office
 from tests.support.web import OfficeDirectory
 from web import create_app
-from web.core.smtp import LONGEST_HAND_IN
-from web.notifications.channels import transports_of
-from web.notifications.worker import Courier
+from web.core.outbound.smtp import LONGEST_HAND_IN
+from web.notifications.delivery.channels import transports_of
+from web.notifications.delivery.worker import Courier
 from workflows.notifications.channels import Channel
-from workflows.notifications.dispatch import LEASE
+from workflows.notifications.delivery.dispatch import LEASE
 
 PEOPLE = 40
 KILLS = (4, 20)  # after how many messages

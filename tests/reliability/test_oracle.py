@@ -5,8 +5,8 @@ from __future__ import annotations
 import datetime as dt
 
 from tests.soak.harness.oracle import jobs_left
-from tests.support.bpmn import process
-from tests.support.driver import Driver
+from tests.support.engine.bpmn import process
+from tests.support.engine.driver import Driver
 
 
 def test_only_what_was_due_when_the_engine_came_to_rest_is_left_over(driver: Driver) -> None:

@@ -26,7 +26,7 @@ from tests.scale.driving import Drive
 from tests.soak.harness.diagrams import alarm, one_step
 from tests.soak.harness.place import Place
 from tests.soak.harness.site import wait_for
-from web.cli.bench.throwaway_postgres import Postgres, find_binaries, throw_away_server
+from web.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
 from workflows.install import open_engine
 
 Check = Callable[[Cluster, ProcessEngine, list[str]], str]

@@ -1,4 +1,4 @@
-"""nginx and pgbouncer with throw-away configurations on loopback; PostgreSQL comes from web.cli.bench."""
+"""nginx and pgbouncer with throw-away configurations on loopback; PostgreSQL comes from web.benchmarks."""
 
 from __future__ import annotations
 

@@ -14,11 +14,11 @@ from pathlib import Path
 import pytest
 import structlog
 
-from tests.support.accounts import Accounts, begin, open_accounts
-from tests.support.made_once import copy_of_what_is_made_once
-from tests.support.permission_data import build_walls
+from tests.support.organization.accounts import Accounts, begin, open_accounts
 from tests.support.product import Product
-from tests.support.walls import Walls
+from tests.support.security.permission_data import build_walls
+from tests.support.security.permissions import Walls
+from tests.support.speedups.made_once import copy_of_what_is_made_once
 
 
 @contextmanager

@@ -27,7 +27,7 @@ from rich.table import Table
 from tests import soak
 from tests.soak.harness.outcome import Outcome
 from tests.soak.harness.place import Place
-from web.cli.bench.throwaway_postgres import Postgres, find_binaries, throw_away_server
+from web.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
 
 
 @dataclass(frozen=True, slots=True)

@@ -13,7 +13,7 @@ from tests.soak.harness.outcome import Outcome, Tell, silent
 from tests.soak.harness.place import STORES, Place
 from tests.soak.harness.site import Site, suppress_gone, wait_for
 from tests.soak.harness.staff import PLANNERS
-from tests.support.turns import rounds
+from tests.support.speedups.turns import rounds
 from workflows.install import open_engine
 
 WHAT = "kill -9 under load"
@@ -33,7 +33,7 @@ class Size:
 
 
 FULL = Size(kills=200)
-# With the seed of the tests, a worker is among the killed. PostgreSQL has tests/integration/engine/test_killed.py.
+# With the seed of the tests, a worker is among the killed. PostgreSQL has tests/integration/engine/storage/test_killed.py.
 SHORT = Size(kills=rounds(3, 6), runs=12, clients=4, stores=STORES[: rounds(1, 2)])
 
 

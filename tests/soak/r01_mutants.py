@@ -9,7 +9,7 @@ from tests.soak.harness.outcome import Outcome, Tell, silent
 from tests.soak.harness.place import STORES, Place
 from tests.soak.r01_killed import Size as Kills
 from tests.soak.r01_killed import kill_under_load
-from tests.support.turns import rounds
+from tests.support.speedups.turns import rounds
 
 WHAT = "the oracle bites"
 _PATIENCE = 1.5  # seconds: what a mutant has broken does not go on

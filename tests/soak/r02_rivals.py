@@ -20,7 +20,7 @@ from tests.soak.harness.outcome import Outcome, Tell, silent
 from tests.soak.harness.place import STORES, Place
 from tests.soak.harness.site import Site, wait_for
 from tests.soak.harness.staff import PLANNERS
-from tests.support.turns import rounds
+from tests.support.speedups.turns import rounds
 from workflows.install import open_engine
 
 WHAT = "two workers, two schedulers, rival people"

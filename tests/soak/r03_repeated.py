@@ -21,8 +21,8 @@ from tests.soak.harness.outcome import Outcome, Tell, silent
 from tests.soak.harness.place import STORES, Place
 from tests.soak.harness.site import Site
 from tests.soak.harness.staff import ADMINISTRATORS, PLANNER, PLANNERS
-from tests.support.bpmn import process
-from tests.support.turns import rounds
+from tests.support.engine.bpmn import process
+from tests.support.speedups.turns import rounds
 from workflows.install import open_engine
 
 WHAT = "repeated request"

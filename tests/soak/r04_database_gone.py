@@ -15,7 +15,7 @@ from tests.soak.harness.place import Place, restart_at_once
 from tests.soak.harness.site import Site
 from tests.soak.harness.staff import PLANNERS
 from tests.soak.r01_killed import look, start_runs
-from web.cli.bench.throwaway_postgres import Postgres, find_binaries, throw_away_server
+from web.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
 
 WHAT = "database restart"
 _BACK_WITHIN = 5.0  # seconds from the server's return to the first acknowledged work

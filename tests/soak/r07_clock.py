@@ -13,10 +13,10 @@ from tests.soak.harness.diagrams import alarm
 from tests.soak.harness.outcome import Outcome, Tell, silent
 from tests.soak.harness.place import Place
 from tests.support.clock import ManualClock
-from tests.support.wall_calendar import slow_count
-from workflows.calendar import Unit
-from workflows.calendar.due_dates import DueDates
-from workflows.calendar.seed import shipped_holidays
+from tests.support.core.wall_calendar import slow_count
+from workflows.core.calendar import Unit
+from workflows.core.calendar.due_dates import DueDates
+from workflows.core.calendar.shipped_holidays import shipped_holidays
 from workflows.core.fiscal_years import buddhist_year, fiscal_year
 from workflows.install import open_engine
 from workflows.organization.geography import areas_or_nation

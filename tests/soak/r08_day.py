@@ -26,7 +26,7 @@ from tests.soak.harness.staff import ADMINISTRATORS, PASSWORD, PLANNERS
 from tests.support.clock import ManualClock
 from web import create_app
 from web.core.config.settings import Settings
-from web.core.people_directory import OrganizationDirectory
+from web.core.display.people_directory import OrganizationDirectory
 from workflows.install import open_engine
 
 WHAT = "soak under a simulated clock"

@@ -18,11 +18,11 @@ from tests.soak.harness.outcome import Outcome, Tell, silent
 from tests.soak.harness.place import Place
 from tests.soak.harness.site import Site
 from tests.soak.harness.staff import ADMINISTRATORS
-from tests.support.mutants import RICH, mutated, rearranged
-from tests.support.turns import rounds
+from tests.support.engine.mutants import RICH, mutated, rearranged
+from tests.support.speedups.turns import rounds
 from workflows.core.process_ids import ORDER
-from workflows.definitions import bundle
 from workflows.install import open_engine
+from workflows.processes.definitions import bundle
 
 WHAT = "fuzz of uploads"
 _HANDS = 2

@@ -1,6 +1,6 @@
 """R10: random graphs against interpreters written from the standard's text, with the state stored and read at every step.
 
-The tests of `tests/unit/interpreter` are the plan: block models, inclusive joins and events at random, each step compared with
+The tests of `tests/unit/engine/interpreter` are the plan: block models, inclusive joins and events at random, each step compared with
 an independent interpreter, and run in every way of storing. Here they run anew with a seed that is printed; the short
 form is `make test` itself, which runs them with 500 examples each.
 """
@@ -14,8 +14,8 @@ from tests.soak.harness.own_tests import run_tests
 from tests.soak.harness.place import Place
 
 WHAT = "model-based"
-_TESTS = ("tests/unit/interpreter/test_random_models.py", "tests/unit/interpreter/test_random_joins.py", "tests/unit/interpreter/test_random_events.py")  # fmt: skip
-_AT_THE_DATABASE = "tests/integration/engine/test_state_machine.py"
+_TESTS = ("tests/unit/engine/interpreter/random_models/test_random_models.py", "tests/unit/engine/interpreter/random_models/test_random_joins.py", "tests/unit/engine/interpreter/random_models/test_random_events.py")  # fmt: skip
+_AT_THE_DATABASE = "tests/integration/engine/storage/test_state_machine.py"
 
 
 @dataclass(frozen=True, slots=True)

@@ -23,12 +23,12 @@ from tests.soak.harness.numbers import quantile
 from tests.soak.harness.outcome import Outcome, Tell, silent
 from tests.soak.harness.place import STORES, Place
 from web import create_app
-from web.cli.bench.big_country import fill
-from web.cli.bench.country_people import PASSWORD
-from web.cli.bench.country_scale import Scale
+from web.benchmarks.workloads.big_country import fill
+from web.benchmarks.workloads.country_people import PASSWORD
+from web.benchmarks.workloads.country_scale import Scale
 from web.core.config.settings import Settings
-from web.core.people_directory import OrganizationDirectory
-from web.tasks.inbox import due_bounds
+from web.core.display.people_directory import OrganizationDirectory
+from web.processes.tasks.inbox_page.lists import due_bounds
 from workflows.install import open_engine
 
 WHAT = "inbox at size"

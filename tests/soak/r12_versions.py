@@ -13,8 +13,8 @@ from tests.soak.harness.oracle import examine
 from tests.soak.harness.outcome import Outcome, Tell, silent
 from tests.soak.harness.own_tests import run_tests
 from tests.soak.harness.place import STORES, Place
-from tests.support.bpmn import process
-from tests.support.driver import Driver
+from tests.support.engine.bpmn import process
+from tests.support.engine.driver import Driver
 
 WHAT = "versions"
 

@@ -16,9 +16,9 @@ from engine.audit.trail import GENESIS, Line, digest
 from engine.store import HistoryRow, InstanceRow
 from tests.soak.harness.outcome import Outcome, Tell, silent
 from tests.soak.harness.place import Place
-from tests.support.bpmn import process
 from tests.support.clock import ManualClock
-from tests.support.driver import Driver
+from tests.support.engine.bpmn import process
+from tests.support.engine.driver import Driver
 
 WHAT = "audit chain"
 _H = HistoryRow.__table__.c

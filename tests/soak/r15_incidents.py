@@ -14,9 +14,9 @@ from engine import EngineConfig, HandlerContext, Incident, JobState, Ports
 from tests.soak.harness.oracle import examine
 from tests.soak.harness.outcome import Outcome, Tell, silent
 from tests.soak.harness.place import STORES, Place
-from tests.support.bpmn import process
 from tests.support.clock import ManualClock
-from tests.support.driver import Driver
+from tests.support.engine.bpmn import process
+from tests.support.engine.driver import Driver
 
 WHAT = "incidents"
 _ADMINISTRATOR = "admin1"

@@ -14,7 +14,7 @@ from tests.soak.harness.outcome import Outcome, Tell, silent
 from tests.soak.harness.place import Place
 from tests.soak.harness.site import Site, wait_for
 from tests.soak.harness.staff import PLANNER
-from tests.support.bpmn import process
+from tests.support.engine.bpmn import process
 from workflows.install import open_engine
 
 WHAT = "poison"

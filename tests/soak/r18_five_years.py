@@ -23,10 +23,10 @@ from tests.soak.harness.five_years import Country
 from tests.soak.harness.outcome import Outcome, Tell, silent
 from tests.soak.harness.place import Place, restart_at_once
 from tests.support.clock import ManualClock
-from tests.support.slow_ladder import OFFICES_OPEN, THAILAND
-from tests.support.wall_calendar import DAY, SATURDAY
-from web.cli.bench.throwaway_postgres import Postgres, find_binaries, throw_away_server
-from workflows.clocks.models import ClockEvent
+from tests.support.core.wall_calendar import DAY, SATURDAY
+from tests.support.deadlines.reference_escalation import OFFICES_OPEN, THAILAND
+from web.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
+from workflows.deadlines.due_dates.models import ClockEvent
 from workflows.install import open_engine
 
 WHAT = "a five-year cycle"

@@ -13,24 +13,24 @@ from sqlalchemy import delete
 
 from engine import SYSTEM, Task, UnitOfWork
 from tests.support.clock import ManualClock
-from tests.support.comment_period import assume_meeting_day_over
-from tests.support.driven_once import driven_once, know_engine
-from tests.support.made_once import fill_once
+from tests.support.participation.comment_period import assume_meeting_day_over
+from tests.support.speedups.driven_once import driven_once, know_engine
+from tests.support.speedups.made_once import fill_once
 from tests.support.web import Browser, new_browser
 from web import create_app
-from web.accounts.demo import create_demo_accounts
 from web.core.config.settings import Settings
-from web.core.people_directory import OrganizationDirectory
+from web.core.display.people_directory import OrganizationDirectory
+from web.organization.accounts.demo import create_demo_accounts
 from workflows import install
 from workflows.organization.models import SecondPersonRule
-from workflows.organization.second_person import save_rule
-from workflows.papers.press import Press
+from workflows.organization.safeguards.two_person_rule import save_rule
 from workflows.plans import commands
+from workflows.plans.documents.render_job import Press
 from workflows.plans.editions.required_files import DECIDING
+from workflows.plans.rules.steps import usual_calendar
 from workflows.plans.schedule.cycles import NewCycle
 from workflows.plans.states import CycleKind
-from workflows.plans.steps import usual_calendar
-from workflows.replay.cast import Performer, office_holder, seed
+from workflows.simulation.replay.people import Performer, office_holder, seed
 
 NESDC = "nesdc@TH"
 MORNING = "2026-03-02T02:00:00+00:00"  # Monday 09:00 in Bangkok

@@ -9,8 +9,8 @@ from typing import Any, Final
 
 import pytest
 
-from tests.support import turns
-from tests.support.longest_first import place_of
+from tests.support.speedups import turns
+from tests.support.speedups.longest_first import place_of
 
 _LINES: Final = (Path(__file__).parents[1] / "extended.txt").read_text("utf-8").splitlines()
 RULES: Final = tuple(line for line in _LINES if line and not line.startswith("#"))

@@ -20,15 +20,15 @@ from werkzeug.datastructures import FileStorage, MultiDict
 from werkzeug.test import TestResponse, encode_multipart
 
 from engine import SYSTEM, BatchedMigrations, Ports, ProcessEngine, Task
-from tests.support.bpmn import process
 from tests.support.clock import ManualClock
+from tests.support.engine.bpmn import process
 from web import create_app
-from web.accounts import service
-from web.accounts.passwords import hash_password
 from web.core.config.settings import Settings
 from web.core.http.cookies import NAME
+from web.core.users.current_user import Capacity
 from web.core.users.directory_port import Colleague, DayCounter, DemoPerson, DemoUnit, Directory, FoundPeople
-from web.core.users.identity import Capacity
+from web.organization.accounts import service
+from web.organization.accounts.credentials.password_hashing import hash_password
 from workflows.organization.people_search import Among
 
 PASSWORD = "ดอกฝ้าย ลำปาง 2569"

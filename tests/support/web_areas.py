@@ -5,10 +5,10 @@ from __future__ import annotations
 from typing import Final
 
 from web import installed_areas
-from web.core import access_expectations
-from web.core.access_terms import Route
-from web.core.web_area import declared_places, declared_routes
-from web.rights.views import sorted_by_heading
+from web.administration.access_table.views import sorted_by_heading
+from web.core.declarations.web_area import declared_places, declared_routes
+from web.core.permissions import access_expectations
+from web.core.permissions.access_terms import Route
 
 PLACES: Final = declared_places(installed_areas())
 ROUTES: Final = sorted_by_heading(declared_routes(installed_areas()))

@@ -22,7 +22,7 @@ from sqlalchemy import make_url, text
 from engine import head_revision, open_database, sqlite3
 from tests.upgrades import cases, documents, planning, story
 from tests.upgrades.promises import offered
-from web.cli.bench.throwaway_postgres import Postgres, find_binaries, throw_away_server
+from web.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
 
 _DEPLOYED: Final = (
     "SELECT d.key, d.version, f.name, r.content FROM bpm_process_definition d"

@@ -15,39 +15,39 @@ from pathlib import Path
 from sqlalchemy import select
 
 from engine import DeploymentRejected, DiagramSteps
-from tests.support import partnerships
-from tests.support.budget import MILLION, funded_year, project_rows
-from tests.support.customising import in_force
-from tests.support.data import record_values
-from tests.support.evaluation import register_old_plan
-from tests.support.paper_records import AGENCY, LoneOffice
-from tests.support.progress import report, request_now
-from tests.support.writing import chapter
+from tests.support.budget.evaluation import register_old_plan
+from tests.support.budget.ledger import MILLION, funded_year, project_rows
+from tests.support.budget.progress import report, request_now
+from tests.support.data.catalogue import record_values
+from tests.support.participation import partnerships
+from tests.support.plans.paper_records import AGENCY, LoneOffice
+from tests.support.plans.writing import chapter
+from tests.support.processes.customising import in_force
 from tests.upgrades import office as work
 from tests.upgrades.office import ACTION_PLAN, AGENCY_UNIT, MEETING_STEPS, PARTNERSHIP_STEPS, PLAN, UNIT, Office, play
-from workflows.action_plans.ministries.models import AgencyPlan, Objection
-from workflows.action_plans.ministries.objections import AddAgencyPlan, RaiseObjection
-from workflows.budget.models import BudgetYear
-from workflows.budget.statements import NewLine, NewStatement, record_statement
-from workflows.budget.years import ActivityRow, ProjectRow
-from workflows.content import commands as content
-from workflows.content.assignments import assign_parts
-from workflows.content.kinds import Activity, Issue, Project
-from workflows.content.values import Money
+from workflows.budget.action_plans.ministries.models import AgencyPlan, Objection
+from workflows.budget.action_plans.ministries.objections import AddAgencyPlan, RaiseObjection
+from workflows.budget.ledger.models import BudgetYear
+from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from workflows.budget.ledger.years import ActivityRow, ProjectRow
+from workflows.budget.monitoring.signals import commands as signals
+from workflows.budget.monitoring.signals.models import Signal
+from workflows.budget.monitoring.visits.commands import NewVisit, assign_follow_up, record_visit
+from workflows.budget.project_changes.proposals import Edit
 from workflows.data.measures import description_of, edit_measure
 from workflows.data.models import Measure
-from workflows.monitoring.signals import commands as signals
-from workflows.monitoring.signals.models import Signal
-from workflows.monitoring.visits.commands import NewVisit, assign_follow_up, record_visit
-from workflows.opinions import groups, owners
-from workflows.opinions.register import NewOpinion, enter
-from workflows.opinions.rounds import get_round
-from workflows.partnerships.models import Partnership
+from workflows.participation.opinions.answers import agency_tasks, groups
+from workflows.participation.opinions.register import NewOpinion, enter
+from workflows.participation.opinions.rounds import get_round
+from workflows.participation.partnerships.models import Partnership
+from workflows.plans.content import commands as content
+from workflows.plans.content.assignments import assign_parts
+from workflows.plans.content.objects.kinds import Activity, Issue, Project
+from workflows.plans.content.objects.values import Money
 from workflows.plans.models import Opinion
 from workflows.plans.states import Way
-from workflows.project_changes.proposals import Edit
-from workflows.replay.participation.committees import plan_today
-from workflows.step_edits import NewStep, insert_step, remove_step
+from workflows.processes.step_edits import NewStep, insert_step, remove_step
+from workflows.simulation.replay.participation.committees import plan_today
 
 _CHANGE_STEPS = ("bureau_opinion", "committee_decision", "regional_decision", "national_decision", "record_transfer")
 _APPROVAL = NewStep("ผู้ว่าราชการจังหวัดเห็นชอบ", "governor", approval=True)
@@ -160,7 +160,7 @@ def _five_year_plan(office, cases):
         )
         group = groups.make_group(uow, round_, "การซ่อมฝาย").id
         groups.sort_into(uow, round_, group, Opinion.id == opinion.id)
-        owners.give(uow, round_, group, position=AGENCY, due=due)
+        agency_tasks.give(uow, round_, group, position=AGENCY, due=due)
     cases.add_newest("plan-part")
     cases.add_newest("opinion-answers", group=group)
 

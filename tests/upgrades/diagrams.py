@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from tests.support.bpmn import Builder, process
+from tests.support.engine.bpmn import Builder, process
 
 
 def diagrams() -> list[Builder]:

@@ -3,7 +3,7 @@
 import re
 
 from engine import ProcessEngine
-from tests.support.manual import PAGES, ROOT, python_examples
+from tests.support.environment.manual import PAGES, ROOT, python_examples
 
 _MODULE = r"(?:saanphaen|engine|workflows|web)(?:\.\w+)*"
 _FROM_IMPORT = re.compile(rf"^\s*from ({_MODULE}) import (\([^)]*\)|.*)", re.MULTILINE)

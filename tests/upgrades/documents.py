@@ -13,16 +13,16 @@ from typing import Any, Final
 
 from sqlalchemy import select
 
-from tests.support.answers import with_effects
-from tests.support.drafting import CYCLE, LAMPANG
-from tests.support.opinions import at_work, grouped, said, to_the_hearing
+from tests.support.participation.answers import with_effects
+from tests.support.participation.opinions import at_work, grouped, said, to_the_hearing
+from tests.support.plans.drafting import CYCLE, LAMPANG
+from tests.support.plans.writing import added, chapter
 from tests.support.product import Product
-from tests.support.writing import added, chapter
-from workflows.content.queries import content_file, edition_content
 from workflows.install import open_engine
-from workflows.opinions.releasing import release_as_proposed
-from workflows.papers.books import Bindery, ask_for_book
-from workflows.papers.models import Paper
+from workflows.participation.opinions.intake.public_text import release_as_proposed
+from workflows.plans.content.queries import content_file, edition_content
+from workflows.plans.documents.book_jobs import Bindery, ask_for_book
+from workflows.plans.documents.models import Paper
 
 EXPECTED: Final = "documents.json"
 PLANNER: Final = "demo-th52-planner"

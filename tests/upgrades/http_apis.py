@@ -11,8 +11,8 @@ import tempfile
 from contextlib import closing
 from pathlib import Path
 
-from tests.support.api import Api, credentials
-from tests.support.api_models import DESK, OWN, THAI_ID, files, upload
+from tests.support.api.api_models import DESK, OWN, THAI_ID, files, upload
+from tests.support.api.client import Api, credentials
 from tests.support.product import Product
 from web.api.mounting import EXTENSION
 

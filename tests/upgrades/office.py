@@ -11,32 +11,32 @@ from contextlib import closing
 from dataclasses import replace
 
 from engine import Actor
-from tests.support import partnerships
-from tests.support.answers import answer_all
+from tests.support.budget.project_changes import ChangeOffice
 from tests.support.clock import ManualClock
-from tests.support.comment_period import wait_for_closing
-from tests.support.paper_records import AGENCY, ROLES, decided
-from tests.support.project_changes import ChangeOffice
+from tests.support.participation import partnerships
+from tests.support.participation.answers import answer_all
+from tests.support.participation.comment_period import wait_for_closing
+from tests.support.plans.paper_records import AGENCY, ROLES, decided
 from workflows import install
-from workflows.budget.follow_up import first_day, last_day
-from workflows.budget.lines import current_statements
-from workflows.budget.models import BudgetYear
-from workflows.budget.statements import NewLine, NewStatement, record_statement
-from workflows.budget.states import StatementKind
-from workflows.budget.years import activities_of
-from workflows.calendar import day_of
-from workflows.committees import meetings
-from workflows.committees.models import Meeting
-from workflows.committees.resolutions import Attendance, record_attendance, resolve
-from workflows.evaluation.commands import conclude, save_judgement
-from workflows.evaluation.figures import OVERALL
-from workflows.evaluation.scopes import Scope
-from workflows.files.store import DirectoryStore
-from workflows.monitoring.reports.queries import progress_of
-from workflows.monitoring.reports.recording import NewReport, record_reports
-from workflows.monitoring.reports.states import Source
-from workflows.partnerships import commands as agreements
-from workflows.partnerships.models import Partnership
+from workflows.budget.evaluation.commands import conclude, save_judgement
+from workflows.budget.evaluation.figures import OVERALL
+from workflows.budget.evaluation.scopes import Scope
+from workflows.budget.ledger.follow_up import first_day, last_day
+from workflows.budget.ledger.lines import current_statements
+from workflows.budget.ledger.models import BudgetYear
+from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from workflows.budget.ledger.states import StatementKind
+from workflows.budget.ledger.years import activities_of
+from workflows.budget.monitoring.reports.queries import progress_of
+from workflows.budget.monitoring.reports.recording import NewReport, record_reports
+from workflows.budget.monitoring.reports.states import Source
+from workflows.core.calendar import day_of
+from workflows.core.files.store import DirectoryStore
+from workflows.participation.committees import meetings
+from workflows.participation.committees.models import Meeting
+from workflows.participation.committees.resolutions import Attendance, record_attendance, resolve
+from workflows.participation.partnerships import commands as agreements
+from workflows.participation.partnerships.models import Partnership
 
 UNIT, AGENCY_UNIT = "TH-55", "TH-55-A1"
 PLAN, ACTION_PLAN = f"FY2571-NEW/{UNIT}", f"FY2571-ACT/{UNIT}"

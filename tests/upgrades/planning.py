@@ -11,17 +11,17 @@ from typing import Any, Final
 from sqlalchemy import select
 
 from engine import HistoryFilter
-from web.audit.comparing import unfounded_decisions, unsigned_letters
+from web.administration.audit.report_comparison import unfounded_decisions, unsigned_letters
 from web.core.composition import file_store
 from web.core.config.settings import Settings
 from workflows import install
 from workflows.organization.models import Position
 from workflows.plans.models import Document
 from workflows.plans.queries import plan_page
-from workflows.replay import fy2570
-from workflows.replay.cast import NU1, PROVINCES, office_holder, seed
-from workflows.replay.clock import ScriptClock
-from workflows.replay.player import Player
+from workflows.simulation.replay import fy2570
+from workflows.simulation.replay.clock import ScriptClock
+from workflows.simulation.replay.people import NU1, PROVINCES, office_holder, seed
+from workflows.simulation.replay.player import Player
 
 HALF: Final = 56  # scenes: consultations are under way, the cluster drafts, dates were not re-issued yet
 

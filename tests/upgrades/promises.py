@@ -22,7 +22,7 @@ from tests.upgrades.http_apis import broken_operations, operations
 from web import create_app
 from web.cli import cli
 from web.core.config.settings import PREFIX, Settings
-from web.core.people_directory import OrganizationDirectory
+from web.core.display.people_directory import OrganizationDirectory
 from workflows.install import open_engine
 
 Told = dict[str, Any]

@@ -7,9 +7,9 @@ from sqlalchemy import text
 
 from engine import ProcessEngine
 from tests.upgrades.conftest import Released
-from workflows.analytics import Selection, StepKind, refresh, step_report, visible_processes
-from workflows.plans.steps import CLOSING
-from workflows.plans.visibility import Sight
+from workflows.deadlines.analytics import Selection, StepKind, refresh, step_report, visible_processes
+from workflows.plans.access.visibility import Sight
+from workflows.plans.rules.steps import CLOSING
 
 TASKS = text(
     "SELECT d.key, t.element_id, count(*), count(t.ended_at) FROM bpm_task t"

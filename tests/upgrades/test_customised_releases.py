@@ -7,12 +7,12 @@ from contextlib import closing
 import pytest
 
 from engine import DiagramSteps, validate
-from tests.support.customising import drafts_of, in_force, with_renamed_task
+from tests.support.processes.customising import drafts_of, in_force, with_renamed_task
 from workflows.core.process_ids import ORDER
-from workflows.definitions import bundle, ready_piece
-from workflows.deploy_rules.required_steps import required_steps
 from workflows.install import deploy_definitions, open_engine
-from workflows.shipped.commands import upgrade
+from workflows.processes.definitions import bundle, ready_piece
+from workflows.processes.deploy_rules.required_steps import required_steps
+from workflows.processes.shipped.commands import upgrade
 
 PLAN = "provincial-plan"
 

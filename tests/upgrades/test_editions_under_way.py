@@ -10,11 +10,11 @@ from sqlalchemy import select
 from tests.support.clock import ManualClock
 from tests.support.product import Product
 from tests.upgrades.conftest import Released, early_releases
-from web.accounts.demo import create_demo_accounts
-from workflows.content.queries import edition_content
+from web.organization.accounts.demo import create_demo_accounts
 from workflows.install import open_engine
 from workflows.plans import commands
-from workflows.plans.editions.documents import files_of, get_document, get_edition, hash_of
+from workflows.plans.content.queries import edition_content
+from workflows.plans.editions.lifecycle import files_of, get_document, get_edition, hash_of
 from workflows.plans.errors import EditionFrozen, PlanNotFound
 from workflows.plans.handover.legacy_unsealed import seal_what_was_sent
 from workflows.plans.models import Edition

@@ -4,7 +4,7 @@ import pytest
 from sqlalchemy import inspect, text
 
 from engine import DatabaseUnavailable, ProcessEngine, current_revision, downgrade, open_database, upgrade
-from tests.support.bpmn_xml import bpmn_file
+from tests.support.engine.bpmn_xml import bpmn_file
 
 SCHEMA = {
     "sqlite": "SELECT tbl_name, name, sql FROM sqlite_master",

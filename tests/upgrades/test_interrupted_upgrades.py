@@ -21,9 +21,9 @@ from engine import (
     upgrade,
 )
 from engine.codec import dumps, loads
-from tests.support.bpmn import process
-from tests.support.driver import Driver
-from tests.support.turns import rounds
+from tests.support.engine.bpmn import process
+from tests.support.engine.driver import Driver
+from tests.support.speedups.turns import rounds
 from tests.upgrades.conftest import Released
 from tests.upgrades.story import Stage
 

@@ -7,9 +7,9 @@ from sqlalchemy.orm import Session
 
 from engine import downgrade, open_database, upgrade
 from tests.upgrades.filling import fill
-from workflows.calendar import BANGKOK
-from workflows.invitations.links import code_of, find_link
-from workflows.invitations.models import PersonalLink
+from workflows.core.calendar import BANGKOK
+from workflows.participation.invitations.links import code_of, find_link
+from workflows.participation.invitations.models import PersonalLink
 
 
 def test_each_existing_invitation_gets_its_own_link(database_url, request):

@@ -8,18 +8,18 @@ import pytest
 from sqlalchemy import select, text
 
 from engine import SYSTEM, open_database
-from tests.support.answers import answer_all
+from tests.support.participation.answers import answer_all
 from tests.upgrades import planning
 from tests.upgrades.conftest import Released, early_releases
 from tests.upgrades.test_released_databases import _downgrade, _upgrade
-from workflows.definitions import bundle
 from workflows.install import open_engine
-from workflows.opinions.errors import OpinionsUnanswered
-from workflows.opinions.rounds import round_of
-from workflows.opinions.settling import open_rounds
+from workflows.participation.opinions.errors import OpinionsUnanswered
+from workflows.participation.opinions.process.closing import open_rounds
+from workflows.participation.opinions.rounds import round_of
 from workflows.plans.models import Opinion, OpinionGroup
-from workflows.replay import fy2570
-from workflows.replay.clock import ScriptClock
+from workflows.processes.definitions import bundle
+from workflows.simulation.replay import fy2570
+from workflows.simulation.replay.clock import ScriptClock
 
 RELEASED = "id, consultation_id, sector, speaker, on_what, text, channel, given_at, disposition, reason, answered_at, answered_by"
 

@@ -6,7 +6,7 @@ from contextlib import closing
 
 from engine import BatchedMigrations, MigrationState, Ports, ProcessEngine, open_database
 from engine.store import schema
-from tests.support.bpmn import process
+from tests.support.engine.bpmn import process
 
 WITHOUT_PROMISES = "20261231_1021"
 

@@ -27,7 +27,7 @@ def test_everything_that_was_promised_is_kept(kept, present) -> None:
 
 def test_the_way_back_names_the_settings_that_the_older_version_refuses(present) -> None:
     was = json.loads((RELEASES / "1a77777" / PROMISES).read_text("utf-8"))["settings"]
-    guide = (RELEASES.parents[2] / "docs" / "upgrading.md").read_text("utf-8")
+    guide = (RELEASES.parents[2] / "docs" / "administration" / "upgrading.md").read_text("utf-8")
     (names,) = re.findall(r"\^SAANPHAEN_\((.+)\)=", guide)
 
     assert names.split("|") == sorted(name.removeprefix("SAANPHAEN_") for name in present["settings"].keys() - was)
@@ -93,7 +93,7 @@ def test_a_broken_promise_is_found(change, present) -> None:
 
 
 def test_a_documented_import_that_is_gone_or_takes_other_parameters_is_found(present) -> None:
-    imports = {"workflows.charts.Pie": {}, "workflows.install.open_engine": {"called": ["address"]}}
+    imports = {"workflows.core.charts.Pie": {}, "workflows.install.open_engine": {"called": ["address"]}}
 
     problems = list(broken(present | {"imports": imports}, present))
 

@@ -17,7 +17,7 @@ from engine import (
     open_database,
     upgrade,
 )
-from tests.support.letters import letters_of_all
+from tests.support.files.letters import letters_of_all
 from tests.upgrades import filling, planning
 from tests.upgrades.conftest import EARLY, ON_POSTGRESQL, ON_SQLITE, Released
 from tests.upgrades.story import Stage

@@ -7,18 +7,18 @@ from contextlib import closing
 
 import pytest
 
+from tests.support.budget.promises import WHY, explain, resolve, sign, submit
 from tests.support.clock import ManualClock
-from tests.support.drafting import LAMPANG
-from tests.support.letters import letters_of_all
-from tests.support.opinions import CHAPTER, uid_of
+from tests.support.files.letters import letters_of_all
+from tests.support.participation.opinions import CHAPTER, uid_of
+from tests.support.plans.drafting import LAMPANG
+from tests.support.plans.writing import texts_of
 from tests.support.product import Product
-from tests.support.promises import WHY, explain, resolve, sign, submit
-from tests.support.writing import texts_of
 from tests.upgrades import documents, planning
 from tests.upgrades.build import RELEASES
 from tests.upgrades.test_released_databases import _downgrade, _upgrade
 from workflows.install import open_engine
-from workflows.opinions.errors import EffectsLost
+from workflows.participation.opinions.errors import EffectsLost
 
 WITH_DOCUMENTS = sorted(file.parent.name for file in RELEASES.glob(f"*/{documents.EXPECTED}"))
 

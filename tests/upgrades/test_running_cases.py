@@ -8,40 +8,40 @@ from pathlib import Path
 import pytest
 
 from engine import DiagramSteps, ObstacleCode, TimeChoice
-from tests.support import partnerships
-from tests.support.budget import MILLION
+from tests.support.budget.ledger import MILLION
 from tests.support.clock import ManualClock
-from tests.support.customising import in_force
-from tests.support.data import current_numbers
+from tests.support.data.catalogue import current_numbers
+from tests.support.participation import partnerships
+from tests.support.processes.customising import in_force
 from tests.upgrades import office as work
 from tests.upgrades import planning
 from tests.upgrades.cases import EDITS, waits_at
 from tests.upgrades.conftest import MANIFESTS, WITH_CASES
 from tests.upgrades.office import ACTION_PLAN, COMMENT, MEETING_STEPS, PARTNERSHIP_STEPS, PLAN, UNIT, play
-from workflows import definitions
-from workflows.action_plans.ministries.models import Objection
-from workflows.budget.models import BudgetYear
-from workflows.budget.positions import position_of
-from workflows.committees.models import Meeting
-from workflows.data_requests.grid import load_grid
-from workflows.data_requests.queries import request_of_task
-from workflows.evaluation.models import Evaluation
+from workflows.budget.action_plans.ministries.models import Objection
+from workflows.budget.evaluation.models import Evaluation
+from workflows.budget.ledger.balances import position_of
+from workflows.budget.ledger.models import BudgetYear
+from workflows.budget.monitoring.reports.queries import projects_of
+from workflows.budget.monitoring.reports.tasks import REPORT
+from workflows.budget.monitoring.signals.commands import WARNING
+from workflows.budget.monitoring.visits.checks import checks_of
+from workflows.budget.monitoring.visits.models import Visit
+from workflows.budget.project_changes.models import ProjectChange
 from workflows.install import deploy_definitions, open_engine
-from workflows.monitoring.reports.queries import projects_of
-from workflows.monitoring.reports.tasks import REPORT
-from workflows.monitoring.signals.commands import WARNING
-from workflows.monitoring.visits.checks import checks_of
-from workflows.monitoring.visits.models import Visit
 from workflows.notifications.models import Notification
-from workflows.opinions import groups
-from workflows.opinions.owners import owners_of
-from workflows.opinions.rounds import get_round
-from workflows.partnerships import commands as agreements
-from workflows.partnerships.models import Offer, Partnership
+from workflows.participation.committees.models import Meeting
+from workflows.participation.opinions.answers import groups
+from workflows.participation.opinions.answers.agency_tasks import owners_of
+from workflows.participation.opinions.rounds import get_round
+from workflows.participation.partnerships import commands as agreements
+from workflows.participation.partnerships.models import Offer, Partnership
+from workflows.plans.data_requests.grid import load_grid
+from workflows.plans.data_requests.queries import request_of_task
 from workflows.plans.models import Consultation, Cycle, Document
 from workflows.plans.states import Disposition
-from workflows.project_changes.models import ProjectChange
-from workflows.replay import fy2570
+from workflows.processes import definitions
+from workflows.simulation.replay import fy2570
 
 with_cases = pytest.mark.parametrize("release", WITH_CASES, indirect=True)
 NEWEST = max(WITH_CASES, key=lambda version: MANIFESTS[version]["revision"])

@@ -10,13 +10,13 @@ from pathlib import Path
 
 from sqlalchemy import select
 
-from tests.support.list_files import workbook
-from tests.support.old_imports import migrate_in
-from tests.support.opinion_pages import DESK
-from tests.support.opinions import open_hearing
-from tests.support.writing import form_in
-from tests.web.test_plan_pages import LAMPANG, PLANNER
-from tests.web.test_project_lists import said, upload
+from tests.support.imports.list_files import workbook
+from tests.support.imports.old_imports import migrate_in
+from tests.support.participation.opinion_pages import DESK
+from tests.support.participation.opinions import open_hearing
+from tests.support.plans.writing import form_in
+from tests.web.plans.projects.test_project_lists import said, upload
+from tests.web.plans.test_plan_pages import LAMPANG, PLANNER
 from workflows.imports.models import StoredImport
 from workflows.plans.models import Opinion
 

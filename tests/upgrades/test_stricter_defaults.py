@@ -8,11 +8,11 @@ from sqlalchemy import insert
 
 from engine import SYSTEM, ProcessEngine
 from tests.upgrades.conftest import Released
-from web.accounts.service import create_account
-from workflows.organization.appointments import appoint
+from web.organization.accounts.service import create_account
 from workflows.organization.models import Person, SecondPersonRule
+from workflows.organization.positions.appointments import appoint
 from workflows.organization.roles import ADMIN
-from workflows.organization.second_person import acts_for_two
+from workflows.organization.safeguards.two_person_rule import acts_for_two
 
 FORMER = {"repair", "set_variables", "cancel"}
 STRICTER = {"appoint", "dismiss", "account_access", "acting_order", "reminders", "days_off", "texts"}

@@ -10,10 +10,10 @@ from flask import Flask
 from flask_babel import Babel
 
 from engine import Task
-from tests.support.bpmn import process
-from tests.support.drafting import open_drafting, prepare_drafting
-from tests.support.driven_once import known_ways
+from tests.support.engine.bpmn import process
+from tests.support.plans.drafting import open_drafting, prepare_drafting
 from tests.support.product import Product
+from tests.support.speedups.driven_once import known_ways
 from tests.support.web import GOVERNOR, PLANNERS, Browser, Office
 from web import load_error_messages
 

@@ -12,9 +12,9 @@ from web.api.common.authentication import install_authentication
 from web.api.common.limits import install_limits
 from web.api.common.problems import install_problems
 from web.api.v2 import routes as v2
-from web.core.application import Application
 from web.core.composition import EXTENSION, Composition
-from web.core.logs import follow_requests
+from web.core.runtime.application import Application
+from web.core.runtime.logs import follow_requests
 
 
 def create_api(parts: Composition) -> Flask:

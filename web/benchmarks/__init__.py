@@ -1,1 +1,1 @@
-"""The benchmarks that `saanphaen bench` runs."""
+"""All benchmarks, and the runner behind `saanphaen bench`."""

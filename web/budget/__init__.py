@@ -1,1 +1,1 @@
-"""The pages of the budget ledger."""
+"""The pages for action plans, the budget ledger, project changes, monitoring and evaluation."""

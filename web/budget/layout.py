@@ -10,8 +10,8 @@ from flask_babel import LazyString
 
 from web.core.composition import Reading, current_access
 from web.core.navigation import mark_section
-from workflows.budget.models import BudgetYear, YearProject
-from workflows.budget.permissions import BudgetAccess, readable_year
+from workflows.budget.ledger.models import BudgetYear, YearProject
+from workflows.budget.ledger.permissions import BudgetAccess, readable_year
 
 Area = Literal["budget", "monitoring"]
 

@@ -12,9 +12,9 @@ from typing import TYPE_CHECKING, Final
 import click
 
 from web.core.config.databases import ensure_installed, shown
-from web.core.config.file import SettingsFile, SettingsFileError, add_file, installed_file
-from web.core.config.service_account import acting_as, become, may, own_account, owner_of_first, unreadable_program
 from web.core.config.settings import Settings
+from web.core.config.settings_file import SettingsFile, SettingsFileError, add_file, installed_file
+from web.core.config.system_user import acting_as, become, may, own_account, owner_of_first, unreadable_program
 from web.core.outbound.proxies import PROXY_VARIABLES
 
 if TYPE_CHECKING:
@@ -91,7 +91,7 @@ def begin_service(settings: Settings) -> None:
         DatabaseUnavailable: There is no installation, or the service may not use its file.
     """
     from web.core.config.running_processes import forget_running, note_running
-    from web.core.logs import configure_logging, log
+    from web.core.runtime.logs import configure_logging, log
 
     account = become_service(settings)
     ensure_installed(settings.database_url)
@@ -131,11 +131,11 @@ def opened(*, duties: Sequence[Duty] = (), tell: Callable[[str], None] | None = 
     Raises:
         DatabaseUnavailable: It does not answer, is of another version, or there is none.
     """
-    from web.accounts.account_log import opened_by_others
-    from web.accounts.models import who_signs_in, whose_is_closed
+    from web.organization.accounts.account_log import opened_by_others
+    from web.organization.accounts.models import who_signs_in, whose_is_closed
     from workflows.install import open_engine
-    from workflows.organization.closed_accounts import know_closed
-    from workflows.organization.last_administrator import keep_administrator
+    from workflows.organization.safeguards.closed_accounts import know_closed
+    from workflows.organization.safeguards.last_administrator import keep_administrator
     from workflows.plans.signing.account_access import know_openings
 
     settings = read_settings()
@@ -161,8 +161,8 @@ def clock_of(settings: Settings) -> Clock | None:
     if not settings.demo:
         return None
     from web.core.demo_clock import DemoClock
-    from workflows.demo import DemoRefused, is_demo
     from workflows.install import open_engine
+    from workflows.simulation.demo.build import DemoRefused, is_demo
 
     with closing(open_engine(settings.database_url)) as engine:
         if not is_demo(engine):

@@ -16,7 +16,7 @@ from typing import TYPE_CHECKING, Final
 import click
 
 from web.cli.output import progress, say
-from web.core.config.file import VARIABLE
+from web.core.config.settings_file import VARIABLE
 
 if TYPE_CHECKING:
     from web.core.config.settings import Settings
@@ -86,20 +86,20 @@ def _fill(settings: Settings, *, fresh: bool) -> None:
 
 def _load(settings: Settings, url: str) -> None:
     from engine import SystemClock
-    from web.accounts.demo import create_demo_accounts
     from web.cli import demo_processes
     from web.core.demo_clock import DemoClock
-    from web.demo.sample_import import add_sample_import
-    from web.demo.sample_proposal import add_sample_proposal
-    from workflows import demo
-    from workflows.files.store import DirectoryStore
+    from web.organization.accounts.demo import create_demo_accounts
+    from web.simulation.demo.sample_import import add_sample_import
+    from web.simulation.demo.sample_proposal import add_sample_proposal
+    from workflows.core.files.store import DirectoryStore
     from workflows.install import open_engine
+    from workflows.simulation.demo import build
 
     store = DirectoryStore(settings.data_dir / "files")
     gc.freeze()  # the collector need not scan the imported modules again, here or in a forked process
     with demo_processes.renderers() as pool, progress("Loading demo data", in_pipe=True) as tell:
         now, site = SystemClock().now(), settings.site_on_paper
-        is_new = demo.load(url, now=now, store=store, progress=tell, site=site, pool=pool)
+        is_new = build.load(url, now=now, store=store, progress=tell, site=site, pool=pool)
     if is_new and settings.demo_dir.exists():  # the clock and mailbox of an earlier database
         shutil.rmtree(settings.demo_dir)
     engine = open_engine(url, clock=DemoClock(settings.demo_dir))
@@ -113,8 +113,8 @@ def _load(settings: Settings, url: str) -> None:
 
 
 def _throw_away(settings: Settings, path: Path | None) -> None:
-    from workflows.demo import DemoRefused, is_demo
     from workflows.install import open_engine
+    from workflows.simulation.demo.build import DemoRefused, is_demo
 
     if path is None:
         raise click.ClickException(

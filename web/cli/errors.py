@@ -9,12 +9,12 @@ from alembic.util import CommandError
 from sqlalchemy.exc import ArgumentError, DBAPIError
 
 from engine import DatabaseUnavailable, DeploymentRejected, EngineError, sqlite3
-from web.backups.errors import BackupRefused
+from web.administration.backups.errors import BackupRefused
 from web.cli.init.errors import InstallationRefused
-from web.core.assets import AssetsMissing
-from web.core.config.file import SettingsFileError
 from web.core.config.settings import SettingsError
-from workflows.errors import DomainError
+from web.core.config.settings_file import SettingsFileError
+from web.core.http.assets import AssetsMissing
+from workflows.core.errors import DomainError
 
 
 def in_one_line(error: Exception) -> str | None:

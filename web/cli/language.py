@@ -18,7 +18,7 @@ def speaking(language: str | None) -> Iterator[None]:
     """Let texts of the catalogue come in a language."""
     from flask import Flask
 
-    from web.core.extensions import babel
+    from web.core.http.extensions import babel
 
     spoken = language or _language_of_terminal()
     speaker = Flask("web")

@@ -11,7 +11,7 @@ import click
 from web.cli.output import Tell, progress, say, say_json, table
 
 if TYPE_CHECKING:
-    from workflows.replay import ReplayResult, StepLine
+    from workflows.simulation.replay import ReplayResult, StepLine
 
 
 @click.command("replay", short_help="Simulate a past planning cycle, or a plan's whole life.")
@@ -35,7 +35,8 @@ def command(ctx: click.Context, *, year: str, as_json: bool, database_url: str) 
     """
     from web.cli.context import read_environment
     from web.core.config.databases import is_kept, make_folder
-    from workflows.replay import fy2570, lifecycle
+    from workflows.simulation import lifecycle
+    from workflows.simulation.replay import fy2570
 
     replay = lifecycle.replay if year == "lifecycle" else fy2570.replay
     make_folder(database_url)
@@ -90,6 +91,6 @@ def _planned(step: StepLine) -> str:
 
 
 def _day(moment: dt.datetime) -> str:
-    from web.text.formatting import bangkok_date
+    from web.core.text.formatting import bangkok_date
 
     return bangkok_date(moment).isoformat()

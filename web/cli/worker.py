@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 
     from engine import Duty, ProcessEngine
     from web.core.config.settings import Settings
-    from workflows.jobs.runner import Runner
+    from workflows.core.jobs.runner import Runner
 
     _Polled = Callable[[dt.datetime], object]
 
@@ -46,15 +46,15 @@ def command(*, with_parent: bool) -> None:
     load_lean_log()
     from engine import Worker
     from web import create_app
+    from web.administration.operations.worker import LifeSign
     from web.cli.context import begin_service, opened, read_settings
     from web.cli.exit_process import leave
     from web.core.config.databases import shown
-    from web.core.logs import log
-    from web.core.people_directory import OrganizationDirectory
-    from web.invitations.worker import InvitationMailer
-    from web.notifications.channels import transports_of
-    from web.notifications.worker import Courier
-    from web.operations.worker import LifeSign
+    from web.core.display.people_directory import OrganizationDirectory
+    from web.core.runtime.logs import log
+    from web.notifications.delivery.channels import transports_of
+    from web.notifications.delivery.worker import Courier
+    from web.participation.invitations.worker import InvitationMailer
     from web.public.worker import Teller
 
     settings = read_settings()
@@ -98,11 +98,11 @@ def command(*, with_parent: bool) -> None:
 
 
 def _maintenance(engine: ProcessEngine, settings: Settings) -> list[_Polled]:
+    from web.administration.privacy.worker import DailySweep
     from web.core.composition import file_store
-    from web.privacy.worker import DailySweep
-    from workflows.analytics import Refresher
-    from workflows.content.seal_watch import SealWatch
-    from workflows.opinions.reminding import Reminder
+    from workflows.deadlines.analytics import Refresher
+    from workflows.participation.opinions.process.reminders import Reminder
+    from workflows.plans.content.storage.seal_monitor import SealWatch
 
     return [
         DailySweep(engine, settings, file_store(settings)),
@@ -113,16 +113,16 @@ def _maintenance(engine: ProcessEngine, settings: Settings) -> list[_Polled]:
 
 
 def _runners(engine: ProcessEngine, settings: Settings, app: Callable[[], Flask]) -> list[Runner]:
-    from web.audit.anchors.delivery import Deliveries
-    from web.audit.verification import Verifier
-    from web.committees.worker import PackMaker
+    from web.administration.audit.anchors.delivery import Deliveries
+    from web.administration.audit.verification import Verifier
     from web.core.composition import file_store
     from web.data.subscriptions.transport import CheckedTransport
-    from workflows.content.similarity.duplicate_search import Seeker
+    from web.participation.committees.worker import PackMaker
     from workflows.data.imports.jobs import ImportRunner
     from workflows.data.subscriptions.job import SubscriptionRefresher
-    from workflows.opinions.comparing import Comparer
-    from workflows.papers.books import presses_of
+    from workflows.participation.opinions.classification.comparison_job import Comparer
+    from workflows.plans.content.similarity.duplicate_search import Seeker
+    from workflows.plans.documents.book_jobs import presses_of
 
     return [
         Deliveries(engine, settings),
@@ -138,9 +138,9 @@ def _runners(engine: ProcessEngine, settings: Settings, app: Callable[[], Flask]
 
 def _duties(settings: Settings) -> list[Duty]:
     from engine import SigningKey
-    from web.accounts.worker import PasswordRequests
-    from web.audit.anchors.worker import Anchoring
-    from workflows.opinions.floods import Forgetting
+    from web.administration.audit.anchors.worker import Anchoring
+    from web.organization.accounts.authentication.worker import PasswordRequests
+    from workflows.participation.opinions.intake.rate_limits import Forgetting
 
     duties: list[Duty] = [PasswordRequests(settings), Forgetting()]
     if settings.audit_key is not None:

@@ -1,1 +1,1 @@
-"""What every page stands on: who is signed in, who may open what, errors, forms, headers, the frame."""
+"""The code that all pages share: permissions, HTTP handling, forms, error pages, settings and text formatting."""

@@ -14,17 +14,17 @@ from flask_login import current_user
 
 from engine import SYSTEM, Actor, ConcurrentUpdate, EngineError, ExpressionError, ProcessEngine, UnitOfWork
 from web.core.config.settings import Settings
-from web.core.logs import note_instances
-from web.core.panels import Panels
-from web.core.proxies import present_app, present_globals
+from web.core.runtime.context_locals import present_app, present_globals
+from web.core.runtime.logs import note_instances
+from web.core.task_forms.process_variables import UnreadableValue
+from web.core.task_panels.registry import Panels
+from web.core.users.current_user import SignedIn
 from web.core.users.directory_port import Directory
-from web.core.users.identity import SignedIn
-from web.core.variables import UnreadableValue
-from workflows.analytics import PAGE_BATCHES, refresh
-from workflows.files.kinds import chosen_kinds
-from workflows.files.limits import Limits
-from workflows.files.scanning import scanner_at
-from workflows.files.store import DirectoryStore
+from workflows.core.files.kinds import chosen_kinds
+from workflows.core.files.limits import Limits
+from workflows.core.files.store import DirectoryStore
+from workflows.core.files.virus_scan import scanner_at
+from workflows.deadlines.analytics import PAGE_BATCHES, refresh
 from workflows.organization.permissions import Access
 
 EXTENSION = "saanphaen"

@@ -11,12 +11,12 @@ from flask import Blueprint, Flask, current_app, g, get_template_attribute, rend
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from web.core.assets import asset
 from web.core.composition import present_user
-from web.core.route_guards import may_open, signed_in
-from web.core.scope import own_unit
-from web.core.url_cache import address
-from web.text.template_texts import language
+from web.core.http.assets import asset
+from web.core.http.url_cache import address
+from web.core.permissions.installation_scope import own_unit
+from web.core.permissions.route_guards import may_open, signed_in
+from web.core.text.template_texts import language
 
 blueprint = Blueprint("navigation", __name__)
 blueprint.add_app_template_global(own_unit)

@@ -16,12 +16,12 @@ from werkzeug.wrappers import Response as AnyResponse
 from web.core.composition import composition, reading
 from web.core.error_pages.error_handlers import ErrorText, error_page
 from web.core.http import downloads
-from workflows.approvals.models import ApprovalFile
-from workflows.content import sealing
-from workflows.content.errors import SealBroken
-from workflows.files.intact import is_intact
-from workflows.files.kinds import KIND_OF_TYPE
-from workflows.partnerships.models import ProofFile
+from workflows.core.files.integrity import is_intact
+from workflows.core.files.kinds import KIND_OF_TYPE
+from workflows.organization.approvals.models import ApprovalFile
+from workflows.participation.partnerships.models import ProofFile
+from workflows.plans.content.errors import SealBroken
+from workflows.plans.content.storage import sealing
 from workflows.plans.models import PlanFile, ReturnFile
 from workflows.plans.states import WRITTEN
 

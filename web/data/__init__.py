@@ -1,1 +1,1 @@
-"""The pages of the data catalogue."""
+"""The pages of the data catalogue: indicators, imports, open data releases and subscriptions."""

@@ -6,8 +6,8 @@ from typing import Final
 
 from flask import abort, request
 
-from web.core.access_terms import CLUSTER, OVERSEERS, PROVINCE
 from web.core.composition import Reading, current_access
+from web.core.permissions.access_terms import CLUSTER, OVERSEERS, PROVINCE
 from workflows.data.models import Measure
 from workflows.data.permissions import DataAccess, readable_measure
 from workflows.data.queries.catalogue import readable_catalogues

@@ -1,8 +1,1 @@
-"""Deadlines: who is late, why, and what will be late, over all work that a person sees."""
-
-from __future__ import annotations
-
-from web.deadlines import calendar, country_map, due_date, exports, rates  # noqa: F401  # they add their pages to the blueprint
-from web.deadlines.views import blueprint
-
-__all__ = ["blueprint"]
+"""The pages for due dates, holidays, escalation policies, the deadline overview and process analytics."""

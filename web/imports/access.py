@@ -6,7 +6,7 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.access_terms import SIGNED_IN, Answer, Line, Route, Thing, under
+from web.core.permissions.access_terms import SIGNED_IN, Answer, Line, Route, Thing, under
 
 _LINES: Final = (Line(Thing.UNKNOWN, {Answer.UNKNOWN: frozenset(SIGNED_IN)}, Answer.FORBIDDEN),)
 

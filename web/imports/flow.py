@@ -16,13 +16,16 @@ from web.core.composition import Reading, reading, transact
 from web.core.error_pages.field_errors import own_words
 from web.imports.importer import IMPORTERS, Importer, TableImporter, own_office
 from web.imports.pages import upload_page
-from workflows.approvals.commands import ChangeCommand
-from workflows.content.codec import clean
 from workflows.imports.drafts import draft_of, with_draft
 from workflows.imports.errors import PreviewOutdated, QuestionsOpen
 from workflows.imports.models import StoredImport
+from workflows.imports.readers.errors import FileUnreadable
+from workflows.imports.readers.findings import Code
+from workflows.imports.readers.formats.format_detection import load_file
+from workflows.imports.readers.interpretation.choices import Choices
+from workflows.imports.readers.pipeline.validation import InvalidChoice
 from workflows.imports.reading import read_table
-from workflows.imports.remembered import remember
+from workflows.imports.remembered_choices import remember
 from workflows.imports.store import (
     LONGEST_NAME,
     Parsed,
@@ -36,11 +39,8 @@ from workflows.imports.store import (
     require_ready,
     source_of,
 )
-from workflows.lists.errors import FileUnreadable
-from workflows.lists.findings import Code
-from workflows.lists.formats.format_detection import load_file
-from workflows.lists.interpretation.choices import Choices
-from workflows.lists.reading.validation import InvalidChoice
+from workflows.organization.approvals.commands import ChangeCommand
+from workflows.plans.content.objects.codec import clean
 
 _JSON: Final = re.compile(rb'[\s\[]*\{\s*"')
 

@@ -13,15 +13,15 @@ from flask_login import current_user
 from typing_extensions import override
 
 from engine import UnitOfWork
-from web.core.changes import submit_change
 from web.core.composition import Reading
-from web.text.lists import refusal_words
-from workflows.approvals.commands import ChangeCommand
+from web.core.forms.change_commands import submit_change
+from web.core.text.imports.spreadsheets import refusal_words
 from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.readers.errors import FileUnreadable
+from workflows.imports.readers.formats.format_detection import open_file
 from workflows.imports.reading import TableReader, read_table
 from workflows.imports.store import Parsed, find_import
-from workflows.lists.errors import FileUnreadable
-from workflows.lists.formats.format_detection import open_file
+from workflows.organization.approvals.commands import ChangeCommand
 from workflows.organization.roles import split_group
 
 TABLE_ENDINGS: Final = (".xlsx", ".xlsm", ".xls", ".ods", ".csv", ".tsv", ".txt", ".docx")

@@ -12,13 +12,15 @@ from werkzeug.wrappers import Response
 from web.core.composition import Reading, reading
 from web.core.http.downloads import download
 from web.core.pagination import offset_page
+from web.core.text.imports.spreadsheets import notices_of, other_kind_words, place_words
 from web.imports.importer import Importer, Page, TableImporter
 from web.imports.sheet import SheetPreview
 from web.imports.undo import undo_status
-from web.text.lists import notices_of, other_kind_words, place_words
-from workflows.files.kinds import XLSX
+from workflows.core.files.kinds import XLSX
+from workflows.core.spreadsheets import Sheet, as_workbook
 from workflows.imports.codec import build, parse
 from workflows.imports.models import ImportState, StoredImport
+from workflows.imports.readers.findings import Finding, Place
 from workflows.imports.store import (
     KEPT_FOR,
     RECENT,
@@ -31,8 +33,6 @@ from workflows.imports.store import (
     recent_imports,
     source_of,
 )
-from workflows.lists.findings import Finding, Place
-from workflows.spreadsheets import Sheet, as_workbook
 
 
 def upload_page(importer: Importer, errors: Sequence[str] = ()) -> str:

@@ -11,17 +11,17 @@ from urllib.parse import urlencode
 from flask import request
 from flask_babel import gettext as _
 
+from web.core.text.imports.interpretation import question_text, value_label
+from web.core.text.template_texts import language
 from web.imports.sheet_fields import Field, Fields, Submitted
 from web.imports.sheet_grid import Cell, contains, lay_out
 from web.imports.sheet_summary import Summary, figures
 from web.imports.sheet_window import Query, Window
-from web.text.interpretation import question_text, value_label
-from web.text.template_texts import language
-from workflows.imports.remembered import Recalled
-from workflows.lists.findings import Place
-from workflows.lists.interpretation.choices import Aspect, CellRef, Choices, Origin
-from workflows.lists.interpretation.model import Interpretation, Question, RowRole
-from workflows.lists.sheets import Opened
+from workflows.imports.readers.findings import Place
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choices, Origin
+from workflows.imports.readers.interpretation.model import Interpretation, Question, RowRole
+from workflows.imports.readers.sheets import Opened
+from workflows.imports.remembered_choices import Recalled
 
 _MOST_ANSWERS: Final = 8  # as radio buttons
 _MOST_DESCRIBED: Final = 12

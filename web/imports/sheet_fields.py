@@ -12,14 +12,14 @@ from typing import Final
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
+from web.core.text.imports.interpretation import choice_label, origin_label, value_label
 from web.imports.sheet_window import Window
-from web.text.interpretation import choice_label, origin_label, value_label
-from workflows.lists.columns import IGNORE
-from workflows.lists.interpretation.choices import Aspect, Choice, Choices, Origin, split_key
-from workflows.lists.interpretation.model import Interpretation
-from workflows.lists.reading.validation import VALUES
-from workflows.lists.sheets import letters
-from workflows.lists.tables import OF_YEAR
+from workflows.imports.readers.columns import IGNORE
+from workflows.imports.readers.interpretation.choices import Aspect, Choice, Choices, Origin, split_key
+from workflows.imports.readers.interpretation.model import Interpretation
+from workflows.imports.readers.pipeline.validation import VALUES
+from workflows.imports.readers.sheets import letters
+from workflows.imports.readers.tables import OF_YEAR
 
 PREFIX: Final = "choice:"
 _YEARS: Final = {"projects": range(-5, 9), "indicators": range(-20, 9)}  # from the current year

@@ -13,13 +13,13 @@ from urllib.parse import parse_qsl
 from flask import abort
 from flask_babel import gettext as _
 
+from web.core.text.areas import find_area
 from web.imports.sheet import SheetPreview
 from web.imports.sheet_fields import PREFIX, Field, Submitted
 from web.imports.sheet_window import PARAMETERS, Window
-from web.text.areas import find_area
-from workflows.lists.interpretation.choices import Aspect, split_key
-from workflows.lists.reading.validation import NONE, InvalidChoice, normalize
-from workflows.lists.values.areas import Areas, province_code
+from workflows.imports.readers.interpretation.choices import Aspect, split_key
+from workflows.imports.readers.pipeline.validation import NONE, InvalidChoice, normalize
+from workflows.imports.readers.values.areas import Areas, province_code
 from workflows.organization.geography import provinces_around
 
 _NONE_IN_THAI: Final = "ไม่มี"

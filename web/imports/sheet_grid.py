@@ -10,7 +10,7 @@ from decimal import Decimal
 from typing import Final
 
 from workflows.core.fiscal_years import to_buddhist_year
-from workflows.lists.sheets import Area, MarkKind, Row, Sheet, Value, shown
+from workflows.imports.readers.sheets import Area, MarkKind, Row, Sheet, Value, shown
 
 _LONGEST_TEXT: Final = 80
 _LONGEST_TITLE: Final = 500  # A title or note can state its unit or total at the end.

@@ -8,9 +8,9 @@ from decimal import Decimal
 from flask_babel import gettext as _
 from flask_babel import ngettext
 
-from web.text.formatting import number
-from workflows.lists.interpretation.choices import Aspect
-from workflows.lists.interpretation.model import Check, CheckKind, Interpretation
+from web.core.text.formatting import number
+from workflows.imports.readers.interpretation.choices import Aspect
+from workflows.imports.readers.interpretation.model import Check, CheckKind, Interpretation
 
 
 class Summary:

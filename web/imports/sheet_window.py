@@ -11,10 +11,10 @@ from typing import Final
 
 from web.core.pagination import Page, offset_page
 from web.imports.sheet_grid import contains, visible_columns
-from workflows.lists.findings import Place
-from workflows.lists.interpretation.choices import CellRef
-from workflows.lists.interpretation.model import Interpretation, RowRole, TableLayout
-from workflows.lists.sheets import Area, Opened, letters
+from workflows.imports.readers.findings import Place
+from workflows.imports.readers.interpretation.choices import CellRef
+from workflows.imports.readers.interpretation.model import Interpretation, RowRole, TableLayout
+from workflows.imports.readers.sheets import Area, Opened, letters
 
 Query = Mapping[str, str | int | None]
 

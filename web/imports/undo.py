@@ -11,24 +11,24 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 from werkzeug.wrappers import Response
 
-from web.core.changes import presentation_of, presents, submit_change, translate_rows, value_kind
 from web.core.composition import Reading, directory, trying
 from web.core.display.change_authors import by_command
 from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.error_pages.field_errors import own_words
+from web.core.forms.change_commands import presentation_of, presents, submit_change, translate_rows, value_kind
 from web.core.pagination import offset_page
+from web.core.text.formatting import date_time
+from web.core.text.imports.undo import dependency_sentences
 from web.imports.importer import Importer
-from web.text.formatting import date_time
-from web.text.import_undo import dependency_sentences
-from workflows.approvals.changes import needs_approval
-from workflows.approvals.commands import payload_of
-from workflows.approvals.models import ChangeRequest, RequestState
-from workflows.errors import DomainError
+from workflows.core.errors import DomainError
 from workflows.imports.codec import parse
 from workflows.imports.models import ImportState, StoredImport
 from workflows.imports.undo import AlreadyUndone, ImportInUse, UndoUnavailable
 from workflows.install import UNDO_COMMANDS
-from workflows.undo.command import UndoImport, undo_command
+from workflows.organization.approvals.changes import needs_approval
+from workflows.organization.approvals.commands import payload_of
+from workflows.organization.approvals.models import ChangeRequest, RequestState
+from workflows.organization.approvals.undo import UndoImport, undo_command
 
 _LABELS = {
     "added": _l("Added by the import"),

@@ -10,16 +10,16 @@ from werkzeug.wrappers import Response
 from engine import UnitOfWork
 from web.core.composition import reading, transact
 from web.core.error_pages.field_errors import own_words
-from web.core.route_guards import signed_in
+from web.core.permissions.route_guards import signed_in
 from web.imports.flow import ReadingRefused, open_import, read_again, save_draft, save_reading
 from web.imports.importer import Importer, TableImporter, own_office
 from web.imports.pages import import_page, rejected_rows, sheet_of
 from web.imports.sheet_form import submit
 from web.imports.undo import confirmation_page, submit_undo
 from workflows.imports.errors import PreviewOutdated
-from workflows.imports.remembered import Recalled, forget
+from workflows.imports.remembered_choices import Recalled, forget
 from workflows.imports.store import require_preview
-from workflows.undo.command import undo_command
+from workflows.organization.approvals.undo import undo_command
 
 blueprint = Blueprint("imports", __name__, url_prefix="/imports")
 

@@ -1,1 +1,1 @@
-"""The list of notifications, their delivery, and the pages on which people choose how to receive them."""
+"""The notification pages, the wording of messages, and their delivery by email, LINE, webhook and web push."""

@@ -15,12 +15,12 @@ from sqlalchemy import delete, select
 
 from engine import UnitOfWork
 from web.core.config.settings import Settings
-from web.notifications.feeds import lookup_of
-from web.notifications.line_api import LineApi, LineError
-from web.notifications.settings import LINE_CODE, LINE_CODE_LIVES, choose
+from web.notifications.calendar_feeds import lookup_of
+from web.notifications.delivery.line_api import LineApi, LineError
+from web.notifications.preferences import LINE_CODE, LINE_CODE_LIVES, choose
 from workflows.notifications.channels import Channel
 from workflows.notifications.models import Address
-from workflows.notifications.own_settings import add_address, wishes_of
+from workflows.notifications.preference_commands import add_address, wishes_of
 
 log = structlog.get_logger()
 _A_CODE: Final = re.compile(r"\d{8}")

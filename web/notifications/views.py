@@ -16,20 +16,20 @@ from werkzeug.wrappers import Response as AnyResponse
 from engine import TaskList
 from web.core.composition import Reading, composition, reading, unit_of_work
 from web.core.pagination import cursor_page, int_cursor
-from web.core.panels import Subject
-from web.core.route_guards import background, signed_in
-from web.core.users.identity import Capacity
-from web.core.visibility import opens_task
-from web.notifications.deputy_texts import with_names
-from web.notifications.sentences import Said, act_of, is_owner, say, say_together, still_waiting
-from web.text.formatting import bangkok_date
+from web.core.permissions.route_guards import background, signed_in
+from web.core.permissions.visibility import opens_task
+from web.core.task_panels.registry import Subject
+from web.core.text.formatting import bangkok_date
+from web.core.users.current_user import Capacity
+from web.notifications.messages.deputy_texts import with_names
+from web.notifications.messages.sentences import Said, act_of, is_owner, say, say_together, still_waiting
 from workflows.notifications.channels import Channel
 from workflows.notifications.kinds import OF_ACCOUNTS, OF_PROCESSES, MessageKind
 from workflows.notifications.messages import Message, gathered_with, mark_all_read, mark_read, page
 from workflows.organization.authority import administers
 from workflows.organization.roles import ADMIN
-from workflows.plans.notices.decision_notices import Next
-from workflows.plans.queries.by_order import task_done_as
+from workflows.plans.queries.acting_steps import task_done_as
+from workflows.plans.tracking.decision_notifications import Next
 
 blueprint = Blueprint("notifications", __name__, url_prefix="/notifications")
 PAGE = 30

@@ -1,1 +1,1 @@
-"""The pages of plans and planning cycles, and what the task page shows about a plan."""
+"""The pages for planning cycles and for writing, checking and reading plans and their projects."""

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-import web.plans.due_sum  # noqa: F401  # It adds its route to the blueprint.
-from web.plans.content import contents
-from web.plans.files import files
-from web.plans.observations import remarks
-from web.plans.readers import readers
-from web.plans.return_files import returns
+import web.plans.due_date_explanation  # noqa: F401  # It adds its route to the blueprint.
+from web.plans.attachments.agency_files import returns
+from web.plans.attachments.files import files
+from web.plans.attachments.read_log import readers
+from web.plans.attachments.withholding import withholding
+from web.plans.editions.views import contents
+from web.plans.remarks import remarks
 from web.plans.views import blueprint
-from web.plans.withholding import withholding
 
 blueprint.register_blueprint(files)
 blueprint.register_blueprint(contents)

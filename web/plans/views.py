@@ -12,28 +12,28 @@ from dataclasses import dataclass
 from flask import Blueprint, Response, make_response, render_template, request
 from flask_login import current_user
 
-from web.core.briefing import Concern, Fact, Severity
 from web.core.composition import Reading, directory, reading
 from web.core.display.skipped_step_labels import skip_marks
 from web.core.pagination import Page, page_number
-from web.core.partners import an_invited_office, is_partner
-from web.core.route_guards import signed_in
-from web.core.visibility import sight
-from web.plans.page import ALL, build_view, render_page, visible_document
-from web.plans.runs import chosen_run, runs_of
-from web.plans.standing import sentence_of_wait
-from web.task_forms.values import clean_text
-from web.text.areas import areas_asked, cluster_name, is_within, region_name
-from web.text.labels import pending_words
-from web.text.ladders import diagram_for_reader
+from web.core.permissions.partner_masking import an_invited_office, is_partner
+from web.core.permissions.route_guards import signed_in
+from web.core.permissions.visibility import sight
+from web.core.task_forms.values import clean_text
+from web.core.task_panels.briefing import Concern, Fact, Severity
+from web.core.text.areas import areas_asked, cluster_name, is_within, region_name
+from web.core.text.escalation import diagram_for_reader
+from web.core.text.labels import pending_words
+from web.plans.plan_page.page import ALL, build_view, render_page, visible_document
+from web.plans.plan_page.process_instances import chosen_run, runs_of
+from web.plans.plan_page.status import sentence_of_wait
 from workflows.plans.editions.required_files import OPINING
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.queries import PlanFilter, PlanList, PlanRow, choices, list_plans
 from workflows.plans.queries.listing import SKIPPED_STATES
+from workflows.plans.rules.steps import STAGE_NAMES
 from workflows.plans.schedule.cycle_permissions import may_open_cycle
 from workflows.plans.schedule.cycles import plan_key
 from workflows.plans.states import DocumentState
-from workflows.plans.steps import STAGE_NAMES
 
 LATE, CAME_LATE = "late", "came_late"
 LATENESS = (LATE, CAME_LATE)

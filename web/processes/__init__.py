@@ -1,1 +1,1 @@
-"""The pages on which administrators edit, deploy, migrate and repair processes."""
+"""The task inbox, and the pages on which administrators edit, deploy, migrate and repair processes."""

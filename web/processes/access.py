@@ -6,7 +6,7 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.access_terms import (
+from web.core.permissions.access_terms import (
     ADMINISTRATORS,
     CYCLE_DESK,
     OVERSEERS,

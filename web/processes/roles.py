@@ -14,19 +14,18 @@ from werkzeug.wrappers import Response
 from engine import DraftState, Process
 from web.core.composition import Reading, directory, reading, transact
 from web.core.forms.page_forms import add_error, choice_field, choices, page_form, reason_field, schema, text_field
-from web.core.route_guards import requires_role
+from web.core.permissions.route_guards import requires_role
+from web.core.task_forms import BoundForm, TaskForm
+from web.core.text.escalation import lane_words, present_names, role_words
+from web.core.text.template_texts import language
+from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
 from web.processes.text.choices import MOST_CHOICES
-from web.task_forms import BoundForm, TaskForm
-from web.text.ladders import lane_words, present_names, role_words
-from web.text.names import translated
-from web.text.template_texts import language
-from workflows.clocks.ladder import ROLE
-from workflows.clocks.ladders import read_ladders
-from workflows.deploy_rules.added_roles import roles_of
-from workflows.organization.added_roles import MAX_ROLE_NAME, RoleInvalid, add_role
-from workflows.organization.lanes import role_named
-from workflows.organization.role_names import (
+from workflows.deadlines.due_dates.escalation_policy import ROLE
+from workflows.deadlines.due_dates.escalation_policy_lookup import read_ladders
+from workflows.organization.directory.vacancies import units_lacking
+from workflows.organization.positions.lane_roles import role_named
+from workflows.organization.positions.role_names import (
     UNIT,
     RoleNameTaken,
     RoleRenamed,
@@ -34,11 +33,12 @@ from workflows.organization.role_names import (
     rename_role,
     renamings_of,
 )
+from workflows.organization.positions.substitute_rules import substitutes_at
+from workflows.organization.positions.titles import unit_name
 from workflows.organization.roles import ADMINISTRATOR, UnitKind, is_added
-from workflows.organization.substitute_rules import substitutes_at
-from workflows.organization.titles import unit_name
+from workflows.organization.staffing.added_roles import MAX_ROLE_NAME, RoleInvalid, add_role
 from workflows.organization.units import unit_names
-from workflows.organization.vacancies import units_lacking
+from workflows.processes.deploy_rules.added_roles import roles_of
 
 MOST_SHOWN: Final = 50
 LEVELS: Final = {

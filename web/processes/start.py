@@ -15,16 +15,24 @@ from engine import Process, ProcessDefinition, TaskFilter, UnitOfWork
 from web.core.composition import Reading, reading, transact
 from web.core.forms.page_forms import choice_field, choices, page_form, schema, text_field
 from web.core.http.double_submit import key_of
-from web.core.panels import Subject
-from web.core.route_guards import signed_in
-from web.core.scope import served_choices
+from web.core.permissions.installation_scope import served_choices
+from web.core.permissions.route_guards import signed_in
+from web.core.task_forms import BoundForm, TaskForm
+from web.core.task_panels.registry import Subject
+from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
 from web.processes.text.choices import MOST_CHOICES
-from web.task_forms import BoundForm, TaskForm
-from web.text.names import translated
-from workflows.matters import LONGEST_SUBJECT, Matter, areas_for, offices_for, read_key, start_matter, starters_area
+from workflows.organization.custom_cases import (
+    LONGEST_SUBJECT,
+    Matter,
+    areas_for,
+    offices_for,
+    read_key,
+    start_matter,
+    starters_area,
+)
 from workflows.organization.geography import NATION
-from workflows.translations.catalogue import is_generated_subject
+from workflows.organization.translations.catalogue import is_generated_subject
 
 
 @dataclass(frozen=True, slots=True)

@@ -14,17 +14,17 @@ from werkzeug.wrappers import Response
 from web.core.composition import Reading, directory, reading, transact
 from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.pagination import CursorPage, int_cursor
-from web.core.route_guards import requires_role
+from web.core.permissions.route_guards import requires_role
+from web.core.task_forms.bound_form import FormError
+from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
 from web.processes.text.choices import MOST_CHOICES
-from web.task_forms.bound import FormError
-from web.text.names import translated
-from workflows.clocks.ladders import read_ladders
-from workflows.errors import DomainError
+from workflows.core.errors import DomainError
+from workflows.deadlines.due_dates.escalation_policy_lookup import read_ladders
 from workflows.organization.roles import ADMINISTRATOR
-from workflows.translations import custom
-from workflows.translations.catalogue import has_thai, source_key
-from workflows.translations.sources import source_texts
+from workflows.organization.translations import custom
+from workflows.organization.translations.catalogue import has_thai, source_key
+from workflows.organization.translations.sources import source_texts
 
 PAGE_SIZE: Final = 20
 

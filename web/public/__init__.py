@@ -2,18 +2,7 @@
 
 from __future__ import annotations
 
-from web.public import (  # noqa: F401 (they add their pages)
-    book,
-    data,
-    delivery,
-    draft,
-    notices,
-    projects,
-    receipt,
-    report,
-    say,
-    support,
-    survey,
-    views,
-)
+from web.public import book, data, delivery, draft, projects, receipt, report, support, survey, views  # noqa: F401 (they add their pages)
+from web.public import opinion_form as say  # noqa: F401
+from web.public import posters as notices  # noqa: F401
 from web.public.invitation import views as invitation_views  # noqa: F401

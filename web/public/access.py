@@ -6,7 +6,7 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.access_terms import EVERYBODY, Answer, Route, Thing, line, page_lines, under
+from web.core.permissions.access_terms import EVERYBODY, Answer, Route, Thing, line, page_lines, under
 
 _UNKNOWN: Final = line(Thing.UNKNOWN, EVERYBODY, Answer.UNKNOWN, answer=Answer.UNKNOWN)
 _OPEN: Final = (line(Thing.OWN_PLAN, EVERYBODY, Answer.UNKNOWN), _UNKNOWN)

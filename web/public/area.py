@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from web.core.web_area import WebArea
+from web.core.declarations.web_area import WebArea
 from web.public.access import ROUTES as PUBLIC_ACCESS
 from web.public.blueprint import blueprint as public_blueprint
 from workflows.core.ordering import Ordered

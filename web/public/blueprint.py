@@ -8,8 +8,8 @@ from typing import Final
 
 from flask import Blueprint, Response, abort, make_response, request, url_for
 
-from web.core.assets import asset
 from web.core.composition import composition
+from web.core.http.assets import asset
 from web.core.http.public_site import PREFIX
 
 PLAN: Final = "/<unit>/<cycle>"

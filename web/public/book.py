@@ -6,12 +6,12 @@ from flask import abort
 from werkzeug.wrappers import Response
 
 from web.core.composition import reading
-from web.core.route_guards import public
+from web.core.permissions.route_guards import public
 from web.core.stored_files import open_stored, send_bytes
-from web.plans.files import damaged
+from web.plans.attachments.files import damaged
 from web.public.blueprint import PLAN, blueprint
-from workflows.files.kinds import KIND_OF_TYPE
-from workflows.opinions import public as seen
+from workflows.core.files.kinds import KIND_OF_TYPE
+from workflows.participation.opinions import public_queries as seen
 
 
 @blueprint.get(f"{PLAN}/book/<int:file_id>")

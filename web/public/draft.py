@@ -7,15 +7,15 @@ from flask_babel import gettext as _
 from werkzeug.wrappers import Response as AnyResponse
 
 from web.core.composition import reading
-from web.core.route_guards import public
-from web.plans.images import send_image
+from web.core.permissions.route_guards import public
+from web.core.text.plan_content import KINDS
+from web.plans.attachments.images import send_image
 from web.public.blueprint import KEPT_SECONDS, ROUND, blueprint, shared
 from web.public.outline import Topic, outline_of
 from web.public.paging import paged
-from web.text.content import KINDS
-from workflows.content.tree import Content
-from workflows.opinions import public as seen
-from workflows.opinions.gate import tally
+from workflows.participation.opinions import public_queries as seen
+from workflows.participation.opinions.process.unanswered_check import tally
+from workflows.plans.content.objects.tree import Content
 
 
 @blueprint.get(f"{ROUND}/draft")

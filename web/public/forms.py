@@ -9,11 +9,11 @@ from typing import Final
 from flask import request
 from flask_babel import gettext as _
 
-from web.text.formatting import number
-from web.text.labels import SECTORS
-from web.text.typed_text import with_plain_lines
-from workflows.lists.values.areas import Areas, names_within
-from workflows.lists.values.emails import find_addresses
+from web.core.text.formatting import number
+from web.core.text.labels import SECTORS
+from web.core.text.typed_text import with_plain_lines
+from workflows.imports.readers.values.areas import Areas, names_within
+from workflows.imports.readers.values.emails import find_addresses
 
 _SHORTEST, _LONGEST = 4, 4_000
 _LONGEST_LINE: Final = 254

@@ -15,22 +15,22 @@ from weakref import WeakKeyDictionary
 from flask_babel import gettext as _
 
 from engine import fold, sought_words
-from web.core.richtext import BlockView, block_name, block_views, book_numbers
-from web.public.plain_words import money_words
-from web.text.formatting import number
-from web.text.periods import period_label
-from workflows.content.diff.block_text import block_lines
-from workflows.content.diff.word_diff import words_of
-from workflows.content.kinds import Activity, Body, Indicator, Issue, Need, Project, ProjectSet, Section
-from workflows.content.projects.project_issues import issue_ids_of
-from workflows.content.tree import Content, Item
-from workflows.content.values import Kind
+from web.core.display.richtext import BlockView, block_name, block_views, book_numbers
+from web.core.text.formatting import number
+from web.core.text.periods import period_label
+from web.public.labels import money_words
 from workflows.core.fiscal_years import to_buddhist_year
-from workflows.lists.values.areas import DISTRICT
-from workflows.opinions.public import places_in_words
-from workflows.richtext.blocks import TEXT_KINDS
-from workflows.richtext.walk import run_text
-from workflows.thai import shortened
+from workflows.core.richtext.blocks import TEXT_KINDS
+from workflows.core.richtext.walk import run_text
+from workflows.core.thai import shortened
+from workflows.imports.readers.values.areas import DISTRICT
+from workflows.participation.opinions.public_queries import places_in_words
+from workflows.plans.content.diff.block_text import block_lines
+from workflows.plans.content.diff.word_diff import words_of
+from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Issue, Need, Project, ProjectSet, Section
+from workflows.plans.content.objects.tree import Content, Item
+from workflows.plans.content.objects.values import Kind
+from workflows.plans.content.projects.project_issues import issue_ids_of
 
 Facts = tuple[tuple[str, str], ...]
 _KIND_OF_PLACE: Final = re.compile(r"ตำบล|อำเภอ|จังหวัด|หมู่(?=บ้าน)|(?<![ก-๎])[ตอจ]\.")  # each writes them otherwise

@@ -10,16 +10,16 @@ from flask import Response, abort, render_template, request
 from flask_babel import gettext as _
 
 from web.core.composition import reading
-from web.core.route_guards import public
+from web.core.permissions.route_guards import public
 from web.public.blueprint import PLAN, blueprint, shared
+from web.public.labels import money_words
 from web.public.outline import Entry, outline_of
 from web.public.paging import paged
-from web.public.plain_words import money_words
 from web.public.support.queries import supported
-from workflows.content.public_editions import find_sealed
-from workflows.content.tree import Content
-from workflows.lists.values.areas import PROVINCE, full_name
-from workflows.opinions import public as seen
+from workflows.imports.readers.values.areas import PROVINCE, full_name
+from workflows.participation.opinions import public_queries as seen
+from workflows.plans.content.objects.tree import Content
+from workflows.plans.content.public_editions import find_sealed
 from workflows.plans.states import Level
 
 _NO_DISTRICT: Final = "none"

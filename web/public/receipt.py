@@ -11,24 +11,25 @@ from flask_babel import gettext as _
 from werkzeug import Response
 
 from engine import SYSTEM
-from web.accounts.link_mail import has_mail
 from web.core.composition import Reading, composition, reading, transact
-from web.core.extensions import csrf
-from web.core.route_guards import public
+from web.core.http.extensions import csrf
+from web.core.permissions.route_guards import public
+from web.organization.accounts.invites.link_emails import has_mail
 from web.public.blueprint import blueprint, personal
 from web.public.forms import Form
-from web.public.say import find_entry, form_page
+from web.public.opinion_form import find_entry, form_page
 from web.public.worker import sealed_contact
-from workflows.lists.values.areas import full_name
-from workflows.monitoring.releases.queries import released_promises
-from workflows.opinions import contacts, sending
-from workflows.opinions import public as seen
-from workflows.opinions.errors import RoundNotOpen
-from workflows.opinions.receipts import as_printed, find_opinion
-from workflows.opinions.report import rows_of
-from workflows.opinions.rounds import Round
-from workflows.opinions.stages import Stage, stations_of
-from workflows.personal_data.masking import PUBLIC
+from workflows.budget.monitoring.releases.queries import released_promises
+from workflows.core.personal_data.masking import PUBLIC
+from workflows.imports.readers.values.areas import full_name
+from workflows.participation.opinions import contacts
+from workflows.participation.opinions import public_queries as seen
+from workflows.participation.opinions.answers.report import rows_of
+from workflows.participation.opinions.errors import RoundNotOpen
+from workflows.participation.opinions.intake import public_submission
+from workflows.participation.opinions.intake.receipts import as_printed, find_opinion
+from workflows.participation.opinions.public_stages import Stage, stations_of
+from workflows.participation.opinions.rounds import Round
 from workflows.plans.models import OpinionGroup
 from workflows.plans.states import FINAL_STATES
 
@@ -77,7 +78,7 @@ def change(code: str, act: str) -> Response:
         transact(lambda uow: _change(uow, as_printed(code), act, form), actor=SYSTEM)
     except RoundNotOpen:
         with reading() as read:
-            round_, opinion = sending.get_own(read.session, code)
+            round_, opinion = public_submission.get_own(read.session, code)
             entry = find_entry(read.session, round_, opinion.about, opinion.passage)[1]
             heard = seen.as_public(read.session, round_, now=read.now)
             return personal(form_page(read, heard, form, entry), HTTPStatus.CONFLICT)
@@ -89,22 +90,22 @@ def change(code: str, act: str) -> Response:
 
 def _change(uow: UnitOfWork, code: str, act: str, form: Form) -> None:
     session, settings = uow.session, composition().settings
-    round_, opinion = sending.get_own(session, code, locked=True)
+    round_, opinion = public_submission.get_own(session, code, locked=True)
     if act == "withdraw":
-        sending.withdraw(session, round_, opinion)
+        public_submission.withdraw(session, round_, opinion)
     elif act == "forget":
         contacts.forget(session, opinion)
     elif act == "correct":
         text = form.text()
         if not form.errors:
-            sending.correct(session, round_, opinion, text, moment=uow.now - settings.opinion_grace)
+            public_submission.correct(session, round_, opinion, text, moment=uow.now - settings.opinion_grace)
     elif has_mail(settings) and contacts.awaits_answer(round_, opinion) and (email := form.email(is_needed=True)):
         contacts.keep(session, opinion, sealed_contact(settings, email, code), now=uow.now)
 
 
 def _page(read: Reading, code: str, form: Form) -> str:
     session, settings = read.session, composition().settings
-    round_, opinion = sending.get_own(session, code)
+    round_, opinion = public_submission.get_own(session, code)
     held, awaits = round_.consultation, contacts.awaits_answer(round_, opinion)
     is_answered = held.published_at and opinion.disposition
     return render_template(
@@ -122,7 +123,7 @@ def _page(read: Reading, code: str, form: Form) -> str:
         skips=[one for one in seen.skips_of(session, round_.document) if one.round == held.round],
         expected=_expected_day(read, round_) if awaits else None,
         release_days=settings.release_days,
-        may_correct=sending.may_correct(round_, opinion, read.now),
+        may_correct=public_submission.may_correct(round_, opinion, read.now),
         has_contact=contacts.is_kept(session, opinion),
         has_mail=awaits and has_mail(settings),
         days=settings.keep_contacts.days,

@@ -7,16 +7,16 @@ from collections import Counter
 from flask import Response, abort, make_response, render_template, request
 
 from web.core.composition import Reading, reading
-from web.core.route_guards import public
-from web.opinions.report_files import FILE, file_of, forms_of
+from web.core.permissions.route_guards import public
+from web.participation.opinions.report_files import FILE, file_of, forms_of
 from web.public.blueprint import ROUND, blueprint, shared
 from web.public.paging import paged
-from workflows.monitoring.releases.queries import released_promises
-from workflows.opinions import public as seen
-from workflows.opinions.gate import tally
-from workflows.opinions.groups import get_group
-from workflows.opinions.lost_effects import losses_in
-from workflows.opinions.report import index_of, released_in, rows_of
+from workflows.budget.monitoring.releases.queries import released_promises
+from workflows.participation.opinions import public_queries as seen
+from workflows.participation.opinions.answers.groups import get_group
+from workflows.participation.opinions.answers.lost_effects import losses_in
+from workflows.participation.opinions.answers.report import index_of, released_in, rows_of
+from workflows.participation.opinions.process.unanswered_check import tally
 from workflows.plans.models import OpinionGroup
 
 

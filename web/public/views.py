@@ -6,20 +6,20 @@ from flask import Response, redirect, render_template, url_for
 from werkzeug.wrappers import Response as AnyResponse
 
 from web.core.composition import reading
-from web.core.route_guards import public
-from web.core.scope import own_unit
-from web.help.guide import pages
-from web.public import plain_words
+from web.core.help.guide import pages
+from web.core.permissions.installation_scope import own_unit
+from web.core.permissions.route_guards import public
+from web.public import labels
 from web.public.blueprint import PLAN, ROUND, blueprint, shared
 from web.public.outline import outline_of
 from web.public.support.queries import supported
+from workflows.budget.monitoring.releases.queries import released_years
 from workflows.data.releases.queries import count_releases
-from workflows.monitoring.releases.queries import released_years
-from workflows.opinions import public as seen
-from workflows.opinions.gate import tally
+from workflows.participation.opinions import public_queries as seen
+from workflows.participation.opinions.process.unanswered_check import tally
+from workflows.participation.surveys.queries import open_surveys
+from workflows.plans.registration.queries import find_registered
 from workflows.plans.states import DocumentState
-from workflows.registration.queries import find_registered
-from workflows.surveys.queries import open_surveys
 
 
 @blueprint.get("/", strict_slashes=False)
@@ -71,7 +71,7 @@ def forum(unit: str, cycle: str, number: int) -> Response:
     with reading() as read:
         heard = seen.public_round(read.session, unit, cycle, number, now=read.now)
         found = seen.find_forum(read, heard)
-        return shared(render_template("public/forum.html", heard=heard, forum=found, words=plain_words))
+        return shared(render_template("public/forum.html", heard=heard, forum=found, words=labels))
 
 
 def _standing(code: str, cycle: str | None) -> Response:
@@ -100,6 +100,6 @@ def _standing(code: str, cycle: str | None) -> Response:
             has_support=bool(supported(session, unit.code)),
             has_data=count_releases(session, unit.code) > 0,
             beside=seen.units_beside(session, unit, now=read.now),
-            words=plain_words,
+            words=labels,
         )
         return shared(page)

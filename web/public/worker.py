@@ -19,16 +19,16 @@ from flask_babel import gettext as _
 from typing_extensions import override
 
 from engine import ProcessEngine
-from web.accounts.link_mail import has_mail
 from web.core.config.settings import Settings
 from web.core.encryption import SealBroken, sealer_of
-from web.core.smtp import LONGEST_HAND_IN, MailRefused, MailUnavailable, connected, write
+from web.core.outbound.smtp import LONGEST_HAND_IN, MailRefused, MailUnavailable, connected, write
+from web.organization.accounts.invites.link_emails import has_mail
 from web.public.blueprint import full_address
-from workflows.jobs.backoff import DEFAULT_BACKOFF
-from workflows.jobs.runner import Runner
-from workflows.opinions import contacts
-from workflows.opinions.public import as_public
-from workflows.opinions.rounds import round_of
+from workflows.core.jobs.backoff import DEFAULT_BACKOFF
+from workflows.core.jobs.runner import Runner
+from workflows.participation.opinions import contacts
+from workflows.participation.opinions.public_queries import as_public
+from workflows.participation.opinions.rounds import round_of
 
 log = structlog.get_logger("web.public")
 _PURPOSE: Final = "contact for an opinion"

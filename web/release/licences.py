@@ -1,4 +1,4 @@
-"""List the licences of all parts, `python -m web.release.licences`: writes docs/licences.md, refuses what does not fit.
+"""Lists the licences of all parts in docs/reference/licences.md, and fails for an incompatible one.
 
 A licence fits when it stands in one of the two lists below with its reason; `--check` writes nothing.
 """
@@ -17,7 +17,7 @@ from packaging.utils import canonicalize_name
 
 from web.release.parts import ROOT, Part, front_end_parts, python_parts
 
-PAGE: Final = ROOT / "docs" / "licences.md"
+PAGE: Final = ROOT / "docs" / "reference" / "licences.md"
 _PERMISSIVE: Final = "Permissive terms allow use and redistribution"
 _TOOL: Final = "These cover tools that check the source code and are not shipped"
 SHIPPED: Final[Mapping[str, str]] = {
@@ -139,7 +139,7 @@ def front_end_licences() -> list[Licensed]:
 
 
 def page(python: Sequence[Licensed], front_end: Sequence[Licensed]) -> str:
-    """Return docs/licences.md."""
+    """Return docs/reference/licences.md."""
     return "\n".join(_page(python, front_end)) + "\n"
 
 

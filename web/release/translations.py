@@ -16,9 +16,9 @@ from babel.messages.mofile import write_mo
 from babel.messages.pofile import read_po, write_po
 
 from engine import GATE_RULES
-from web.processes.text.editor import TEXTS
+from web.processes.text.editor_labels import TEXTS
 from web.processes.text.parser_reasons import REASONS
-from workflows.deploy_rules.gate import DOMAIN_RULES
+from workflows.processes.deploy_rules.validation import DOMAIN_RULES
 
 HERE = Path(__file__).resolve().parents[1]
 MAPPING = HERE / "babel.cfg"

@@ -8,10 +8,10 @@ from typing import TYPE_CHECKING, Final
 from web.processes.text.fixed_steps import requirement_words
 from web.release.parts import ROOT
 from workflows.core.process_ids import PROCESSES_BY_AREA
-from workflows.definitions import required_by
 from workflows.install import CONTRACTS
-from workflows.process_contracts import Contract, shipped_process
-from workflows.translations.catalogue import SHIPPED
+from workflows.organization.translations.catalogue import SHIPPED
+from workflows.processes.contracts import Contract, shipped_process
+from workflows.processes.definitions import required_by
 
 if TYPE_CHECKING:
     from engine import Element, Process
@@ -24,8 +24,8 @@ _INTRODUCTION: Final = """\
 
 This page lists what is fixed in each shipped process, and why. You may change everything else: remove a step, insert an
 approval, add a condition, reorder steps, or change a role, a form or a due date. The draft must still pass the general
-[checks before approval](../administration/process-checks.md).
-[Changing a process](../changing-processes.md) explains how.
+[checks before approval](../processes/process-checks.md).
+[Changing a process](../processes/README.md) explains how.
 
 - The editor puts a badge on each fixed step. It refuses a draft that breaks a requirement, and gives the reason.
 - To remove, bypass or reassign a step that is *required by law*, the proposal must cite the change in the law.

@@ -1,1 +1,1 @@
-"""A unit's budget year: its projects in force and the append-only ledger."""
+"""This area covers annual action plans, the budget ledger, project changes, monitoring and evaluation."""

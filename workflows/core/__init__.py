@@ -1,1 +1,1 @@
-"""Parts that every area shares, such as money, dates, files and background jobs."""
+"""This area holds what all other areas share, such as money, dates, files and background jobs."""

@@ -6,7 +6,7 @@ import re
 import unicodedata
 from typing import Final
 
-from workflows.thai import tidy
+from workflows.core.thai import tidy
 
 _LABEL: Final = re.compile(r"^(?:หนังสือ)?(?:เลข)?ที่:?")
 _SLASHES: Final = re.compile(r"[/\\\u2044\u2215]+")

@@ -5,7 +5,7 @@ from __future__ import annotations
 from sqlalchemy.orm import Mapped, mapped_column
 
 from engine import Base
-from workflows.columns import Txt
+from workflows.core.database.columns import Txt
 
 
 class Setting(Base):

@@ -1,1 +1,1 @@
-"""The data catalogue: measures, their series, and values with a source."""
+"""This area holds the data catalogue of measures, their series and their sourced values."""

@@ -13,6 +13,7 @@ from sqlalchemy import insert, select
 from sqlalchemy.orm import Session
 
 from engine import Actor
+from workflows.core.thai import tidy
 from workflows.data.areas import level_of, parent_of
 from workflows.data.errors import InvalidField, MeasureNotFound
 from workflows.data.measures import Description, checked, insert_measures, name_key, owner_for_source
@@ -20,7 +21,6 @@ from workflows.data.models import Measure, MeasureName, Series
 from workflows.data.observations import Observation, Origin
 from workflows.data.periods import kind_of, require_fit
 from workflows.data.versions import chunks, storable, text_key
-from workflows.thai import tidy
 
 _MAX_PLACE: Final = 300
 _Identity = tuple[int | str, str, str, str, str, str]

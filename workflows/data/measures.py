@@ -11,6 +11,7 @@ from sqlalchemy import insert, select
 from sqlalchemy.orm import Session
 
 from engine import Actor
+from workflows.core.thai import tidy
 from workflows.data import expiry
 from workflows.data.errors import DataChanged, InvalidField, MeasureExists
 from workflows.data.models import Measure, MeasureChange, MeasureName
@@ -20,12 +21,11 @@ from workflows.data.states import Direction
 from workflows.data.versions import lock_catalogue, storable, text_key
 from workflows.organization.geography import provinces, provinces_around
 from workflows.organization.models import Unit
-from workflows.organization.office_names import same_name
 from workflows.organization.permissions import OWNER_ROLES
 from workflows.organization.roles import group
-from workflows.organization.scope import planner_of
+from workflows.organization.structure.installation_scope import planner_of
+from workflows.organization.structure.office_names import same_name
 from workflows.organization.units import units_below
-from workflows.thai import tidy
 
 MAX_LENGTHS: Final = {"name": 1000, "unit": 200, "meaning": 4000, "method": 4000}
 RANGES: Final = {"every": (1, 120), "delay_days": (0, 1825), "grace_days": (0, 365)}

@@ -20,7 +20,7 @@ from sqlalchemy.orm import Mapped, mapped_column
 from typing_extensions import override
 
 from engine import Base
-from workflows.columns import Day, Key, Moment, Ref, Txt
+from workflows.core.database.columns import Day, Key, Moment, Ref, Txt
 from workflows.core.numbers import format_trimmed
 from workflows.data.states import Direction, VersionKind
 from workflows.organization.models import Unit

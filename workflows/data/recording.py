@@ -9,7 +9,7 @@ from dataclasses import replace
 from sqlalchemy.orm import Session
 
 from engine import Actor
-from workflows.calendar import day_of
+from workflows.core.calendar import day_of
 from workflows.core.numbers import without_exponent
 from workflows.data import expiry
 from workflows.data.comparison import Comparison

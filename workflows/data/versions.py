@@ -13,10 +13,10 @@ from sqlalchemy import Text, func, select, update
 from sqlalchemy.orm import Session
 
 from engine import Actor, fold
+from workflows.core.thai import canonical
 from workflows.data.models import Batch, Measure, Series, Value, is_current
 from workflows.data.observations import Origin
 from workflows.data.states import VersionKind
-from workflows.thai import canonical
 
 T = TypeVar("T")
 _CHUNK: Final = 5_000

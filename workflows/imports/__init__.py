@@ -1,1 +1,1 @@
-"""Stored imports: an uploaded file from its preview until it is applied, undone or expired."""
+"""This area reads uploaded lists and keeps each import from its preview until it is applied or undone."""

@@ -1,6 +1,7 @@
 """Converts the cells, the interpretation and the rows of a stored import to and from JSON.
 
-`workflows.payloads` does not fit, because a cell has no fixed type and mappings have rows or cells as keys.
+`workflows.core.database.payloads` does not fit, because a cell has no fixed type and mappings have rows or cells
+as keys.
 """
 
 from __future__ import annotations
@@ -13,7 +14,7 @@ from decimal import Decimal
 from functools import cache
 from typing import TYPE_CHECKING, Any, TypeVar, get_args, get_origin
 
-from workflows.lists.sheets import Value
+from workflows.imports.readers.sheets import Value
 
 if TYPE_CHECKING:
     from cattrs import Converter

@@ -10,8 +10,8 @@ from typing import Any
 
 from workflows.imports.codec import dump
 from workflows.imports.models import StoredImport
+from workflows.imports.readers.findings import Place
 from workflows.imports.store import Parsed, options_of
-from workflows.lists.findings import Place
 
 
 def draft_of(stored: StoredImport) -> dict[str, Any]:

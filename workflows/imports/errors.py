@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 
-from workflows.errors import DomainError
-from workflows.lists.interpretation.model import Interpretation, Question
+from workflows.core.errors import DomainError
+from workflows.imports.readers.interpretation.model import Interpretation, Question
 
 
 class QuestionsOpen(DomainError):

@@ -11,11 +11,11 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from workflows.lists.interpretation.model import Interpretation, TableLayout
-from workflows.lists.merging import across
-from workflows.lists.sheets import Opened, Sheet, Value, letters, shown
-from workflows.lists.tables import plain_heading
-from workflows.lists.values.years import split_years
+from workflows.imports.readers.interpretation.model import Interpretation, TableLayout
+from workflows.imports.readers.merged_cells import across
+from workflows.imports.readers.sheets import Opened, Sheet, Value, letters, shown
+from workflows.imports.readers.tables import plain_heading
+from workflows.imports.readers.values.years import split_years
 
 _LONGEST_HEADING: Final = 200
 _SEARCHED_ROWS: Final = 50

@@ -8,7 +8,7 @@ from sqlalchemy import Index
 from sqlalchemy.orm import Mapped, mapped_column
 
 from engine import Base
-from workflows.columns import BIG, Key, Moment, Txt
+from workflows.core.database.columns import BIG, Key, Moment, Txt
 
 
 class ImportKind(StrEnum):

@@ -10,14 +10,14 @@ from types import MappingProxyType
 
 from sqlalchemy.orm import Session
 
-from workflows.imports.remembered import Recalled, recall
+from workflows.imports.readers.errors import FileUnreadable, Reason
+from workflows.imports.readers.interpretation.choices import Choices
+from workflows.imports.readers.interpretation.model import Interpretation
+from workflows.imports.readers.masking import mask_cells
+from workflows.imports.readers.pipeline.validation import InvalidChoice
+from workflows.imports.readers.sheets import Opened
+from workflows.imports.remembered_choices import Recalled, recall
 from workflows.imports.store import Parsed
-from workflows.lists.errors import FileUnreadable, Reason
-from workflows.lists.interpretation.choices import Choices
-from workflows.lists.interpretation.model import Interpretation
-from workflows.lists.masking import mask_cells
-from workflows.lists.reading.validation import InvalidChoice
-from workflows.lists.sheets import Opened
 
 
 class TableReader(ABC):

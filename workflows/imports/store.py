@@ -14,11 +14,11 @@ from sqlalchemy.orm import Session
 from workflows.imports.codec import build, dump, parse
 from workflows.imports.errors import PreviewOutdated, require_answered
 from workflows.imports.models import ImportKind, ImportState, StoredImport
-from workflows.imports.remembered import Recalled
-from workflows.lists.errors import FileUnreadable
-from workflows.lists.interpretation.choices import Choices
-from workflows.lists.interpretation.model import Interpretation
-from workflows.lists.sheets import Opened
+from workflows.imports.readers.errors import FileUnreadable
+from workflows.imports.readers.interpretation.choices import Choices
+from workflows.imports.readers.interpretation.model import Interpretation
+from workflows.imports.readers.sheets import Opened
+from workflows.imports.remembered_choices import Recalled
 
 if TYPE_CHECKING:
     from engine import UnitOfWork

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING, Any, Final, NamedTuple
 
 from sqlalchemy import delete
 
-from workflows.errors import DomainError
+from workflows.core.errors import DomainError
 from workflows.imports.codec import dump
 from workflows.imports.models import ImportState, RememberedChoice, StoredImport
 

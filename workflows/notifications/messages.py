@@ -13,11 +13,11 @@ from sqlalchemy.dialects import postgresql, sqlite
 from sqlalchemy.orm import Session, aliased
 
 from engine import Prepared
-from workflows.notifications.gathering import is_newest, open_gatherings
+from workflows.notifications.grouping import is_newest, open_gatherings
 from workflows.notifications.kinds import Arrival, MessageKind, reaches_who_left
 from workflows.notifications.models import ARRIVED, Delivery, Notification
-from workflows.notifications.planning import plan
 from workflows.notifications.preferences import NOWHERE, NewTasks, Reach, reach_of
+from workflows.notifications.scheduling import plan
 from workflows.notifications.states import DeliveryState
 
 LONGEST_PAGE: Final = 200

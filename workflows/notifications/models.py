@@ -6,8 +6,8 @@ from sqlalchemy import Index, UniqueConstraint, text
 from sqlalchemy.orm import Mapped, mapped_column
 
 from engine import Base
-from workflows.columns import Day, Key, Moment, Ref, Txt
-from workflows.running_command import FromRequest
+from workflows.core.database.columns import Day, Key, Moment, Ref, Txt
+from workflows.core.database.running_command import FromRequest
 
 # As a literal, because a partial index serves only a query that says the same words.
 WAITING = text("due_at IS NOT NULL")

@@ -13,7 +13,7 @@ from typing import Any, Final
 from sqlalchemy import Executable, Row, bindparam, func, select
 from sqlalchemy.orm import Session
 
-from workflows.calendar import day_of
+from workflows.core.calendar import day_of
 from workflows.notifications.channels import OUTWARD, Channel
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.models import Address, Mute, Preference

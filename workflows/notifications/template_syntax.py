@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import Final
 
-from workflows.errors import DomainError
+from workflows.core.errors import DomainError
 
 DIGEST: Final = "digest"
 NEW_TASKS: Final = "new_tasks"

@@ -1,1 +1,1 @@
-"""Units, positions, people and acting orders: who is in which candidate group, and what they may do."""
+"""This area holds units, offices, people and positions, and decides what each person may do."""

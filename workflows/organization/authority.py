@@ -9,12 +9,12 @@ from typing import Final
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, Instance, NotAuthorized, Process, Task, TaskAlreadyClaimed
-from workflows.organization.capacities import Directory, capacities_of, is_active
-from workflows.organization.doers import CYCLES, choosers, first_positions, may_have_role, stands_alone
+from workflows.organization.assignees import CYCLES, choosers, first_positions, may_have_role, stands_alone
 from workflows.organization.geography import areas_or_nation, cluster_of, province_of
+from workflows.organization.positions.capacities import Directory, capacities_of, is_active
 from workflows.organization.roles import ADMIN, CYCLE_DESK, split_group, superiors_of
-from workflows.organization.scope import is_own_planner
-from workflows.organization.second_person import ALWAYS, FOR_TWO, SecondPersonNeeded, acts_for_two
+from workflows.organization.safeguards.two_person_rule import ALWAYS, FOR_TWO, SecondPersonNeeded, acts_for_two
+from workflows.organization.structure.installation_scope import is_own_planner
 
 BESIDE_ADMIN: Final[Mapping[str, str]] = dict.fromkeys(("start", "correlate", "activate", "set_due"), CYCLE_DESK)
 """Acts that others than the administrator may do wherever they are: opening a cycle, re-issuing its dates."""

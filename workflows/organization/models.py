@@ -9,9 +9,9 @@ from sqlalchemy.engine.default import DefaultExecutionContext
 from sqlalchemy.orm import Mapped, mapped_column, validates
 
 from engine import Base
-from workflows.columns import Day, Key, Moment, Ref, Txt
+from workflows.core.database.columns import Day, Key, Moment, Ref, Txt
+from workflows.core.database.running_command import FromRequest, running_request
 from workflows.organization.name_order import name_order
-from workflows.running_command import FromRequest, running_request
 
 # As a literal, because a partial index serves only a query that says the same words.
 ENDING = text("settled_at IS NULL AND valid_to IS NOT NULL")

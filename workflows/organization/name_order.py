@@ -7,7 +7,7 @@ from functools import lru_cache
 from typing import Final
 
 from engine import fold
-from workflows.lists.values.name_titles import split_title
+from workflows.imports.readers.values.name_titles import split_title
 
 # A vowel that is written before its consonant is read, and sorted, after it: เกษม stands under ก, not behind ฮ.
 _VOWEL_FIRST: Final = re.compile("([เแโใไ])([ก-ฮ])")

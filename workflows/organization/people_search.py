@@ -32,14 +32,14 @@ from sqlalchemy import (
 from sqlalchemy.orm import Session, aliased
 
 from engine import Prepared, PreparedOfSome, UtcDateTime, fold, mended
-from workflows.organization.acting import ActingKind, signing_kind
 from workflows.organization.geography import province_of
 from workflows.organization.models import ActingOrder, Holding, Person, Position, Unit, Words, comes_later, covers
-from workflows.organization.role_names import names_at_hand
+from workflows.organization.positions.acting_orders import ActingKind, signing_kind
+from workflows.organization.positions.role_names import names_at_hand
+from workflows.organization.positions.titles import position_titles
 from workflows.organization.roles import Role, split_group
-from workflows.organization.titles import position_titles
+from workflows.organization.search_index import PART, START, Word, as_kept, has_words, name_words, spaced, typed_words
 from workflows.organization.units import unit_names
-from workflows.organization.words import PART, START, Word, as_kept, has_words, name_words, spaced, typed_words
 
 INDEX: Final = "org_words_index"
 """SQLite's index of words, if its library brings FTS5."""

@@ -9,10 +9,10 @@ from typing import Final, Self
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, NotAuthorized
-from workflows.organization.capacities import Directory
 from workflows.organization.geography import containing_units
+from workflows.organization.positions.capacities import Directory
 from workflows.organization.roles import UnitKind, split_group
-from workflows.organization.scope import planner_of
+from workflows.organization.structure.installation_scope import planner_of
 
 OWNER_ROLES: Final[dict[str, str]] = {
     UnitKind.AGENCY: "agency",

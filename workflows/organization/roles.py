@@ -8,7 +8,7 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Final
 
-from workflows.errors import DomainError
+from workflows.core.errors import DomainError
 from workflows.organization.errors import UnknownRole
 from workflows.organization.geography import NATION, areas_of_code, cluster_of, province_of
 

@@ -1,1 +1,1 @@
-"""Plans: cycles with their due dates, plan documents and editions, files, consultations, decisions, observations."""
+"""This area holds plans, their cycles, content, editions, reviews and generated documents."""

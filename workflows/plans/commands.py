@@ -9,34 +9,34 @@ from typing import TYPE_CHECKING
 
 from sqlalchemy.orm import Session
 
-from workflows.files.kinds import KIND_OF_TYPE
-from workflows.files.names import clean_name
-from workflows.files.store import StoredFile
-from workflows.organization.capacities import holders_of
-from workflows.organization.doers import ACTION_CYCLE
+from workflows.core.files.kinds import KIND_OF_TYPE
+from workflows.core.files.names import clean_name
+from workflows.core.files.store import StoredFile
+from workflows.core.form_values import as_day
+from workflows.organization.assignees import ACTION_CYCLE
 from workflows.organization.geography import NATION
+from workflows.organization.positions.capacities import holders_of
 from workflows.organization.roles import CYCLE_DESK, group
-from workflows.organization.scope import planner_of, served
-from workflows.plans import carrying, decisions
-from workflows.plans.editions import documents, files
+from workflows.organization.structure.installation_scope import planner_of, served
+from workflows.plans.editions import files, lifecycle
 from workflows.plans.editions.download_names import without_edition
 from workflows.plans.errors import EditionCannotAnswer, IntakeOpen, ObservationClosed, PlanNotFound
-from workflows.plans.families import concerns
 from workflows.plans.handover import file_copies
 from workflows.plans.models import Cycle, CycleReissue, Document, Observation
-from workflows.plans.review import bundles
+from workflows.plans.review import batches, decisions
 from workflows.plans.review.answering_editions import answerers_in
 from workflows.plans.review.national_review import documents_of
 from workflows.plans.review.postponements import ending_with_last_answer
+from workflows.plans.rules.plan_types import concerns
 from workflows.plans.schedule import cycles
 from workflows.plans.schedule.cycle_permissions import ensure_served, managing
 from workflows.plans.schedule.cycles import NewCycle, get_cycle
 from workflows.plans.schedule.local_calendar import proposed_calendar
-from workflows.plans.schedule.reissues import DATE_REISSUED, ReissuedDate, following, moves
+from workflows.plans.schedule.rescheduling import DATE_REISSUED, ReissuedDate, following, moves
 from workflows.plans.signing.document_evidence import attesting_kept
 from workflows.plans.states import FINAL_STATES, CycleKind, CycleState, FileRole, Level, ObservationState, ReviewStage
+from workflows.plans.tracking import carried_remarks
 from workflows.plans.tracking.waiting_for import REVIEW
-from workflows.plans.values import as_day
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -110,7 +110,7 @@ def is_intake_closed(uow: UnitOfWork, cycle: Cycle) -> bool:
     if not _reviews(uow, cycle):
         plans = documents_of(uow.session, cycle)
         return any(plan.state not in FINAL_STATES and plan.review_stage != ReviewStage.FINAL for plan in plans)
-    return not cycle.gathering and served(uow.session) == NATION and bundles.are_missing(uow.session, cycle)
+    return not cycle.gathering and served(uow.session) == NATION and batches.are_missing(uow.session, cycle)
 
 
 def reopen_intake(uow: UnitOfWork, cycle_code: str) -> None:
@@ -126,7 +126,7 @@ def reopen_intake(uow: UnitOfWork, cycle_code: str) -> None:
     if not _reviews(uow, cycle):  # an older one was closed for good; what came since waits to be received
         uow.instances.start(REVIEW, {"cycle": cycle.code, "kind": cycle.kind}, cycle.code)
         return
-    turn = bundles.open_next(uow.session, cycle)
+    turn = batches.open_next(uow.session, cycle)
     uow.messages.correlate(INTAKE, str(turn["key"]), {"bundle": turn["bundle"]})
 
 
@@ -276,7 +276,7 @@ def ensure_room(uow: UnitOfWork, plan_key: str, *, coming: int, quota: int) -> N
         PlanNotFound: There is no such plan.
         FileRefused: There would be more.
     """
-    files.ensure_room(uow.session, documents.get_document(uow.session, plan_key), coming=coming, quota=quota)
+    files.ensure_room(uow.session, lifecycle.get_document(uow.session, plan_key), coming=coming, quota=quota)
 
 
 def detach_file(uow: UnitOfWork, file_id: int) -> None:
@@ -305,7 +305,7 @@ def close_observation(uow: UnitOfWork, observation_id: int, *, plan_key: str, ed
         observation, document = _held_remark(uow, observation_id, plan_key)
         if observation.state != ObservationState.OPEN:
             raise ObservationClosed(f"Expected an open remark, but {observation_id} was closed.")
-        documents.get_edition(uow.session, document, edition)
+        lifecycle.get_edition(uow.session, document, edition)
         if edition not in answerers_in(uow.session, document).of(observation):
             raise EditionCannotAnswer
         decisions.close_observation(
@@ -330,18 +330,18 @@ def carry_observation(uow: UnitOfWork, observation_id: int, *, plan_key: str, re
     """
     with ending_with_last_answer(uow, plan_key):
         observation, document = _held_remark(uow, observation_id, plan_key)
-        carrying.carry_on(uow.session, observation, document, reason=reason, actor=uow.actor, now=uow.now)
+        carried_remarks.carry_on(uow.session, observation, document, reason=reason, actor=uow.actor, now=uow.now)
 
 
 def _at_work(uow: UnitOfWork, plan_key: str) -> Document:
-    document = documents.get_document(uow.session, plan_key)
-    documents.ensure_at_work(document)
+    document = lifecycle.get_document(uow.session, plan_key)
+    lifecycle.ensure_at_work(document)
     return document
 
 
 def _held_remark(uow: UnitOfWork, observation_id: int, plan_key: str) -> tuple[Observation, Document]:
     observation = uow.session.get(Observation, observation_id, with_for_update=True)
-    document = documents.get_document(uow.session, plan_key)
+    document = lifecycle.get_document(uow.session, plan_key)
     if observation is None or not concerns(uow.session, observation, document):
         raise PlanNotFound(f"Expected an observation {observation_id} of this unit, but there is none.")
     return observation, document

@@ -6,12 +6,12 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, TypeAlias
 
-from workflows.bindings.binding import Binding
 from workflows.core.ordering import Ordered
-from workflows.declarations import Area
+from workflows.organization.declarations import Area
 from workflows.plans.consultation.parties import Parties
 from workflows.plans.tracking.progress import WorkingDays
-from workflows.process_contracts import Contract
+from workflows.processes.bindings.binding import Binding
+from workflows.processes.contracts import Contract
 
 if TYPE_CHECKING:
     from engine import EventListener, Inverse, TaskHandler

@@ -29,7 +29,8 @@ SUB_PROCESS_START = Rule(
 NOT_EXECUTED = Rule(
     "not_executed",
     "The engine does not execute `{name}` here.",
-    "Remove it, or draw what it means with the shapes of the toolbar (all that is executed: `docs/bpmn-support.md`).",
+    "Remove it, or draw what it means with the shapes of the toolbar "
+    "(all that is executed: `docs/engine/bpmn-support.md`).",
 )
 DATA_ASSOCIATION = Rule(
     "data_association",

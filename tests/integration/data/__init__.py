@@ -1,0 +1,1 @@
+"""These integration tests cover the data catalogue and its CKAN client."""

@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 from engine import MigrationPlan
-from tests.support.bpmn import Builder
-from tests.support.driver import Driver
+from tests.support.engine.bpmn import Builder
+from tests.support.engine.driver import Driver
 
 
 def plan(driver: Driver, old: Builder, new: Builder, **times: str) -> MigrationPlan:

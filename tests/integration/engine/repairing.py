@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from engine import Instance, RepairAct, RepairPlan, RepairStep, RepairVerdict, TimeChoice
-from tests.support.driver import Driver
+from tests.support.engine.driver import Driver
 
 
 def token(driver: Driver, run: Instance, element: str) -> str:

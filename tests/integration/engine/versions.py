@@ -9,8 +9,8 @@ from typing import Final
 from sqlalchemy import text
 
 from engine import Instance, JobKind
-from tests.support.bpmn import Builder, process
-from tests.support.driver import Driver
+from tests.support.engine.bpmn import Builder, process
+from tests.support.engine.driver import Driver
 
 Draw = Callable[[Builder, int], Builder]
 """Draws the part in which a run stands, with times so many times as long."""

@@ -1,0 +1,1 @@
+"""These integration tests cover imports and their undo."""

@@ -7,17 +7,17 @@ from flask import Flask
 from flask_babel import Babel
 
 from tests.integration.imports.test_undo_in_plans import HEADINGS, POND, edit, import_list
-from tests.support.drafting import LAMPANG
-from tests.support.list_files import workbook
-from tests.support.opinions import at_work, open_hearing
-from tests.support.writing import content_of
-from web.projects.import_page import Review
-from web.projects.import_store import ListReader, load_list
-from workflows.content.imports.taking import frame_for_list, preview
-from workflows.content.kinds import Activity
-from workflows.content.values import Money
+from tests.support.imports.list_files import workbook
+from tests.support.participation.opinions import at_work, open_hearing
+from tests.support.plans.drafting import LAMPANG
+from tests.support.plans.writing import content_of
+from web.plans.projects.importing.preview import Review
+from web.plans.projects.importing.store import ListReader, load_list
+from workflows.imports.readers.formats.format_detection import open_file
 from workflows.imports.reading import read_table
-from workflows.lists.formats.format_detection import open_file
+from workflows.plans.content.imports.applying import frame_for_list, preview
+from workflows.plans.content.objects.kinds import Activity
+from workflows.plans.content.objects.values import Money
 
 BOTH_YEARS = (*HEADINGS, "ปี 2572 (บาท)")
 

@@ -8,18 +8,18 @@ import pytest
 from sqlalchemy import select
 
 from engine import Actor, NotAuthorized
-from tests.support.bpmn import process
+from tests.support.engine.bpmn import process
+from tests.support.imports.undo import FIRST, approve, dependencies, undo
 from tests.support.product import Product
-from tests.support.undo import FIRST, approve, dependencies, undo
-from tests.support.walls import A_FORM
-from workflows.approvals import changes
-from workflows.calendar import Change, Kind, SeedHoliday, day_of
-from workflows.calendar.models import Holiday
-from workflows.clocks.models import Clock
-from workflows.configuration.holidays import ChangeCalendar
+from tests.support.security.permissions import A_FORM
+from workflows.core.calendar import Change, Kind, SeedHoliday, day_of
+from workflows.core.calendar.models import Holiday
+from workflows.deadlines.due_dates.models import Clock
+from workflows.deadlines.holidays.commands import ChangeCalendar
 from workflows.imports.models import ImportKind
 from workflows.imports.store import Parsed, add_import
 from workflows.imports.undo import ImportInUse
+from workflows.organization.approvals import changes
 
 HOLIDAY = SeedHoliday(dt.date(2026, 3, 4), "วันหยุดพิเศษ", Kind.SPECIAL)
 

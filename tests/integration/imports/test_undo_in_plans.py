@@ -8,30 +8,30 @@ import pytest
 from sqlalchemy import select
 
 from engine import NotAuthorized
-from tests.support.drafting import LAMPANG
-from tests.support.list_files import workbook
-from tests.support.opinions import CHAPTER, WEIR, at_work, grouped, open_hearing, said, uid_of
-from tests.support.undo import dependencies, undo
-from tests.support.writing import WRITERS, added, content_of
-from web.opinions.import_store import OpinionReader, apply_opinions
-from web.projects.import_store import ListReader, apply_list, apply_text, load_list
-from workflows.content import commands
-from workflows.content.editing.comments import comment, settle
-from workflows.content.imports.chapters import Choices
-from workflows.content.imports.taking import frame_for_list
-from workflows.content.kinds import Activity, Project
-from workflows.content.models import Offer
-from workflows.content.values import Kind, Link, Money
-from workflows.content.working_copy import writing
+from tests.support.imports.list_files import workbook
+from tests.support.imports.undo import dependencies, undo
+from tests.support.participation.opinions import CHAPTER, WEIR, at_work, grouped, open_hearing, said, uid_of
+from tests.support.plans.drafting import LAMPANG
+from tests.support.plans.writing import WRITERS, added, content_of
+from web.participation.opinions.import_store import OpinionReader, apply_opinions
+from web.plans.projects.importing.store import ListReader, apply_list, apply_text, load_list
 from workflows.imports.models import ImportKind
+from workflows.imports.readers.formats.docx.passages import Passage, Piece, Shape, Text
+from workflows.imports.readers.formats.format_detection import open_file
 from workflows.imports.reading import read_table
 from workflows.imports.store import Parsed, add_import
 from workflows.imports.undo import AlreadyUndone, ImportInUse, NothingToUndo
 from workflows.install import UNDO_COMMANDS
-from workflows.lists.formats.docx.passages import Passage, Piece, Shape, Text
-from workflows.lists.formats.format_detection import open_file
-from workflows.opinions.importing import imports_of, take_back
-from workflows.opinions.releasing import release_as_proposed
+from workflows.participation.opinions.intake.importing import imports_of, take_back
+from workflows.participation.opinions.intake.public_text import release_as_proposed
+from workflows.plans.content import commands
+from workflows.plans.content.editing.comments import comment, settle
+from workflows.plans.content.imports.applying import frame_for_list
+from workflows.plans.content.imports.chapters import Choices
+from workflows.plans.content.models import Offer
+from workflows.plans.content.objects.kinds import Activity, Project
+from workflows.plans.content.objects.values import Kind, Link, Money
+from workflows.plans.content.storage.working_copy import writing
 from workflows.plans.models import Edition, Opinion, OpinionGroup
 
 POND, INCOME, HEADINGS = "ขุดสระเก็บน้ำ", "รายได้เฉลี่ย", ("ชื่อโครงการ", "ปี 2571 (บาท)")

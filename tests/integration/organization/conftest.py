@@ -14,11 +14,11 @@ from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, ProcessEngine, open_database
 from tests.support.clock import ManualClock
-from tests.support.made_once import fill_once
-from web.cli.bench.throwaway_postgres import Postgres
+from tests.support.speedups.made_once import fill_once
+from web.benchmarks.throwaway_postgres import Postgres
 from workflows import install
-from workflows.organization.second_person import acts_for_two, save_rule
-from workflows.replay import cast
+from workflows.organization.safeguards.two_person_rule import acts_for_two, save_rule
+from workflows.simulation.replay import people
 
 NOW = dt.datetime(2025, 6, 13, 3, 0, tzinfo=dt.UTC)
 CLERK = Actor("clerk", "system_admin@TH")
@@ -80,7 +80,7 @@ def staffed_engine(database_url: str, clock: ManualClock) -> Iterator[ProcessEng
 
 def _seed(session: Session, now: dt.datetime) -> None:
     """Add the people, and a rule that lets the clerk write to the register without a second person."""
-    cast.seed(session, now)
+    people.seed(session, now)
     others = acts_for_two(session) - {"appoint", "dismiss", "acting_order", "account_access"}
     save_rule(session, others, reason="x", actor=SYSTEM, now=now)
 

@@ -11,15 +11,15 @@ from sqlalchemy import select
 
 from engine import Actor, ProcessEngine
 from tests.integration.organization.conftest import NOW
-from tests.support.bpmn import process
 from tests.support.clock import ManualClock
-from workflows.clocks import OrganizationPositions
-from workflows.organization.absences import absences_of, come_back, go_away, left_alone
-from workflows.organization.appointments import appoint, end_holding
-from workflows.organization.capacities import capacities_of, holders_of
+from tests.support.engine.bpmn import process
+from workflows.deadlines.due_dates import OrganizationPositions
+from workflows.organization.delegation.absences import absences_of, come_back, go_away, left_alone
 from workflows.organization.errors import AbsenceRefused
 from workflows.organization.models import Holding
-from workflows.organization.substitutes import able_positions, holders_at
+from workflows.organization.positions.appointments import appoint, end_holding
+from workflows.organization.positions.capacities import capacities_of, holders_of
+from workflows.organization.positions.substitutes import able_positions, holders_at
 
 DAY = dt.timedelta(days=1)
 HEAD, STRATEGY, GOVERNOR = "province_office_head@TH-52", "province_strategy@TH-52", "governor@TH-52"

@@ -14,16 +14,6 @@ from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, open_database, upgrade
 from tests.integration.organization.conftest import CLERK, NOW
-from workflows.organization.acting import ActingKind, make_order, withdraw_order
-from workflows.organization.appointments import appoint, end_holding, leave, register_person
-from workflows.organization.capacities import (
-    Directory,
-    capacities_of,
-    holders_of,
-    is_active,
-    may_act_in,
-    split_capacity,
-)
 from workflows.organization.errors import (
     OrderRefused,
     PeriodRefused,
@@ -33,6 +23,16 @@ from workflows.organization.errors import (
     UnknownRole,
 )
 from workflows.organization.models import ActingOrder, Holding
+from workflows.organization.positions.acting_orders import ActingKind, make_order, withdraw_order
+from workflows.organization.positions.appointments import appoint, end_holding, leave, register_person
+from workflows.organization.positions.capacities import (
+    Directory,
+    capacities_of,
+    holders_of,
+    is_active,
+    may_act_in,
+    split_capacity,
+)
 from workflows.organization.units import seed_units
 
 DAY = dt.timedelta(days=1)

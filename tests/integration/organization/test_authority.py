@@ -11,15 +11,15 @@ from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, NotAuthorized, ProcessEngine, Task, TaskAlreadyClaimed, TaskState
 from tests.integration.organization.conftest import CLERK, NOW
-from tests.support.bpmn import process
 from tests.support.clock import ManualClock
-from workflows.organization.acting import ActingKind, make_order, withdraw_order
-from workflows.organization.appointments import leave
+from tests.support.engine.bpmn import process
 from workflows.organization.authority import Authority
-from workflows.organization.capacities import Directory, capacities_of, capacities_of_any, holders_of
+from workflows.organization.positions.acting_orders import ActingKind, make_order, withdraw_order
+from workflows.organization.positions.appointments import leave
+from workflows.organization.positions.capacities import Directory, capacities_of, capacities_of_any, holders_of
 from workflows.organization.roles import ADMIN, CYCLE_DESK
-from workflows.organization.second_person import SecondPersonNeeded, save_rule
-from workflows.replay.cast import people
+from workflows.organization.safeguards.two_person_rule import SecondPersonNeeded, save_rule
+from workflows.simulation.replay.people import people
 
 DAY = dt.timedelta(days=1)
 LAMPANG, LAMPHUN = "province_strategy@TH-52", "province_strategy@TH-51"

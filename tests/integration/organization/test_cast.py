@@ -10,12 +10,12 @@ from sqlalchemy.orm import Session
 
 from engine import ProcessEngine
 from tests.integration.organization.conftest import NOW
-from workflows.organization.acting import ActingKind
-from workflows.organization.capacities import capacities_of_any, holders_of
 from workflows.organization.errors import UnknownPerson
 from workflows.organization.models import ActingOrder, Holding, Person, Position
+from workflows.organization.positions.acting_orders import ActingKind
+from workflows.organization.positions.capacities import capacities_of_any, holders_of
 from workflows.organization.roles import ADMIN, ROLES, split_group
-from workflows.replay import cast
+from workflows.simulation.replay import people as cast
 
 
 def local(year: int, month: int, day: int) -> dt.datetime:

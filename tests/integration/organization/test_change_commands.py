@@ -6,32 +6,32 @@ import pytest
 from sqlalchemy import select
 
 from engine import Actor, InvalidArgument
-from tests.support.approval_cases import HOLIDAY, PLANNER, relaxed
-from web.notifications.template_language import BLOCKS, WORDS
-from workflows.approvals import changes
-from workflows.approvals.authors import writers_of
-from workflows.approvals.differences import read_differences
-from workflows.approvals.lifecycle import RequestAnswered, RequestOutdated
-from workflows.approvals.models import RequestState
-from workflows.calendar import Change
-from workflows.calendar.hours import USUAL
-from workflows.clocks.ladder import Act, Deed, Rung, read_rungs
-from workflows.clocks.ladders import read_ladders
-from workflows.clocks.models import LadderRevision
-from workflows.clocks.shipped_ladders import LADDERS
-from workflows.configuration.approval_rule import ChangeApprovalRule
-from workflows.configuration.escalation import SavePolicy
-from workflows.configuration.holidays import ChangeCalendar
-from workflows.configuration.message_texts import ChangeMessageText
-from workflows.configuration.official_forms import AddFormVersion
-from workflows.configuration.step_rules import ChangeRequiredFiles
-from workflows.errors import DomainError
+from tests.support.organization.approval_cases import HOLIDAY, PLANNER, relaxed
+from web.notifications.messages.template_language import BLOCKS, WORDS
+from workflows.core.calendar import Change
+from workflows.core.calendar.working_hours import USUAL
+from workflows.core.errors import DomainError
+from workflows.deadlines.due_dates.escalation_commands import SavePolicy
+from workflows.deadlines.due_dates.escalation_defaults import LADDERS
+from workflows.deadlines.due_dates.escalation_policy import Act, Deed, Rung, read_rungs
+from workflows.deadlines.due_dates.escalation_policy_lookup import read_ladders
+from workflows.deadlines.due_dates.models import LadderRevision
+from workflows.deadlines.holidays.commands import ChangeCalendar
+from workflows.notifications.template_commands import ChangeMessageText
 from workflows.notifications.template_syntax import BLOCK_NAMES, INLINE_NAMES
+from workflows.organization.approvals import changes
+from workflows.organization.approvals.authors import writers_of
+from workflows.organization.approvals.differences import read_differences
+from workflows.organization.approvals.lifecycle import RequestAnswered, RequestOutdated
+from workflows.organization.approvals.models import RequestState
+from workflows.organization.approvals.rule_command import ChangeApprovalRule
 from workflows.organization.models import Holding
-from workflows.organization.second_person import set_single_administrator
-from workflows.papers.errors import NotPrinted
-from workflows.repairs.requests import close_request
-from workflows.staffing.people import CorrectPerson
+from workflows.organization.safeguards.two_person_rule import set_single_administrator
+from workflows.organization.staffing.people import CorrectPerson
+from workflows.plans.documents.errors import NotPrinted
+from workflows.plans.documents.form_commands import AddFormVersion
+from workflows.plans.process.step_rule_commands import ChangeRequiredFiles
+from workflows.processes.repairs.requests import close_request
 
 FIRST, SECOND = Actor("demo-th-system-admin"), Actor("demo-th-second-admin")
 SHIPPED = LADDERS["default"]

@@ -5,9 +5,9 @@ from __future__ import annotations
 from sqlalchemy import select
 
 from engine import SYSTEM, ProcessEngine, UnitOfWork, downgrade, open_database, upgrade
-from workflows.organization.appointments import appoint, end_holding, leave, register_person
 from workflows.organization.models import Holding, Unit, Words
 from workflows.organization.people_search import Among, Others, Post, find_choosable, find_people
+from workflows.organization.positions.appointments import appoint, end_holding, leave, register_person
 
 EVERYBODY = Among(others=Others.EVERYBODY)
 

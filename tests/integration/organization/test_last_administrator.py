@@ -11,16 +11,16 @@ from sqlalchemy import select
 
 from engine import SYSTEM, ProcessEngine, UnitOfWork
 from tests.support.clock import ManualClock
-from web.accounts.models import Account, who_signs_in
-from web.accounts.service import create_account, disable_account
+from web.organization.accounts.models import Account, who_signs_in
+from web.organization.accounts.service import create_account, disable_account
 from workflows import install
-from workflows.organization.appointments import appoint, end_holding, leave, register_person
 from workflows.organization.errors import AdministratorNeeded
-from workflows.organization.last_administrator import keep_administrator
 from workflows.organization.models import Holding
-from workflows.organization.reversals import call_off, correct_holding
+from workflows.organization.positions.appointments import appoint, end_holding, leave, register_person
+from workflows.organization.positions.reversals import call_off, correct_holding
+from workflows.organization.positions.successions import move, succeed
 from workflows.organization.roles import ADMIN
-from workflows.organization.successions import move, succeed
+from workflows.organization.safeguards.last_administrator import keep_administrator
 
 DAY = dt.timedelta(days=1)
 SAID = {"reason": "ทดสอบ", "actor": SYSTEM}

@@ -11,13 +11,16 @@ from engine import ProcessEngine
 from tests.integration.organization.conftest import CLERK, NOW
 from tests.support.clock import ManualClock
 from workflows import install
-from workflows.organization.appointments import appoint, correct_person, get_person, register_person
-from workflows.organization.capacities import capacities_of, holders_of
-from workflows.organization.corrections import corrections_of
+from workflows.organization.directory.staff import OfficeFilter, offices_below
 from workflows.organization.errors import OfficeExists, OfficeRefused, PeriodRefused, PositionTaken, UnknownUnit
 from workflows.organization.models import Position
-from workflows.organization.office_names import same_name
-from workflows.organization.offices import (
+from workflows.organization.positions.appointments import appoint, correct_person, get_person, register_person
+from workflows.organization.positions.capacities import capacities_of, holders_of
+from workflows.organization.positions.corrections import corrections_of
+from workflows.organization.positions.successions import move, succeed
+from workflows.organization.roles import UnitKind
+from workflows.organization.structure.office_names import same_name
+from workflows.organization.structure.offices import (
     add_districts,
     add_office,
     close_office,
@@ -25,9 +28,6 @@ from workflows.organization.offices import (
     offices_by_name,
     reopen_office,
 )
-from workflows.organization.roles import UnitKind
-from workflows.organization.staff import OfficeFilter, offices_below
-from workflows.organization.successions import move, succeed
 from workflows.organization.units import unit_names, units_below
 from workflows.plans.consultation.organization_parties import KnownParties
 

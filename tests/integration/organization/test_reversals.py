@@ -11,20 +11,20 @@ from engine import SYSTEM, Actor, ProcessEngine
 from tests.integration.organization.conftest import CLERK, NOW
 from tests.integration.organization.test_successions import a_planner, a_task_of
 from tests.support.clock import ManualClock
-from workflows.organization.acting import ActingKind, make_order
-from workflows.organization.appointments import appoint, end_holding, leave, register_person
-from workflows.organization.capacities import holders_of
-from workflows.organization.corrections import corrections_of
 from workflows.organization.errors import PeriodRefused, PositionTaken
 from workflows.organization.models import ActingOrder, Holding, Person
-from workflows.organization.reversals import (
+from workflows.organization.positions.acting_orders import ActingKind, make_order
+from workflows.organization.positions.appointments import appoint, end_holding, leave, register_person
+from workflows.organization.positions.capacities import holders_of
+from workflows.organization.positions.corrections import corrections_of
+from workflows.organization.positions.reversals import (
     call_off,
     correct_holding,
     take_back_appointment,
     take_back_end,
     take_back_leave,
 )
-from workflows.organization.successions import has_moved, move, succeed, written_since
+from workflows.organization.positions.successions import has_moved, move, succeed, written_since
 
 DAY = dt.timedelta(days=1)
 GOVERNOR, PLANNERS, AGENCY = "governor@TH-81", "province_strategy@TH-81", "province_office_head@TH-81"

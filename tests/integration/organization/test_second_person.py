@@ -5,15 +5,22 @@ from __future__ import annotations
 import pytest
 
 from engine import Actor, Instance, NotAuthorized, ProcessEngine, RepairAct, RepairPlan, RepairRefused, RepairStep
-from tests.support.bpmn import process
-from tests.support.walls import A_FORM
-from workflows.approvals.lifecycle import RequestAnswered, RequestNotFound
-from workflows.approvals.models import RequestState
+from tests.support.engine.bpmn import process
+from tests.support.security.permissions import A_FORM
 from workflows.notifications.messages import Message, page
-from workflows.organization.capacities import holders_of
+from workflows.organization.approvals.lifecycle import RequestAnswered, RequestNotFound
+from workflows.organization.approvals.models import RequestState
+from workflows.organization.positions.capacities import holders_of
 from workflows.organization.roles import ADMIN
-from workflows.organization.second_person import SecondPersonNeeded, save_rule
-from workflows.repairs import approve_request, ask_for_repair, close_request, needs_second, request_of, requests
+from workflows.organization.safeguards.two_person_rule import SecondPersonNeeded, save_rule
+from workflows.processes.repairs import (
+    approve_request,
+    ask_for_repair,
+    close_request,
+    needs_second,
+    request_of,
+    requests,
+)
 
 
 @pytest.fixture

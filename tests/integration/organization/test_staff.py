@@ -9,12 +9,12 @@ from sqlalchemy import event
 
 from engine import SYSTEM
 from tests.integration.organization.conftest import CLERK, NOW
-from workflows.organization.acting import ActingKind, make_order
-from workflows.organization.appointments import appoint, end_holding, register_person
-from workflows.organization.offices import add_office
+from workflows.organization.directory.staff import count_people
+from workflows.organization.directory.vacancies import vacant_among
+from workflows.organization.positions.acting_orders import ActingKind, make_order
+from workflows.organization.positions.appointments import appoint, end_holding, register_person
 from workflows.organization.roles import UnitKind
-from workflows.organization.staff import count_people
-from workflows.organization.vacancies import vacant_among
+from workflows.organization.structure.offices import add_office
 
 GOVERNOR = "governor@TH-52"
 

@@ -10,18 +10,18 @@ import pytest
 from sqlalchemy import event, func, select
 
 from tests.integration.organization.conftest import CLERK, NOW
-from tests.support.staff_lists import line, listed
+from tests.support.organization.staff_lists import line, listed
 from workflows import install
-from workflows.calendar import day_of, moment_of
-from workflows.organization.appointments import appoint, correct_person, end_holding, leave, register_person
-from workflows.organization.capacities import holders_of
-from workflows.organization.corrections import correct
+from workflows.core.calendar import day_of, moment_of
 from workflows.organization.models import Holding, Person, Unit
-from workflows.organization.reversals import correct_holding, take_back_appointment, take_back_end
-from workflows.organization.staff_lists.proposal import Choice, State
-from workflows.organization.staff_lists.questions import Asked, grant
-from workflows.organization.staff_lists.taking import ListChanged, Seen, compare, take
-from workflows.organization.successions import move
+from workflows.organization.positions.appointments import appoint, correct_person, end_holding, leave, register_person
+from workflows.organization.positions.capacities import holders_of
+from workflows.organization.positions.corrections import correct
+from workflows.organization.positions.reversals import correct_holding, take_back_appointment, take_back_end
+from workflows.organization.positions.successions import move
+from workflows.organization.staff_import.applying import ListChanged, Seen, compare, take
+from workflows.organization.staff_import.preview import Choice, State
+from workflows.organization.staff_import.questions import Asked, grant
 
 LAMPANG = "TH-52"
 SINCE = dt.date(2024, 10, 1)

@@ -7,38 +7,51 @@ import pytest
 from sqlalchemy import delete, select
 
 from engine import Actor, Base, NotAuthorized
-from tests.support.staffing_forms import IDS, PLANNERS, add_people
-from tests.web.test_staff_list_pages import workbook
-from web.accounts.address_changes import StoredAccounts
-from web.accounts.commands import IssueSignInSlip, ResetSecondFactor, SetAccountClosed, UnlinkIdentity
-from web.accounts.models import Account, AccountAct, Identity, OneTimeLink, SecondFactor
+from tests.support.organization.staffing_forms import IDS, PLANNERS, add_people
+from tests.web.organization.staffing.test_staff_list_pages import workbook
+from web.administration.first_steps.views import AddFirstColleague
+from web.administration.privacy.anonymisation import anonymise
+from web.administration.privacy.person import find_subject, named_subject
 from web.core.config.settings import Settings
-from web.first_steps.views import AddFirstColleague
-from web.privacy.anonymisation import anonymise
-from web.privacy.person import find_subject, named_subject
-from web.staffing.import_command import ImportStaffList, Preview, Selection
-from web.staffing.import_store import choose, dump_staff, load_staff
-from workflows.approvals import changes
-from workflows.approvals.commands import command_of
-from workflows.approvals.differences import Value, read_differences, text
-from workflows.approvals.lifecycle import RequestOutdated, as_requester
-from workflows.approvals.models import ChangeRequest
-from workflows.areas.organization import STAFFING_COMMANDS
+from web.organization.accounts.address_changes import StoredAccounts
+from web.organization.accounts.commands import IssueSignInSlip, ResetSecondFactor, SetAccountClosed, UnlinkIdentity
+from web.organization.accounts.models import Account, AccountAct, Identity, OneTimeLink, SecondFactor
+from web.organization.staffing.staff_import.command import ImportStaffList, Preview, Selection
+from web.organization.staffing.staff_import.store import choose, dump_staff, load_staff
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.store import Parsed, add_import
-from workflows.lists.staff import read_staff
-from workflows.organization.absences import go_away
-from workflows.organization.acting import ActingKind
-from workflows.organization.days import begins, ends
+from workflows.organization.approvals import changes
+from workflows.organization.approvals.commands import command_of
+from workflows.organization.approvals.differences import Value, read_differences, text
+from workflows.organization.approvals.lifecycle import RequestOutdated, as_requester
+from workflows.organization.approvals.models import ChangeRequest
+from workflows.organization.area import STAFFING_COMMANDS
+from workflows.organization.delegation.absences import go_away
 from workflows.organization.models import ActingOrder, Holding, Person, SecondPersonRule, Unit
-from workflows.organization.second_person import SecondPersonNeeded
-from workflows.organization.staff_lists.proposal import Choice
-from workflows.organization.staff_lists.taking import compare
-from workflows.staffing.accounts import connect_accounts
-from workflows.staffing.appointments import AddMember, AppointPerson, Candidate, IssueActingOrder, NameSuccessor
-from workflows.staffing.people import CorrectPerson, EndLastDay, RecordDeparture, UndoDeparture
-from workflows.staffing.preview import label
-from workflows.staffing.terms import CloseOffice, CorrectTerm, EndTerm, TransferPerson, UndoAppointment, UndoEnd
+from workflows.organization.positions.acting_orders import ActingKind
+from workflows.organization.positions.dates import begins, ends
+from workflows.organization.safeguards.two_person_rule import SecondPersonNeeded
+from workflows.organization.staff_import.applying import compare
+from workflows.organization.staff_import.preview import Choice
+from workflows.organization.staff_import.reader import read_staff
+from workflows.organization.staffing.accounts import connect_accounts
+from workflows.organization.staffing.appointments import (
+    AddMember,
+    AppointPerson,
+    Candidate,
+    IssueActingOrder,
+    NameSuccessor,
+)
+from workflows.organization.staffing.people import CorrectPerson, EndLastDay, RecordDeparture, UndoDeparture
+from workflows.organization.staffing.preview import label
+from workflows.organization.staffing.term_commands import (
+    CloseOffice,
+    CorrectTerm,
+    EndTerm,
+    TransferPerson,
+    UndoAppointment,
+    UndoEnd,
+)
 
 FIRST, SECOND = Actor("demo-th-system-admin"), Actor("demo-th-second-admin")
 GOVERNOR, HEAD, DEPUTY = Actor("demo-th52-governor"), Actor("demo-th52-head"), Actor("demo-th52-deputy")

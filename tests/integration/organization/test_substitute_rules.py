@@ -10,7 +10,7 @@ import pytest
 
 from engine import SYSTEM, ProcessEngine
 from tests.integration.organization.conftest import NOW
-from workflows.organization.substitute_rules import (
+from workflows.organization.positions.substitute_rules import (
     SUBSTITUTES,
     Substitutes,
     SubstitutesChanged,

@@ -9,17 +9,17 @@ import pytest
 
 from engine import SYSTEM, Actor, ProcessEngine
 from tests.integration.organization.conftest import CLERK, NOW
-from tests.support.bpmn import process
 from tests.support.clock import ManualClock
+from tests.support.engine.bpmn import process
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import page
-from workflows.organization.absences import absences_of, away, go_away
-from workflows.organization.acting import ActingKind, make_order
-from workflows.organization.appointments import appoint, end_holding, register_person
-from workflows.organization.capacities import capacities_of, holders_of
-from workflows.organization.departures import let_go, orders_with
+from workflows.organization.delegation.absences import absences_of, away, go_away
 from workflows.organization.models import Holding
-from workflows.organization.successions import succeed
+from workflows.organization.positions.acting_orders import ActingKind, make_order
+from workflows.organization.positions.appointments import appoint, end_holding, register_person
+from workflows.organization.positions.capacities import capacities_of, holders_of
+from workflows.organization.positions.departures import let_go, orders_with
+from workflows.organization.positions.successions import succeed
 
 DAY = dt.timedelta(days=1)
 OCTOBER = dt.datetime(2025, 9, 30, 17, tzinfo=dt.UTC)

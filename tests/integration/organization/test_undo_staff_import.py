@@ -6,29 +6,28 @@ import pytest
 from sqlalchemy import delete, select
 
 from engine import SYSTEM, Actor, NotAuthorized, TaskFilter
-from tests.support.bpmn import process
-from tests.support.list_files import HEADS, workbook
-from tests.support.undo import FIRST, approve, dependencies, undo
-from tests.support.walls import A_FORM
-from web.accounts.address_changes import StoredAccounts, account_settings
-from web.accounts.invitations import admit
-from web.accounts.links import Purpose
-from web.accounts.models import Account, OneTimeLink
+from tests.support.engine.bpmn import process
+from tests.support.imports.list_files import HEADS, workbook
+from tests.support.imports.undo import FIRST, approve, dependencies, undo
+from tests.support.security.permissions import A_FORM
+from web.administration.privacy.anonymisation import anonymise
+from web.administration.privacy.person import find_subject
 from web.core.config.settings import Settings
-from web.privacy.anonymisation import anonymise
-from web.privacy.person import find_subject
-from web.staffing.import_command import ImportStaffList
-from web.staffing.import_store import StaffReader
-from workflows.approvals import changes
-from workflows.approvals.commands import register
-from workflows.approvals.differences import read_differences
+from web.organization.accounts.address_changes import StoredAccounts, account_settings
+from web.organization.accounts.credentials.one_time_links import Purpose
+from web.organization.accounts.invites.invitations import admit
+from web.organization.accounts.models import Account, OneTimeLink
+from web.organization.staffing.staff_import.command import ImportStaffList
+from web.organization.staffing.staff_import.store import StaffReader
 from workflows.imports.models import ImportKind
+from workflows.imports.readers.formats.format_detection import open_file
 from workflows.imports.reading import read_table
 from workflows.imports.store import add_import
 from workflows.imports.undo import ImportInUse, UndoUnavailable
-from workflows.lists.formats.format_detection import open_file
-from workflows.organization.absences import go_away
-from workflows.organization.appointments import Appointment, appoint_all, leave
+from workflows.organization.approvals import changes
+from workflows.organization.approvals.commands import register
+from workflows.organization.approvals.differences import read_differences
+from workflows.organization.delegation.absences import go_away
 from workflows.organization.models import (
     Absence,
     ActingOrder,
@@ -39,7 +38,8 @@ from workflows.organization.models import (
     Unit,
     covers,
 )
-from workflows.staffing.accounts import connect_accounts
+from workflows.organization.positions.appointments import Appointment, appoint_all, leave
+from workflows.organization.staffing.accounts import connect_accounts
 
 KONG, BUN, JOB, OFFICE = "นายก้อง สมมติ", "นางสาวบุญ ทดลอง", "นักวิเคราะห์นโยบายและแผน", "สนง.เกษตร จ.น่าน"
 

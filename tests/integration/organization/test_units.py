@@ -28,7 +28,7 @@ from workflows.organization.units import (
 from workflows.plans.consultation.organization_parties import KnownParties
 from workflows.plans.errors import CycleRefused
 from workflows.plans.states import Level, Sector
-from workflows.replay import cast
+from workflows.simulation.replay import people
 
 LATER = NOW + dt.timedelta(days=100)
 
@@ -148,7 +148,7 @@ def test_all_sectors_are_invited_and_a_cluster_invites_those_of_its_provinces(st
     cluster = parties.of_consultation(staffed, "NU1", NOW)
 
     assert {party.sector for party in province} == {Sector.REGIONAL, Sector.LOCAL, Sector.CIVIL, Sector.BUSINESS}
-    assert {party.unit.rpartition("-")[0] for party in cluster} == set(cast.PROVINCES)
+    assert {party.unit.rpartition("-")[0] for party in cluster} == set(people.PROVINCES)
     assert len(cluster) == 4 * len(province)
 
 

@@ -1,1 +1,1 @@
-"""The room of plans on a real database."""
+"""These integration tests cover plans and planning cycles."""

@@ -10,9 +10,9 @@ from sqlalchemy.orm import Session
 
 from engine import Actor, open_database
 from workflows.plans.models import Cycle, Document
+from workflows.plans.rules.steps import usual_calendar
 from workflows.plans.schedule.cycles import NewCycle, UnitOfCycle, create_cycle, issue, set_calendar
 from workflows.plans.states import CycleKind, Level
-from workflows.plans.steps import usual_calendar
 
 NOW = dt.datetime(2025, 6, 13, 3, 0, tzinfo=dt.UTC)
 PLANNER = Actor("planner", "province_strategy@TH-52")

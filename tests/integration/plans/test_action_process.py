@@ -7,22 +7,22 @@ from contextlib import closing
 import pytest
 
 from engine import SYSTEM, NotAuthorized
-from tests.support.action_plans import ENVELOPE, MEETING, ActionOffice
-from tests.support.paper_records import ADOPTED, AGENCY, decided
-from workflows.action_plans.process.opening import add_to_cycle, set_envelope
-from workflows.action_plans.ranking.commands import move
-from workflows.budget.models import BudgetYear, YearProject
-from workflows.content.annual.requests import basis_of
-from workflows.content.rows import from_file
-from workflows.content.sealing import bytes_of
-from workflows.definitions import bundle
-from workflows.errors import DomainError
+from tests.support.budget.action_plans import ENVELOPE, MEETING, ActionOffice
+from tests.support.plans.paper_records import ADOPTED, AGENCY, decided
+from workflows.budget.action_plans.process.opening import add_to_cycle, set_envelope
+from workflows.budget.action_plans.ranking.commands import move
+from workflows.budget.ledger.models import BudgetYear, YearProject
+from workflows.core.errors import DomainError
 from workflows.install import deploy_definitions, units_for_cycle
-from workflows.organization.acting import ActingKind, make_order
-from workflows.plans.handover.meeting_list import NoProjects
-from workflows.plans.joining import proposed_dates
+from workflows.organization.positions.acting_orders import ActingKind, make_order
+from workflows.plans.content.annual.requests import basis_of
+from workflows.plans.content.objects.rows import from_file
+from workflows.plans.content.storage.sealing import bytes_of
+from workflows.plans.handover.ranked_list_sealing import NoProjects
 from workflows.plans.models import Cycle, Decision, Document, Edition, PlanFile
+from workflows.plans.process.join_open_cycle import proposed_dates
 from workflows.plans.schedule.cycles import get_cycle
+from workflows.processes.definitions import bundle
 
 
 @pytest.fixture

@@ -12,18 +12,18 @@ from sqlalchemy import event
 from sqlalchemy.orm import Session
 
 from tests.integration.plans.conftest import NOW, PLANNER
-from workflows.calendar import end_of
+from workflows.core.calendar import end_of
+from workflows.core.form_values import as_day
 from workflows.organization import geography
 from workflows.organization.bodies import Body, Outcome
+from workflows.plans.access.visibility import Sight, seen_plans, sees_plan
 from workflows.plans.consultation.consultations import invite
-from workflows.plans.decisions import About, record
 from workflows.plans.models import Consultation, Cycle, Document, Step
 from workflows.plans.queries import BoardCell, BoardRow, CellState, Standing, board, cycles, next_dues, tally
+from workflows.plans.review.decisions import About, record
+from workflows.plans.rules.steps import usual_calendar
 from workflows.plans.schedule.cycles import NewCycle, UnitOfCycle, create_cycle, issue, reissue, set_calendar
 from workflows.plans.states import CycleKind, DocumentState, Level, StepState
-from workflows.plans.steps import usual_calendar
-from workflows.plans.values import as_day
-from workflows.plans.visibility import Sight, seen_plans, sees_plan
 
 _ids = count(1)
 

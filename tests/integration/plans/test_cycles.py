@@ -10,10 +10,11 @@ from sqlalchemy.exc import DBAPIError
 from sqlalchemy.orm import Session
 
 from tests.integration.plans.conftest import NOW, PLANNER, UNITS
-from workflows.calendar import end_of
+from workflows.core.calendar import end_of
 from workflows.plans.errors import CalendarRefused, CycleRefused, ReasonRequired
 from workflows.plans.models import Cycle, Document
 from workflows.plans.queries import cycle_page
+from workflows.plans.rules.steps import usual_calendar
 from workflows.plans.schedule.cycles import (
     NewCycle,
     calendar_rows,
@@ -25,7 +26,6 @@ from workflows.plans.schedule.cycles import (
     set_calendar,
 )
 from workflows.plans.states import CycleKind
-from workflows.plans.steps import usual_calendar
 
 
 def no_days(_session: Session, _start: dt.datetime, _end: dt.datetime, _unit: str) -> int:

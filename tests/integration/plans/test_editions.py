@@ -12,18 +12,18 @@ from sqlalchemy.exc import DBAPIError
 from sqlalchemy.orm import Session
 
 from tests.integration.plans.conftest import NOW, PLANNER
-from workflows.files.errors import FileRefused
-from workflows.files.kinds import DOCX, PDF
-from workflows.files.limits import Limits
-from workflows.files.store import DirectoryStore
+from workflows.core.files.errors import FileRefused
+from workflows.core.files.kinds import DOCX, PDF
+from workflows.core.files.limits import Limits
+from workflows.core.files.store import DirectoryStore
 from workflows.organization.bodies import Body, Outcome
-from workflows.plans.decisions import About, open_observations, record
-from workflows.plans.editions.documents import add_edition, files_of, submit
 from workflows.plans.editions.files import add_file, remove_file
+from workflows.plans.editions.lifecycle import add_edition, files_of, submit
 from workflows.plans.editions.submission_package import package_of
 from workflows.plans.errors import EditionFrozen, ReasonRequired
 from workflows.plans.handover.file_copies import working_edition
 from workflows.plans.models import Cycle, Document, Edition, PlanFile
+from workflows.plans.review.decisions import About, open_observations, record
 from workflows.plans.states import EditionState, FileRole
 
 A_PDF = b"%PDF-1.7\n1 0 obj\n<<>>\nendobj\ntrailer\n<<>>\n%%EOF\n"

@@ -5,28 +5,28 @@ from contextlib import closing
 import pytest
 
 from engine import SYSTEM
-from tests.support.action_plans import ActionOffice
-from tests.support.paper_records import ago, decided
-from workflows.content.projects.project_search import searched_by
+from tests.support.budget.action_plans import ActionOffice
+from tests.support.plans.paper_records import ago, decided
 from workflows.install import units_for_cycle
-from workflows.opinions.public import plans_of
 from workflows.organization.units import get_unit
+from workflows.participation.opinions.public_queries import plans_of
 from workflows.plans import commands
-from workflows.plans.carrying import carry_the_rest
-from workflows.plans.editions.documents import get_document
+from workflows.plans.access.visibility import Sight
+from workflows.plans.content.projects.project_search import searched_by
+from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.handover.file_copies import announced_last
 from workflows.plans.models import Observation
-from workflows.plans.queries.dossiers import plan_in_force
 from workflows.plans.queries.remarks import observations, remarks_in
+from workflows.plans.queries.review.dossiers import plan_in_force
+from workflows.plans.registration.commands import RegisterPlan
+from workflows.plans.registration.lists import read_lists
+from workflows.plans.registration.period import Period
+from workflows.plans.rules.steps import usual_calendar
 from workflows.plans.schedule.cycles import NewCycle
 from workflows.plans.schedule.periods import nearest_period
 from workflows.plans.states import CarriedBy, CycleKind
-from workflows.plans.steps import usual_calendar
-from workflows.plans.visibility import Sight
-from workflows.registration.commands import RegisterPlan
-from workflows.registration.lists import read_lists
-from workflows.registration.period import Period
+from workflows.plans.tracking.carried_remarks import carry_the_rest
 
 SIGHT = Sight("TH-55")
 REVISION = "FY2572-REV/TH-55"

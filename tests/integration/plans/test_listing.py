@@ -9,12 +9,12 @@ from sqlalchemy import update
 from sqlalchemy.orm import Session
 
 from tests.integration.plans.conftest import NOW, PLANNER
+from workflows.plans.access.visibility import Sight, seen_plans
 from workflows.plans.models import Cycle, Document, Step
 from workflows.plans.queries import PlanFilter, choices, list_plans, listing
 from workflows.plans.queries.cycle import calendar_of
 from workflows.plans.schedule.cycles import reissue
 from workflows.plans.states import StepState
-from workflows.plans.visibility import Sight, seen_plans
 
 NATION = Sight("TH")
 

@@ -8,13 +8,13 @@ import pytest
 from sqlalchemy.orm import Session
 
 from tests.integration.plans.conftest import NOW, PLANNER
-from workflows.opinions.answers_form import keep_rows
-from workflows.opinions.errors import OpinionsUnanswered
-from workflows.opinions.from_tasks import keep_spoken
-from workflows.opinions.gate import ensure_answered
-from workflows.opinions.rounds import Round
-from workflows.plans import inputs
+from workflows.participation.opinions.errors import OpinionsUnanswered
+from workflows.participation.opinions.process.legacy_answers_form import keep_rows
+from workflows.participation.opinions.process.task_opinions import keep_spoken
+from workflows.participation.opinions.process.unanswered_check import ensure_answered
+from workflows.participation.opinions.rounds import Round
 from workflows.plans.consultation import consultations
+from workflows.plans.data_requests import inputs
 from workflows.plans.errors import PlanNotFound, ReasonRequired
 from workflows.plans.models import Attendance, Consultation, Cycle, Document
 from workflows.plans.queries.registers import inputs_to, owed_to

@@ -10,15 +10,15 @@ from sqlalchemy.orm import Session
 
 from tests.integration.plans.conftest import NOW, PLANNER
 from tests.integration.plans.test_board import add_step
-from workflows.calendar import CountedDate, DueDates, Kind, Period, SeedHoliday, Unit, add_holidays, read_calendar
-from workflows.organization.areas import areas_of
+from workflows.core.calendar import CountedDate, DueDates, Kind, Period, SeedHoliday, Unit, add_holidays, read_calendar
+from workflows.core.form_values import as_day
+from workflows.organization.structure.calendar_areas import areas_of
 from workflows.plans.errors import CalendarRefused
 from workflows.plans.models import Cycle, CycleDue, Document, Step
 from workflows.plans.schedule.cycles import due_row, reissue
 from workflows.plans.schedule.due_dates import CycleDueDates
-from workflows.plans.schedule.reissues import following, moves, preview
+from workflows.plans.schedule.rescheduling import following, moves, preview
 from workflows.plans.states import StepState
-from workflows.plans.values import as_day
 
 TODAY = as_day(NOW)
 DRAFT_DUE = TODAY + dt.timedelta(days=40)

@@ -15,7 +15,7 @@ from sqlalchemy.exc import SQLAlchemyError
 
 from engine import EngineError
 from tests.support.clock import ManualClock
-from tests.support.killed import FORKS
+from tests.support.engine.killed import FORKS
 from workflows.install import open_engine
 
 _PATIENCE = 300.0  # seconds: the machine may be very busy

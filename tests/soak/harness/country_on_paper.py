@@ -7,9 +7,9 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Final, NamedTuple
 
-from tests.support.slow_ladder import THAILAND, SlowClock, slow_morning, slow_rung
-from tests.support.wall_calendar import slow_count
-from workflows.calendar.seed import shipped_holidays
+from tests.support.core.wall_calendar import slow_count
+from tests.support.deadlines.reference_escalation import THAILAND, SlowClock, slow_morning, slow_rung
+from workflows.core.calendar.shipped_holidays import shipped_holidays
 
 RUNGS: Final = (-5, -1, 0, 1, 3, 5)
 _END: Final = dt.time(23, 59, 59)

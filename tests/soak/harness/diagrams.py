@@ -6,7 +6,7 @@ import json
 from typing import Final
 
 from tests.soak.harness.staff import PLANNER
-from tests.support.bpmn import Builder, process
+from tests.support.engine.bpmn import Builder, process
 
 NOTE: Final = {
     "type": "default",

@@ -12,18 +12,18 @@ from engine import SYSTEM, ProcessEngine
 from tests.soak.harness.country_on_paper import CountryOnPaper, Office, PaperClock
 from tests.soak.harness.diagrams import plain
 from tests.soak.harness.staff import GOVERNOR, GOVERNORS, PLANNER, PLANNERS
-from tests.support.bpmn import process
 from tests.support.clock import ManualClock
-from tests.support.wall_calendar import DAY, SATURDAY
-from workflows.calendar import Change, Kind, SeedHoliday
-from workflows.calendar.models import Holiday
-from workflows.clocks.models import Clock
-from workflows.clocks.orders import Order, Orders
-from workflows.organization.acting import ActingKind, make_order
-from workflows.organization.areas import areas_of
+from tests.support.core.wall_calendar import DAY, SATURDAY
+from tests.support.engine.bpmn import process
+from workflows.core.calendar import Change, Kind, SeedHoliday
+from workflows.core.calendar.models import Holiday
+from workflows.deadlines.due_dates.extensions import Order, Orders
+from workflows.deadlines.due_dates.models import Clock
+from workflows.deadlines.recalculation import announce
 from workflows.organization.geography import areas_of_code, clusters, provinces
 from workflows.organization.models import Holding, Person
-from workflows.recounts import announce
+from workflows.organization.positions.acting_orders import ActingKind, make_order
+from workflows.organization.structure.calendar_areas import areas_of
 
 _LONG_AGO: Final = dt.datetime(2020, 1, 1, tzinfo=dt.UTC)
 _SUBSTITUTES: Final = tuple(f"substitute{number}" for number in range(20))

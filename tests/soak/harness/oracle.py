@@ -15,7 +15,7 @@ from dataclasses import asdict, dataclass, field
 from sqlalchemy import Connection, bindparam, text
 
 from engine import ProcessEngine, SystemClock, UtcDateTime
-from tests.support.soundness import CHECKS
+from tests.support.engine.soundness import CHECKS
 
 _MOST_TOLD = 5
 

@@ -12,7 +12,7 @@ import psycopg
 from sqlalchemy import make_url
 
 from tests.soak.harness.staff import hire
-from web.cli.bench.throwaway_postgres import Postgres, find_binaries
+from web.benchmarks.throwaway_postgres import Postgres, find_binaries
 from workflows.install import open_engine
 
 STORES: Final = ("sqlite", "postgresql")

@@ -19,7 +19,7 @@ from typing import Self
 import psutil
 
 from tests.soak.harness.browser import Browser, LineBroke
-from web.core.config.file import without_installation
+from web.core.config.settings_file import without_installation
 
 ROOT = Path(__file__).resolve().parents[3]
 _SECRET = "s" * 40

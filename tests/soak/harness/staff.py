@@ -6,9 +6,9 @@ import datetime as dt
 from typing import Final
 
 from engine import SYSTEM, ProcessEngine
-from web.accounts import service
-from web.accounts.passwords import hash_password
-from workflows.organization.appointments import appoint, register_person
+from web.organization.accounts import service
+from web.organization.accounts.credentials.password_hashing import hash_password
+from workflows.organization.positions.appointments import appoint, register_person
 from workflows.organization.roles import group
 
 PASSWORD: Final = "ดอกฝ้าย ลำปาง 2569 ทดสอบ"

@@ -2,9 +2,9 @@
 
 import re
 
-from tests.support.api import ALL, api
-from tests.support.api_models import DESK, OTHER, OWN, files, post, search, start, upload
-from tests.support.import_cases import ADMIN
+from tests.support.api.api_models import DESK, OTHER, OWN, files, post, search, start, upload
+from tests.support.api.client import ALL, api
+from tests.support.imports.import_cases import ADMIN
 from tests.web.api.v1.conftest import office
 from web.api.mounting import EXTENSION
 

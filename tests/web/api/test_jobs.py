@@ -4,9 +4,9 @@ import datetime as dt
 
 import pytest
 
-from tests.support.api import api as api  # noqa: PLC0414
-from tests.support.bpmn import bundle, process
-from tests.support.customising import without_contracts
+from tests.support.api.client import api as api  # noqa: PLC0414
+from tests.support.engine.bpmn import bundle, process
+from tests.support.processes.customising import without_contracts
 
 ACTIVATION = "/v2/jobs/activation"
 ASK = {"type": "external.file", "timeout": 60_000, "maxJobsToActivate": 10, "requestTimeout": -1}

@@ -7,13 +7,13 @@ from http.client import HTTPResponse
 import pytest
 from sqlalchemy import update
 
-from tests.support.api import api as api  # noqa: PLC0414
-from tests.support.api_models import files
-from tests.unit.web.test_turns import house as house  # noqa: PLC0414
+from tests.support.api.api_models import files
+from tests.support.api.client import api as api  # noqa: PLC0414
+from tests.unit.core.test_turns import house as house  # noqa: PLC0414
 from tests.web.api.test_jobs import ACTIVATION, ASK, activate, start
 from web.api.v2.waiting import EXTENSION, Watcher
-from web.core.cpu_slots import ABANDONED
-from workflows.service_accounts.models import ServiceAccount
+from web.core.runtime.cpu_slots import ABANDONED
+from workflows.administration.service_accounts.models import ServiceAccount
 
 
 @pytest.fixture

@@ -12,20 +12,20 @@ import pytest
 from sqlalchemy import select
 
 from engine import Actor, NotAuthorized
-from tests.support import camunda_modeler
-from tests.support.api import Api, api, credentials
-from tests.support.api_models import OWN
+from tests.support.api.api_models import OWN
+from tests.support.api.client import Api, api, credentials
 from tests.support.command import Command
-from tests.support.import_cases import ADMIN, SECOND
+from tests.support.engine import camunda_modeler
+from tests.support.imports.import_cases import ADMIN, SECOND
 from tests.support.product import Product
 from tests.web.api.test_v2_sdk import configuration, house, sdk, strategy
 from web import create_app
 from web.api.common import authentication
 from web.api.common.limits import MAX_BODY
 from web.core.config.settings import Settings
-from web.core.people_directory import OrganizationDirectory
-from workflows.service_accounts.commands import AddServiceAccount, add_as_operator, revoke
-from workflows.service_accounts.models import ServiceAccount
+from web.core.display.people_directory import OrganizationDirectory
+from workflows.administration.service_accounts.commands import AddServiceAccount, add_as_operator, revoke
+from workflows.administration.service_accounts.models import ServiceAccount
 
 __all__ = ["api", "configuration", "house", "sdk", "strategy"]
 

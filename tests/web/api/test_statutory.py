@@ -3,16 +3,16 @@
 import pytest
 
 from engine import Actor, NotAuthorized, NotFound
-from tests.support import camunda_modeler
-from tests.support.api import api
-from tests.support.api_models import DESK, OTHER, OWN, files, post, search, start, upload
-from tests.support.bpmn import bundle, process
-from tests.support.customising import without_contracts
+from tests.support.api.api_models import DESK, OTHER, OWN, files, post, search, start, upload
+from tests.support.api.client import api
+from tests.support.engine import camunda_modeler
+from tests.support.engine.bpmn import bundle, process
+from tests.support.processes.customising import without_contracts
 from web.api.v2.keys import Kind, key_of
+from workflows.administration.service_accounts.statutory_processes import STATUTORY, key_refusal, shipped_events
 from workflows.core.process_ids import SHIPPED
 from workflows.plans.schedule.cycles import NewCycle
 from workflows.plans.states import CycleKind
-from workflows.service_accounts.statutory import STATUTORY, key_refusal, shipped_events
 
 __all__ = ["api"]
 

@@ -2,10 +2,10 @@
 
 import json
 
-from tests.support.api import api
-from tests.support.api_models import DESK, OTHER, OWN, post, search, start, upload
-from tests.support.bpmn import bundle, process
-from tests.support.import_cases import ADMIN
+from tests.support.api.api_models import DESK, OTHER, OWN, post, search, start, upload
+from tests.support.api.client import api
+from tests.support.engine.bpmn import bundle, process
+from tests.support.imports.import_cases import ADMIN
 
 __all__ = ["api"]
 

@@ -5,9 +5,9 @@ import random
 
 import pytest
 
-from tests.support.api import api as api  # noqa: PLC0414
-from tests.support.api_models import DESK, FORM, OWN, files, post, search, start, upload
-from tests.support.turns import in_turn
+from tests.support.api.api_models import DESK, FORM, OWN, files, post, search, start, upload
+from tests.support.api.client import api as api  # noqa: PLC0414
+from tests.support.speedups.turns import in_turn
 from tests.web.api.test_jobs import ASK, activate
 
 NOISE = "".join(map(chr, random.Random(1).choices(range(0x10000, 0x10FFFF), k=3000)))  # it cannot be compressed

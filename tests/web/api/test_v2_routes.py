@@ -14,8 +14,8 @@ from sqlalchemy import update
 
 from engine.services import queries, query_pages
 from engine.store import IncidentRow
-from tests.support.api import ALL, Api, api
-from tests.support.api_models import DESK, OTHER, OWN, THAI_ID, files, post, search, start, upload
+from tests.support.api.api_models import DESK, OTHER, OWN, THAI_ID, files, post, search, start, upload
+from tests.support.api.client import ALL, Api, api
 from web.api.v2.aliases import alias_of, original_of
 from web.api.v2.keys import Kind, element_key, id_of, instance_of_element
 

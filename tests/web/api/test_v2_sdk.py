@@ -14,9 +14,9 @@ from typing import Any
 
 import pytest
 
-from tests.support.api import Api, api, credentials
-from tests.support.api_models import DESK, FORM, OWN, files
-from tests.unit.web.test_turns import House, house
+from tests.support.api.api_models import DESK, FORM, OWN, files
+from tests.support.api.client import Api, api, credentials
+from tests.unit.core.test_turns import House, house
 
 __all__ = ["api", "house"]
 

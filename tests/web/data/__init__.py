@@ -1,0 +1,1 @@
+"""These tests cover the data catalogue, through the Flask test client."""

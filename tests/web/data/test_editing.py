@@ -7,8 +7,8 @@ from decimal import Decimal
 import pytest
 
 from engine import NotAuthorized
-from tests.support.by_forms import Clerks, words
-from tests.support.data import Catalogue, record_values
+from tests.support.data.catalogue import Catalogue, record_values
+from tests.support.pages.by_forms import Clerks, words
 from workflows.data.decisions import undo
 from workflows.data.errors import MeasureNotFound
 from workflows.data.measures import archive_measure, owner_position, possible_owners

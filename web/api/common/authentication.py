@@ -14,7 +14,7 @@ from engine import NotAuthorized, UnitOfWork
 from web.api.common.limits import count_request
 from web.api.common.problems import ApiProblem
 from web.core.composition import composition, reading, transact
-from workflows.service_accounts.callers import TOKEN_PREFIX, Caller, find_caller, hash_of
+from workflows.administration.service_accounts.authentication import TOKEN_PREFIX, Caller, find_caller, hash_of
 
 MAX_FAILURES: Final = 600  # per address and minute; a valid token from that address still works
 _SCOPES: Final = "saanphaen_scopes"

@@ -10,7 +10,7 @@ from flask import Blueprint, Response, request
 from web.api.common.authentication import access_token, authenticate, public
 from web.api.common.problems import ApiProblem
 from web.core.composition import composition
-from workflows.service_accounts.callers import hash_of
+from workflows.administration.service_accounts.authentication import hash_of
 
 LIFETIME: Final = dt.timedelta(hours=1)
 blueprint = Blueprint("oauth", __name__)

@@ -16,7 +16,7 @@ from werkzeug.exceptions import HTTPException
 from engine import DatabaseUnavailable, DeploymentRejected, EngineError
 from web.core.composition import has_saved
 from web.core.error_pages.error_handlers import RETRY_AFTER, status_of
-from workflows.errors import DomainError
+from workflows.core.errors import DomainError
 
 log = structlog.get_logger("web")
 _MAX_DETAIL: Final = 4_000  # characters; a message may quote the input

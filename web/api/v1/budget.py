@@ -25,18 +25,18 @@ from web.api.v1.fields import (
 )
 from web.api.v1.routing import operation
 from web.core.composition import reading
-from workflows.budget import models
-from workflows.budget.permissions import readable_year
-from workflows.budget.positions import Position, position_of, summed
-from workflows.budget.states import State
-from workflows.calendar import day_of
+from workflows.administration.exchange.queries import budget_access
+from workflows.budget.ledger import models
+from workflows.budget.ledger.balances import Position, position_of, summed
+from workflows.budget.ledger.permissions import readable_year
+from workflows.budget.ledger.states import State
+from workflows.budget.monitoring.national.figures import latest_report
+from workflows.budget.monitoring.overview import Overview, control_money, own_money
+from workflows.budget.monitoring.reports.queries import spending_dates
+from workflows.budget.monitoring.reports.states import Milestone
+from workflows.budget.monitoring.reports.status import is_followed, statuses_of
+from workflows.core.calendar import day_of
 from workflows.core.fiscal_years import to_buddhist_year, to_common_year
-from workflows.exchange.reading import budget_access
-from workflows.monitoring.national.figures import latest_report
-from workflows.monitoring.overview import Overview, control_money, own_money
-from workflows.monitoring.reports.queries import spending_dates
-from workflows.monitoring.reports.states import Milestone
-from workflows.monitoring.reports.status import is_followed, statuses_of
 
 
 class Amounts(Schema):

@@ -26,10 +26,10 @@ from web.api.v1.fields import (
 )
 from web.api.v1.routing import operation
 from web.core.composition import reading
+from workflows.administration.exchange.queries import measure_of, measures_of
 from workflows.data import models
 from workflows.data.periods import PeriodKind
 from workflows.data.states import Direction, Level, Status
-from workflows.exchange.reading import measure_of, measures_of
 
 
 class Measure(Schema):

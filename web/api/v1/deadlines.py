@@ -21,10 +21,10 @@ from web.api.v1.fields import (
 )
 from web.api.v1.routing import operation
 from web.core.composition import reading
-from web.deadlines.filters import days_off_of
-from workflows.deadlines.board import Lateness
-from workflows.deadlines.worklist import Wish, worklist
-from workflows.exchange.reading import deadlines_of, masked_deadline
+from web.deadlines.overview.filters import days_off_of
+from workflows.administration.exchange.queries import deadlines_of, masked_deadline
+from workflows.deadlines.overview.board import Lateness
+from workflows.deadlines.overview.worklist import Wish, worklist
 
 
 class Deadline(Schema):

@@ -28,20 +28,20 @@ from web.api.v1.fields import (
 )
 from web.api.v1.routing import operation
 from web.core.composition import reading
-from web.plans.broken_seals import alarm
-from workflows.content import kinds
-from workflows.content.errors import SealBroken
-from workflows.content.projects.budget_totals import unread_in_file
-from workflows.content.projects.project_search import Search, Wish
-from workflows.content.rows import from_file
-from workflows.content.sealing import bytes_of
-from workflows.content.tree import Content, Item
-from workflows.content.values import Baseline as StoredBaseline
-from workflows.content.values import Part, YearValue
+from web.plans.attachments.integrity_alerts import alarm
+from workflows.administration.exchange.queries import editions_of, plan_of, searchable
 from workflows.core.fiscal_years import to_buddhist_year
-from workflows.exchange.reading import editions_of, plan_of, searchable
 from workflows.plans import models
 from workflows.plans.access.read_log import ReadingWay, keep_reading
+from workflows.plans.content.errors import SealBroken
+from workflows.plans.content.objects import kinds
+from workflows.plans.content.objects.rows import from_file
+from workflows.plans.content.objects.tree import Content, Item
+from workflows.plans.content.objects.values import Baseline as StoredBaseline
+from workflows.plans.content.objects.values import Part, YearValue
+from workflows.plans.content.projects.budget_totals import unread_in_file
+from workflows.plans.content.projects.project_search import Search, Wish
+from workflows.plans.content.storage.sealing import bytes_of
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.states import EditionState
 

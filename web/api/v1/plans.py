@@ -25,8 +25,8 @@ from web.api.v1.fields import (
 )
 from web.api.v1.routing import operation
 from web.core.composition import directory, reading
+from workflows.administration.exchange.queries import plan_of, plans_of
 from workflows.core.fiscal_years import to_common_year
-from workflows.exchange.reading import plan_of, plans_of
 from workflows.plans.models import Cycle, Document
 from workflows.plans.queries.path import StageState
 from workflows.plans.queries.plan import plan_page

@@ -29,14 +29,14 @@ from web.api.v1.fields import (
 )
 from web.api.v1.routing import operation
 from web.core.composition import reading
-from workflows.approvals import requests
-from workflows.approvals.models import ApprovalRequest, RequestState
+from workflows.administration.exchange.data_values import SubmitValues, ValueEntry
+from workflows.administration.exchange.progress_reports import ProgressEntry, SubmitProgress
+from workflows.administration.exchange.submissions import MAX_ENTRIES, submission_of, submit
+from workflows.budget.monitoring.reports.form_input import MAX_LENGTH
+from workflows.budget.monitoring.reports.states import Milestone
 from workflows.data.states import Status
-from workflows.exchange.progress import ProgressEntry, SubmitProgress
-from workflows.exchange.submissions import MAX_ENTRIES, submission_of, submit
-from workflows.exchange.values import SubmitValues, ValueEntry
-from workflows.monitoring.reports.answers import MAX_LENGTH
-from workflows.monitoring.reports.states import Milestone
+from workflows.organization.approvals import requests
+from workflows.organization.approvals.models import ApprovalRequest, RequestState
 
 _KEY_PATTERN: Final = "^[!-~]{1,200}$"
 _KEY: Final = {

@@ -12,11 +12,11 @@ from engine import StateConflict, Task, UnitOfWork
 from web.api.common.problems import ApiProblem
 from web.core.composition import evaluate
 from web.core.forms.form_dates import days_of_task
-from web.task_forms import Field, FieldType, FormSchemaError, TaskForm, parse_form
-from web.task_forms.checks import SURE
-from web.task_forms.tree import MAX_ROWS, Node, Tree
-from web.task_forms.values import MAX_DIGITS, show_value
-from web.text.formatting import bangkok_date
+from web.core.task_forms import Field, FieldType, FormSchemaError, TaskForm, parse_form
+from web.core.task_forms.checks import SURE
+from web.core.task_forms.field_tree import MAX_ROWS, Node, Tree
+from web.core.task_forms.values import MAX_DIGITS, show_value
+from web.core.text.formatting import bangkok_date
 
 Inputs = dict[str, list[str]]
 _MAX_ERRORS: Final = 20

@@ -20,8 +20,8 @@ from web.api.v2.responses import json_response, milliseconds, no_content
 from web.api.v2.visibility import DEFAULT_TENANT
 from web.api.v2.waiting import WantedJobs, abandonment_check, deadline_after, waiting_place
 from web.core.composition import composition, reading
-from workflows.service_accounts.callers import sees, units_of
-from workflows.service_accounts.policy import is_statutory
+from workflows.administration.service_accounts.authentication import sees, units_of
+from workflows.administration.service_accounts.policy import is_statutory
 
 MAX_JOBS: Final = 100
 _MAX_RETRIES: Final = 1_000_000

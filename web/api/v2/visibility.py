@@ -8,9 +8,9 @@ from typing import Any, Final, TypeVar
 from engine import Condition, Hit, NotAuthorized, Query, QueryResult, UnitOfWork
 from web.api.common.authentication import caller
 from web.api.v2.keys import Kind, missing
+from workflows.administration.service_accounts.authentication import sees, units_of
+from workflows.administration.service_accounts.policy import is_statutory
 from workflows.organization.models import Unit
-from workflows.service_accounts.callers import sees, units_of
-from workflows.service_accounts.policy import is_statutory
 
 T = TypeVar("T")
 DEFAULT_TENANT: Final = "<default>"

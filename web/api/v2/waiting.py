@@ -17,7 +17,7 @@ from engine import ProcessEngine
 from web.api.common.authentication import caller
 from web.api.common.problems import ApiProblem
 from web.core.composition import composition
-from web.core.cpu_slots import ABANDONED, WAITING
+from web.core.runtime.cpu_slots import ABANDONED, WAITING
 
 DEFAULT_WAIT_MS: Final = 10_000
 MAX_WAIT_MS: Final = 60_000

@@ -7,19 +7,19 @@ from collections.abc import Iterator
 from contextlib import closing
 from functools import partial
 
-from tests.support.paper_records import LoneOffice, ago, decided
+from tests.support.plans.paper_records import LoneOffice, ago, decided
+from web.benchmarks.rows import Row
+from web.benchmarks.run import Run
 from web.benchmarks.scenarios.measuring import (
     database_and_folder,
 )
-from web.cli.bench.rows import Row
-from web.cli.bench.run import Run
-from web.cli.bench.timing import Times
-from workflows.approvals.requests import run_as_operator
-from workflows.content.imports.lines import ListKind
+from web.benchmarks.timing import Times
 from workflows.core.fiscal_years import to_common_year
-from workflows.registration.commands import RegisterPlan
-from workflows.registration.lists import ListFile, read_lists
-from workflows.registration.period import Period
+from workflows.organization.approvals.requests import run_as_operator
+from workflows.plans.content.imports.lines import ListKind
+from workflows.plans.registration.commands import RegisterPlan
+from workflows.plans.registration.lists import ListFile, read_lists
+from workflows.plans.registration.period import Period
 
 ROUNDS = 5
 

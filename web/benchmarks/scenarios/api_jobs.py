@@ -12,19 +12,19 @@ from http import HTTPStatus
 from http.client import HTTPConnection
 from types import SimpleNamespace
 
-from tests.support.api import Api
-from tests.support.bpmn import bundle, process
+from tests.support.api.client import Api
+from tests.support.engine.bpmn import bundle, process
+from web.benchmarks.application.clients import complete
+from web.benchmarks.application.http import prepare, signed_in
+from web.benchmarks.rows import Row
+from web.benchmarks.run import Run
 from web.benchmarks.scenarios.measuring import (
     database_and_folder,
     latency_rows,
 )
-from web.cli.bench import installation
-from web.cli.bench.clients import complete
-from web.cli.bench.http import prepare, signed_in
-from web.cli.bench.rows import Row
-from web.cli.bench.run import Run
-from web.cli.bench.served import HOST, SECRET, Server, serving
-from web.cli.bench.timing import Times
+from web.benchmarks.served import HOST, SECRET, Server, serving
+from web.benchmarks.timing import Times
+from web.benchmarks.workloads import installation
 
 JOBS, BATCH, POLLS, PAGES, WARM_UP = 300, 20, 60, 100, 10
 UNIT = "TH-52"

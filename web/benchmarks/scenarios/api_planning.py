@@ -6,9 +6,11 @@ from collections.abc import Iterator
 from contextlib import closing
 from dataclasses import replace
 
-from tests.support.api import Api
-from tests.support.paper_records import LoneOffice
+from tests.support.api.client import Api
+from tests.support.plans.paper_records import LoneOffice
 from web import create_app
+from web.benchmarks.rows import Row
+from web.benchmarks.run import Run
 from web.benchmarks.scenarios.evaluation import fill
 from web.benchmarks.scenarios.measuring import (
     as_in_production,
@@ -16,9 +18,7 @@ from web.benchmarks.scenarios.measuring import (
     latency_rows,
     time_page,
 )
-from web.cli.bench.rows import Row
-from web.cli.bench.run import Run
-from web.core.people_directory import OrganizationDirectory
+from web.core.display.people_directory import OrganizationDirectory
 
 PAGE_SIZE = 100
 

@@ -6,16 +6,16 @@ import time
 from collections.abc import Iterator
 from contextlib import closing
 
-from tests.support.invitations import MEETING, links_of, planner, to_the_invitations
+from tests.support.participation.invitations import MEETING, links_of, planner, to_the_invitations
 from tests.support.product import Product
+from web.benchmarks.rows import Row
+from web.benchmarks.run import Run
 from web.benchmarks.scenarios.measuring import (
     as_in_production,
     database_and_folder,
     latency_rows,
     seconds_since,
 )
-from web.cli.bench.rows import Row
-from web.cli.bench.run import Run
 
 
 def measure(run: Run) -> Iterator[Row]:

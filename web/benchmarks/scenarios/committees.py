@@ -7,19 +7,19 @@ from collections.abc import Iterator
 from contextlib import closing
 from http import HTTPStatus
 
-from tests.support.committees import SIX_SEATS, Sitting, make_packs, office_with_matters
+from tests.support.participation.committees import SIX_SEATS, Sitting, make_packs, office_with_matters
+from web.benchmarks.rows import Row
+from web.benchmarks.run import Run
 from web.benchmarks.scenarios.measuring import (
     database_and_folder,
     latency_rows,
     seconds_since,
     time_page,
 )
-from web.cli.bench.rows import Row
-from web.cli.bench.run import Run
-from workflows.committees.agenda import add_free_item
-from workflows.committees.resolutions import Attendance, record_attendance
-from workflows.committees.rules import Rules
-from workflows.committees.seats import save_committee
+from workflows.participation.committees.agenda import add_free_item
+from workflows.participation.committees.quorum_and_votes import Rules
+from workflows.participation.committees.resolutions import Attendance, record_attendance
+from workflows.participation.committees.seats import save_committee
 
 
 def measure(run: Run) -> Iterator[Row]:

@@ -13,7 +13,8 @@ from sqlalchemy import func, select
 
 from engine import SYSTEM, ProcessEngine
 from tests.support.product import Product
-from web.accounts.demo import create_demo_accounts
+from web.benchmarks.rows import Row
+from web.benchmarks.run import Run
 from web.benchmarks.scenarios.insight import NOW, load_demo
 from web.benchmarks.scenarios.measuring import (
     as_in_production,
@@ -22,8 +23,8 @@ from web.benchmarks.scenarios.measuring import (
     seconds_since,
     time_request,
 )
-from web.cli.bench.rows import Row
-from web.cli.bench.run import Run
+from web.organization.accounts.demo import create_demo_accounts
+from workflows.core.province_table import province_rows
 from workflows.data.imports.applying import compare
 from workflows.data.imports.jobs import ImportRunner, start_import
 from workflows.data.imports.reading import DataOptions, read_file
@@ -34,7 +35,6 @@ from workflows.data.states import Channel
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.store import add_import, outcome_of
 from workflows.organization.geography import NATION, clusters, provinces, regions
-from workflows.province_table import province_rows
 
 CATALOGUE = "TH-52"
 MEASURES = 100

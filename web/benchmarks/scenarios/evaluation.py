@@ -8,9 +8,11 @@ from collections.abc import Iterator
 from contextlib import closing
 from http import HTTPStatus
 
-from tests.support.budget import funded_year
-from tests.support.evaluation import PLAN, YEAR, register_old_plan
-from tests.support.paper_records import LoneOffice
+from tests.support.budget.evaluation import PLAN, YEAR, register_old_plan
+from tests.support.budget.ledger import funded_year
+from tests.support.plans.paper_records import LoneOffice
+from web.benchmarks.rows import Row
+from web.benchmarks.run import Run
 from web.benchmarks.scenarios.measuring import (
     as_in_production,
     database_and_folder,
@@ -18,12 +20,10 @@ from web.benchmarks.scenarios.measuring import (
     seconds_since,
     time_page,
 )
-from web.cli.bench.rows import Row
-from web.cli.bench.run import Run
-from workflows.budget.years import ActivityRow, ProjectRow
+from workflows.budget.evaluation.commands import conclude
+from workflows.budget.ledger.years import ActivityRow, ProjectRow
+from workflows.budget.monitoring.reports.recording import NewReport, record_reports
 from workflows.core.fiscal_years import to_buddhist_year
-from workflows.evaluation.commands import conclude
-from workflows.monitoring.reports.recording import NewReport, record_reports
 
 
 def fill(office: LoneOffice) -> None:

@@ -10,11 +10,11 @@ from functools import partial
 import requests
 from lxml import html
 
-from tests.support.demo import running_demo
-from web.cli.bench.rows import Row
-from web.cli.bench.run import Run
-from web.cli.bench.timing import Times
-from web.demo.people import PLANNER
+from tests.support.simulation.demo import running_demo
+from web.benchmarks.rows import Row
+from web.benchmarks.run import Run
+from web.benchmarks.timing import Times
+from web.simulation.demo.people import PLANNER
 
 STARTS, REQUESTS = 3, 20
 

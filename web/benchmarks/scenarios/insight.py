@@ -15,7 +15,8 @@ from sqlalchemy import text
 
 from engine import Cache
 from tests.support.product import Product
-from web.accounts.demo import create_demo_accounts
+from web.benchmarks.rows import Row
+from web.benchmarks.run import Run
 from web.benchmarks.scenarios.insight_history import fill
 from web.benchmarks.scenarios.measuring import (
     database_and_folder,
@@ -23,17 +24,17 @@ from web.benchmarks.scenarios.measuring import (
     seconds_since,
     time_request,
 )
-from web.cli.bench.bulk import settle
-from web.cli.bench.rows import Row
-from web.cli.bench.run import Run
-from web.demo.people import ADMINISTRATOR
-from web.demo.sample_proposal import add_sample_proposal
-from workflows import analytics, demo
-from workflows.files.store import DirectoryStore
+from web.benchmarks.workloads.bulk import settle
+from web.organization.accounts.demo import create_demo_accounts
+from web.simulation.demo.people import ADMINISTRATOR
+from web.simulation.demo.sample_proposal import add_sample_proposal
+from workflows.core.files.store import DirectoryStore
+from workflows.deadlines import analytics
 from workflows.install import open_engine
-from workflows.papers import manuscripts
-from workflows.replay.clock import ScriptClock
-from workflows.replay.script import at
+from workflows.plans.documents import print_data
+from workflows.simulation.demo import build
+from workflows.simulation.replay.clock import ScriptClock
+from workflows.simulation.replay.script import at
 
 NOW = at("2026-12-21")
 REQUESTS = 20
@@ -42,8 +43,8 @@ CACHED_FUNCTION = type(functools.cache(len))
 
 def load_demo(database: str, folder: Path) -> None:
     """Load the demo's records, with placeholders for its printed documents."""
-    with patch.object(manuscripts, "printed", return_value=b"paper"):
-        demo.load(database, now=NOW, store=DirectoryStore(folder / "files"))
+    with patch.object(print_data, "printed", return_value=b"paper"):
+        build.load(database, now=NOW, store=DirectoryStore(folder / "files"))
 
 
 def _empty_caches() -> None:

@@ -13,10 +13,10 @@ from typing import Any
 from sqlalchemy import Connection, Table, func, insert, select, text
 
 from engine import Base, ProcessEngine
-from workflows import demo
 from workflows.organization.geography import clusters, provinces
-from workflows.replay import fy2570
-from workflows.replay.cast import NU1, PROVINCES
+from workflows.simulation.demo import build
+from workflows.simulation.replay import fy2570
+from workflows.simulation.replay.people import NU1, PROVINCES
 
 Record = dict[str, Any]
 
@@ -97,7 +97,7 @@ def fill(engine: ProcessEngine) -> None:
     areas: dict[str, Any] = {**provinces(), **clusters()}
     with engine.unit_of_work() as uow:
         copier = Copier(uow.session.connection())
-        for code, years_back in (*((fy2570.CYCLE, years) for years in (3, 2, 1, 0)), (demo.CYCLE, 0)):
+        for code, years_back in (*((fy2570.CYCLE, years) for years in (3, 2, 1, 0)), (build.CYCLE, 0)):
             earlier = dt.timedelta(weeks=52 * years_back)
             copier.move = _mover(uow.now, 1, earlier)
             cycle = _cycle(copier, code, years_back)

@@ -12,9 +12,9 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
-from web.cli.bench.bulk import settle
-from web.cli.bench.rows import Row
-from web.cli.bench.run import Run
+from web.benchmarks.rows import Row
+from web.benchmarks.run import Run
+from web.benchmarks.workloads.bulk import settle
 from web.cli.serve.processes import tune_collector
 
 

@@ -14,16 +14,16 @@ from typing import Any
 from sqlalchemy import insert, select
 
 from engine import SYSTEM, ProcessEngine, UnitOfWork
-from tests.support.budget import MILLION
-from workflows.budget.models import Line, Share, Statement
-from workflows.budget.states import Outcome
-from workflows.budget.writing import stamp
-from workflows.budget.years import ActivityRow, ProjectRow, activities_of, open_year, set_screening
-from workflows.calendar import day_of
+from tests.support.budget.ledger import MILLION
+from workflows.budget.ledger.command_support import stamp
+from workflows.budget.ledger.models import Line, Share, Statement
+from workflows.budget.ledger.states import Outcome
+from workflows.budget.ledger.years import ActivityRow, ProjectRow, activities_of, open_year, set_screening
+from workflows.budget.monitoring.national.commands import record_report
+from workflows.budget.monitoring.national.figures import Figures
+from workflows.budget.monitoring.reports.models import Report
+from workflows.core.calendar import day_of
 from workflows.core.fiscal_years import fiscal_month_end, fiscal_year
-from workflows.monitoring.national.commands import record_report
-from workflows.monitoring.national.figures import Figures
-from workflows.monitoring.reports.models import Report
 from workflows.organization.geography import clusters, provinces
 
 ALL_UNITS = (*provinces(), *clusters())

@@ -6,6 +6,8 @@ from collections.abc import Iterator
 from contextlib import closing
 
 from tests.support.product import Product
+from web.benchmarks.rows import Row
+from web.benchmarks.run import Run
 from web.benchmarks.scenarios.measuring import (
     as_in_production,
     database_and_folder,
@@ -13,10 +15,8 @@ from web.benchmarks.scenarios.measuring import (
     time_request,
 )
 from web.benchmarks.scenarios.monitoring_data import ALL_UNITS, build
-from web.cli.bench.rows import Row
-from web.cli.bench.run import Run
-from workflows.monitoring.releases.commands import release_year
-from workflows.monitoring.signals.recompute import recompute
+from workflows.budget.monitoring.releases.commands import release_year
+from workflows.budget.monitoring.signals.recompute import recompute
 
 MORNING = "2026-09-15T09:00:00+07:00"  # late in a fiscal year, when it has the most rows
 REQUESTS = 100

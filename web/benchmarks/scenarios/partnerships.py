@@ -5,16 +5,16 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import closing
 
-from tests.support.partnerships import pledge, recorded
-from tests.support.project_changes import ChangeOffice
+from tests.support.budget.project_changes import ChangeOffice
+from tests.support.participation.partnerships import pledge, recorded
+from web.benchmarks.rows import Row
+from web.benchmarks.run import Run
 from web.benchmarks.scenarios.measuring import (
     database_and_folder,
     latency_rows,
     time_page,
 )
-from web.cli.bench.bulk import settle
-from web.cli.bench.rows import Row
-from web.cli.bench.run import Run
+from web.benchmarks.workloads.bulk import settle
 
 PAGES = {"list": "/participation/TH-55/partnerships", "summary": "/budget/1/summary", "public": "/p/TH-55/support"}
 

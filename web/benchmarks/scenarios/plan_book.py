@@ -15,24 +15,24 @@ from typing import Any
 from PIL import Image
 
 from engine import UnitOfWork
-from tests.support.drafting import LAMPANG, bring_to_draft
+from tests.support.plans.drafting import LAMPANG, bring_to_draft
+from tests.support.plans.rich_chapter import numbered, paragraph
 from tests.support.product import Product
-from tests.support.rich_chapter import numbered, paragraph
+from web.benchmarks.rows import Row
+from web.benchmarks.run import Run
 from web.benchmarks.scenarios.measuring import (
     database_and_folder,
     seconds_since,
 )
-from web.cli.bench.rows import Row
-from web.cli.bench.run import Run
 from web.core.composition import EXTENSION
-from workflows.content import commands, queries
-from workflows.content.images import add_image
-from workflows.content.kinds import Section
-from workflows.files.reencoding import reencode
-from workflows.papers.books import Bindery, ask_for_book, book_beside
-from workflows.richtext.blocks import Block, BlockKind
-from workflows.richtext.blocks import Run as TextRun
-from workflows.richtext.grid import table_of
+from workflows.core.files.reencoding import reencode
+from workflows.core.richtext.blocks import Block, BlockKind
+from workflows.core.richtext.blocks import Run as TextRun
+from workflows.core.richtext.grid import table_of
+from workflows.plans.content import commands, queries
+from workflows.plans.content.objects.kinds import Section
+from workflows.plans.content.storage.images import add_image
+from workflows.plans.documents.book_jobs import Bindery, ask_for_book, book_beside
 
 PAGES_PER_CHAPTER = 15
 CHAPTERS = 20  # each with three tables and two images

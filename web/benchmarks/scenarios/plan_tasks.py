@@ -15,25 +15,25 @@ from dataclasses import replace
 from typing import Any
 from unittest.mock import patch
 
-from tests.support.by_forms import Clerks
+from tests.support.pages.by_forms import Clerks
 from tests.support.product import Product
+from web.benchmarks.rows import Row
+from web.benchmarks.run import Run
 from web.benchmarks.scenarios.measuring import (
     as_in_production,
     database_and_folder,
     latency_rows,
 )
-from web.cli.bench import content_plans
-from web.cli.bench.bulk import settle
-from web.cli.bench.rows import Row
-from web.cli.bench.run import Run
+from web.benchmarks.workloads import content_plans
+from web.benchmarks.workloads.bulk import settle
 from web.core.composition import EXTENSION
-from workflows.content.kinds import Project
-from workflows.content.working_copy import writing
-from workflows.papers import manuscripts
-from workflows.papers.press import Press
 from workflows.plans.commands import attach_file
-from workflows.replay.player import sample_pdf
-from workflows.replay.scenes import BESIDE_CONTENT
+from workflows.plans.content.objects.kinds import Project
+from workflows.plans.content.storage.working_copy import writing
+from workflows.plans.documents import print_data
+from workflows.plans.documents.render_job import Press
+from workflows.simulation.replay.player import sample_pdf
+from workflows.simulation.replay.scenes import BESIDE_CONTENT
 
 PROJECTS, PLANS = 150, 20
 
@@ -81,7 +81,7 @@ class TimedTasks:
         """Print the first plan's forms, for which its decisions must wait. Later plans get a placeholder."""
         press, began = Press(self.product.engine, site=""), time.perf_counter()
         if self.printing_seconds:
-            with patch.object(manuscripts, "printed", lambda *_given: b"paper"):
+            with patch.object(print_data, "printed", lambda *_given: b"paper"):
                 press.print_due()
         elif press.print_due():
             self.printing_seconds = time.perf_counter() - began

@@ -8,17 +8,17 @@ from collections.abc import Iterator
 from contextlib import closing
 from typing import Any
 
-from tests.support.action_plans import ActionOffice
-from tests.support.ranking import MILLION, add_projects, submit_cycle
+from tests.support.budget.action_plans import ActionOffice
+from tests.support.budget.ranking import MILLION, add_projects, submit_cycle
 from tests.support.web import token_of
+from web.benchmarks.rows import Row
+from web.benchmarks.run import Run
 from web.benchmarks.scenarios.measuring import (
     as_in_production,
     database_and_folder,
     latency_rows,
     time_request,
 )
-from web.cli.bench.rows import Row
-from web.cli.bench.run import Run
 from workflows.organization.geography import clusters, provinces
 
 PROJECTS, NATIONAL, REQUESTS = 500, 2200, 100

@@ -9,15 +9,15 @@ from functools import partial
 from typing import Any
 
 from engine import Actor, ProcessEngine, UnitOfWork
-from tests.support.approval_cases import CASES
 from tests.support.clock import ManualClock
-from web.cli.bench.rows import Row
-from web.cli.bench.run import Run
-from web.cli.bench.timing import Times
+from tests.support.organization.approval_cases import CASES
+from web.benchmarks.rows import Row
+from web.benchmarks.run import Run
+from web.benchmarks.timing import Times
 from workflows import install
-from workflows.approvals import changes
-from workflows.personal_data.masking import PUBLIC
-from workflows.replay import cast
+from workflows.core.personal_data.masking import PUBLIC
+from workflows.organization.approvals import changes
+from workflows.simulation.replay import people
 
 ROUNDS = 5
 OPINION = "ขอเพิ่มงบฝายเป็น 10,800,000 บาท ในปี 2571 เพราะหน้าแล้งน้ำไม่พอใช้ ติดต่อ (053) 123-456 "
@@ -39,7 +39,7 @@ def measure(run: Run) -> Iterator[Row]:
         clock = ManualClock("2026-03-02T02:00:00+00:00")
         with run.database() as database, closing(install.open_engine(database, clock=clock)) as engine:
             with engine.unit_of_work() as uow:
-                cast.seed(uow.session, uow.now)
+                people.seed(uow.session, uow.now)
             for action in ("appoint", "reminders"):
                 approvals[action].take(partial(_request_and_approve, engine, dict(CASES)[action]))
     for name, taken in approvals.items():

@@ -12,15 +12,15 @@ from sqlalchemy import func, select, update
 
 from engine import SYSTEM, ProcessEngine
 from tests.support.clock import ManualClock
+from web.benchmarks.rows import Row
+from web.benchmarks.run import Run
 from web.benchmarks.scenarios.measuring import (
     as_in_production,
 )
 from web.benchmarks.scenarios.monitoring_data import ALL_UNITS, build
-from web.cli.bench.rows import Row
-from web.cli.bench.run import Run
 from workflows import install
-from workflows.monitoring.signals.models import SignalCheck, SignalItem
-from workflows.monitoring.signals.recompute import RecomputeSignals
+from workflows.budget.monitoring.signals.models import SignalCheck, SignalItem
+from workflows.budget.monitoring.signals.recompute import RecomputeSignals
 
 RUNS = 3
 

@@ -7,10 +7,12 @@ import time
 from collections.abc import Iterator
 from contextlib import closing
 
-from tests.support.list_files import workbook
-from tests.support.paper_records import LoneOffice
-from tests.support.stakeholders import HEAD
-from tests.support.surveys import submit
+from tests.support.imports.list_files import workbook
+from tests.support.participation.stakeholders import HEAD
+from tests.support.participation.surveys import submit
+from tests.support.plans.paper_records import LoneOffice
+from web.benchmarks.rows import Row
+from web.benchmarks.run import Run
 from web.benchmarks.scenarios.measuring import (
     as_in_production,
     database_and_folder,
@@ -18,10 +20,8 @@ from web.benchmarks.scenarios.measuring import (
     seconds_since,
     time_page,
 )
-from web.cli.bench.rows import Row
-from web.cli.bench.run import Run
-from workflows.stakeholders.imports import MAX_ROWS
-from workflows.stakeholders.queries import stakeholders
+from workflows.participation.stakeholders.imports import MAX_ROWS
+from workflows.participation.stakeholders.queries import stakeholders
 
 
 def measure(run: Run) -> Iterator[Row]:

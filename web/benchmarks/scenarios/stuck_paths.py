@@ -6,11 +6,11 @@ from collections import Counter
 from collections.abc import Iterator
 from itertools import islice
 
-from tests.support.stuck import injected, search_time, strict_engine
-from web.cli.bench.rows import Row
-from web.cli.bench.run import Run
+from tests.support.engine.stuck import injected, search_time, strict_engine
+from web.benchmarks.rows import Row
+from web.benchmarks.run import Run
 from workflows.core.process_ids import ORDER
-from workflows.definitions import bundle
+from workflows.processes.definitions import bundle
 
 
 def measure(run: Run) -> Iterator[Row]:

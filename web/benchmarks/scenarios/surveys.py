@@ -7,8 +7,10 @@ import time
 from collections.abc import Iterator
 from contextlib import closing
 
-from tests.support.paper_records import LoneOffice
-from tests.support.surveys import csv_file, form_rows, results_of, submit
+from tests.support.participation.surveys import csv_file, form_rows, results_of, submit
+from tests.support.plans.paper_records import LoneOffice
+from web.benchmarks.rows import Row
+from web.benchmarks.run import Run
 from web.benchmarks.scenarios.measuring import (
     as_in_production,
     database_and_folder,
@@ -16,9 +18,7 @@ from web.benchmarks.scenarios.measuring import (
     seconds_since,
     time_page,
 )
-from web.cli.bench.rows import Row
-from web.cli.bench.run import Run
-from workflows.replay.participation.surveys import add_survey
+from workflows.simulation.replay.participation.surveys import add_survey
 
 
 def measure(run: Run) -> Iterator[Row]:

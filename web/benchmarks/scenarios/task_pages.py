@@ -15,14 +15,14 @@ from typing import Any
 
 from playwright.sync_api import sync_playwright
 
-from tests.support.browser import launch, one_address, served
-from tests.support.task_targets.clicks import Clicks
-from tests.support.task_targets.demo_run import demo_run, load_demo
-from tests.support.task_targets.pages import TaskPages
-from tests.support.task_targets.scripts import reach_draft, statutory_path
-from tests.support.warm_pages import new_page
-from web.cli.bench.rows import Row
-from web.cli.bench.run import Run
+from tests.support.pages.browser import launch, one_address, served
+from tests.support.pages.task_targets.clicks import Clicks
+from tests.support.pages.task_targets.demo_run import demo_run, load_demo
+from tests.support.pages.task_targets.pages import TaskPages
+from tests.support.pages.task_targets.scripts import reach_draft, statutory_path
+from tests.support.speedups.warm_pages import new_page
+from web.benchmarks.rows import Row
+from web.benchmarks.run import Run
 
 REQUESTS = 9
 UNITS = {

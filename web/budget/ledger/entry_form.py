@@ -10,19 +10,19 @@ from flask_babel import gettext as _
 
 from web.core.composition import Reading
 from web.core.forms.page_forms import add_error, date_field, mark, page_form, schema, text_field
-from web.task_forms.bound import FormError
-from workflows.budget.errors import BudgetChanged
-from workflows.budget.follow_up import DOCUMENTS
-from workflows.budget.funds import last_transfer
-from workflows.budget.manual_entry import EntryRow, after_letter, entry_rows
-from workflows.budget.models import BudgetYear
-from workflows.budget.statements import NewLine, NewStatement
-from workflows.budget.states import StatementKind
-from workflows.budget.writing import MAX_TEXT
-from workflows.calendar import day_of
+from web.core.task_forms.bound_form import FormError
+from workflows.budget.ledger.command_support import MAX_TEXT
+from workflows.budget.ledger.errors import BudgetChanged
+from workflows.budget.ledger.follow_up import DOCUMENTS
+from workflows.budget.ledger.funds import last_transfer
+from workflows.budget.ledger.manual_entry import EntryRow, after_letter, entry_rows
+from workflows.budget.ledger.models import BudgetYear
+from workflows.budget.ledger.statements import NewLine, NewStatement
+from workflows.budget.ledger.states import StatementKind
+from workflows.core.calendar import day_of
+from workflows.core.form_values import as_day, rows, text
 from workflows.core.money import MAX_SATANG, format_baht
-from workflows.lists.values.amounts import says_nothing, typed_money
-from workflows.plans.values import as_day, rows, text
+from workflows.imports.readers.values.amounts import says_nothing, typed_money
 
 MAX_ROWS: Final = 600
 

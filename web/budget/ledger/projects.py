@@ -10,26 +10,26 @@ from sqlalchemy import select
 from werkzeug.wrappers import Response
 
 from web.budget.layout import YearFrame, project_sections, writable_frame, year_frame
-from web.budget.ledger.copying import copy_fields, copy_sheet
-from web.budget.ledger.words import AMOUNTS, STATES
+from web.budget.ledger.copy_sheet import copy_fields, copy_sheet
+from web.budget.ledger.labels import AMOUNTS, STATES
 from web.core.composition import Reading, reading, unit_of_work
 from web.core.forms.page_forms import choice_field, choices, page_form, schema, text_field
 from web.core.http.downloads import download_sheet
 from web.core.pagination import offset_page
-from web.core.route_guards import signed_in
-from web.task_forms import BoundForm, TaskForm
-from web.text.content import SCHEMES
-from workflows.budget.corrections import Details, correct_project, issues_in, possible_districts
-from workflows.budget.editions import brief_of
-from workflows.budget.models import YearActivity, YearProject
-from workflows.budget.permissions import readable_project
-from workflows.budget.positions import Position, YearPosition, position_of, summed
-from workflows.budget.states import State
+from web.core.permissions.route_guards import signed_in
+from web.core.task_forms import BoundForm, TaskForm
+from web.core.text.plan_content import SCHEMES
+from workflows.budget.ledger.balances import Position, YearPosition, position_of, summed
+from workflows.budget.ledger.corrections import Details, correct_project, issues_in, possible_districts
+from workflows.budget.ledger.models import YearActivity, YearProject
+from workflows.budget.ledger.permissions import readable_project
+from workflows.budget.ledger.projects_from_plan import brief_of
+from workflows.budget.ledger.states import State
+from workflows.core.form_values import text
 from workflows.core.money import to_baht
+from workflows.core.spreadsheets import Sheet, Value
 from workflows.data.measures import possible_owners
-from workflows.lists.values.areas import full_name
-from workflows.plans.values import text
-from workflows.spreadsheets import Sheet, Value
+from workflows.imports.readers.values.areas import full_name
 
 
 def add_routes(blueprint: Blueprint) -> None:

@@ -11,14 +11,14 @@ from web.budget.layout import writable_frame, year_frame
 from web.budget.ledger.entry_form import EntryForm
 from web.core.composition import directory, reading, unit_of_work
 from web.core.pagination import offset_page
-from web.core.route_guards import signed_in
-from workflows.budget.errors import BudgetChanged
-from workflows.budget.follow_up import DOCUMENTS, hold_process
-from workflows.budget.lines import current_statements, lines_of
-from workflows.budget.models import Statement, Withdrawal
-from workflows.budget.statements import record_statement, statement_of, withdraw_statement
-from workflows.budget.writing import lock_year
-from workflows.budget.years import activities_of
+from web.core.permissions.route_guards import signed_in
+from workflows.budget.ledger.command_support import lock_year
+from workflows.budget.ledger.errors import BudgetChanged
+from workflows.budget.ledger.follow_up import DOCUMENTS, hold_process
+from workflows.budget.ledger.lines import current_statements, lines_of
+from workflows.budget.ledger.models import Statement, Withdrawal
+from workflows.budget.ledger.statements import record_statement, statement_of, withdraw_statement
+from workflows.budget.ledger.years import activities_of
 
 
 def add_routes(blueprint: Blueprint) -> None:

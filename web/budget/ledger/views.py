@@ -10,25 +10,25 @@ from werkzeug.wrappers import Response
 
 from engine import Task
 from web.budget.layout import add_tab, year_frame
-from web.budget.ledger import projects, statements, words
+from web.budget.ledger import labels, projects, statements
 from web.budget.ledger.access import READER_ROLES
 from web.core.composition import Reading, current_access, directory, reading
 from web.core.pagination import cursor_page, int_cursor
-from web.core.panels import Panels
-from web.core.route_guards import requires_role, signed_in
-from web.core.task_slots import Contribution
-from web.data.words import area_label
-from web.tasks.waiting import waiting_block
-from workflows.budget.follow_up import RECORD_DOCUMENT, YEAR
-from workflows.budget.models import BudgetYear, YearEvent
-from workflows.budget.permissions import BudgetAccess
-from workflows.budget.positions import position_of, positions_of
-from workflows.calendar import day_of
+from web.core.permissions.route_guards import requires_role, signed_in
+from web.core.task_panels.registry import Panels
+from web.core.task_panels.slots import Contribution
+from web.data.labels import area_label
+from web.processes.tasks.waiting_block import waiting_block
+from workflows.budget.ledger.balances import position_of, positions_of
+from workflows.budget.ledger.follow_up import RECORD_DOCUMENT, YEAR
+from workflows.budget.ledger.models import BudgetYear, YearEvent
+from workflows.budget.ledger.permissions import BudgetAccess
+from workflows.core.calendar import day_of
 from workflows.core.fiscal_years import fiscal_year
 from workflows.plans.models import Document
 
 blueprint = Blueprint("budget", __name__, url_prefix="/budget")
-blueprint.record_once(lambda state: state.app.jinja_env.globals.update(budget_words=words, budget_unit=area_label))
+blueprint.record_once(lambda state: state.app.jinja_env.globals.update(budget_words=labels, budget_unit=area_label))
 projects.add_routes(blueprint)
 statements.add_routes(blueprint)
 add_tab("budget.overview", _l("Overview"), 10)

@@ -7,7 +7,7 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.budget.ledger.access import READ_LINES, write_lines
-from web.core.access_terms import Answer, Route, under
+from web.core.permissions.access_terms import Answer, Route, under
 
 ROUTES: Final = under(
     "budget",

@@ -6,11 +6,11 @@ from collections.abc import Sequence
 
 from flask_babel import gettext as _
 
-from web.budget.statements.words import CHANGES, KINDS
+from web.budget.statements.labels import CHANGES, KINDS
 from web.core.pagination import offset_page
-from web.text.formatting import short_date
-from workflows.budget.matching.pairing import AnyLine, Change, compare
-from workflows.budget.models import Statement
+from web.core.text.formatting import short_date
+from workflows.budget.ledger.matching.pairing import AnyLine, Change, compare
+from workflows.budget.ledger.models import Statement
 
 
 def statement_label(statement: Statement) -> str:

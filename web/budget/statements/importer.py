@@ -14,24 +14,24 @@ from typing_extensions import override
 from engine import UnitOfWork
 from web.budget.layout import writable_frame
 from web.budget.ledger.entry_form import transfers_field
-from web.budget.statements import words
+from web.budget.statements import labels
 from web.budget.statements.comparison import Comparison, statement_label
 from web.core.composition import Reading
 from web.core.forms.page_forms import UNTIL_TODAY, date_field, page_form, schema, text_field
+from web.core.task_forms import BoundForm, TaskForm
+from web.core.text.formatting import bangkok_date
+from web.core.text.imports.spreadsheets import finding_words, tree_notices
 from web.imports.flow import ReadingRefused
 from web.imports.importer import Page, TableImporter
 from web.imports.pages import reasons_workbook
-from web.task_forms import BoundForm, TaskForm
-from web.text.formatting import bangkok_date
-from web.text.lists import finding_words, tree_notices
-from workflows.budget import imports
-from workflows.budget.funds import last_transfer
-from workflows.budget.lines import current_statements, lines_of
-from workflows.budget.states import StatementKind
-from workflows.budget.writing import writable_year
+from workflows.budget.ledger import imports
+from workflows.budget.ledger.command_support import writable_year
+from workflows.budget.ledger.funds import last_transfer
+from workflows.budget.ledger.lines import current_statements, lines_of
+from workflows.budget.ledger.states import StatementKind
 from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.readers.findings import Code
 from workflows.imports.store import outcome_of
-from workflows.lists.findings import Code
 
 _REJECTED: Final = (Code.UNREADABLE, Code.ROW_UNUSED)
 
@@ -62,7 +62,7 @@ class BudgetImporter(TableImporter):
     @override
     def form(self, _read: Reading, /) -> Page:
         chosen = request.form.get("stage") or request.args.get("kind")
-        return Page("budget/statements/upload.html", {"stages": imports.STAGES, "chosen": chosen, "words": words})
+        return Page("budget/statements/upload.html", {"stages": imports.STAGES, "chosen": chosen, "words": labels})
 
     @override
     def reader(self, _name: str, options: Mapping[str, Any], /) -> imports.BudgetReader:
@@ -122,7 +122,7 @@ def _about(stored: StoredImport) -> dict[str, Any]:
     findings = sorted(imports.file_of(stored).findings, key=lambda one: one.code is Code.COLUMN_UNUSED)
     return {
         "stage": imports.stage_of(stored),
-        "words": words,
+        "words": labels,
         "notices": tree_notices(findings),
         "has_rejected": any(one.code in _REJECTED for one in findings),
     }

@@ -15,25 +15,25 @@ from flask_babel import lazy_gettext as _l
 from werkzeug.wrappers import Response
 
 from web.budget.layout import add_tab, writable_frame, year_frame
-from web.budget.statements import words
+from web.budget.statements import labels as words
 from web.budget.statements.comparison import Comparison, statement_label
 from web.budget.statements.importer import BudgetImporter
 from web.core.composition import Reading, reading, transact
 from web.core.http.request_limits import takes_files
 from web.core.pagination import int_cursor, offset_page
-from web.core.route_guards import signed_in
+from web.core.permissions.route_guards import signed_in
 from web.imports import flow, pages
-from workflows.budget.errors import BudgetChanged
-from workflows.budget.imports import STAGES, stage_statements
-from workflows.budget.lines import AssignedLine, Portion, current_statements, lines_of
-from workflows.budget.matching.commands import add_project_for, confirm_matches, statement_around
-from workflows.budget.matching.suggestions import Matcher, Target, kind_of, targets_of
-from workflows.budget.shares import confirm_shares
-from workflows.budget.states import StatementKind
-from workflows.budget.writing import MAX_TEXT
+from workflows.budget.ledger.command_support import MAX_TEXT
+from workflows.budget.ledger.errors import BudgetChanged
+from workflows.budget.ledger.imports import STAGES, stage_statements
+from workflows.budget.ledger.lines import AssignedLine, Portion, current_statements, lines_of
+from workflows.budget.ledger.matching.commands import add_project_for, confirm_matches, statement_around
+from workflows.budget.ledger.matching.suggestions import Matcher, Target, kind_of, targets_of
+from workflows.budget.ledger.shares import confirm_shares
+from workflows.budget.ledger.states import StatementKind
 from workflows.core.money import format_baht
-from workflows.lists.values.amounts import says_nothing, typed_money
-from workflows.lists.vocabulary.budget_names import folded
+from workflows.imports.readers.values.amounts import says_nothing, typed_money
+from workflows.imports.readers.vocabulary.budget_names import folded
 
 _MOST_OTHERS: Final = 30
 

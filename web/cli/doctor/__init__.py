@@ -1,1 +1,1 @@
-"""The doctor: looks over an installation and says what is wrong and what to do; changes nothing."""
+"""The `saanphaen doctor` command, which checks an installation without changing it and suggests fixes."""

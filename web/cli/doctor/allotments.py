@@ -8,7 +8,7 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
 
 from web.cli.doctor.findings import Finding, warning
-from workflows.budget.repeated_letters import repeated_letters
+from workflows.budget.ledger.repeated_letters import repeated_letters
 from workflows.core.money import format_baht
 
 

@@ -13,14 +13,25 @@ from typing import Final
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
-from web.cli.doctor import database, line, loaded_settings, machine, mail, nightly, providers, scanner, sqlite, website
+from web.cli.doctor import (
+    database,
+    line,
+    loaded_settings,
+    machine,
+    mail,
+    nightly_jobs,
+    providers,
+    scanner,
+    sqlite,
+    website,
+)
 from web.cli.doctor.findings import Finding, failing
 from web.cli.doctor.nginx import nginx_logs
 from web.cli.doctor.permissions import certificates
-from web.core.config.file import SettingsFile
-from web.core.config.service_account import own_account, unreadable_program
 from web.core.config.service_files import program_of
 from web.core.config.settings import Settings
+from web.core.config.settings_file import SettingsFile
+from web.core.config.system_user import own_account, unreadable_program
 
 _COMMAND: Final = re.compile(r"(?<=`)saanphaen(?= )")
 _MACHINE: Final[tuple[Callable[[Settings], Finding], ...]] = (
@@ -68,7 +79,7 @@ def _findings(settings: Settings, file: SettingsFile | None) -> Iterator[Finding
     if settings.line_token:
         looks.append(partial(line.line, settings))
     if file is not None:
-        looks += [partial(machine.settings_file, file), partial(nightly.nightly, settings)]
+        looks += [partial(machine.settings_file, file), partial(nightly_jobs.nightly, settings)]
     for look in looks:
         try:
             yield look()

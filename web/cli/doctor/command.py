@@ -53,7 +53,7 @@ def command(
     from web.cli.context import read_settings, settings_file, tell_database
     from web.cli.doctor.checks import examine
     from web.cli.doctor.findings import worst
-    from web.core.config.service_account import acting_as, own_account, owner_of_first
+    from web.core.config.system_user import acting_as, own_account, owner_of_first
 
     settings, file = read_settings(), settings_file()
     service = owner_of_first([settings.data_dir, None if file is None else file.path])
@@ -86,10 +86,10 @@ def _send(settings: Settings, found: Sequence[Finding], *, always: bool) -> None
     from sqlalchemy.exc import SQLAlchemyError
 
     from engine import DatabaseUnavailable
-    from web.cli.doctor.report_mail import read_receivers, send_findings
-    from web.core.smtp import MailUnavailable
-    from web.operations.words import NOBODY_IS_TOLD
-    from web.text.notifications import DELIVERY_TROUBLES
+    from web.administration.operations.restart_advice import NOBODY_IS_TOLD
+    from web.cli.doctor.report_email import read_receivers, send_findings
+    from web.core.outbound.smtp import MailUnavailable
+    from web.core.text.notifications import DELIVERY_TROUBLES
 
     wrong = [f"{_SIGNS[str(one.status)]} {one.message}" for one in found if one.status != "good"]
     if not settings.smtp_url:
@@ -116,7 +116,7 @@ def _send(settings: Settings, found: Sequence[Finding], *, always: bool) -> None
 
 
 def _chosen(name: str) -> struct_passwd:
-    from web.core.config.service_account import account_named, own_account
+    from web.core.config.system_user import account_named, own_account
 
     account = account_named(name)
     if account is None:

@@ -28,27 +28,27 @@ from engine import (
     open_database,
     words_are_indexed,
 )
-from web.accounts.unattended import unattended
-from web.audit.anchors.delivery import channels_of
-from web.audit.anchors.latest import is_anything_new, latest_anchor_at, undelivered
+from web.administration.audit.anchors.delivery import channels_of
+from web.administration.audit.anchors.latest import is_anything_new, latest_anchor_at, undelivered
+from web.administration.operations.models import WorkerSign
+from web.administration.operations.restart_advice import NOBODY_IS_TOLD, how_to_start_a_worker
+from web.administration.operations.worker import LATE_AFTER
 from web.cli.doctor.allotments import allotment_letters
 from web.cli.doctor.database_access import shut_out
 from web.cli.doctor.findings import Finding, Status, failing, good, warning
 from web.cli.doctor.providers import emergency_account, single_sign_on
-from web.cli.doctor.report_mail import addresses_of_administrators
+from web.cli.doctor.report_email import addresses_of_administrators
 from web.core.composition import file_store
 from web.core.config.databases import is_read_only, revision_at
 from web.core.config.settings import Settings
-from web.operations.models import WorkerSign
-from web.operations.words import NOBODY_IS_TOLD, how_to_start_a_worker
-from web.operations.worker import LATE_AFTER
-from web.text.notifications import trouble_in_words
-from workflows.arrivals.unsignable import unsignable
-from workflows.content.models import ContentImage
-from workflows.notifications.delivery_log import count_dead, refusals, waiting_since
-from workflows.organization.capacities import filled
-from workflows.organization.last_administrator import administrators
-from workflows.organization.second_person import lowered
+from web.core.text.notifications import trouble_in_words
+from web.organization.accounts.unattended_tasks import unattended
+from workflows.notifications.delivery.log import count_dead, refusals, waiting_since
+from workflows.notifications.new_tasks.unsignable import unsignable
+from workflows.organization.positions.capacities import filled
+from workflows.organization.safeguards.last_administrator import administrators
+from workflows.organization.safeguards.two_person_rule import lowered
+from workflows.plans.content.models import ContentImage
 from workflows.plans.tracking.waiting_for import movers
 
 _FEW_SECONDS: Final = 120
@@ -127,7 +127,8 @@ def _search(database: Engine) -> Finding:
     return warning(
         "search",
         _l(
-            "Searches read every subject, because the database has no full-text index: see docs/performance.md, Search."
+            "Searches read every subject, because the database has no full-text index: "
+            "see docs/reference/performance.md, Search."
         ),
         store=database.dialect.name,
     )

@@ -11,8 +11,8 @@ from flask_babel import lazy_gettext as _l
 from engine import DatabaseUnavailable
 from web.cli.doctor.findings import Finding, failing
 from web.core.config.databases import sqlite_file
-from web.core.config.service_account import own_account
 from web.core.config.settings import Settings
+from web.core.config.system_user import own_account
 
 _HANGS: Final = ("timeout", "Expected an answer")  # of the driver and the server; of our own connections
 _SAID_BY_THE_SERVER: Final = "FATAL:"

@@ -8,8 +8,8 @@ from flask_babel import lazy_gettext as _l
 
 from web.cli.doctor.findings import Finding, failing, good, warning
 from web.core.config.settings import Settings
-from web.notifications.line_api import LineApi, LineError
-from web.text.notifications import DELIVERY_TROUBLES, LINE_QUOTA_ADVICE
+from web.core.text.notifications import DELIVERY_TROUBLES, LINE_QUOTA_ADVICE
+from web.notifications.delivery.line_api import LineApi, LineError
 
 _WARN_AT: Final = 0.8  # of the monthly quota
 

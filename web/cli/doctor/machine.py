@@ -15,17 +15,17 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from engine import InvalidArgument, SigningKey, SystemClock
-from web.backups.nightly_folder import kept_in
+from web.administration.backups.nightly_folder import kept_in
 from web.cli.doctor.findings import Finding, Status, failing, good, warning
 from web.cli.doctor.permissions import denied
-from web.core.assets import AssetsMissing, manifest
 from web.core.config.databases import sqlite_file
-from web.core.config.file import SettingsFile
-from web.core.config.service_account import may, mending, own_account
 from web.core.config.service_files import is_for_workers_alone
+from web.core.config.setting_parsers import MIN_SECRET
 from web.core.config.settings import Settings
-from web.core.config.values import MIN_SECRET
-from web.notifications.push import PushNotInstalled, PushNotReady, signer
+from web.core.config.settings_file import SettingsFile
+from web.core.config.system_user import may, mending, own_account
+from web.core.http.assets import AssetsMissing, manifest
+from web.notifications.delivery.web_push import PushNotInstalled, PushNotReady, signer
 
 _MEGABYTE: Final = 1_000_000
 _LITTLE: Final = 0.10  # of the disk
@@ -131,7 +131,7 @@ def _alone(settings: Settings, folder: Path) -> Finding | None:
     if not mark.exists():
         words = _l(
             "The backups in %(folder)s would be lost with this disk: no off-site copy is recorded. "
-            "docs/operating/backups.md has the cron entry that makes one each morning.",
+            "docs/administration/backups.md has the cron entry that makes one each morning.",
             **told,
         )
         return warning("backups", words)

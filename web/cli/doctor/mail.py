@@ -6,11 +6,11 @@ from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
 from web.cli.doctor.findings import Finding, failing, good, warning
-from web.cli.doctor.report_mail import read_receivers
+from web.cli.doctor.report_email import read_receivers
 from web.core.config.settings import Settings
-from web.core.smtp import MailUnavailable, check
-from web.text.notifications import trouble_in_words
-from workflows.notifications.delivery_log import trouble_of
+from web.core.outbound.smtp import MailUnavailable, check
+from web.core.text.notifications import trouble_in_words
+from workflows.notifications.delivery.log import trouble_of
 
 
 def mail(settings: Settings, *, knows_receivers: bool) -> Finding:

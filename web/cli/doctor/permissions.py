@@ -11,7 +11,7 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.cli.doctor.findings import Finding, failing, good
-from web.core.config.service_account import mending, own_account
+from web.core.config.system_user import mending, own_account
 
 _CERTIFICATES: Final = ("REQUESTS_CA_BUNDLE", "SSL_CERT_FILE", "PGSSLROOTCERT", "PGSSLCERT", "PGSSLKEY")
 """Variables by which libraries are told of files with certificates, and of the key of one."""

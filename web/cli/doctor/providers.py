@@ -10,13 +10,13 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from web.accounts import auth_time, subject_hashes
-from web.accounts.models import Account
-from web.accounts.provider_client import PATH_BACK, ProviderSilent, described
 from web.cli.doctor.findings import Finding, failing, good, warning
 from web.cli.doctor.permissions import denied, shown_to_others
 from web.core.config.providers import Provider
 from web.core.config.settings import Settings
+from web.organization.accounts.authentication.provider_client import PATH_BACK, ProviderSilent, described
+from web.organization.accounts.credentials import auth_time, subject_hashes
+from web.organization.accounts.models import Account
 
 
 def look(settings: Settings) -> Iterator[Finding]:

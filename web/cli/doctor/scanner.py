@@ -6,9 +6,9 @@ from flask_babel import lazy_gettext as _l
 
 from web.cli.doctor.findings import Finding, failing, good, warning
 from web.core.config.settings import Settings
-from workflows.files.errors import ScannerUnavailable
-from workflows.files.scan_trials import Verdict, try_depth, try_size
-from workflows.files.scanning import ClamAv
+from workflows.core.files.errors import ScannerUnavailable
+from workflows.core.files.virus_scan import ClamAv
+from workflows.core.files.virus_scan_check import Verdict, try_depth, try_size
 
 _MEGABYTE = 1024 * 1024
 _SMALL = 1024  # bytes: whoever finds nothing in so few knows nothing of what is to be found

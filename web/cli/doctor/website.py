@@ -10,12 +10,12 @@ from urllib.parse import urlsplit
 
 from flask_babel import lazy_gettext as _l
 
+from web.administration.operations.restart_advice import how_to_start_the_pages
 from web.cli.doctor.findings import Finding, failing, good, warning
 from web.core.config.service_files import is_for_workers_alone
 from web.core.config.settings import Settings
 from web.core.outbound.host_resolution import opens_here_only
 from web.core.outbound.http_client import Answer, NoAnswer, request
-from web.operations.words import how_to_start_the_pages
 
 _PATIENCE: Final = 5  # seconds
 _TO_FIND_SILENCE: Final = 15  # seconds more, in which the pages greet a silent database and call it anew

@@ -1,1 +1,1 @@
-"""Begins an installation: answers, settings file, keys, database, the first administrator, units of systemd."""
+"""The `saanphaen init` command, which sets up the settings, database, first administrator and services."""

@@ -8,15 +8,15 @@ from flask_babel import gettext as _
 from sqlalchemy import select
 
 from engine import SYSTEM, ProcessEngine, UnitOfWork
-from web.accounts import service
-from web.accounts.invitations import Admission, admit
-from web.accounts.links import Purpose
-from web.accounts.models import Account, are_open
 from web.cli.init.errors import InstallationRefused
 from web.core.config.settings import Settings
-from workflows.organization.appointments import appoint, register_person
-from workflows.organization.first_days import first_today
+from web.organization.accounts import service
+from web.organization.accounts.credentials.one_time_links import Purpose
+from web.organization.accounts.invites.invitations import Admission, admit
+from web.organization.accounts.models import Account, are_open
 from workflows.organization.models import Holding, Person, covers
+from workflows.organization.positions.appointments import appoint, register_person
+from workflows.organization.positions.start_times import first_today
 from workflows.organization.roles import ADMIN
 
 

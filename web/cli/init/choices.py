@@ -12,8 +12,8 @@ from typing import Final, Self
 from urllib.parse import urlsplit
 
 from web.core.config.databases import sqlite_file
-from web.core.config.file import line_of
 from web.core.config.settings import PREFIX, read_variables
+from web.core.config.settings_file import line_of
 from web.core.outbound.host_resolution import is_this_machine
 
 _PORT: Final = 8000

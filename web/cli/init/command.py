@@ -75,8 +75,8 @@ def command(
     from web.cli.init.interview import Interview
     from web.cli.init.services import FILES
     from web.cli.init.steps import begin
-    from web.core.config.file import place_for_new
-    from web.core.config.service_account import owner_of_first
+    from web.core.config.settings_file import place_for_new
+    from web.core.config.system_user import owner_of_first
 
     path = place_for_new(os.environ, named_file())
     if shown is not None:

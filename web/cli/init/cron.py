@@ -11,7 +11,7 @@ from typing import Final
 from engine import SystemClock
 from web.cli.init.systemd import BACKUP_AT, DOCTOR_AT
 from web.core.config.service_files import UNLESS_SYSTEMD, cron_file_of, program_of
-from workflows.calendar.moments import BANGKOK
+from workflows.core.calendar.local_time import BANGKOK
 
 ROTATION: Final = Path("/etc/logrotate.d/saanphaen")
 _OF_THE_MACHINE: Final = """\

@@ -8,8 +8,8 @@ from typing import TYPE_CHECKING
 
 from web.cli.init.errors import InstallationRefused
 from web.core.config.databases import is_kept, revision_at, shown, tables_at
-from workflows.demo import is_demo
 from workflows.install import open_engine
+from workflows.simulation.demo.build import is_demo
 
 if TYPE_CHECKING:
     from engine import ProcessEngine

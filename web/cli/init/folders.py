@@ -14,8 +14,8 @@ from typing import Final
 
 from engine import SigningKey
 from web.cli.init.errors import InstallationRefused
-from web.core.config.file import MACHINE
-from web.core.config.service_account import account_named, acting_as, may, own_account, owner_of
+from web.core.config.settings_file import MACHINE
+from web.core.config.system_user import account_named, acting_as, may, own_account, owner_of
 
 _USUAL_ACCOUNT: Final = "saanphaen"
 _FOR_ITSELF: Final = 0o700

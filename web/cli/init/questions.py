@@ -14,17 +14,17 @@ from flask_babel import gettext as _
 from sqlalchemy import make_url
 from sqlalchemy.exc import ArgumentError
 
-from web.accounts.service import clean_login
+from web.cli.administration.scope import read_scope
 from web.cli.init.administrator import Newcomer
 from web.cli.init.choices import Wishes, is_free, place_to_listen, usual_site
 from web.cli.init.interview import Interview
-from web.cli.scope import read_scope
 from web.core.config.databases import is_kept, sqlite_file
 from web.core.config.settings import read_setting
 from web.core.outbound.host_resolution import is_this_machine
-from workflows.lists.values.emails import find_addresses
+from web.organization.accounts.service import clean_login
+from workflows.core.thai import canonical, tidy
+from workflows.imports.readers.values.emails import find_addresses
 from workflows.organization.geography import NATION
-from workflows.thai import canonical, tidy
 
 _KINDS: Final = ("sqlite", "postgresql")
 _LONGEST_NAME: Final = 200

@@ -13,9 +13,9 @@ from web.cli.init import cron, systemd
 from web.cli.init.proxies import nginx_file, pgbouncer_file
 from web.core.config import service_files
 from web.core.config.databases import sqlite_file
-from web.core.config.file import MACHINE
-from web.core.config.service_account import group_of
 from web.core.config.settings import Settings
+from web.core.config.settings_file import MACHINE
+from web.core.config.system_user import group_of
 
 BY_SYSTEMD: Final = (
     "systemctl enable --now saanphaen-web saanphaen-worker@1 saanphaen-backup.timer saanphaen-doctor.timer"

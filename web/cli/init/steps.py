@@ -14,27 +14,27 @@ import click
 from flask_babel import gettext as _
 from sqlalchemy.exc import OperationalError
 
-from web.accounts.links import address_of
-from web.cli.doctor.report_mail import addresses_of_administrators
+from web.administration.operations.restart_advice import NOBODY_IS_TOLD
+from web.cli.administration.scope import apply_scope, describe_scope
+from web.cli.doctor.report_email import addresses_of_administrators
 from web.cli.init import folders
 from web.cli.init.administrator import Newcomer, find_administrator, invite_administrator, logins_of, make_administrator
 from web.cli.init.choices import Wishes, said_in, settings_text
 from web.cli.init.database import begun, ensure_fits
 from web.cli.init.errors import InstallationRefused
-from web.cli.init.ignored import tell_ignored
+from web.cli.init.ignored_options import tell_ignored
 from web.cli.init.interview import Interview
 from web.cli.init.questions import ask_administrator, ask_database_password, ask_scope, ask_wishes
 from web.cli.init.services import write_services
-from web.cli.scope import apply_scope, describe_scope
 from web.core.config.databases import revision_at, shown
-from web.core.config.file import MACHINE, add_file, read_file
-from web.core.config.service_account import acting_as, owner_of_first, unreadable_program
 from web.core.config.settings import Settings
+from web.core.config.settings_file import MACHINE, add_file, read_file
+from web.core.config.system_user import acting_as, owner_of_first, unreadable_program
 from web.core.outbound.host_resolution import opens_here_only
-from web.operations.words import NOBODY_IS_TOLD
-from web.text.formatting import long_date
+from web.core.text.formatting import long_date
+from web.organization.accounts.credentials.one_time_links import address_of
 from workflows.install import deploy_missing
-from workflows.shipped.commands import customised_versions
+from workflows.processes.shipped.commands import customised_versions
 
 _DATA: Final = Path("/var/lib/saanphaen")
 _TRIES: Final = 3

@@ -13,11 +13,11 @@ from flask import Flask
 from web import create_app
 from web.cli.context import clock_of
 from web.cli.serve.processes import listening, run_processes
-from web.core.assets import manifest
 from web.core.config.databases import shown
 from web.core.config.settings import Settings
-from web.core.logs import log
-from web.core.people_directory import OrganizationDirectory
+from web.core.display.people_directory import OrganizationDirectory
+from web.core.http.assets import manifest
+from web.core.runtime.logs import log
 from workflows.install import open_engine
 
 

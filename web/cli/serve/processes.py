@@ -22,7 +22,7 @@ from flask import Flask
 from web.cli.exit_process import leave
 from web.cli.serve.server import BACKLOG, Server
 from web.core.config.databases import sqlite_file
-from web.core.logs import log
+from web.core.runtime.logs import log
 
 _LONGEST_GOODBYE: Final = 8  # seconds that requests in hand have when the server is stopped
 _LONGEST_HANG: Final = 120  # seconds after which a process that looks after nobody is ended

@@ -23,11 +23,11 @@ from waitress import create_server, wasyncore
 from waitress.channel import HTTPChannel
 from waitress.task import WSGITask
 
-from web.cli.serve.reading import LONGEST_HEAD, Reader, Refusal
-from web.cli.serve.turns import Turns
+from web.cli.serve.request_validation import LONGEST_HEAD, Reader, Refusal
+from web.cli.serve.thread_limits import Turns
 from web.core.config.settings import MOST_DISCARDED
-from web.core.cpu_slots import ABANDONED
 from web.core.http.request_limits import most_taken
+from web.core.runtime.cpu_slots import ABANDONED
 
 BACKLOG: Final = 2048  # callers that the system keeps at the door
 _MOST_LINES: Final = 1000  # of one process

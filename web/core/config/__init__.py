@@ -1,1 +1,1 @@
-"""The settings of an installation, and what is known of the machine on which it runs."""
+"""The settings of an installation, and information about the machine on which it runs."""

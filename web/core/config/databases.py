@@ -11,7 +11,7 @@ from typing import Final
 from sqlalchemy import Connection, inspect, make_url, text
 
 from engine import DatabaseUnavailable, current_revision, open_database, sqlite3
-from web.core.config.service_account import may, own_account
+from web.core.config.system_user import may, own_account
 
 _SECRETS: Final = ("password", "sslpassword")  # that libpq also takes behind the question mark
 

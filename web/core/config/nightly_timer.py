@@ -15,7 +15,7 @@ from typing import Final
 
 from web.core.config import service_files
 from web.core.config.disks import is_shared
-from web.core.config.service_account import own_account
+from web.core.config.system_user import own_account
 
 BACKUP: Final = "backup"
 DOCTOR: Final = "doctor"

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any, Final
 from urllib.parse import urlsplit
 
-from web.core.config.service_account import mending, own_account
+from web.core.config.system_user import mending, own_account
 
 HERE: Final = "here"
 BY_PROVIDER: Final = "provider"

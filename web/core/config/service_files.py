@@ -8,7 +8,7 @@ import zlib
 from pathlib import Path
 from typing import Final
 
-from web.core.config.file import MACHINE
+from web.core.config.settings_file import MACHINE
 
 SYSTEMD_RUNS: Final = Path("/run/systemd/system")  # there while systemd is the machine's first process (sd_booted)
 UNITS: Final = Path("/etc/systemd/system")

@@ -12,15 +12,15 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 from urllib.parse import quote, urlsplit
 
-from web.core.config.file import MACHINE
-from web.core.config.file import VARIABLE as FILE_VARIABLE
 from web.core.config.providers import Provider, missing_beside
-from web.core.config.values import MIN_SECRET, READERS
+from web.core.config.setting_parsers import MIN_SECRET, READERS
+from web.core.config.settings_file import MACHINE
+from web.core.config.settings_file import VARIABLE as FILE_VARIABLE
 from web.core.outbound.host_resolution import is_public_name, is_this_machine
-from workflows.files.kinds import USUAL
+from workflows.core.files.kinds import USUAL
 
 if TYPE_CHECKING:
-    from web.core.smtp import Server
+    from web.core.outbound.smtp import Server
 
 MOST_DISCARDED = 256 * 1024 * 1024  # bytes of a request that is too large
 PREFIX = "SAANPHAEN_"
@@ -172,7 +172,7 @@ class Settings:
     @property
     def mail_server(self) -> Server:
         """The server in `smtp_url`, with the credentials that every sender of email uses."""
-        from web.core.smtp import OAuthClient, read_address
+        from web.core.outbound.smtp import OAuthClient, read_address
 
         server = read_address(self.smtp_url)
         if not self.smtp_oauth_token_url:

@@ -1,1 +1,1 @@
-"""Texts that several pages use to say who did what in a process."""
+"""Prepares what several pages show: people, process history, diagrams, charts, rich text and QR codes."""

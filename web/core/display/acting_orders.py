@@ -10,16 +10,16 @@ from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Task
 from web.core.composition import Reading
+from web.core.text.formatting import long_date, period
+from web.core.text.template_texts import language
 from web.core.users.former_names import NamesThen
-from web.text.formatting import long_date, period
-from web.text.template_texts import language
-from workflows.approvals.authors import authors_of
-from workflows.organization.acting import signing_kind
-from workflows.organization.capacities import Holder, names_of
-from workflows.organization.corrections import called
+from workflows.organization.approvals.authors import authors_of
 from workflows.organization.models import Absence, ActingOrder
-from workflows.organization.titles import acting_title, order_words
-from workflows.plans.queries.for_colleagues import away_during
+from workflows.organization.positions.acting_orders import signing_kind
+from workflows.organization.positions.capacities import Holder, names_of
+from workflows.organization.positions.corrections import called
+from workflows.organization.positions.titles import acting_title, order_words
+from workflows.plans.queries.substitute_steps import away_during
 
 
 def order_in_words(order: ActingOrder | Holder) -> str:

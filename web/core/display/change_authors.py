@@ -11,8 +11,8 @@ from sqlalchemy.orm import Session
 from engine import SYSTEM
 from web.core.composition import directory
 from web.core.users.former_names import NamesThen
-from workflows.approvals.authors import Written, writers_of
-from workflows.organization.term_changes import operators_at
+from workflows.organization.approvals.authors import Written, writers_of
+from workflows.organization.positions.term_history import operators_at
 
 
 def with_approver(names: NamesThen, author: str, approver: str, at: dt.datetime | None) -> str:

@@ -13,9 +13,9 @@ from flask_babel import lazy_gettext as _l
 
 from engine import Incident, Instance, Process
 from web.core.composition import Reading
-from web.text import labels
-from web.text.names import translated
-from web.text.steps import Placed, placed_names
+from web.core.text import labels
+from web.core.text.step_names import Placed, placed_names
+from web.core.text.translated_names import translated
 
 KINDS: Final[dict[str, LazyString]] = {
     **labels.HISTORY_KINDS,

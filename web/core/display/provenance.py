@@ -10,13 +10,13 @@ from flask_babel import gettext as _
 from flask_login import current_user
 
 from web.core.composition import Reading, directory, reading_at_hand
+from web.core.text import labels
+from web.core.text.formatting import long_date
 from web.core.users.former_names import NamesThen
-from web.text import labels
-from web.text.formatting import long_date
-from workflows.approvals.queries import may_read
+from workflows.organization.approvals.queries import may_read
 from workflows.organization.bodies import Body
 from workflows.plans.models import PaperKind
-from workflows.plans.provenance import Provenance, paper_ids_of, provenance_around
+from workflows.plans.queries.provenance import Provenance, paper_ids_of, provenance_around
 from workflows.plans.states import Level
 
 _CACHE: Final = "provenance"

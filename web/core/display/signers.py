@@ -13,13 +13,13 @@ from web.core.composition import directory, reading_at_hand
 from web.core.display import provenance
 from web.core.display.acting_orders import order_with_authors
 from web.core.display.skipped_tasks import skipped_decision, skipped_words
-from web.text.template_texts import language
+from web.core.text.template_texts import language
 from workflows.organization.bodies import Outcome
-from workflows.organization.capacities import split_capacity
 from workflows.organization.models import ActingOrder
-from workflows.organization.signatures import posts_of
-from workflows.plans.queries.left_out import LeftOutView
+from workflows.organization.positions.capacities import split_capacity
+from workflows.organization.positions.signature_blocks import posts_of
 from workflows.plans.queries.registers import DecisionView
+from workflows.plans.queries.skipped_decisions import LeftOutView
 
 
 @dataclass(frozen=True, slots=True)

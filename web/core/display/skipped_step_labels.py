@@ -7,8 +7,8 @@ from collections.abc import Collection
 from flask_babel import gettext as _
 
 from web.core.composition import Reading, directory
-from web.text.names import translated
-from workflows.plans.queries.gone_without import standing_skips
+from web.core.text.translated_names import translated
+from workflows.plans.queries.omissions import standing_skips
 
 
 def skip_marks(read: Reading, plan_keys: Collection[str]) -> dict[str, str]:

@@ -11,10 +11,10 @@ from sqlalchemy import select
 
 from engine import SYSTEM, HistoryEntry, Instance, RepairAct, Task, TaskState
 from web.core.composition import Reading, directory
+from workflows.core.form_values import mapping, number, rows, text
 from workflows.organization.bodies import Outcome
 from workflows.plans.models import Decision, Document
-from workflows.plans.queries.left_out import instead_of_one, left_out_under
-from workflows.plans.values import mapping, number, rows, text
+from workflows.plans.queries.skipped_decisions import instead_of_one, left_out_under
 
 _MOST_REPAIRS: Final = 1_000
 

@@ -33,16 +33,18 @@ from web.core.http.csrf_tokens import is_stale
 from web.core.http.oversized_forms import Remains, read_remains
 from web.core.http.public_site import is_of_public_site
 from web.core.http.submitted_forms import find_sent_form, is_unread, leave_unread, page_of_forms
-from web.text.formatting import file_size
-from web.text.typed_text import TooMuchText
-from workflows.content.errors import PartHandedIn
-from workflows.errors import DomainError
+from web.core.text.formatting import file_size
+from web.core.text.typed_text import TooMuchText
+from workflows.core.errors import DomainError
+from workflows.plans.content.errors import PartHandedIn
 
 log = structlog.get_logger("web")
 RETRY_AFTER = "10"
 PROBLEM = "X-Saanphaen-Problem"  # read by sessions.js
 WHY_SIGNED_OUT = "saanphaen_why_signed_out"  # the room of accounts leaves a function there that has better words
-COMES_BACK = "saanphaen_comes_back"  # web.refused leaves a function there that answers with the page of a form
+COMES_BACK = (
+    "saanphaen_comes_back"  # web.core.form_redisplay leaves a function there that answers with the page of a form
+)
 
 
 @dataclass(frozen=True, slots=True)

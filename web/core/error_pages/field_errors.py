@@ -17,14 +17,14 @@ from web.core.error_pages.error_handlers import CSRF_TEXT, TEXTS, too_large
 from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.forms.form_dates import told_notice
 from web.core.forms.page_forms import last_administrator_words
-from web.text.formatting import long_date
-from web.text.import_undo import dependency_sentences
-from web.text.labels import BODIES, closed_up, label
-from web.text.names import translated
-from web.text.periods import period_label
-from workflows.errors import DomainError
+from web.core.text.formatting import long_date
+from web.core.text.imports.undo import dependency_sentences
+from web.core.text.labels import BODIES, closed_up, label
+from web.core.text.periods import period_label
+from web.core.text.translated_names import translated
+from workflows.core.errors import DomainError
+from workflows.core.form_values import as_day
 from workflows.imports.undo import ImportInUse
-from workflows.plans.values import as_day
 
 UNFIT: Final = (ExpressionError, InvalidArgument, InvalidVariables, LimitExceeded)
 """The errors that the engine raises for answers that it cannot accept."""

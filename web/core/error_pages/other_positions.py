@@ -7,10 +7,10 @@ from collections.abc import Sequence
 from flask import current_app, request
 from flask_login import current_user
 
+from web.core.http.preferences import here, own_page
 from web.core.http.submitted_forms import sent_from
-from web.core.preferences import here, own_page
-from web.core.route_guards import Kind, access_of
-from web.core.users.identity import Capacity
+from web.core.permissions.route_guards import Kind, access_of
+from web.core.users.current_user import Capacity
 
 
 def fitting_positions() -> Sequence[Capacity]:

@@ -1,1 +1,1 @@
-"""Forms that pages build from a schema."""
+"""Shared form parts: schema-based forms, the people picker, confirmation pages and change commands."""

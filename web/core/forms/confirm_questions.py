@@ -10,10 +10,10 @@ from flask import Flask, has_request_context, render_template, request
 from flask_babel import gettext as _
 from typing_extensions import override
 
-from web.core.confirm_effects import Question, sent_again
-from web.task_forms import BoundForm, FormError, TaskForm, told
-from web.task_forms.checks import SAID_BEFORE, SURE, confirmed
-from web.task_forms.values import Raw
+from web.core.forms.confirm_effects import Question, sent_again
+from web.core.task_forms import BoundForm, FormError, TaskForm, told
+from web.core.task_forms.checks import SAID_BEFORE, SURE, confirmed
+from web.core.task_forms.values import Raw
 
 GO_BACK: Final = "effects_leave"
 """The button that leads from the confirmation page back to the form."""

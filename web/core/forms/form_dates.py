@@ -12,15 +12,15 @@ from flask_babel import lazy_gettext as _l
 
 from engine import Task
 from web.core.composition import Reading
-from web.task_forms.date_limits import Days, KnownDay
-from web.text.formatting import bangkok_date, weekday_date
-from web.text.names import translated
-from workflows.calendar import read_calendar
-from workflows.calendar_steps import CALENDAR_NAMES
+from web.core.task_forms.date_limits import Days, KnownDay
+from web.core.text.formatting import bangkok_date, weekday_date
+from web.core.text.translated_names import translated
+from workflows.core.calendar import read_calendar
 from workflows.organization.geography import NATION, areas_or_nation
 from workflows.organization.roles import unit_of
-from workflows.plans.schedule.cycle_dates import CYCLE_DUE
 from workflows.plans.schedule.reference_dates import PLAN_DAY, PlanDay, TaskDays
+from workflows.processes.calendar_steps import CALENDAR_NAMES
+from workflows.processes.cycle_dates import CYCLE_DUE
 
 _PLAN_DAYS: Final[dict[PlanDay, LazyString]] = {
     PlanDay.CIRCULAR: _l("the date of the circular that started the cycle"),

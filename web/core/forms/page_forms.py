@@ -11,11 +11,11 @@ from flask_babel import gettext as _
 from web.core.composition import Reading, evaluate
 from web.core.forms.confirm_questions import PageForm
 from web.core.forms.form_dates import days_off
-from web.core.people_picker import Offices, People, Positions, anybody
-from web.task_forms import BoundForm, Control, FormError, Records, TaskForm, parse_form
-from web.task_forms.date_limits import TODAY, YEAR, Days
-from web.task_forms.schema import FormSchema
-from web.text.formatting import bangkok_date
+from web.core.forms.people_picker import Offices, People, Positions, anybody
+from web.core.task_forms import BoundForm, Control, FormError, Records, TaskForm, parse_form
+from web.core.task_forms.date_limits import TODAY, YEAR, Days
+from web.core.task_forms.schema import FormSchema
+from web.core.text.formatting import bangkok_date
 from workflows.organization.roles import IN_PROVINCES
 
 PEOPLE: Final = "people"

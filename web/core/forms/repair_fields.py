@@ -11,7 +11,7 @@ from flask_babel import gettext as _
 from werkzeug.datastructures import MultiDict
 
 from web.core.composition import typed_feel
-from web.core.variables import UnreadableValue, ValueKind, Variable, read_value
+from web.core.task_forms.process_variables import UnreadableValue, ValueKind, Variable, read_value
 
 LONGEST_REASON: Final = 1_000
 LONGEST_NAME: Final = 200

@@ -1,1 +1,1 @@
-"""Handling of incoming requests: cookies, headers, CSRF tokens and size limits."""
+"""Request and response handling: cookies, headers, CSRF, size limits, uploads, downloads and static assets."""

@@ -17,8 +17,8 @@ from typing_extensions import override
 from web.core.config.settings import Settings
 from web.core.http.https_redirect import lead_to_https
 from web.core.http.public_site import is_of_public_site
-from web.core.proxies import present_request
-from web.core.route_guards import is_background
+from web.core.permissions.route_guards import is_background
+from web.core.runtime.context_locals import present_request
 
 NAME = "saanphaen"
 # Browsers take a cookie of this name only when it is Secure, of the path / and of no wider domain.

@@ -18,7 +18,7 @@ from werkzeug.utils import cached_property
 from web.core.composition import present_user
 from web.core.http.cookies import NAME, SECURE_NAME, Cookie
 from web.core.http.form_encoding import FormReader
-from web.core.proxies import present_app, present_request
+from web.core.runtime.context_locals import present_app, present_request
 
 API_PATHS: Final = re.compile(r"/(v2|api/v1|oauth/token)(/|$)")
 ORDINARY: Final = 4 * 1024 * 1024

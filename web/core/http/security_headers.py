@@ -6,7 +6,7 @@ from functools import cache
 
 from flask import Flask, Response
 
-from web.core.proxies import present_request
+from web.core.runtime.context_locals import present_request
 
 POLICY = {
     "default-src": "'self'",

@@ -14,13 +14,13 @@ from wtforms import ValidationError
 
 from web.core.http.csrf_tokens import is_from_here, is_stale
 from web.core.http.oversized_forms import Remains
+from web.core.http.preferences import local_address
 from web.core.http.public_site import is_of_public_site
-from web.core.preferences import local_address
-from web.text.formatting import month_names
-from workflows.thai import tidy
+from web.core.text.formatting import month_names
+from workflows.core.thai import tidy
 
 PROOF = "proof"
-"""The field of a password or code with which a form is sent again, see `web.accounts.reauthentication`."""
+"""The field of a password or code with which a form is sent again, see `web.organization.accounts.reauthentication`."""
 SENT_FROM = "proof_from"
 """The field in which every form names the page on which it stood first; the macro `csrf` writes it."""
 CARRIED = frozenset({"csrf_token", PROOF, SENT_FROM})

@@ -1,1 +1,1 @@
-"""Connections to other servers."""
+"""Connections to other servers over HTTP and SMTP."""

@@ -9,10 +9,10 @@ from typing import Protocol
 
 from sqlalchemy.orm import Session
 
+from web.core.users.current_user import Capacity
 from web.core.users.former_names import NamesThen
-from web.core.users.identity import Capacity
-from workflows.organization.corrections import Called
 from workflows.organization.people_search import Among
+from workflows.organization.positions.corrections import Called
 
 
 class DayCounter(Protocol):

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 from flask_babel import gettext as _
 
-from workflows.organization.corrections import Called
+from workflows.organization.positions.corrections import Called
 
 
 @dataclass(frozen=True, slots=True)

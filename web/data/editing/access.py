@@ -6,7 +6,7 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.access_terms import CLUSTER_PLANNERS, PLANNERS, Answer, Line, Route, Thing, page_lines, under
+from web.core.permissions.access_terms import CLUSTER_PLANNERS, PLANNERS, Answer, Line, Route, Thing, page_lines, under
 from web.data.catalogues import PROVINCE_READERS
 
 MANAGERS: Final = PLANNERS | CLUSTER_PLANNERS

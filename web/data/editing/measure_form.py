@@ -12,18 +12,18 @@ from flask_babel import lazy_gettext as _l
 
 from web.core.composition import Reading, current_access, directory
 from web.core.forms.page_forms import choice_field, choices, date_field, folded, page_form, schema, text_field
-from web.data.words import KINDS
-from web.task_forms import TaskForm
-from web.text.formatting import long_date
-from web.text.names import translated
+from web.core.task_forms import TaskForm
+from web.core.text.formatting import long_date
+from web.core.text.translated_names import translated
+from web.data.labels import KINDS
+from workflows.core.form_values import as_day, text
 from workflows.data.expiry import DEFAULT_DELAY_DAYS
 from workflows.data.measures import MAX_LENGTHS, RANGES, Description, possible_owners, recent_changes
 from workflows.data.models import Measure, MeasureChange
 from workflows.data.permissions import DataAccess, is_catalogue
 from workflows.data.states import Direction
-from workflows.organization.scope import planner_of
+from workflows.organization.structure.installation_scope import planner_of
 from workflows.organization.units import get_unit
-from workflows.plans.values import as_day, text
 
 _LABELS: Final = {
     "name": _l("Name of the measure"),

@@ -22,18 +22,18 @@ from web.core.forms.page_forms import (
     schema,
     text_field,
 )
-from web.data import words
-from web.task_forms import BoundForm
-from web.task_forms.checks import confirmed
-from web.text.formatting import year_of
-from workflows.data.entry import areas_without_series, current_value, offered_series, typed_period
+from web.core.task_forms import BoundForm
+from web.core.task_forms.checks import confirmed
+from web.core.text.formatting import year_of
+from web.data import labels as words
+from workflows.core.form_values import as_day, text
 from workflows.data.errors import InvalidPeriod
+from workflows.data.manual_entry import areas_without_series, current_value, offered_series, typed_period
 from workflows.data.models import Batch, Measure
 from workflows.data.observations import Change, Observation, Origin
 from workflows.data.periods import containing, is_fiscal, kind_of, shifted
 from workflows.data.states import Channel, Missing, Status
-from workflows.lists.values.amounts import read_number, says_nothing
-from workflows.plans.values import as_day, text
+from workflows.imports.readers.values.amounts import read_number, says_nothing
 
 
 class ValueForm:

@@ -18,14 +18,14 @@ from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, current_access, directory, reading, unit_of_work
 from web.core.pagination import int_cursor, offset_page
-from web.core.route_guards import requires_role, signed_in
+from web.core.permissions.route_guards import requires_role, signed_in
+from web.core.task_forms import BoundForm
+from web.core.text.typed_text import whole
 from web.data.catalogues import current_catalogue, visible_measure
 from web.data.editing.access import MANAGERS
 from web.data.editing.measure_form import change_log, described, measure_form
 from web.data.editing.value_form import ValueForm, require_confirmation
-from web.task_forms import BoundForm
-from web.text.typed_text import whole
-from workflows.calendar import day_of
+from workflows.core.calendar import day_of
 from workflows.data.decisions import (
     Choice,
     choices_for_source,

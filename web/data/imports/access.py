@@ -6,7 +6,17 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.access_terms import CLUSTER_PLANNERS, PLANNERS, SIGNED_IN, Answer, Line, Route, Thing, page_lines, under
+from web.core.permissions.access_terms import (
+    CLUSTER_PLANNERS,
+    PLANNERS,
+    SIGNED_IN,
+    Answer,
+    Line,
+    Route,
+    Thing,
+    page_lines,
+    under,
+)
 
 IMPORTING_ROLES: Final = PLANNERS | CLUSTER_PLANNERS | {"agency", "district_office", "local_government"}
 _OF_IMPORT: Final = (Line(Thing.UNKNOWN, {Answer.UNKNOWN: SIGNED_IN}, Answer.FORBIDDEN),)

@@ -16,16 +16,16 @@ from sqlalchemy import select
 from typing_extensions import override
 
 from engine import UnitOfWork
-from web.core.changes import value_kind
 from web.core.composition import Reading, current_access, present_user
+from web.core.forms.change_commands import value_kind
 from web.core.pagination import offset_page
-from web.data import words
+from web.core.text.imports.data_imports import COUNT_LABELS, import_notices
+from web.core.text.imports.spreadsheets import finding_words
+from web.data import labels as words
 from web.data.imports.review import review_of
 from web.data.uses import CITING_USES
 from web.imports import pages
 from web.imports.importer import Page, TableImporter, own_office
-from web.text.data_imports import COUNT_LABELS, import_notices
-from web.text.lists import finding_words
 from workflows.data.imports.applying import may_import
 from workflows.data.imports.jobs import ImportRunner, job_key, start_import
 from workflows.data.imports.reading import DataReader
@@ -37,12 +37,12 @@ from workflows.data.permissions import DataAccess
 from workflows.data.releases.queries import count_releases, list_releases, released_values
 from workflows.data.versions import lock_catalogue
 from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.readers.formats.format_detection import open_file
+from workflows.imports.readers.sheets import MOST_ROWS
 from workflows.imports.reading import read_table
 from workflows.imports.store import Parsed, options_of, outcome_of, waiting_imports
 from workflows.imports.undo import DataRecord
-from workflows.lists.formats.format_detection import open_file
-from workflows.lists.sheets import MOST_ROWS
-from workflows.undo.command import record_of
+from workflows.organization.approvals.undo import record_of
 
 MOST_FILES: Final = 30
 _CHANGED: Final = (Outcome.REVISED, Outcome.DISAGREES)

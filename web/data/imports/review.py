@@ -10,10 +10,10 @@ from flask_babel import gettext as _
 from engine import NotAuthorized
 from web.core.composition import Reading, present_user
 from web.core.error_pages.field_errors import own_words
-from web.text.data_imports import COUNT_LABELS, import_notices
+from web.core.text.imports.data_imports import COUNT_LABELS, import_notices
+from workflows.core.errors import DomainError
 from workflows.data.imports.applying import Comparison, compare
 from workflows.data.observations import Change
-from workflows.errors import DomainError
 from workflows.imports.models import StoredImport
 
 

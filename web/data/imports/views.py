@@ -11,20 +11,20 @@ from werkzeug.wrappers import Response
 from web.core.composition import Reading, reading, transact
 from web.core.error_pages.field_errors import own_words
 from web.core.http.request_limits import takes_files
-from web.core.route_guards import background, requires_role, signed_in
+from web.core.permissions.route_guards import background, requires_role, signed_in
+from web.core.text.imports.data_imports import COUNT_LABELS
+from web.core.text.imports.interpretation import question_text
 from web.data.catalogues import current_catalogue
 from web.data.imports.access import IMPORTING_ROLES
 from web.data.imports.importer import MOST_FILES, DataImporter
 from web.data.imports.review import Review, review_of
 from web.imports import flow, pages
-from web.text.data_imports import COUNT_LABELS
-from web.text.interpretation import question_text
+from workflows.core.errors import DomainError
+from workflows.core.thai import tidy
 from workflows.data.imports.jobs import ImportRunner, is_large, job_key
 from workflows.data.imports.progress import progress_of
-from workflows.errors import DomainError
 from workflows.imports.models import StoredImport
 from workflows.imports.store import choices_of, interpretation_of, options_of, require_preview
-from workflows.thai import tidy
 
 blueprint = Blueprint("data_imports", __name__, url_prefix="/data/import")
 

@@ -6,7 +6,7 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.access_terms import NOBODY, Answer, Route, Thing, line, page_lines, under
+from web.core.permissions.access_terms import NOBODY, Answer, Route, Thing, line, page_lines, under
 from web.data.catalogues import PROVINCE_READERS, READER_ROLES
 
 _OWN_CATALOGUE: Final = page_lines(READER_ROLES)

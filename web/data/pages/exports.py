@@ -5,12 +5,12 @@ from __future__ import annotations
 from flask_babel import gettext as _
 from sqlalchemy.orm import Session
 
-from web.data import words
+from web.data import labels
 from web.data.pages.sentences import figure_note
+from workflows.core.spreadsheets import Sheet
 from workflows.data.imports.exporting import ExportedRow, exported_rows
 from workflows.data.models import Measure, Series
 from workflows.data.queries.values import batches_of, history
-from workflows.spreadsheets import Sheet
 
 
 def measure_sheet(session: Session, measure: Measure) -> Sheet:
@@ -32,13 +32,13 @@ def series_sheet(session: Session, measure: Measure, series: Series) -> Sheet:
         (
             measure.name,
             series.area,
-            words.area_label(series.area, series.place),
-            words.dimensions_label(series.dimensions),
-            words.period_label(figure.period, series.period_kind),
+            labels.area_label(series.area, series.place),
+            labels.dimensions_label(series.dimensions),
+            labels.period_label(figure.period, series.period_kind),
             figure.number,
             measure.unit,
             " · ".join(filter(None, (figure_note(figure), mark))),
-            words.source_label(batches[figure.batch_id]),
+            labels.source_label(batches[figure.batch_id]),
             batches[figure.batch_id].url,
         )
         for figure in figures

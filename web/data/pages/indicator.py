@@ -13,11 +13,11 @@ from sqlalchemy.orm import Session
 from engine import SYSTEM
 from web.core.composition import directory
 from web.core.pagination import int_cursor
-from web.data import words
+from web.data import labels
 from web.data.pages import sentences
 from web.data.pages.selection import area_options, selected_period, series_options
 from web.data.uses import MeasureUse
-from workflows.charts import BarChart
+from workflows.core.charts import BarChart
 from workflows.data.errors import MeasureNotFound
 from workflows.data.models import Batch, Measure, Series
 from workflows.data.queries import values
@@ -146,7 +146,7 @@ def _area_panels(session: Session, charts: SeriesCharts, comparison: Comparison,
         panels.append(BarPanel("neighbours", chart, max(len(neighbours) - _MAX_BARS, 0), () if fits else wider))
     series, parts = charts.series, _labelled(comparison.parts)
     if not parts and series.level == Level.PROVINCE and not parts_named(series.dimensions):
-        parts = [(words.series_label(one), figure) for one, figure in rows_below(session, series, period)]
+        parts = [(labels.series_label(one), figure) for one, figure in rows_below(session, series, period)]
     if any(figure.number is not None for _label, figure in parts):
         chart = charts.bars(_("By area"), _("Area"), _highest(parts, series))
         panels.append(BarPanel("parts", chart, max(len(parts) - _MAX_BARS, 0)))
@@ -155,7 +155,7 @@ def _area_panels(session: Session, charts: SeriesCharts, comparison: Comparison,
 
 def _breakdown_panels(session: Session, charts: SeriesCharts, siblings: list[Series], period: str) -> list[BarPanel]:
     figures = breakdown(session, charts.series, period) if len(siblings) > 1 else []
-    names = {one.id: words.dimensions_label(one.dimensions) or _("Total") for one in siblings}
+    names = {one.id: labels.dimensions_label(one.dimensions) or _("Total") for one in siblings}
     rows = [(names[one.series_id], one) for one in figures if one.series_id in names]
     if len(rows) <= 1:
         return []
@@ -170,4 +170,4 @@ def _highest(rows: list[tuple[str, Figure]], own: Series) -> list[tuple[str, Fig
 
 
 def _labelled(rows: list[AreaFigure]) -> list[tuple[str, Figure]]:
-    return [(words.area_label(row.area, row.place), row.figure) for row in rows]
+    return [(labels.area_label(row.area, row.place), row.figure) for row in rows]

@@ -8,7 +8,7 @@ from flask import request
 from sqlalchemy.orm import Session
 
 from web.core.pagination import int_cursor
-from web.data import words
+from web.data import labels
 from web.data.pages.sentences import LEVELS
 from workflows.data.errors import InvalidPeriod, PeriodMismatch
 from workflows.data.models import Measure, Series
@@ -43,7 +43,9 @@ def area_options(session: Session, measure: Measure, series: Series) -> dict[str
     choices = area_choices(session, measure, series)
     groups = {}
     for level, heading in LEVELS.items():
-        if options := [(one.series_id, words.area_label(one.area, one.place)) for one in choices if one.level == level]:
+        if options := [
+            (one.series_id, labels.area_label(one.area, one.place)) for one in choices if one.level == level
+        ]:
             groups[str(heading)] = sorted(options, key=lambda option: name_order(option[1]))
     return groups if len(choices) > 1 else {}
 
@@ -53,7 +55,7 @@ def series_options(siblings: Sequence[Series], whole: str) -> Options:
     has_kinds = len({one.period_kind for one in siblings}) > 1
 
     def name(series: Series) -> str:
-        parts = (words.dimensions_label(series.dimensions), words.kind_label(series.period_kind) if has_kinds else "")
+        parts = (labels.dimensions_label(series.dimensions), labels.kind_label(series.period_kind) if has_kinds else "")
         return " · ".join(filter(None, parts)) or whole
 
     return [(one.id, name(one)) for one in siblings]

@@ -13,8 +13,8 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_babel import ngettext
 
-from web.data import words
-from web.text.template_texts import language
+from web.core.text.template_texts import language
+from web.data import labels
 from workflows.data.models import Measure, Series
 from workflows.data.periods import PeriodKind, last_day
 from workflows.data.queries.charts import SeriesCharts, Wording
@@ -39,15 +39,15 @@ _MONTHS_AS_YEARS: Final = 24
 def figure_text(figure: Figure, unit: str = "") -> str:
     """Return a number with its unit, or the reason why there is none."""
     if figure.number is None:
-        return words.value_text(None, figure.missing, figure.expected_on)
-    return words.with_unit(figure.number, unit)
+        return labels.value_text(None, figure.missing, figure.expected_on)
+    return labels.with_unit(figure.number, unit)
 
 
 def figure_note(figure: Figure) -> str:
     """Return why a value has no number, or that its number is not final."""
     if figure.number is None:
         return figure_text(figure)
-    return "" if figure.status == Status.FINAL else words.status_label(figure.status)
+    return "" if figure.status == Status.FINAL else labels.status_label(figure.status)
 
 
 def age(period: str, kind: str, today: dt.date) -> str:
@@ -63,9 +63,9 @@ def age(period: str, kind: str, today: dt.date) -> str:
 
 def change(difference: Difference, unit: str, kind: str) -> str:
     """Return how a number differs from the previous one."""
-    amount, period = _amount(difference.amount, unit), words.period_label(difference.since, kind)
+    amount, period = _amount(difference.amount, unit), labels.period_label(difference.since, kind)
     if difference.needs_check:
-        facts = {"before": words.with_unit(difference.before, unit), "period": period}
+        facts = {"before": labels.with_unit(difference.before, unit), "period": period}
         return str(_("Check both numbers: this differs more than tenfold from %(before)s in %(period)s.", **facts))
     if not _NO_RATIO.search(unit) and (percent := round(difference.percent or Decimal(), 1)):
         amount = _("%(amount)s (%(percent)s%%)", amount=amount, percent=percent)
@@ -81,8 +81,8 @@ def against_target(number: Decimal, target: Decimal, year: int, unit: str) -> st
     gap = exact_difference(number, target)
     facts = {
         "amount": _amount(gap, unit),
-        "target": words.with_unit(target, unit),
-        "period": words.period_label(str(year), PeriodKind.FISCAL_YEAR),
+        "target": labels.with_unit(target, unit),
+        "period": labels.period_label(str(year), PeriodKind.FISCAL_YEAR),
     }
     if gap > 0:
         return str(_("It is %(amount)s above the target for %(period)s (%(target)s).", **facts))
@@ -100,15 +100,15 @@ def owner_name(office: Unit, catalogue: str) -> str:
 
 def scope(series: Series, catalogue: str) -> str:
     """Return what a list must say about a series: its dimensions, and its area unless that is the catalogue's own."""
-    return words.dimensions_label(series.dimensions) if series.area == catalogue else words.series_label(series)
+    return labels.dimensions_label(series.dimensions) if series.area == catalogue else labels.series_label(series)
 
 
 def charts_of(measure: Measure, series: Series) -> SeriesCharts:
     """Return the charts of a series. Each of their numbers links to its source."""
     page = url_for("data.measure", measure_id=measure.id)
     wording = Wording(
-        period=partial(words.period_label, short=True),
-        area=words.area_label,
+        period=partial(labels.period_label, short=True),
+        area=labels.area_label,
         note=figure_note,
         url=lambda figure: f"{page}?series={figure.series_id}&period={figure.period}",
         break_label=lambda cause: _("New method") if cause == "method" else _("Boundary changed"),
@@ -118,4 +118,4 @@ def charts_of(measure: Measure, series: Series) -> SeriesCharts:
 
 
 def _amount(difference: Decimal, unit: str) -> str:
-    return words.with_unit(difference.copy_abs(), _("percentage points") if unit.casefold() in _PERCENT else unit)
+    return labels.with_unit(difference.copy_abs(), _("percentage points") if unit.casefold() in _PERCENT else unit)

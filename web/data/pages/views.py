@@ -11,15 +11,15 @@ from werkzeug.wrappers import Response
 from web.core.composition import Reading, current_access, reading, reading_at_hand
 from web.core.http.downloads import download_sheet
 from web.core.pagination import offset_page
-from web.core.route_guards import requires_role, signed_in
-from web.data import words
+from web.core.permissions.route_guards import requires_role, signed_in
+from web.data import labels as words
 from web.data.catalogues import READER_ROLES, current_catalogue, visible_measure
 from web.data.pages import sentences
 from web.data.pages.exports import measure_sheet, series_sheet
 from web.data.pages.indicator import series_context
 from web.data.pages.selection import selected_period, selected_series, series_options
 from web.data.uses import MEASURE_USES
-from workflows.calendar import day_of
+from workflows.core.calendar import day_of
 from workflows.data.decisions import open_disagreements
 from workflows.data.expiry import is_expired
 from workflows.data.permissions import DataAccess

@@ -14,11 +14,11 @@ from sqlalchemy import select
 
 from web.core.composition import Reading, current_access, reading
 from web.core.forms.page_forms import add_error
-from web.core.route_guards import requires_role
+from web.core.permissions.route_guards import requires_role
+from web.core.task_forms import BoundForm
 from web.data.catalogues import READER_ROLES
 from web.data.releases.forms import bulk_form, initial_values
 from web.data.releases.submission import Submission
-from web.task_forms import BoundForm
 from workflows.data.models import Measure
 from workflows.data.permissions import DataAccess
 from workflows.data.releases.preview import default_terms, was_released

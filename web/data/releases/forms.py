@@ -11,7 +11,7 @@ from flask_babel import gettext as _
 
 from web.core.composition import Reading
 from web.core.forms.page_forms import choice_field, choices, folded, page_form, schema, text_field
-from web.task_forms import TaskForm
+from web.core.task_forms import TaskForm
 from workflows.data.measures import MAX_LENGTHS
 from workflows.data.models import Measure
 from workflows.data.releases.description import LONGEST_LINE, LONGEST_TEXT, OBJECTIVES

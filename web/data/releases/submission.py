@@ -10,12 +10,12 @@ from flask_babel import gettext as _
 from sqlalchemy.orm import Session
 
 from web.core.composition import transact
-from web.core.confirm_effects import sent_again
 from web.core.error_pages.error_messages import ERROR_MESSAGES
+from web.core.forms.confirm_effects import sent_again
 from web.core.forms.page_forms import add_error
 from web.core.pagination import Page, offset_page
-from web.data.releases import words
-from web.task_forms import BoundForm
+from web.core.task_forms import BoundForm
+from web.data.releases import labels
 from workflows.data.errors import InvalidField, MeasureExists
 from workflows.data.measures import name_key
 from workflows.data.models import Measure
@@ -59,7 +59,7 @@ class Submission:
         """Show what becomes public."""
         seen = " ".join(preview.sha256 for preview, _page in self._previews)
         context = {"previews": self._previews, "seen": seen, "sent": sent_again(self._carried), "action": action}
-        return render_template("data/releases/preview.html", words=words, **context)
+        return render_template("data/releases/preview.html", words=labels, **context)
 
     def release(self) -> None:
         """Release what the request confirms."""

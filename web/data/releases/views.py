@@ -10,13 +10,13 @@ from flask_babel import gettext as _
 from sqlalchemy import select
 
 from web.core.composition import Reading, current_access, directory, reading, reading_at_hand, transact
-from web.core.route_guards import signed_in
+from web.core.permissions.route_guards import signed_in
+from web.core.task_forms import BoundForm
+from web.core.task_forms.values import clean_text
+from web.core.text.typed_text import whole
 from web.data.catalogues import visible_measure
 from web.data.releases.forms import initial_values, release_form
 from web.data.releases.submission import Submission
-from web.task_forms import BoundForm
-from web.task_forms.values import clean_text
-from web.text.typed_text import whole
 from workflows.data.models import Measure
 from workflows.data.permissions import DataAccess
 from workflows.data.releases import commands

@@ -6,7 +6,17 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.access_terms import CLUSTER_PLANNERS, NOBODY, PLANNERS, Answer, Route, Thing, line, page_lines, under
+from web.core.permissions.access_terms import (
+    CLUSTER_PLANNERS,
+    NOBODY,
+    PLANNERS,
+    Answer,
+    Route,
+    Thing,
+    line,
+    page_lines,
+    under,
+)
 
 MANAGERS: Final = PLANNERS | CLUSTER_PLANNERS
 _ONE: Final = (line(Thing.KNOWN, PLANNERS, Answer.UNKNOWN), line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN))

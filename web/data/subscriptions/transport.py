@@ -9,9 +9,9 @@ from typing import Final
 from urllib.parse import urlsplit
 
 from web.core.outbound import http_client
-from workflows.data.subscriptions.addresses import LONGEST_ADDRESS
 from workflows.data.subscriptions.ckan import Reply
 from workflows.data.subscriptions.errors import CatalogueFailed, Failure
+from workflows.data.subscriptions.urls import LONGEST_ADDRESS
 
 _IDLE_SECONDS: Final = 30.0
 _HEADERS: Final = {"User-Agent": "Saanphaen", "Accept": "*/*"}

@@ -11,22 +11,22 @@ from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
 from web.core.composition import Reading, composition, current_access, directory, reading, reading_at_hand, transact
-from web.core.kept_pages import keep_page
+from web.core.http.post_redirect_get import keep_page
 from web.core.pagination import PAGE_SIZE, Page, int_cursor, offset_page, page_number
-from web.core.route_guards import background, requires_role, signed_in
+from web.core.permissions.route_guards import background, requires_role, signed_in
 from web.data.catalogues import current_catalogue
 from web.data.imports.importer import MOST_FILES
-from web.data.subscriptions import words
+from web.data.subscriptions import labels
 from web.data.subscriptions.access import MANAGERS
 from web.data.subscriptions.transport import CheckedTransport
 from workflows.data.permissions import DataAccess
 from workflows.data.subscriptions import commands, queries
-from workflows.data.subscriptions.addresses import parse_address
 from workflows.data.subscriptions.ckan import Ckan
 from workflows.data.subscriptions.datasets import text_of
 from workflows.data.subscriptions.errors import CatalogueFailed
 from workflows.data.subscriptions.job import SubscriptionRefresher
 from workflows.data.subscriptions.models import Subscription
+from workflows.data.subscriptions.urls import parse_address
 
 _SEARCH_SECONDS: Final = 20.0
 _TABLE_ACTIONS: Final = {"decline": commands.decline, "ignore": commands.ignore_table, "again": commands.offer_again}
@@ -66,7 +66,7 @@ def add() -> Response | tuple[str, int]:
             return _picker(unit, selected, errors=[_("Select at least one dataset.")]), 422
         transact(lambda uow: commands.subscribe(uow, unit, form.get("address", ""), selected))
     except CatalogueFailed as error:
-        errors = [words.failure_text(error.failure, error.detail)]
+        errors = [labels.failure_text(error.failure, error.detail)]
         if "q" in form:
             return render_template("data/subscriptions/pick.html", unit=unit, selected=selected, errors=errors), 422
         return _list_page("data/subscriptions/index.html", errors=errors), 422
@@ -171,4 +171,4 @@ def _status(read: Reading, subscriptions: Sequence[Subscription]) -> dict[str, A
     jobs = SubscriptionRefresher.running(read.session, *ids)
     tables = queries.tables_of(read.session, *ids)
     previews = [one.stored.id for own in tables.values() for one in own if one.stored and one.stored.is_preview]
-    return {"tables": tables, "jobs": jobs, "previews": previews[:MOST_FILES], "words": words}
+    return {"tables": tables, "jobs": jobs, "previews": previews[:MOST_FILES], "words": labels}

@@ -1,1 +1,1 @@
-"""What differs between two versions or drafts, in sentences: diagram, forms and tables."""
+"""Describes the differences between two versions or drafts of a process."""

@@ -10,7 +10,7 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from engine import Change, ChangeKind
-from web.processes.text.diagram_values import read_due, read_wait
+from web.processes.text.expressions.diagram_values import read_due, read_wait
 from web.processes.text.versions import VersionWords, fact_words, value_words
 
 _WORDS: Final = {

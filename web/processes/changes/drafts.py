@@ -13,8 +13,8 @@ from web.core.composition import Reading
 from web.processes.changes.diagram import Sentence, sentences
 from web.processes.changes.versions import within_file
 from web.processes.text.diagrams import diagrams_in, names_in, used_at
+from web.processes.text.expressions.known_values import KnownValues
 from web.processes.text.forms import form_title
-from web.processes.text.known_values import KnownValues
 from web.processes.text.versions import VersionWords
 
 Files = Mapping[str, bytes]

@@ -6,9 +6,9 @@ from collections.abc import Iterator
 
 from flask_babel import gettext as _
 
+from web.core.task_forms import Field
+from web.core.task_forms.numbers import with_commas
 from web.processes.text.forms import asked_in
-from web.task_forms import Field
-from web.task_forms.numbers import with_commas
 
 
 def form_sentences(name: str, before: bytes, after: bytes) -> list[str]:

@@ -7,10 +7,10 @@ from collections.abc import Callable, Iterator, Sequence
 from flask_babel import gettext as _
 
 from engine import DecisionGrids, DeploymentRejected, Grid, GridRule
-from web.processes.text.cells import told_cells
-from web.processes.text.known_values import Known
-from web.text.labels import HIT_POLICIES, label
-from web.text.names import translated
+from web.core.text.labels import HIT_POLICIES, label
+from web.core.text.translated_names import translated
+from web.processes.text.expressions.known_values import Known
+from web.processes.text.tables.cells import told_cells
 
 
 def table_sentences(name: str, before: bytes | None, after: bytes | None, known: Callable[[str], Known]) -> list[str]:

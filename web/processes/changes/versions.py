@@ -8,12 +8,12 @@ from flask_babel import gettext as _
 
 from engine import Bundle, BundleFile, ChangeKind, differences
 from web.core.composition import Reading
+from web.core.text.notifications import MESSAGE_TEXTS
 from web.processes.changes.diagram import Sentence, sentences
 from web.processes.changes.forms import form_sentences
 from web.processes.changes.tables import table_sentences
-from web.processes.text.known_values import Known
+from web.processes.text.expressions.known_values import Known
 from web.processes.text.versions import VersionWords
-from web.text.notifications import MESSAGE_TEXTS
 
 
 def changes_between(read: Reading, before: Bundle, after: Bundle) -> list[Sentence]:

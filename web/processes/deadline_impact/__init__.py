@@ -1,1 +1,1 @@
-"""Shows what a draft does to the statutory deadlines. `workflows.scheduling` calculates the dates."""
+"""Shows what a draft does to the statutory deadlines. `workflows.deadlines.impact` calculates the dates."""

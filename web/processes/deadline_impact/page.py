@@ -16,10 +16,10 @@ from flask_babel import gettext as _
 
 from engine import Bundle, Problem, Severity, StuckProblem
 from web.core.composition import Reading
-from web.core.visibility import sight
+from web.core.permissions.visibility import sight
 from web.processes.deadline_impact.verdicts import Level, Summary, has_changed, not_calculable, summarise
-from workflows.scheduling.impact import bundles_impact, draft_impact
-from workflows.scheduling.results import (
+from workflows.deadlines.impact.impact import bundles_impact, draft_impact
+from workflows.deadlines.impact.results import (
     Basis,
     Comparison,
     CriticalPath,

@@ -10,8 +10,8 @@ from typing import Final
 from flask_babel import gettext as _
 from flask_babel import ngettext
 
-from web.text.names import translated
-from workflows.scheduling.results import Comparison, Milestone, MilestoneChange, Reason, Source, Verdict
+from web.core.text.translated_names import translated
+from workflows.deadlines.impact.results import Comparison, Milestone, MilestoneChange, Reason, Source, Verdict
 
 SUBMISSION: Final = "submission"
 

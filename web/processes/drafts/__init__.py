@@ -1,1 +1,1 @@
-"""Drafts of processes: begun, commented on, proposed, and approved by a second person."""
+"""The pages on which drafts of processes are created, commented on, proposed and approved."""

@@ -10,9 +10,9 @@ from flask_login import current_user
 from engine import Draft, DraftChanged, DraftState, InvalidArgument, UnitOfWork
 from web.core.composition import Reading, composition, directory, reading
 from web.processes.blueprint import blueprint
-from workflows.approvals.notices import approvers
+from workflows.organization.approvals.notices import approvers
 from workflows.organization.geography import NATION
-from workflows.organization.last_administrator import can_sign_in
+from workflows.organization.safeguards.last_administrator import can_sign_in
 
 
 @dataclass(frozen=True, slots=True)

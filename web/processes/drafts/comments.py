@@ -14,15 +14,15 @@ from werkzeug.wrappers import Response
 
 from engine import Draft, DraftState, UnitOfWork
 from web.core.composition import Reading, directory, reading, transact
-from web.core.route_guards import requires_role
+from web.core.permissions.route_guards import requires_role
+from web.core.task_forms.values import clean_text
 from web.processes.blueprint import blueprint
-from web.processes.drafts.parts import by_itself
+from web.processes.drafts.file_pages import by_itself
 from web.processes.models import DraftComment
 from web.processes.text.diagrams import steps_by_file
-from web.task_forms.values import clean_text
-from workflows.approvals.notices import approvers
+from workflows.notifications.approval_requests import settle_proposal, tell_of_proposal
 from workflows.notifications.kinds import MessageKind
-from workflows.notifications.proposals import settle_proposal, tell_of_proposal
+from workflows.organization.approvals.notices import approvers
 from workflows.organization.roles import ADMINISTRATOR
 
 MOST_COMMENTS: Final = 200

@@ -14,12 +14,12 @@ from engine import Draft, DraftState
 from web.core.composition import Reading, evaluate
 from web.core.forms.confirm_questions import PageForm
 from web.core.forms.page_forms import years_away
-from web.core.preferences import select_locale
-from web.task_forms import BoundForm, parse_form
-from web.task_forms.date_limits import TODAY
-from web.task_forms.schema import FormSchema
-from web.text.formatting import bangkok_date
-from workflows.calendar import BANGKOK
+from web.core.http.preferences import select_locale
+from web.core.task_forms import BoundForm, parse_form
+from web.core.task_forms.date_limits import TODAY
+from web.core.task_forms.schema import FormSchema
+from web.core.text.formatting import bangkok_date
+from workflows.core.calendar import BANGKOK
 
 
 class Said(TypedDict):

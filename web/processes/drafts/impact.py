@@ -10,8 +10,8 @@ from web.core.composition import Reading
 from web.processes.changes.diagram import Sentence
 from web.processes.changes.versions import changes_between, marks_of
 from web.processes.text.choices import choices_of
-from web.processes.text.known_values import KnownValues
-from web.processes.text.step_lines import StepLine, step_lines
+from web.processes.text.expressions.known_values import KnownValues
+from web.processes.text.step_rows import StepLine, step_lines
 
 
 @dataclass(frozen=True, slots=True)

@@ -16,27 +16,27 @@ from engine import (
     ProcessDefinition,
     WrittenDecision,
 )
-from web.core.approvals import may_approve
 from web.core.composition import Reading, directory, reading
 from web.core.pagination import cursor_page, int_cursor
-from web.core.scope import serves_one_province
+from web.core.permissions.approvals import may_approve
+from web.core.permissions.installation_scope import serves_one_province
+from web.core.task_forms import BoundForm
 from web.processes.deadline_impact.page import diagram_urls, impact_view
 from web.processes.drafts.approvers import SecondPeople, second_people
 from web.processes.drafts.comments import comments_of
 from web.processes.drafts.forms import proposal_form
 from web.processes.drafts.impact import RunsOfVersion, Touched, left_behind, touched_by
-from web.processes.drafts.overtaken import Meanwhile, meanwhile_of
+from web.processes.drafts.labels import EVENTS, STATES, law_words
+from web.processes.drafts.outdated_drafts import Meanwhile, meanwhile_of
 from web.processes.drafts.presence import editors_of
 from web.processes.drafts.step_notes import step_notes
-from web.processes.drafts.words import EVENTS, STATES, law_words
-from web.processes.text.decision_tables import told_decisions
+from web.processes.test_runs.scenario_labels import ScenarioLine, scenario_lines
 from web.processes.text.diagrams import diagrams_in
 from web.processes.text.findings import ToldProblem, told_all
 from web.processes.text.grouped_findings import grouped_findings
 from web.processes.text.lanes import lanes_of
-from web.processes.trials.scenario_words import ScenarioLine, scenario_lines
-from web.task_forms import BoundForm
-from workflows.organization.doers import PLANNING
+from web.processes.text.tables.decision_tables import told_decisions
+from workflows.organization.assignees import PLANNING
 
 DRAFTS_OF_PAGE: Final = 50
 _WAITING: Final = (DraftState.PROPOSED, DraftState.APPROVED, DraftState.EDITING)

@@ -12,7 +12,7 @@ from sqlalchemy import delete, select
 
 from engine import UnitOfWork
 from web.core.composition import Reading, directory, transact
-from web.core.route_guards import requires_role
+from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
 from web.processes.models import DraftPresence
 from workflows.organization.roles import ADMINISTRATOR

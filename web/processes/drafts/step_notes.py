@@ -10,11 +10,11 @@ from flask_babel import gettext as _
 
 from engine import Bundle, Process
 from web.core.composition import Reading
+from web.core.text.translated_names import translated
 from web.processes.roles import vacancy_words
-from web.text.names import translated
-from workflows.deploy_rules.added_roles import roles_of
-from workflows.deploy_rules.added_steps import Bypass, bypasses
 from workflows.organization.roles import is_added
+from workflows.processes.deploy_rules.added_roles import roles_of
+from workflows.processes.deploy_rules.added_steps import Bypass, bypasses
 
 
 @dataclass(frozen=True, slots=True)

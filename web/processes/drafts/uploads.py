@@ -11,9 +11,9 @@ from flask_babel import gettext as _
 from werkzeug.datastructures import FileStorage
 
 from engine import EngineConfig, in_utf_8, with_layout
+from web.core.task_forms import FormError
 from web.processes.drafts.archives import SUFFIX, UnreadableArchive, unpacked
 from web.processes.text.diagrams import diagrams_in
-from web.task_forms import FormError
 
 LONGEST_NAME = 200
 MOST_FILES = 100

@@ -33,26 +33,26 @@ from engine import (
     ProcessDefinition,
     UnitOfWork,
 )
-from web.core.approvals import approve_draft
 from web.core.composition import Reading, composition, directory, reading, transact
 from web.core.http.request_limits import takes_files
-from web.core.route_guards import requires_role
+from web.core.permissions.approvals import approve_draft
+from web.core.permissions.route_guards import requires_role
+from web.core.text.translated_names import translated
+from web.core.text.typed_text import whole
 from web.processes.blueprint import blueprint
 from web.processes.drafts.approvers import adopt
 from web.processes.drafts.comments import CommentsOpen, require_answers
 from web.processes.drafts.forms import proposal_form, said_in
-from web.processes.drafts.overtaken import catch_up
+from web.processes.drafts.labels import refusal_words
+from web.processes.drafts.outdated_drafts import catch_up
 from web.processes.drafts.page import draft_page, list_page
 from web.processes.drafts.uploads import drawn_in, read_upload
 from web.processes.drafts.whole_versions import APPROVED, PROPOSED
-from web.processes.drafts.words import refusal_words
+from web.processes.test_runs.scenarios import ScenariosChanged, require_scenarios
 from web.processes.text.findings import told_all
-from web.processes.trials.scenarios import ScenariosChanged, require_scenarios
-from web.text.names import translated
-from web.text.typed_text import whole
-from workflows.deploy_rules.required_steps import NEED_GROUNDS
 from workflows.organization.roles import ADMINISTRATOR
-from workflows.trials.scenarios import take_over_scenarios
+from workflows.processes.deploy_rules.required_steps import NEED_GROUNDS
+from workflows.simulation.test_runs.scenarios import take_over_scenarios
 
 _OPEN: Final = (DraftState.EDITING, DraftState.PROPOSED, DraftState.APPROVED)
 _MOST_TOLD: Final = 3

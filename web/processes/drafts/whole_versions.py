@@ -11,12 +11,12 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from engine import Draft, DraftChanged, DraftNotEditable, DraftOvertaken, DraftState, UnitOfWork
-from web.core.approvals import approve_draft
 from web.core.composition import composition, reading, transact
+from web.core.permissions.approvals import approve_draft
 from web.processes.deadline_impact.page import impact_view
 from web.processes.deadline_impact.verdicts import Level
 from web.processes.drafts.approvers import approves_alone
-from web.processes.trials.scenarios import ScenariosChanged, require_scenarios
+from web.processes.test_runs.scenarios import ScenariosChanged, require_scenarios
 
 _FOR_ANOTHER: Final = _l("Proposed. It is locked until a second person has reviewed it.")
 _FOR_ONESELF: Final = _l("Proposed. Check it, and approve it yourself at the end of this page.")

@@ -1,1 +1,1 @@
-"""The editors of a draft: the canvas here; the list of steps, forms and decisions in folders of their own."""
+"""The diagram editor, with subpackages for the step list, form and decision table editors."""

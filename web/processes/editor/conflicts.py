@@ -11,7 +11,7 @@ from werkzeug.wrappers import Response
 
 from web.core.composition import Reading, reading
 from web.core.http.request_limits import takes_files
-from web.core.route_guards import requires_role
+from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
 from web.processes.changes.diagram import Sentence
 from web.processes.changes.drafts import changes_of, in_short

@@ -11,10 +11,10 @@ from werkzeug.wrappers import Response
 from engine import DeploymentRejected, InvalidArgument, LimitExceeded
 from web.core.composition import composition, reading, transact
 from web.core.http.request_limits import takes_files
-from web.core.route_guards import requires_role
+from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
 from web.processes.drafts.uploads import drawn_in, read_upload
-from web.processes.editor.remedies import is_of_a_file
+from web.processes.editor.quick_fixes import is_of_a_file
 from web.processes.text.findings import told_all
 from web.processes.text.grouped_findings import grouped_findings
 from workflows.organization.roles import ADMINISTRATOR

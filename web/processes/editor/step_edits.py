@@ -12,23 +12,23 @@ from werkzeug.wrappers import Response
 from engine import ChangeRefused, DeploymentRejected, DraftNotEditable, DraftState, UnitOfWork
 from web.core.composition import reading, transact
 from web.core.http.request_limits import takes_files
-from web.core.route_guards import requires_role
+from web.core.permissions.route_guards import requires_role
+from web.core.text.escalation import note_role_names, present_names, role_words
+from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
 from web.processes.drafts.step_notes import step_notes
-from web.processes.editor.steps.acts import REFUSALS
+from web.processes.editor.steps.actions import REFUSALS
 from web.processes.editor.views import chosen_diagram, diagram_translations, sent_files
 from web.processes.roles import LEVELS, role_error_words
 from web.processes.text.choices import choices_of
-from web.processes.text.diagram_values import CYCLE
-from web.text.ladders import note_role_names, present_names, role_words
-from web.text.names import translated
-from workflows.calendar.durations import read_duration
-from workflows.calendar_steps import ACTION_CALENDAR, CALENDAR
-from workflows.organization.added_roles import RoleInvalid, add_role
-from workflows.organization.doers import ACTION_PLAN, BOTH_LEVELS, PLANNING
-from workflows.organization.role_names import RoleNameTaken
+from web.processes.text.expressions.diagram_values import CYCLE
+from workflows.core.calendar.durations import read_duration
+from workflows.organization.assignees import ACTION_PLAN, BOTH_LEVELS, PLANNING
+from workflows.organization.positions.role_names import RoleNameTaken
 from workflows.organization.roles import ADMINISTRATOR, WITHOUT_TASKS
-from workflows.step_edits import (
+from workflows.organization.staffing.added_roles import RoleInvalid, add_role
+from workflows.processes.calendar_steps import ACTION_CALENDAR, CALENDAR
+from workflows.processes.step_edits import (
     CORRECTION,
     MAX_DAYS,
     MAX_NAME,

@@ -31,38 +31,38 @@ from engine import (
     with_layout,
 )
 from web.core.composition import Reading, directory, reading, transact
+from web.core.forms.people_picker import Offices
 from web.core.http.request_limits import takes_files
-from web.core.people_picker import Offices
-from web.core.route_guards import requires_role
-from web.core.scope import serves_one_province
+from web.core.permissions.installation_scope import serves_one_province
+from web.core.permissions.route_guards import requires_role
+from web.core.text.escalation import diagram_for_reader, present_names
+from web.core.text.formatting import date_time
+from web.core.text.template_texts import language
+from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
 from web.processes.deadline_impact.page import deadline_warning
 from web.processes.drafts.archives import packed
 from web.processes.drafts.comments import comments_of, copy_comments
-from web.processes.editor.function_words import told_functions
-from web.processes.editor.pieces import READY, drawn_pieces
-from web.processes.editor.remedies import with_remedies
+from web.processes.editor.building_blocks import READY, drawn_pieces
+from web.processes.editor.function_help import told_functions
+from web.processes.editor.quick_fixes import with_remedies
 from web.processes.text.choices import choices_of
 from web.processes.text.diagrams import diagrams_in, lane_names, names_in
-from web.processes.text.editor import editor_words
-from web.processes.text.editor_values import ToldValues
+from web.processes.text.editor_labels import editor_words
+from web.processes.text.expressions.editor_values import ToldValues
+from web.processes.text.expressions.known_values import known_in
 from web.processes.text.fixed_steps import editor_contract
 from web.processes.text.grouped_findings import grouped_findings
-from web.processes.text.known_values import known_in
 from web.processes.text.lanes import Lanes, lanes_of
 from web.processes.versions.exports import answer_file
-from web.text.formatting import date_time
-from web.text.ladders import diagram_for_reader, present_names
-from web.text.names import translated
-from web.text.template_texts import language
-from workflows.calendar.durations import UNITS
-from workflows.definitions import ready_piece
-from workflows.organization.doers import BOTH_LEVELS, PLANNING
-from workflows.organization.lanes import with_present_names
+from workflows.core.calendar.durations import UNITS
+from workflows.organization.assignees import BOTH_LEVELS, PLANNING
+from workflows.organization.positions.lane_roles import with_present_names
 from workflows.organization.roles import ADMINISTRATOR, IN_PROVINCES
-from workflows.step_edits import unused_forms
-from workflows.translations.sources import source_texts
-from workflows.trials.scenarios import copy_scenarios
+from workflows.organization.translations.sources import source_texts
+from workflows.processes.definitions import ready_piece
+from workflows.processes.step_edits import unused_forms
+from workflows.simulation.test_runs.scenarios import copy_scenarios
 
 _BESIDE: Final = ("form", "forms", "decision", "decisions")
 """The pages about what steps use, to which the editor leads."""

@@ -1,1 +1,1 @@
-"""Running plans go over to another version, and back."""
+"""The pages that migrate running plans to another process version and undo a migration."""

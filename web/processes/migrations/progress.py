@@ -26,10 +26,10 @@ from engine import (
 from web.core.composition import Reading, directory, reading, transact
 from web.core.display.instance_labels import element_names
 from web.core.pagination import CursorPage, cursor_page
-from web.core.route_guards import requires_role
+from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
-from web.processes.migrations.words import reason
-from web.processes.text.run_lines import RunLine, run_lines
+from web.processes.migrations.labels import reason
+from web.processes.text.instance_rows import RunLine, run_lines
 from workflows.organization.roles import ADMINISTRATOR
 
 ITEMS_OF_PAGE: Final = 50

@@ -36,12 +36,12 @@ from web.core.display.instance_labels import element_names, picked_names
 from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.forms.repair_fields import reason_problem
 from web.core.http.double_submit import key_of
-from web.core.route_guards import requires_role
+from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
 from web.processes.drafts.impact import under_way
-from web.processes.migrations.lacking import Lacking
-from web.processes.migrations.words import CHOICES, StepLine, reason, step_lines, told_times
-from web.processes.text.run_lines import RunLine, run_lines
+from web.processes.migrations.labels import CHOICES, StepLine, reason, step_lines, told_times
+from web.processes.migrations.missing_values import Lacking
+from web.processes.text.instance_rows import RunLine, run_lines
 from workflows.organization.roles import ADMINISTRATOR
 
 RUNS_SHOWN: Final = 100

@@ -1,1 +1,1 @@
-"""A run is put right by hand, with a second person."""
+"""The pages on which administrators repair a process instance, with two-person approval."""

@@ -13,7 +13,7 @@ from engine import RepairAct, RepairPlan, RepairStep, TimeChoice, Token
 from web.core.forms.repair_fields import LONGEST_REASON, EntryError, TypedRepair, has_words
 from web.core.http.double_submit import key_of
 from web.processes.repairs.skipped_answers import Unsaid
-from workflows.repairs import RepairRequested
+from workflows.processes.repairs import RepairRequested
 
 TIME: Final = "time:"
 GOES_SOMEWHERE: Final = frozenset({RepairAct.MOVE, RepairAct.REPEAT})

@@ -20,27 +20,27 @@ from engine import (
     Token,
 )
 from web.core.composition import Reading, composition
-from web.core.diagrams import Standing, Step, standing_of, steps_of
+from web.core.display.diagrams import Standing, Step, standing_of, steps_of
 from web.core.display.instance_labels import element_names, picked_names, stuck_elements, trouble_of
-from web.core.variables import KIND_NAMES, Variable, described
+from web.core.task_forms.process_variables import KIND_NAMES, Variable, described
+from web.core.text.formatting import date_time
 from web.processes.blueprint import blueprint
+from web.processes.migrations.labels import CHOICES
 from web.processes.migrations.views import Pick
-from web.processes.migrations.words import CHOICES
 from web.processes.repairs.forms import TIME, TypedRun
 from web.processes.repairs.preview import MOST_SHOWN, Told, told
 from web.processes.repairs.signatures import Signer, awaited_signers
 from web.processes.repairs.skipped_answers import Unsaid, unsaid_at
 from web.processes.repairs.values import RunValues, ValueLine
+from web.processes.tasks.assignees import holders_of
 from web.processes.text.repairs import ACTS, place_words
-from web.tasks.holders import holders_of
-from web.text.formatting import date_time
-from workflows.definitions import legal_bases
-from workflows.deploy_rules.required_steps import lawful_steps
-from workflows.matters import is_matter
-from workflows.organization.second_person import acts_alone
+from workflows.organization.custom_cases import is_matter
+from workflows.organization.safeguards.two_person_rule import acts_alone
 from workflows.plans.access.masked_variables import masked_variables
 from workflows.plans.signing.decision_steps import BodiesDecide
-from workflows.repairs import needs_second
+from workflows.processes.definitions import legal_bases
+from workflows.processes.deploy_rules.required_steps import lawful_steps
+from workflows.processes.repairs import needs_second
 
 
 @dataclass(frozen=True, slots=True)

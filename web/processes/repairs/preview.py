@@ -32,22 +32,22 @@ from engine import (
 )
 from web.core.composition import Reading, composition, directory, evaluate
 from web.core.display.instance_labels import element_names
-from web.processes.migrations.words import told_times
+from web.core.text import labels
+from web.core.text.formatting import short_date
+from web.core.text.translated_names import translated
+from web.processes.migrations.labels import told_times
 from web.processes.repairs.signatures import Signer, awaited_signers, goes_unsigned
 from web.processes.repairs.values import RunValues
+from web.processes.text.expressions.instance_data import told_data, words_in
 from web.processes.text.repairs import obstacle_words, place_words, waiting_words
-from web.processes.text.run_data import told_data, words_in
 from web.processes.text.step_order import steps_before
-from web.text import labels
-from web.text.formatting import short_date
-from web.text.names import translated
 from workflows.organization.bodies import Outcome
 from workflows.organization.roles import split_group
-from workflows.paper_records.external_decisions import bodies_ahead
-from workflows.plans.editions.documents import find_document, get_document
+from workflows.plans.editions.lifecycle import find_document, get_document
 from workflows.plans.editions.task_edition import editions_before
-from workflows.plans.paper_source import RECORD_LETTER
+from workflows.plans.paper_records.external_decisions import bodies_ahead
 from workflows.plans.queries.registers import DecisionView, decisions_of, last_word
+from workflows.plans.rules.paper_source import RECORD_LETTER
 
 MOST_TASKS = 200
 Values = Mapping[str, object]

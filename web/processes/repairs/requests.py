@@ -12,26 +12,33 @@ from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import ObstacleCode, RepairRefused
-from web.core.approvals import may_approve_repair
-from web.core.changes import ACTS, presents, submit_change, value_kind
 from web.core.composition import Reading, composition, directory, reading, transact
 from web.core.display.instance_labels import element_names
+from web.core.forms.change_commands import ACTS, presents, submit_change, value_kind
 from web.core.forms.repair_fields import reason_problem
 from web.core.pagination import cursor_page, int_cursor
-from web.core.route_guards import opens, oversees, requires_role
+from web.core.permissions.approvals import may_approve_repair
+from web.core.permissions.route_guards import opens, oversees, requires_role
 from web.processes.blueprint import blueprint
 from web.processes.repairs.page import title_of
 from web.processes.repairs.preview import Told, preview, told
 from web.processes.repairs.values import RunValues
 from web.processes.text.repairs import obstacle_words, plan_words
-from workflows.approvals.lifecycle import RequestAnswered
-from workflows.approvals.models import RequestState
-from workflows.approvals.stored_forms import StoredForm, converts
-from workflows.configuration.approval_rule import ChangeApprovalRule
-from workflows.organization.last_administrator import stands_alone
+from workflows.organization.approvals.lifecycle import RequestAnswered
+from workflows.organization.approvals.models import RequestState
+from workflows.organization.approvals.rule_command import ChangeApprovalRule
+from workflows.organization.approvals.stored_forms import StoredForm, converts
 from workflows.organization.roles import ADMINISTRATOR
-from workflows.organization.second_person import FOR_TWO, acts_for_two, lowered, not_agreed, rules
-from workflows.repairs import RepairRequested, approve_request, as_it_stands, close_request, request_of, requests
+from workflows.organization.safeguards.last_administrator import stands_alone
+from workflows.organization.safeguards.two_person_rule import FOR_TWO, acts_for_two, lowered, not_agreed, rules
+from workflows.processes.repairs import (
+    RepairRequested,
+    approve_request,
+    as_it_stands,
+    close_request,
+    request_of,
+    requests,
+)
 
 REQUESTS_OF_PAGE: Final = 25
 RULES_SHOWN: Final = 10

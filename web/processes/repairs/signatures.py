@@ -12,13 +12,13 @@ from flask_login import current_user
 
 from engine import Instance
 from web.core.composition import Reading, directory
-from web.text import labels
+from web.core.text import labels
 from workflows.organization.bodies import SIGNERS
 from workflows.organization.roles import split_group
-from workflows.plans.editions.documents import find_document, find_edition
+from workflows.organization.staffing.rules import POLICY
+from workflows.plans.editions.lifecycle import find_document, find_edition
 from workflows.plans.editions.required_files import SIGNING, SIGNINGS, missing_at, signing_of
 from workflows.plans.handover.seal_on_send import sent_last
-from workflows.staffing.rules import POLICY
 
 _MOST_TASKS: Final = 100
 

@@ -12,13 +12,13 @@ from flask_babel import gettext as _
 
 from engine import Element, ElementKind, Instance, Process, Task, Token
 from web.core.composition import Reading, composition, evaluate
-from web.processes.text.conditions import EMPTY, OR, Clause, read_condition
-from web.task_forms import BoundForm, Control, Field, FieldType, FormSchemaError, Option, TaskForm, parse_form
-from web.task_forms.binding import References
-from web.task_forms.date_limits import TODAY
-from web.task_forms.schema import FormSchema
-from web.task_forms.translation import translated_form
-from web.text.formatting import bangkok_date
+from web.core.task_forms import BoundForm, Control, Field, FieldType, FormSchemaError, Option, TaskForm, parse_form
+from web.core.task_forms.binding import References
+from web.core.task_forms.date_limits import TODAY
+from web.core.task_forms.schema import FormSchema
+from web.core.task_forms.translation import translated_form
+from web.core.text.formatting import bangkok_date
+from web.processes.text.expressions.conditions import EMPTY, OR, Clause, read_condition
 
 Typed = Mapping[str, Sequence[str]]
 Values = Mapping[str, object]

@@ -14,14 +14,14 @@ from engine import Instance, Process
 from web.core.composition import Reading, evaluate
 from web.core.forms.page_forms import A_LIFETIME
 from web.core.forms.repair_fields import EntryError, TypedRepair
-from web.processes.text.known_values import KnownValue, is_of_cycles
-from web.processes.text.run_data import in_words, words_in
-from web.task_forms import Control, Field, FieldType, Option, TaskForm
-from web.task_forms.date_limits import read_limits
-from web.task_forms.schema import FormSchema
-from web.text.formatting import bangkok_date
-from workflows.matters import is_matter, offices_for
-from workflows.organization.doers import OFFICE, UNIT
+from web.core.task_forms import Control, Field, FieldType, Option, TaskForm
+from web.core.task_forms.date_limits import read_limits
+from web.core.task_forms.schema import FormSchema
+from web.core.text.formatting import bangkok_date
+from web.processes.text.expressions.instance_data import in_words, words_in
+from web.processes.text.expressions.known_values import KnownValue, is_of_cycles
+from workflows.organization.assignees import OFFICE, UNIT
+from workflows.organization.custom_cases import is_matter, offices_for
 from workflows.organization.roles import ADMIN
 from workflows.plans.access.masked_variables import masked_variables
 from workflows.plans.signing.decision_steps import BodiesDecide

@@ -15,12 +15,12 @@ from engine import (
     RepairVerdict,
     UnitOfWork,
 )
-from web.core.approvals import ask_second_person
 from web.core.composition import reading, transact
 from web.core.forms.repair_fields import LONGEST_NAME
 from web.core.http.double_submit import was_done
-from web.core.route_guards import requires_role
-from web.core.variables import described
+from web.core.permissions.approvals import ask_second_person
+from web.core.permissions.route_guards import requires_role
+from web.core.task_forms.process_variables import described
 from web.processes.blueprint import blueprint
 from web.processes.repairs.forms import ENDS_SOMETHING, TypedRun
 from web.processes.repairs.page import deciding_steps, repair_page, undecided_times, unsaid_in
@@ -28,8 +28,8 @@ from web.processes.repairs.preview import preview, what_stays
 from web.processes.repairs.values import RunValues
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.plans.access.masked_variables import masked_variables
-from workflows.repairs import needs_second, request_of
-from workflows.repairs.offers import offer_anew
+from workflows.processes.repairs import needs_second, request_of
+from workflows.processes.repairs.task_reassignment import offer_anew
 
 
 @blueprint.get("/processes/runs/<instance_id>/repair")

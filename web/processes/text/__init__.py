@@ -1,1 +1,1 @@
-"""What a process says, in words and as choices: steps, conditions, tables, values, findings of the check."""
+"""Describes the steps, conditions, decision tables and validation findings of a process in plain language."""

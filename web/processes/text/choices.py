@@ -11,21 +11,21 @@ from flask_babel import lazy_gettext as _l
 
 from engine import Limits, ProcessDefinition, form_ids, read_decisions
 from web.core.composition import Reading
+from web.core.text.areas import area_choices
+from web.core.text.escalation import present_names, role_words
+from web.core.text.labels import PROCESS_MESSAGES, label
+from web.core.text.translated_names import translated
 from web.processes.text.diagrams import used_at
 from web.processes.text.named_offices import note_offices
-from web.text.areas import area_choices
-from web.text.labels import PROCESS_MESSAGES, label
-from web.text.ladders import present_names, role_words
-from web.text.names import translated
-from workflows.calendar_steps import EVERY_STEP
-from workflows.clocks.ladders import read_ladders
-from workflows.clocks.listener import BASIS
 from workflows.core.process_ids import ORDER, SHIPPED
-from workflows.definitions import legal_bases, messages
+from workflows.deadlines.due_dates.escalation_policy_lookup import read_ladders
+from workflows.deadlines.due_dates.listener import BASIS
 from workflows.install import known_work
-from workflows.organization.doers import FEATURE_PROCESSES, OFFICE
+from workflows.organization.assignees import FEATURE_PROCESSES, OFFICE
 from workflows.organization.geography import clusters, provinces, regions
 from workflows.organization.roles import IN_PROVINCES, WITHOUT_TASKS, UnitKind, find_role, role_of
+from workflows.processes.calendar_steps import EVERY_STEP
+from workflows.processes.definitions import legal_bases, messages
 
 MOST_CHOICES: Final = 500
 WORK: Final[dict[str, LazyString]] = {

@@ -9,9 +9,9 @@ from typing import Final
 from flask_babel import gettext as _
 
 from engine import DeploymentRejected, DiagramSteps, ElementKind
+from web.core.text.translated_names import translated
 from web.processes.text.step_names import names_of
-from web.text.names import translated
-from workflows.definitions import TABLES
+from workflows.processes.definitions import TABLES
 
 DIAGRAMS: Final = (".bpmn", ".xml")
 

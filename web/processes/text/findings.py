@@ -18,14 +18,14 @@ from flask_babel import lazy_gettext as _l
 
 from engine import GATE_RULES, ElementKind, PathAnswer, PathStep, Problem, Rule, Severity, StuckProblem
 from web.core.http.double_submit import key_of
+from web.core.text.escalation import role_words
+from web.core.text.template_texts import language
+from web.core.text.translated_names import translated
 from web.processes.text.diagrams import names_in
 from web.processes.text.parser_reasons import reason_words
-from web.text.ladders import role_words
-from web.text.names import translated
-from web.text.template_texts import language
-from workflows.deploy_rules.gate import DOMAIN_RULES
-from workflows.deploy_rules.required_steps import NEED_GROUNDS
-from workflows.translations.catalogue import has_thai
+from workflows.organization.translations.catalogue import has_thai
+from workflows.processes.deploy_rules.required_steps import NEED_GROUNDS
+from workflows.processes.deploy_rules.validation import DOMAIN_RULES
 
 _EVENTS: Final = frozenset({ElementKind.BOUNDARY_EVENT, ElementKind.INTERMEDIATE_CATCH_EVENT})
 _WORK: Final = frozenset({ElementKind.USER_TASK, ElementKind.RECEIVE_TASK, ElementKind.CALL_ACTIVITY})

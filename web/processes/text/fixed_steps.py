@@ -8,11 +8,11 @@ from typing import TYPE_CHECKING, Final, TypedDict
 from flask_babel import gettext as _
 
 from web.core.composition import Reading
-from web.text.names import translated
-from web.text.template_texts import language
-from workflows.deploy_rules.required_steps import laws_of
+from web.core.text.template_texts import language
+from web.core.text.translated_names import translated
 from workflows.install import CONTRACTS
-from workflows.process_contracts import Action, Contract, NotFollowedBy, Reason, Required, Requirement
+from workflows.processes.contracts import Action, Contract, NotFollowedBy, Reason, Required, Requirement
+from workflows.processes.deploy_rules.required_steps import laws_of
 
 if TYPE_CHECKING:
     from engine import Process

@@ -5,8 +5,8 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Sequence
 
-from web.task_forms import Field, FieldType, FormSchemaError, parse_form
-from web.text.names import translated
+from web.core.task_forms import Field, FieldType, FormSchemaError, parse_form
+from web.core.text.translated_names import translated
 
 _OF_PROGRAMS = re.compile(r"[\w.:-]*", re.ASCII)
 _SILENT = frozenset({FieldType.TEXT, FieldType.GROUP})

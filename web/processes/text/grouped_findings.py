@@ -11,11 +11,11 @@ from flask_babel import gettext as _
 
 from engine import NotFound, Problem, ProblemGroup, group_by_cause
 from web.core.composition import Reading
+from web.core.text.translated_names import translated
 from web.processes.text.diagrams import empty_diagrams, names_in
 from web.processes.text.findings import ToldProblem, told_problem
-from web.text.names import translated
-from workflows.deploy_rules.lost_results import RESULT_GONE
-from workflows.deploy_rules.required_steps import REQUIRED_STEP_GONE
+from workflows.processes.deploy_rules.lost_results import RESULT_GONE
+from workflows.processes.deploy_rules.required_steps import REQUIRED_STEP_GONE
 
 _NOT_DRAWN_YET: Final = frozenset({"event_without_outgoing", "no_end"})
 

@@ -9,12 +9,12 @@ from typing import TypedDict
 from flask_babel import gettext as _
 
 from engine import Element, Process, Step
+from web.core.text.escalation import lane_words, present_names, role_words
+from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
 from web.processes.text.choices import Choice, Choices
-from web.processes.text.diagram_values import read_who, usual_unit, write_who
-from web.text.ladders import lane_words, present_names, role_words
-from web.text.names import translated
-from workflows.organization.lanes import role_named
+from web.processes.text.expressions.diagram_values import read_who, usual_unit, write_who
+from workflows.organization.positions.lane_roles import role_named
 from workflows.organization.roles import find_role
 
 blueprint.add_app_template_global(lane_words)

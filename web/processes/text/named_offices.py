@@ -9,7 +9,7 @@ from typing import Final
 from flask import g, has_app_context
 
 from web.core.composition import Reading
-from web.text.areas import area_name
+from web.core.text.areas import area_name
 from workflows.organization.units import unit_names
 
 _OFFICE: Final = re.compile(rb"@(TH-\d+-[A-Za-z0-9_-]+)")

@@ -12,12 +12,12 @@ from flask_babel import lazy_gettext as _l
 
 from engine import Obstacle, ObstacleCode, RepairAct, RepairPlan
 from web.core.error_pages.error_messages import ERROR_MESSAGES
-from web.text.areas import area_name
-from web.text.formatting import short_date
-from web.text.labels import label
-from web.text.names import translated
-from workflows.opinions.errors import EffectsMissing, OpinionsUnanswered, WindowOpen
+from web.core.text.areas import area_name
+from web.core.text.formatting import short_date
+from web.core.text.labels import label
+from web.core.text.translated_names import translated
 from workflows.organization.geography import clusters, provinces, regions
+from workflows.participation.opinions.errors import EffectsMissing, OpinionsUnanswered, WindowOpen
 
 ACTS: Final[Mapping[RepairAct, tuple[LazyString, LazyString]]] = {
     RepairAct.REPEAT: (_l("Repeat a step"), _l("The plan goes back to a step where it has been before.")),

@@ -8,9 +8,9 @@ from typing import Final
 from flask_babel import gettext as _
 
 from engine import ElementKind, EventKind, Step
-from web.processes.text.editor import TEXTS
-from web.text.names import translated
-from web.text.steps import Placed, placed_names
+from web.core.text.step_names import Placed, placed_names
+from web.core.text.translated_names import translated
+from web.processes.text.editor_labels import TEXTS
 
 _EVENTS: Final = {
     ElementKind.START_EVENT: "start event",

@@ -12,27 +12,27 @@ from flask_babel import lazy_gettext as _l
 
 from engine import Bundle, Change, ChangeKind, form_ids, walk_from
 from web.core.composition import Reading
+from web.core.text.areas import area_name
+from web.core.text.escalation import role_words
+from web.core.text.labels import PROCESS_MESSAGES, cycle_date_words
+from web.core.text.translated_names import translated
 from web.processes.text.choices import KEYS, WORK
-from web.processes.text.condition_form import condition_words, quoted_expression
 from web.processes.text.decisions import decisions_in
-from web.processes.text.diagram_values import CYCLE, OTHER, Due, read_due, read_wait, read_who
 from web.processes.text.diagrams import names_in
+from web.processes.text.expressions.condition_form import condition_words, quoted_expression
+from web.processes.text.expressions.diagram_values import CYCLE, OTHER, Due, read_due, read_wait, read_who
+from web.processes.text.expressions.known_values import Known, KnownValue, KnownValues
+from web.processes.text.expressions.result_roles import ByResult, answers_of, read_by_result
 from web.processes.text.forms import form_title, labels_in
-from web.processes.text.known_values import Known, KnownValue, KnownValues
 from web.processes.text.named_offices import note_offices, unit_words
-from web.processes.text.result_roles import ByResult, answers_of, read_by_result
 from web.processes.text.step_names import kind_words
 from web.processes.text.step_order import steps_before
-from web.text.areas import area_name
-from web.text.labels import PROCESS_MESSAGES, cycle_date_words
-from web.text.ladders import role_words
-from web.text.names import translated
-from workflows.calendar_steps import CALENDAR_NAMES
 from workflows.install import CONTRACTS
-from workflows.organization.doers import OFFICE, role_at_level
+from workflows.organization.assignees import OFFICE, role_at_level
 from workflows.organization.roles import UnitKind, find_role
-from workflows.plans.schedule.cycle_dates import CYCLE_DUE, read_cycle_date
-from workflows.process_contracts import ACTION
+from workflows.processes.calendar_steps import CALENDAR_NAMES
+from workflows.processes.contracts import ACTION
+from workflows.processes.cycle_dates import CYCLE_DUE, read_cycle_date
 
 _FACTS: Final[tuple[tuple[str, LazyString], ...]] = (
     (r"name", _l("the name")),

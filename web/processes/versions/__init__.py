@@ -1,1 +1,1 @@
-"""The versions that are deployed: look at one, compare two, upload one, go back to an earlier one."""
+"""The pages that show, compare, upload and restore deployed versions of a process."""

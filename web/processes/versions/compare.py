@@ -8,7 +8,7 @@ from flask import abort, render_template, request
 
 from engine import ProcessDefinition
 from web.core.composition import Reading, reading
-from web.core.route_guards import oversees
+from web.core.permissions.route_guards import oversees
 from web.processes.blueprint import blueprint
 from web.processes.changes.versions import changes_between, marks_of
 

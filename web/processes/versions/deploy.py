@@ -13,7 +13,9 @@ from engine import DeploymentRejected, Draft, ProcessDefinition, UnitOfWork
 from web.core.composition import Reading, composition, directory, reading
 from web.core.http.double_submit import key_of
 from web.core.http.request_limits import takes_files
-from web.core.route_guards import requires_role
+from web.core.permissions.route_guards import requires_role
+from web.core.task_forms import BoundForm
+from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
 from web.processes.drafts.approvers import second_people
 from web.processes.drafts.forms import proposal_form, said_in
@@ -21,10 +23,8 @@ from web.processes.drafts.uploads import Upload, read_upload
 from web.processes.drafts.whole_versions import hand_in
 from web.processes.text.findings import ToldProblem, told_all
 from web.processes.versions.page import author_of
-from web.task_forms import BoundForm
-from web.text.names import translated
 from workflows.organization.roles import ADMINISTRATOR
-from workflows.trials.scenarios import take_over_scenarios
+from workflows.simulation.test_runs.scenarios import take_over_scenarios
 
 _OTHERS_TOLD = 20
 

@@ -6,10 +6,10 @@ from flask import Response
 
 from web.core.composition import reading
 from web.core.http.downloads import download
-from web.core.route_guards import oversees
+from web.core.permissions.route_guards import oversees
+from web.core.text.escalation import diagram_for_reader
 from web.processes.blueprint import blueprint
 from web.processes.drafts.archives import packed
-from web.text.ladders import diagram_for_reader
 
 
 @blueprint.get("/processes/<int:definition_id>/diagram.bpmn")

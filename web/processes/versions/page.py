@@ -19,17 +19,17 @@ from engine import (
     WrittenDecision,
 )
 from web.core.composition import Reading, directory
-from web.core.diagrams import Step, steps_of
+from web.core.display.diagrams import Step, steps_of
 from web.core.pagination import CursorPage, cursor_page, int_cursor
+from web.core.text.translated_names import translated
 from web.processes.drafts.approvers import second_people
 from web.processes.start import startable
-from web.processes.text.decision_tables import told_decisions
 from web.processes.text.findings import ToldProblem, told_all
 from web.processes.text.forms import form_fields
-from web.processes.text.run_lines import RUNS_OF_PAGE, RunLine, run_lines
-from web.processes.versions.standing import StandingPlans, standing_plans
-from web.text.names import translated
-from workflows.trials.scenarios import scenarios_of
+from web.processes.text.instance_rows import RUNS_OF_PAGE, RunLine, run_lines
+from web.processes.text.tables.decision_tables import told_decisions
+from web.processes.versions.running_plans import StandingPlans, standing_plans
+from workflows.simulation.test_runs.scenarios import scenarios_of
 
 VERSIONS_OF_PAGE = 20
 COMING = (DraftState.PROPOSED, DraftState.APPROVED)

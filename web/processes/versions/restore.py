@@ -10,17 +10,17 @@ from werkzeug.wrappers import Response
 from engine import DeploymentRejected, Draft, StateConflict, UnitOfWork
 from web.core.composition import reading
 from web.core.http.double_submit import key_of
-from web.core.route_guards import requires_role
+from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
 from web.processes.changes.versions import changes_between
 from web.processes.deadline_impact.page import impact_view
 from web.processes.drafts.approvers import second_people
 from web.processes.drafts.whole_versions import hand_in
+from web.processes.test_runs.scenario_labels import undone_lines
 from web.processes.text.findings import told_all
-from web.processes.trials.scenario_words import undone_lines
 from web.processes.versions.page import show_version
 from workflows.organization.roles import ADMINISTRATOR
-from workflows.trials.scenarios import take_over_scenarios
+from workflows.simulation.test_runs.scenarios import take_over_scenarios
 
 LONGEST_REASON = 1_000
 

@@ -14,13 +14,13 @@ from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
 from engine import InstanceState, ProcessDefinition
-from web.core.approvals import waiting_proposals
 from web.core.composition import Reading, reading
 from web.core.pagination import CursorPage, cursor_page, int_cursor
-from web.core.route_guards import oversees
+from web.core.permissions.approvals import waiting_proposals
+from web.core.permissions.route_guards import oversees
+from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
 from web.processes.versions.page import VersionLine, show_version, version_lines
-from web.text.names import translated
 from workflows.core.process_ids import PROCESSES_BY_AREA, SHIPPED, Area
 
 OWN_PROCESSES_OF_PAGE: Final = 50

@@ -9,7 +9,7 @@ from flask import Response, render_template
 
 from web.core.composition import reading
 from web.core.pagination import offset_page
-from web.core.route_guards import public
+from web.core.permissions.route_guards import public
 from web.public.blueprint import blueprint, shared
 from web.public.data.views import requested_unit
 from workflows.data.releases.queries import count_releases, list_releases

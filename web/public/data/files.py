@@ -18,13 +18,13 @@ from werkzeug.http import is_resource_modified
 
 from web.core.composition import reading
 from web.core.http.downloads import download
-from web.core.route_guards import public
+from web.core.permissions.route_guards import public
 from web.public.blueprint import KEPT_SECONDS, blueprint
 from workflows.core.fiscal_years import to_buddhist_year
+from workflows.core.spreadsheets import Value, csv_lines
 from workflows.data.models import number_text
 from workflows.data.releases.models import Release
 from workflows.data.releases.queries import PublicValue, dimension_names, find_release, released_values
-from workflows.spreadsheets import Value, csv_lines
 
 _IN_MEMORY: Final = 1_000_000  # bytes; a larger file goes to disk
 _COLUMNS: Final = ("area", "area_name", "period", "period_kind", "year_be", "value", "status", "source")

@@ -13,20 +13,20 @@ from sqlalchemy.orm import Session
 
 from web.core.composition import reading
 from web.core.pagination import int_cursor, offset_page
-from web.core.route_guards import public
-from web.data.releases import words
-from web.data.words import kind_label, period_label
+from web.core.permissions.route_guards import public
+from web.core.task_forms.values import clean_text
+from web.data.labels import kind_label, period_label
+from web.data.releases import labels
 from web.public.blueprint import blueprint, shared
 from web.public.paging import MOST_ROWS
-from web.task_forms.values import clean_text
-from workflows.charts import Bar, BarChart, Break, Line, LineChart, Point
+from workflows.core.charts import Bar, BarChart, Break, Line, LineChart, Point
 from workflows.data.periods import containing, first_day
 from workflows.data.releases import queries
 from workflows.data.releases.models import Release, ReleasedSeries
 from workflows.data.releases.queries import PublicValue
 from workflows.data.states import Status
-from workflows.opinions.public import public_unit
 from workflows.organization.models import Unit
+from workflows.participation.opinions.public_queries import public_unit
 
 _MOST_PERIODS: Final = 120
 _LONGEST_SEARCH: Final = 100
@@ -71,7 +71,7 @@ def dataset(measure_id: int) -> Response:
             "history": _history(release, values[-_MOST_PERIODS:]) if len(values) > 1 else None,
             "is_cut": len(values) > _MOST_PERIODS, "others": _comparison(release, series, listed, peers),
         }  # fmt: skip
-        return shared(render_template("public/dataset.html", page=page, sought=sought, words=words, **context))
+        return shared(render_template("public/dataset.html", page=page, sought=sought, words=labels, **context))
 
 
 def _sought() -> str:
@@ -86,7 +86,7 @@ def _history(release: Release, values: Sequence[PublicValue]) -> LineChart:
             period_label(one.period, series.period_kind, short=True),
             one.number,
             provisional=one.number is not None and one.status != Status.FINAL,
-            note=words.value_note(one),
+            note=labels.value_note(one),
         )
         for one in values
     )
@@ -107,6 +107,6 @@ def _comparison(
         value = values.get(series)
         other_kind = "" if series.period_kind == shown.period_kind else kind_label(series.period_kind)
         url = url_for("public.dataset", measure_id=release.measure_id, series=series.series_id)
-        note = words.value_note(value) if value else other_kind
+        note = labels.value_note(value) if value else other_kind
         bars.append(Bar(series.label, value.number if value else None, highlighted=series is shown, note=note, url=url))
     return BarChart(release.title, tuple(bars), unit=release.description.unit, heading=_("Area and group"))

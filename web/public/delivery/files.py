@@ -9,19 +9,19 @@ from typing import Any, Final
 import orjson
 from flask import Response
 
+from web.budget.monitoring.releases.labels import PARTS, district_name
 from web.core.composition import reading
 from web.core.http.downloads import download, download_sheet
-from web.core.route_guards import public
-from web.monitoring.releases.words import PARTS, district_name
+from web.core.permissions.route_guards import public
 from web.public.blueprint import blueprint, shared
 from web.public.delivery.views import YEAR, requested_release
+from workflows.budget.monitoring.releases.queries import Released
+from workflows.budget.monitoring.releases.snapshot import OUTSIDE, Amounts, Project
+from workflows.budget.monitoring.reports.states import Milestone
+from workflows.budget.monitoring.reports.status import COMPLETE
 from workflows.core.money import to_fixed_baht
 from workflows.core.numbers import format_plain
-from workflows.monitoring.releases.queries import Released
-from workflows.monitoring.releases.snapshot import OUTSIDE, Amounts, Project
-from workflows.monitoring.reports.states import Milestone
-from workflows.monitoring.reports.status import COMPLETE
-from workflows.spreadsheets import Sheet, Value
+from workflows.core.spreadsheets import Sheet, Value
 
 _PROGRESS: Final = ("status", "percent", "late", "reported_on", "expected_end", "finished_on", "outputs", "spending_on")
 _Row = dict[str, Any]

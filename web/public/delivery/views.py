@@ -8,20 +8,20 @@ from flask import Response, abort, render_template, request
 from sqlalchemy.orm import Session
 from werkzeug.wrappers import Response as AnyResponse
 
+from web.budget.monitoring.releases.labels import district_name
 from web.core.composition import reading
 from web.core.pagination import offset_page
-from web.core.route_guards import public
-from web.monitoring.releases.words import district_name
-from web.plans.images import send_image
+from web.core.permissions.route_guards import public
+from web.core.task_forms.values import clean_text
+from web.plans.attachments.images import send_image
 from web.public.blueprint import KEPT_SECONDS, blueprint, shared
 from web.public.paging import paged
 from web.public.support.queries import support_of
-from web.task_forms.values import clean_text
-from workflows.content.matching import key_of
-from workflows.monitoring.releases.queries import Released, find_released, released_years
-from workflows.monitoring.releases.snapshot import Project
-from workflows.monitoring.visits.queries import approved_photo, approved_photos
-from workflows.opinions.public import public_unit
+from workflows.budget.monitoring.releases.queries import Released, find_released, released_years
+from workflows.budget.monitoring.releases.snapshot import Project
+from workflows.budget.monitoring.visits.queries import approved_photo, approved_photos
+from workflows.participation.opinions.public_queries import public_unit
+from workflows.plans.content.objects.name_matching import key_of
 
 YEAR: Final = "/<unit>/delivery/<int:fiscal_year>"
 _LONGEST_SEARCH: Final = 100

@@ -10,20 +10,20 @@ from werkzeug import Response
 
 from engine import SYSTEM
 from web.core.composition import composition, reading, transact
+from web.core.display.qr_codes import picture_of
 from web.core.error_pages.error_messages import ERROR_MESSAGES
-from web.core.extensions import csrf
-from web.core.qr_codes import picture_of
-from web.core.route_guards import public
-from web.invitations import words
-from web.invitations.page import address_of
+from web.core.http.extensions import csrf
+from web.core.permissions.route_guards import public
+from web.participation.invitations import labels
+from web.participation.invitations.page import address_of
 from web.public.blueprint import blueprint, personal
 from web.public.forms import Form
 from web.public.invitation.closed import link_closed
-from workflows.invitations import replies
-from workflows.invitations.errors import InvalidEntry, MeetingClosed, TooManyComments
-from workflows.invitations.queries import is_open
-from workflows.opinions.public import as_public
-from workflows.opinions.rounds import round_of
+from workflows.participation.invitations import replies
+from workflows.participation.invitations.errors import InvalidEntry, MeetingClosed, TooManyComments
+from workflows.participation.invitations.queries import is_open
+from workflows.participation.opinions.public_queries import as_public
+from workflows.participation.opinions.rounds import round_of
 from workflows.plans.queries.letters import invitation_of
 
 if TYPE_CHECKING:
@@ -82,7 +82,7 @@ def _page(code: str, form: Form, status: HTTPStatus, *, has_unsent: bool = False
             is_open=is_open(read.session, round_),
             comments=replies.comments_of(read.session, invitee),
             qr=picture_of(address_of(invitee)),
-            words=words,
+            words=labels,
             has_unsent=has_unsent,
             errors=form.errors,
             days=settings.keep_contacts.days,

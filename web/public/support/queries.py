@@ -9,9 +9,9 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from web.core.pagination import Page, offset_page
-from workflows.partnerships.models import Commitment, Partnership
-from workflows.partnerships.queries import Total, commitments, signed, totals_of
-from workflows.personal_data.masking import PUBLIC
+from workflows.core.personal_data.masking import PUBLIC
+from workflows.participation.partnerships.models import Commitment, Partnership
+from workflows.participation.partnerships.queries import Total, commitments, signed, totals_of
 
 _PAGE_SIZE: Final = 20
 

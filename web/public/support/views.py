@@ -13,28 +13,28 @@ from sqlalchemy.orm import Session
 from werkzeug import Response
 
 from engine import SYSTEM, UnitOfWork
-from web.accounts.throttle import network_of
 from web.core.composition import composition, reading, transact
 from web.core.error_pages.error_messages import ERROR_MESSAGES
-from web.core.extensions import csrf
-from web.core.route_guards import public
+from web.core.http.extensions import csrf
+from web.core.permissions.route_guards import public
+from web.organization.accounts.credentials.lockout import network_of
 from web.public.blueprint import blueprint, personal, shared
+from web.public.form_tokens import Shown, Tickets
 from web.public.forms import Form
 from web.public.support.queries import support_of
-from web.public.tickets import Shown, Tickets
-from workflows.calendar import day_of
+from workflows.budget.monitoring.releases.queries import released_name
+from workflows.core.calendar import day_of
 from workflows.core.money import MAX_SATANG
-from workflows.lists.values.amounts import typed_money
-from workflows.lists.values.emails import find_addresses
-from workflows.monitoring.releases.queries import released_name
-from workflows.opinions.floods import Doubt, Source
-from workflows.opinions.public import public_unit
+from workflows.core.thai import tidy
+from workflows.imports.readers.values.amounts import typed_money
+from workflows.imports.readers.values.emails import find_addresses
 from workflows.organization.models import Unit
-from workflows.partnerships.choices import approved_project
-from workflows.partnerships.errors import InvalidAmount, TooManyOffers
-from workflows.partnerships.models import Offer
-from workflows.partnerships.offers import receive
-from workflows.thai import tidy
+from workflows.participation.opinions.intake.rate_limits import Doubt, Source
+from workflows.participation.opinions.public_queries import public_unit
+from workflows.participation.partnerships.choices import approved_project
+from workflows.participation.partnerships.errors import InvalidAmount, TooManyOffers
+from workflows.participation.partnerships.models import Offer
+from workflows.participation.partnerships.offers import receive
 
 _OFFERS_A_DAY: Final = 5
 _LONGEST_LINE: Final = 200

@@ -15,24 +15,24 @@ from werkzeug import Response
 
 from engine import SYSTEM, UnitOfWork
 from web.core.composition import Reading, composition, reading, transact
-from web.core.extensions import csrf
-from web.core.route_guards import public
+from web.core.http.extensions import csrf
+from web.core.permissions.route_guards import public
+from web.core.text.labels import SECTORS
+from web.core.text.typed_text import told_too_long
 from web.public.blueprint import blueprint, personal
+from web.public.form_tokens import Shown, Tickets
 from web.public.invitation.closed import link_closed
-from web.public.say import grace_of, source_of
-from web.public.tickets import Shown, Tickets
-from web.text.labels import SECTORS
-from web.text.typed_text import told_too_long
-from workflows.opinions.floods import Doubt
-from workflows.opinions.public import public_unit
-from workflows.stakeholders.queries import by_code
-from workflows.surveys.errors import SurveyClosed
-from workflows.surveys.invitees import find_invitee, send_invited_reply
-from workflows.surveys.models import Invitee, Survey
-from workflows.surveys.queries import districts_of, get_survey
-from workflows.surveys.questions import MAX_ANSWER, OTHER, Answer, QuestionKind
-from workflows.surveys.replies import NewReply, send_reply
-from workflows.thai import tidy
+from web.public.opinion_form import grace_of, source_of
+from workflows.core.thai import tidy
+from workflows.participation.opinions.intake.rate_limits import Doubt
+from workflows.participation.opinions.public_queries import public_unit
+from workflows.participation.stakeholders.queries import by_code
+from workflows.participation.surveys.errors import SurveyClosed
+from workflows.participation.surveys.invitees import find_invitee, send_invited_reply
+from workflows.participation.surveys.models import Invitee, Survey
+from workflows.participation.surveys.queries import districts_of, get_survey
+from workflows.participation.surveys.questions import MAX_ANSWER, OTHER, Answer, QuestionKind
+from workflows.participation.surveys.replies import NewReply, send_reply
 
 
 @blueprint.get("/survey/<int:survey_id>", endpoint="survey")

@@ -14,7 +14,7 @@ from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, UnitOfWork
 from workflows.data import recording
-from workflows.data.imports.garbage import collector_paused
+from workflows.data.imports.garbage_collection import collector_paused
 from workflows.data.imports.table import DataOptions, DataTable
 from workflows.data.observations import Change, Changes, Origin, Outcome
 from workflows.data.permissions import DataAccess

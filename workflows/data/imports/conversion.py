@@ -9,22 +9,22 @@ from dataclasses import replace
 from functools import lru_cache
 from typing import Final
 
+from workflows.core.province_table import NATION
+from workflows.core.thai import canonical
 from workflows.data.areas import ESTABLISHED
 from workflows.data.errors import InvalidPeriod
+from workflows.data.imports.reader import IndicatorLine, IndicatorList
+from workflows.data.imports.reader.locations import Level, Location, members_of
+from workflows.data.imports.reader.periods import Period
+from workflows.data.imports.reader.series import Figure
 from workflows.data.imports.sources import SourceNotes
 from workflows.data.imports.table import Cell, DataOptions, DataTable, TableSeries
 from workflows.data.periods import kind_of
 from workflows.data.states import Missing, Status
-from workflows.lists.findings import Code, Finding, Place
-from workflows.lists.indicators import IndicatorLine, IndicatorList
-from workflows.lists.indicators.locations import Level, Location, members_of
-from workflows.lists.indicators.periods import Period
-from workflows.lists.indicators.series import Figure
-from workflows.lists.interpretation.choices import Aspect, CellRef, Choice, Choices, Origin
-from workflows.lists.interpretation.model import Interpretation, Question
-from workflows.lists.values.amounts import says_nothing
-from workflows.province_table import NATION
-from workflows.thai import canonical
+from workflows.imports.readers.findings import Code, Finding, Place
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, Choices, Origin
+from workflows.imports.readers.interpretation.model import Interpretation, Question
+from workflows.imports.readers.values.amounts import says_nothing
 
 REPEAT: Final = "แถวซ้ำ"
 """The dimension that separates rows with the same labels and different numbers."""

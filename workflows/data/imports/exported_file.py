@@ -7,22 +7,22 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import Final
 
+from workflows.core.spreadsheets import unescape
 from workflows.data.errors import InvalidPeriod
 from workflows.data.imports.conversion import missing_reason
+from workflows.data.imports.reader.locations import of_code
+from workflows.data.imports.reader.periods import split_period
 from workflows.data.imports.table import Cell, DataOptions, DataTable, TableSeries
 from workflows.data.periods import kind_of
 from workflows.data.states import Missing, Status
-from workflows.lists.cells.preparation import prepare
-from workflows.lists.errors import no_table
-from workflows.lists.findings import Code, Finding, Place
-from workflows.lists.indicators.locations import of_code
-from workflows.lists.indicators.periods import split_period
-from workflows.lists.interpretation.interpreter import Interpreter
-from workflows.lists.left_out import file_findings
-from workflows.lists.sheets import Opened, Row, shown
-from workflows.lists.values.amounts import read_number
-from workflows.lists.values.dates import read_date
-from workflows.spreadsheets import unescape
+from workflows.imports.readers.cells.preparation import prepare
+from workflows.imports.readers.errors import no_table
+from workflows.imports.readers.findings import Code, Finding, Place
+from workflows.imports.readers.hidden_data import file_findings
+from workflows.imports.readers.interpretation.interpreter import Interpreter
+from workflows.imports.readers.sheets import Opened, Row, shown
+from workflows.imports.readers.values.amounts import read_number
+from workflows.imports.readers.values.dates import read_date
 
 _HEADINGS: Final = frozenset({"measure", "area", "period", "value"})
 _OWN_HEADINGS: Final = ("dimensions", "version", "frequency", "is_total")  # One of them identifies an export.

@@ -8,15 +8,15 @@ from typing import Final
 from typing_extensions import override
 
 from engine import Actor, UnitOfWork
+from workflows.core.jobs.queue import Progress, QueueRunner
 from workflows.data.imports.applying import apply_import
-from workflows.data.imports.garbage import collector_paused
+from workflows.data.imports.garbage_collection import collector_paused
 from workflows.data.imports.progress import shared_progress
 from workflows.data.imports.table import DataTable
 from workflows.data.versions import lock_catalogue
 from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.remembered import remember
+from workflows.imports.remembered_choices import remember
 from workflows.imports.store import choices_of, find_import, interpretation_of, require_preview, source_of
-from workflows.jobs.queue import Progress, QueueRunner
 
 MOST_IN_REQUEST: Final = 20_000  # values
 

@@ -5,15 +5,15 @@ from __future__ import annotations
 from collections import defaultdict
 from dataclasses import replace
 
+from workflows.data.imports.reader import IndicatorLine, IndicatorList
+from workflows.data.imports.reader.headings import MEASURE, PART
+from workflows.data.imports.reader.measures import split_unit
 from workflows.data.imports.table import DataOptions
-from workflows.lists.findings import Code, Finding
-from workflows.lists.indicators import IndicatorLine, IndicatorList
-from workflows.lists.indicators.headings import MEASURE, PART
-from workflows.lists.indicators.measures import split_unit
-from workflows.lists.interpretation.choices import Aspect, CellRef, Choice, Choices, Origin, chosen
-from workflows.lists.interpretation.model import Question
-from workflows.lists.reading.driver import question_finding
-from workflows.lists.reading.validation import NONE
+from workflows.imports.readers.findings import Code, Finding
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, Choices, Origin, chosen
+from workflows.imports.readers.interpretation.model import Question
+from workflows.imports.readers.pipeline.driver import question_finding
+from workflows.imports.readers.pipeline.validation import NONE
 
 
 def with_names(listed: IndicatorList, options: DataOptions, choices: Choices) -> IndicatorList:

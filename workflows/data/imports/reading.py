@@ -7,13 +7,13 @@ from dataclasses import asdict
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
-from workflows.data.imports.garbage import collector_paused
+from workflows.data.imports.garbage_collection import collector_paused
 from workflows.data.imports.table import DataOptions
+from workflows.imports.readers.formats.format_detection import open_file
+from workflows.imports.readers.interpretation.choices import Choices
+from workflows.imports.readers.sheets import Opened
 from workflows.imports.reading import TableReader, read_table
 from workflows.imports.store import Parsed
-from workflows.lists.formats.format_detection import open_file
-from workflows.lists.interpretation.choices import Choices
-from workflows.lists.sheets import Opened
 
 __all__ = ["DataOptions", "DataReader", "read_file"]
 
@@ -32,9 +32,9 @@ class DataReader(TableReader):
         from workflows.data.imports.conversion import convert, with_province_notice, with_repeat_question
         from workflows.data.imports.exported_file import read_export
         from workflows.data.imports.naming import with_names
+        from workflows.data.imports.reader import read_indicators
+        from workflows.data.imports.reader.locations import members_of
         from workflows.data.imports.sources import SourceNotes
-        from workflows.lists.indicators import read_indicators
-        from workflows.lists.indicators.locations import members_of
 
         if table := read_export(opened, self._options):
             return Parsed(with_province_notice(table, self.catalogue).dump(), rows=len(table.series))

@@ -6,10 +6,10 @@ import re
 from bisect import bisect_left
 from typing import Final
 
-from workflows.lists.findings import Place
-from workflows.lists.interpretation.model import Interpretation, RowRole
-from workflows.lists.sheets import Opened, shown
-from workflows.thai import tidy
+from workflows.core.thai import tidy
+from workflows.imports.readers.findings import Place
+from workflows.imports.readers.interpretation.model import Interpretation, RowRole
+from workflows.imports.readers.sheets import Opened, shown
 
 _NOTE: Final = re.compile(
     r"(?:^[*( ]*|(?<= )(?=\S+ ?:))(?:(?:แหล่ง)?ที่มา(?:ของ)?(?:ข้อมูล)?|แหล่งข้อมูล|(?P<english>(?:data )?sources?))"

@@ -12,7 +12,7 @@ from typing import Any, NamedTuple, Self, TypeAlias
 from workflows.data.observations import Observation
 from workflows.data.states import Channel, Missing
 from workflows.imports.codec import build, dump, parse
-from workflows.lists.findings import Code, Finding
+from workflows.imports.readers.findings import Code, Finding
 
 Cell: TypeAlias = tuple[str, str | None, str]
 """A period with its number and `Status`, or with None and either a `Missing` or the day on which it is expected."""

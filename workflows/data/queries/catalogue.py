@@ -9,13 +9,13 @@ from sqlalchemy import exists, select
 from sqlalchemy.orm import Session
 
 from engine import fold
+from workflows.core.thai import canonical
 from workflows.data.models import Measure
 from workflows.data.permissions import DataAccess
 from workflows.organization.geography import clusters, provinces
 from workflows.organization.models import Unit
 from workflows.organization.name_order import name_order
-from workflows.organization.scope import served, staffed_units
-from workflows.thai import canonical
+from workflows.organization.structure.installation_scope import served, staffed_units
 
 
 @dataclass(frozen=True, slots=True)

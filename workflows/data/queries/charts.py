@@ -6,12 +6,12 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
 from decimal import Decimal
 
-from workflows.charts import Area, AreaMap, Bar, BarChart, Break, Line, LineChart, Point, Sparkline
-from workflows.data.breaks import breaks_of, comparable
+from workflows.core.charts import Area, AreaMap, Bar, BarChart, Break, Line, LineChart, Point, Sparkline
 from workflows.data.models import Measure, Series
 from workflows.data.periods import PeriodKind, containing, first_day
 from workflows.data.queries.comparisons import AreaFigure
 from workflows.data.queries.values import Figure
+from workflows.data.series_breaks import breaks_of, comparable
 from workflows.data.states import Status
 
 

@@ -15,7 +15,7 @@ from workflows.data.releases.models import Release, ReleasedValue
 from workflows.data.releases.preview import preview_release
 from workflows.data.releases.queries import find_release
 from workflows.imports.codec import dump
-from workflows.organization.acting import lock
+from workflows.organization.positions.acting_orders import lock
 
 
 def release(uow: UnitOfWork, measure_id: int, terms: Terms, *, seen: str | None = None) -> Release:

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from typing import Final, NamedTuple
 
 from workflows.data.errors import InvalidField
-from workflows.organization.shared_addresses import EMAIL_ADDRESS
+from workflows.organization.directory.shared_emails import EMAIL_ADDRESS
 
 LONGEST_TEXT: Final = 4_000
 LONGEST_LINE: Final = 300

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from workflows.errors import DomainError
+from workflows.core.errors import DomainError
 
 
 class NothingToRelease(DomainError):

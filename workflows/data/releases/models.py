@@ -9,7 +9,7 @@ from sqlalchemy import JSON, ForeignKey, Index
 from sqlalchemy.orm import Mapped, mapped_column
 
 from engine import Base
-from workflows.columns import Key, Moment, Ref, Txt
+from workflows.core.database.columns import Key, Moment, Ref, Txt
 from workflows.data.models import ExactDecimal, Measure
 from workflows.data.releases.description import Description
 from workflows.imports.codec import build, parse

@@ -13,7 +13,7 @@ import orjson
 from sqlalchemy import Row, Select, select
 from sqlalchemy.orm import Session
 
-from workflows.data.breaks import breaks_of
+from workflows.core.personal_data.masking import PLAN_TEXT, PUBLIC_VENUE, Profile
 from workflows.data.models import Batch, Measure, Series, Value, is_current
 from workflows.data.periods import first_day, last_day
 from workflows.data.queries.series import dimensions_label, series_order
@@ -22,13 +22,13 @@ from workflows.data.releases.errors import NothingToRelease, ReleaseTooLarge
 from workflows.data.releases.models import Release, ReleasedSeries
 from workflows.data.releases.queries import PublicValue
 from workflows.data.releases.suppression import HIDDEN, Cell, cells_to_hide
+from workflows.data.series_breaks import breaks_of
 from workflows.data.states import Level, Status
 from workflows.data.versions import text_key
-from workflows.lists.values.areas import DISTRICT, PROVINCE, full_name
-from workflows.lists.values.name_titles import split_title
+from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, full_name
+from workflows.imports.readers.values.name_titles import split_title
 from workflows.organization.geography import CAPITAL, areas_or_nation, cluster_of, provinces
 from workflows.organization.models import Person, Unit
-from workflows.personal_data.masking import PLAN_TEXT, PUBLIC_VENUE, Profile
 
 MOST_VALUES: Final = 200_000
 _PEOPLE: Final = re.compile(r"(?:คน|ราย|ครัวเรือน|ครอบครัว|people|persons?)(?:\s*(?:/|ต่อ)\s*(?:ปี|เดือน))?", re.IGNORECASE)

@@ -13,10 +13,10 @@ from http import HTTPStatus
 from typing import Any, Final, TypeAlias
 from urllib.parse import urlencode, urljoin
 
-from workflows.data.subscriptions.addresses import encode_url
 from workflows.data.subscriptions.datasets import Dataset, Resource, objects_of, read_dataset, text_of
 from workflows.data.subscriptions.errors import CatalogueFailed, Failure
-from workflows.lists.sheets import LARGEST, MOST_COLUMNS, MOST_ROWS
+from workflows.data.subscriptions.urls import encode_url
+from workflows.imports.readers.sheets import LARGEST, MOST_COLUMNS, MOST_ROWS
 
 PAGE_ROWS: Final = 1_000
 MAX_PAGES: Final = 500

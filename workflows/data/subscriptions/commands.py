@@ -11,12 +11,12 @@ from sqlalchemy.dialects import postgresql, sqlite
 from engine import UnitOfWork
 from workflows.data.errors import InvalidField
 from workflows.data.permissions import access_of
-from workflows.data.subscriptions.addresses import parse_address
 from workflows.data.subscriptions.datasets import text_of
 from workflows.data.subscriptions.job import SubscriptionRefresher
 from workflows.data.subscriptions.models import SubscribedTable, Subscription, TableState
 from workflows.data.subscriptions.queries import managed_subscription, possible_owners
 from workflows.data.subscriptions.results import close_preview, dismiss_notice, next_refresh, sync_decisions
+from workflows.data.subscriptions.urls import parse_address
 from workflows.imports.errors import PreviewOutdated
 
 INTERVALS: Final = (1, 7, 30, 0)  # days

@@ -9,9 +9,9 @@ from dataclasses import dataclass
 from typing import Any, Final
 from urllib.parse import quote, unquote
 
-from workflows.calendar import BANGKOK
-from workflows.data.subscriptions.addresses import LONGEST_ADDRESS
+from workflows.core.calendar import BANGKOK
 from workflows.data.subscriptions.errors import CatalogueFailed, Failure
+from workflows.data.subscriptions.urls import LONGEST_ADDRESS
 
 FORMATS: Final = ("csv", "xlsx", "xls", "ods", "tsv", "xlsm")
 """The file formats that are downloaded, in order of preference."""

@@ -5,7 +5,7 @@ from __future__ import annotations
 from enum import StrEnum
 from typing import Final
 
-from workflows.errors import DomainError
+from workflows.core.errors import DomainError
 
 
 class Failure(StrEnum):

@@ -9,19 +9,19 @@ from dataclasses import dataclass, field, replace
 from typing import Final
 
 from engine import ProcessEngine, UnitOfWork
+from workflows.core.jobs.queue import Progress
 from workflows.data.imports.applying import WRITTEN, compare
 from workflows.data.imports.reading import DataOptions, read_file
 from workflows.data.states import Channel
-from workflows.data.subscriptions.answers import Answers, answers_of, headings_of
 from workflows.data.subscriptions.ckan import Ckan, Transport
 from workflows.data.subscriptions.datasets import Dataset, Resource
 from workflows.data.subscriptions.errors import CatalogueFailed, Failure
 from workflows.data.subscriptions.models import Subscription, TableState
 from workflows.data.subscriptions.queries import TableStatus, tables_of
+from workflows.data.subscriptions.saved_choices import Answers, answers_of, headings_of
+from workflows.imports.readers.errors import FileUnreadable
+from workflows.imports.readers.pipeline.validation import InvalidChoice
 from workflows.imports.store import Parsed
-from workflows.jobs.queue import Progress
-from workflows.lists.errors import FileUnreadable
-from workflows.lists.reading.validation import InvalidChoice
 
 MAX_SECONDS: Final = 300.0
 MAX_TABLES: Final = 50

@@ -11,15 +11,15 @@ from sqlalchemy.orm import Session
 from typing_extensions import override
 
 from engine import ProcessEngine, UnitOfWork
+from workflows.core.jobs.leases import Lease, Save
+from workflows.core.jobs.models import QueuedJob
+from workflows.core.jobs.queue import Progress, QueueRunner
 from workflows.data.subscriptions.ckan import Transport
 from workflows.data.subscriptions.errors import CatalogueFailed, Failure
 from workflows.data.subscriptions.fetching import fetch
 from workflows.data.subscriptions.models import SubscribedTable, Subscription, TableState
 from workflows.data.subscriptions.results import finish_refresh, next_refresh, save_refresh, sync_decisions
 from workflows.imports.models import ImportState, StoredImport
-from workflows.jobs.leases import Lease, Save
-from workflows.jobs.models import QueuedJob
-from workflows.jobs.queue import Progress, QueueRunner
 
 _PER_POLL: Final = 50
 _IMPORTED: Final = (

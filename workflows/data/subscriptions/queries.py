@@ -14,8 +14,8 @@ from workflows.data.permissions import DataAccess
 from workflows.data.subscriptions.errors import SubscriptionNotFound
 from workflows.data.subscriptions.models import SubscribedTable, Subscription, TableState
 from workflows.imports.models import ImportState, StoredImport
-from workflows.organization.capacities import holders_of
-from workflows.organization.scope import planner_of
+from workflows.organization.positions.capacities import holders_of
+from workflows.organization.structure.installation_scope import planner_of
 
 _WITH_PREVIEW: Final = (
     select(SubscribedTable.subscription_id)

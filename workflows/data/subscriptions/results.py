@@ -9,16 +9,16 @@ from typing import Final
 from sqlalchemy import delete
 
 from engine import UnitOfWork
-from workflows.data.subscriptions.answers import answers_of
 from workflows.data.subscriptions.datasets import Dataset
 from workflows.data.subscriptions.errors import TEMPORARY, CatalogueFailed
 from workflows.data.subscriptions.fetching import FetchedTable
 from workflows.data.subscriptions.models import SubscribedTable, Subscription, TableState
 from workflows.data.subscriptions.queries import possible_owners, tables_of
+from workflows.data.subscriptions.saved_choices import answers_of
 from workflows.imports.models import ImportKind, ImportState, StoredImport
 from workflows.imports.store import add_import
 from workflows.imports.subscription_notices import SUBSCRIPTION_NOTIFIER
-from workflows.organization.scope import planner_of
+from workflows.organization.structure.installation_scope import planner_of
 
 RETRY_DELAYS: Final = (dt.timedelta(hours=1), dt.timedelta(hours=6))
 _LONGEST_RETRY_AFTER: Final = dt.timedelta(days=1)

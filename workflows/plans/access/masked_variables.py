@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any, Final
 
-from workflows.organization.doers import ANSWERS_OF_AN_OFFICE
-from workflows.personal_data.masking import STAFF
+from workflows.core.personal_data.masking import STAFF
+from workflows.organization.assignees import ANSWERS_OF_AN_OFFICE
 from workflows.plans.editions.required_files import OPINING
 
 _WITH_OPINIONS: Final = frozenset({OPINING[0], ANSWERS_OF_AN_OFFICE})

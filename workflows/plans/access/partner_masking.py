@@ -10,14 +10,14 @@ from typing import Any, Final, TypeVar, cast
 from sqlalchemy import select, union
 from sqlalchemy.orm import Session
 
-from workflows.lists.values.name_titles import ADDRESSED, split_title
+from workflows.core.personal_data.masking import PLAN_TEXT
+from workflows.core.personal_data.patterns import NO_PERSON, WORD_ENDS
+from workflows.core.thai import tidy
+from workflows.imports.readers.values.name_titles import ADDRESSED, split_title
 from workflows.organization.models import Person
-from workflows.personal_data.masking import PLAN_TEXT
-from workflows.personal_data.patterns import NO_PERSON, WORD_ENDS
 from workflows.plans.editions.required_files import OPINING
 from workflows.plans.models import Attendance, Consultation, Invitation, Opinion, Step
 from workflows.plans.states import StepState
-from workflows.thai import tidy
 
 _SHORTEST: Final = 4  # signs of a name that is known without a title: shorter ones stand inside other words
 _MOST: Final = 5000

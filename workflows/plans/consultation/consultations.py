@@ -9,6 +9,7 @@ from typing import Final
 from sqlalchemy import delete, func, select, update
 from sqlalchemy.orm import Session
 
+from workflows.core.form_values import code, day, mapping, rows, text
 from workflows.organization.roles import group
 from workflows.plans.errors import ReasonRequired
 from workflows.plans.models import (
@@ -22,7 +23,6 @@ from workflows.plans.models import (
     OpinionGroup,
 )
 from workflows.plans.states import Disposition, Presence, Sector
-from workflows.plans.values import code, day, mapping, rows, text
 
 MEETING = "meeting"
 """The channel of what was said there, and not before in writing."""

@@ -8,8 +8,8 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.organization.capacities import filled
 from workflows.organization.models import Unit
+from workflows.organization.positions.capacities import filled
 from workflows.organization.roles import IN_PROVINCES, ROLES, UnitKind, group
 from workflows.organization.units import get_unit, members_at, units_below
 from workflows.plans.consultation.parties import Party

@@ -8,9 +8,9 @@ from pathlib import PurePath
 
 from sqlalchemy.orm import Session
 
-from workflows.errors import DomainError
-from workflows.files.kinds import PDF
-from workflows.plans.editions.documents import files_of
+from workflows.core.errors import DomainError
+from workflows.core.files.kinds import PDF
+from workflows.plans.editions.lifecycle import files_of
 from workflows.plans.models import Edition, PlanFile
 from workflows.plans.states import EditionState, FileRole
 

@@ -10,13 +10,13 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from engine import Actor
-from workflows.approvals.models import ApprovalFile
-from workflows.files.errors import FileRefused
-from workflows.files.kinds import KIND_OF_TYPE
-from workflows.files.names import clean_name
-from workflows.files.store import StoredFile
-from workflows.plans.editions.documents import ensure_draft, files_changed
+from workflows.core.files.errors import FileRefused
+from workflows.core.files.kinds import KIND_OF_TYPE
+from workflows.core.files.names import clean_name
+from workflows.core.files.store import StoredFile
+from workflows.organization.approvals.models import ApprovalFile
 from workflows.plans.editions.generated_files import ensure_uploaded
+from workflows.plans.editions.lifecycle import ensure_draft, files_changed
 from workflows.plans.editions.required_files import INVITING
 from workflows.plans.errors import EditionFrozen, PlanNotFound
 from workflows.plans.models import Decision, Document, Edition, PlanFile, ReturnFile, Sending, Step

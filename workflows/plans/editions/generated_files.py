@@ -8,8 +8,8 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
+from workflows.core.errors import DomainError
 from workflows.core.hooks import Hook
-from workflows.errors import DomainError
 from workflows.plans.editions.required_files import SendingStep
 from workflows.plans.errors import NotUploaded
 from workflows.plans.models import PlanFile

@@ -7,8 +7,8 @@ from typing import Final
 from sqlalchemy.orm import Session
 
 from engine import Task
-from workflows.plans.editions.documents import files_of, find_edition, get_document, has_content
 from workflows.plans.editions.generated_files import objections_to
+from workflows.plans.editions.lifecycle import files_of, find_edition, get_document, has_content
 from workflows.plans.editions.required_files import SendingStep
 from workflows.plans.editions.task_edition import editions_before
 from workflows.plans.models import Document

@@ -8,10 +8,10 @@ from typing import Final, Protocol
 
 from sqlalchemy.orm import Session
 
+from workflows.core.database.read_cache import once_per_reading
 from workflows.core.hooks import Hook
 from workflows.plans.models import PlanFile
 from workflows.plans.states import FileRole
-from workflows.read_cache import once_per_reading
 
 StandIns = Mapping[int, Collection[FileRole]]
 """By the id of a file, the kinds of file that nobody has to upload beside it."""

@@ -12,14 +12,14 @@ from sqlalchemy import bindparam, func, or_, select
 from sqlalchemy.orm import Session
 
 from engine import Actor
-from workflows.errors import DomainError
-from workflows.organization.doers import ACTION_PLAN
-from workflows.organization.last_administrator import take_turns
-from workflows.organization.second_person import guard
+from workflows.core.database.read_cache import once_per_reading
+from workflows.core.errors import DomainError
+from workflows.organization.assignees import ACTION_PLAN
+from workflows.organization.safeguards.last_administrator import take_turns
+from workflows.organization.safeguards.two_person_rule import guard
 from workflows.plans.editions.printed_documents import roles_among, stand_ins
 from workflows.plans.models import Document, Edition, EnclosureRule, PlanFile
 from workflows.plans.states import NAMING_PEOPLE, UPLOADED, FileRole, Level
-from workflows.read_cache import once_per_reading
 
 _FILES: Final = select(PlanFile).where(
     PlanFile.document_id == bindparam("plan"),

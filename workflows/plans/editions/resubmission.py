@@ -8,10 +8,10 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.organization.bodies import Outcome
-from workflows.plans.editions.documents import files_of, last_edition
+from workflows.plans.editions.lifecycle import files_of, last_edition
 from workflows.plans.models import STANDS, Decision, Document, Step
+from workflows.plans.rules.steps import ANSWERS_POSTPONEMENT, ANSWERS_REJECTION
 from workflows.plans.states import NATIONAL, DocumentState, EditionState, StepState
-from workflows.plans.steps import ANSWERS_POSTPONEMENT, ANSWERS_REJECTION
 
 _WITH_THE_NATION: Final = (DocumentState.SUBMITTED, DocumentState.RETURNED)
 

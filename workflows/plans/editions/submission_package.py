@@ -9,7 +9,7 @@ from typing import Final
 from sqlalchemy import bindparam, select
 from sqlalchemy.orm import Session
 
-from workflows.plans.editions.documents import files_of
+from workflows.plans.editions.lifecycle import files_of
 from workflows.plans.editions.printed_documents import StandIns, roles_among, stand_ins
 from workflows.plans.editions.required_files import Demand, rules_of, signing_of
 from workflows.plans.models import Document, Edition, PlanFile

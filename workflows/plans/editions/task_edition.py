@@ -10,10 +10,10 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from engine import Task
-from workflows.plans.editions.documents import drafters_of, find_document, last_number
+from workflows.core.form_values import mapping, number, rows, text
+from workflows.plans.editions.lifecycle import drafters_of, find_document, last_number
 from workflows.plans.editions.required_files import RESOLVING
 from workflows.plans.models import Cycle, Decision, Document, Edition, Sending
-from workflows.plans.values import mapping, number, rows, text
 
 _MOST_PLANS: Final = 200  # of one meeting: all provinces and clusters are fewer
 

@@ -7,12 +7,12 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.definitions import stages
 from workflows.organization.bodies import Outcome
-from workflows.plans.editions.documents import drafters_of
+from workflows.plans.editions.lifecycle import drafters_of
 from workflows.plans.editions.required_files import AMENDING, DECIDING, SENDING_STEPS
 from workflows.plans.models import Document, Step
 from workflows.plans.states import StepState
+from workflows.processes.definitions import stages
 
 _WRITING: Final = frozenset(SENDING_STEPS) - {AMENDING}
 _PROCESSES: Final = frozenset(step.process_id for step in SENDING_STEPS)

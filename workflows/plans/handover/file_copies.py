@@ -10,15 +10,15 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import Actor
+from workflows.core.database.read_cache import once_per_reading
 from workflows.plans.access.edition_access import Reader, reads_file
-from workflows.plans.editions.documents import add_edition, files_changed, files_of
 from workflows.plans.editions.generated_files import refresh_copies
+from workflows.plans.editions.lifecycle import add_edition, files_changed, files_of
 from workflows.plans.editions.submission_package import ALSO_OF_THE_PLAN
 from workflows.plans.errors import PlanNotFound
-from workflows.plans.families import in_family
 from workflows.plans.models import Cycle, Document, Edition, PlanFile
+from workflows.plans.rules.plan_types import in_family
 from workflows.plans.states import UPLOADED, CycleKind, DocumentState, EditionState
-from workflows.read_cache import once_per_reading
 
 _OVER_THE_YEARS: Final = frozenset(UPLOADED) - ALSO_OF_THE_PLAN
 """Papers of meetings and surveys, like withheld files, stay in their year; content is carried over by its room."""

@@ -8,12 +8,12 @@ from typing import TYPE_CHECKING
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.plans.editions.documents import seal
+from workflows.core.form_values import number
+from workflows.plans.editions.lifecycle import seal
 from workflows.plans.editions.required_files import DECIDING
 from workflows.plans.handover.seal_on_send import sent_by_writers
 from workflows.plans.models import Document, Edition, Sending, Step
 from workflows.plans.states import EditionState, StepState
-from workflows.plans.values import number
 
 if TYPE_CHECKING:
     from engine import ProcessEngine

@@ -10,12 +10,14 @@ from sqlalchemy import Select, bindparam, or_, select
 from sqlalchemy.orm import Session
 
 import engine
-from workflows.errors import DomainError
-from workflows.files.errors import FileRefused
+from workflows.core.database.read_cache import once_per_reading
+from workflows.core.errors import DomainError
+from workflows.core.files.errors import FileRefused
+from workflows.core.form_values import points_of, text
 from workflows.organization.bodies import Outcome
-from workflows.plans.editions.documents import files_of, find_edition, has_content, hold, seal
 from workflows.plans.editions.duplicate_files import NamedTwice, named_twice
 from workflows.plans.editions.generated_files import objections_to
+from workflows.plans.editions.lifecycle import files_of, find_edition, has_content, hold, seal
 from workflows.plans.editions.required_files import (
     MEETING,
     SENDING_STEPS,
@@ -30,8 +32,6 @@ from workflows.plans.handover.custom_steps import is_sent_back
 from workflows.plans.models import STANDS, Decision, Document, Edition, Observation, PlanFile, Sending, Step
 from workflows.plans.signing.document_evidence import SENT, papers_of
 from workflows.plans.states import DocumentState, EditionState, FileRole, StepState, Subject
-from workflows.plans.values import points_of, text
-from workflows.read_cache import once_per_reading
 
 _NEWER_DRAFT: Final = (
     select(Edition.number)

@@ -12,14 +12,14 @@ from sqlalchemy import bindparam, select
 from sqlalchemy.orm import Session
 
 from engine import Task
-from workflows.errors import DomainError
+from workflows.core.database.read_cache import once_per_reading
+from workflows.core.errors import DomainError
 from workflows.plans.access.edition_access import read_by
-from workflows.plans.editions.documents import files_of, find_document, find_edition, hash_of, hold
+from workflows.plans.editions.lifecycle import files_of, find_document, find_edition, hash_of, hold
 from workflows.plans.editions.submission_package import kept_with
 from workflows.plans.editions.task_edition import editions_before
 from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.states import EditionState, FileRole
-from workflows.read_cache import once_per_reading
 
 _PARTS: Final = 4
 _SHORT: Final = 16  # of the hash of one file: the page of a national meeting carries those of all plans

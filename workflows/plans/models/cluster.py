@@ -6,7 +6,7 @@ from sqlalchemy import ForeignKey, UniqueConstraint
 from sqlalchemy.orm import Mapped, mapped_column
 
 from engine import Base
-from workflows.columns import BIG, Key, Moment, Ref, Txt
+from workflows.core.database.columns import BIG, Key, Moment, Ref, Txt
 
 
 class DataReturn(Base):

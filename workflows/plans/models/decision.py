@@ -8,7 +8,7 @@ from sqlalchemy import ForeignKey, Index, exists
 from sqlalchemy.orm import Mapped, mapped_column
 
 from engine import Base
-from workflows.columns import BIG, Day, Key, Moment, Ref, Txt
+from workflows.core.database.columns import BIG, Day, Key, Moment, Ref, Txt
 
 
 class Decision(Base):

@@ -6,7 +6,7 @@ from sqlalchemy import ForeignKey, Index, UniqueConstraint, false, func, select
 from sqlalchemy.orm import Mapped, column_property, mapped_column
 
 from engine import Base
-from workflows.columns import BIG, Day, Key, Moment, Ref, Txt
+from workflows.core.database.columns import BIG, Day, Key, Moment, Ref, Txt
 from workflows.plans.states import ReviewStage, is_action_key
 
 

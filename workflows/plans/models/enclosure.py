@@ -6,8 +6,8 @@ from sqlalchemy import Index
 from sqlalchemy.orm import Mapped
 
 from engine import Base
-from workflows.columns import Key, Moment, Txt
-from workflows.running_command import FromRequest
+from workflows.core.database.columns import Key, Moment, Txt
+from workflows.core.database.running_command import FromRequest
 
 
 class EnclosureRule(Base, FromRequest):

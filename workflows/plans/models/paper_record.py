@@ -8,8 +8,8 @@ from sqlalchemy import ForeignKey
 from sqlalchemy.orm import Mapped, mapped_column
 
 from engine import Base
-from workflows.approvals.models import ApprovalFile, ApprovalRequest
-from workflows.columns import BIG, Day, Key, Moment, Ref, Txt
+from workflows.core.database.columns import BIG, Day, Key, Moment, Ref, Txt
+from workflows.organization.approvals.models import ApprovalFile, ApprovalRequest
 
 
 class PaperKind(StrEnum):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from workflows.plans.queries.board import ACTIVE, Board, BoardCell, BoardRow, CellState, Standing, board, tally
+from workflows.plans.queries.consultation_opinions import OpinionView
 from workflows.plans.queries.cycle import (
     CyclePage,
     CycleSummary,
@@ -15,7 +16,6 @@ from workflows.plans.queries.cycle import (
     cycles,
     next_dues,
 )
-from workflows.plans.queries.left_out import LeftOutView
 from workflows.plans.queries.letters import HandedIn, handed_in
 from workflows.plans.queries.listing import Choices, PlanFilter, PlanList, PlanRow, choices, list_plans
 from workflows.plans.queries.names import SubjectName, edition_choices, file_choices, subjects
@@ -24,7 +24,7 @@ from workflows.plans.queries.plan import PlanPage, PlanSummary, plan_page, plan_
 from workflows.plans.queries.registers import DecisionView, EditionView, FileView, InputView, OwedView
 from workflows.plans.queries.remarks import ObservationView, observations
 from workflows.plans.queries.rounds import ConsultationView, SectorCount
-from workflows.plans.queries.spoken import OpinionView
+from workflows.plans.queries.skipped_decisions import LeftOutView
 
 __all__ = [
     "ACTIVE",

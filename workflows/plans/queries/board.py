@@ -12,18 +12,18 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.calendar import came_late, late_from
-from workflows.definitions import stages
+from workflows.core.calendar import came_late, late_from
+from workflows.plans.access.visibility import NATION, Sight
 from workflows.plans.models import Cycle, CycleUnit, Document
-from workflows.plans.provenance import Provenance
 from workflows.plans.queries.board_facts import Facts, Finished, read_facts
-from workflows.plans.queries.left_out import LeftOutView, instead_of
+from workflows.plans.queries.provenance import Provenance
+from workflows.plans.queries.skipped_decisions import LeftOutView, instead_of
+from workflows.plans.rules.steps import STAGE_NAMES, Stage, board_stages, stages_of
 from workflows.plans.schedule.cycles import get_cycle
 from workflows.plans.states import FINAL_STATES, DocumentState, Level
-from workflows.plans.steps import STAGE_NAMES, Stage, board_stages, stages_of
 from workflows.plans.tracking.plan_status import INTAKE, REFUSED, WITH_SKIPS, Pending
 from workflows.plans.tracking.progress import WorkingDays
-from workflows.plans.visibility import NATION, Sight
+from workflows.processes.definitions import stages
 
 DUE_SOON = 3
 """Working days before the date from which a step is due soon."""

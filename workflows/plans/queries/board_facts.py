@@ -12,19 +12,19 @@ from typing import Final
 from sqlalchemy import BindParameter, Executable, bindparam, case, exists, func, literal, null, or_, select, union_all
 from sqlalchemy.orm import Session, aliased
 
-from workflows.calendar import came_late, late_from, moment_of
+from workflows.core.calendar import came_late, late_from, moment_of
 from workflows.organization.bodies import Body, Outcome
 from workflows.plans.models import Cycle, CycleDue, CycleUnit, Decision, Document, PaperKind, Step
-from workflows.plans.provenance import Provenance, provenance_in
-from workflows.plans.queries.left_out import (
+from workflows.plans.queries.provenance import Provenance, provenance_in
+from workflows.plans.queries.skipped_decisions import (
     CONSULTATION,
     LeftOutView,
     consultations_without_tasks,
     left_out_by_stage,
     left_out_under,
 )
+from workflows.plans.rules.steps import ANSWERS_REJECTION
 from workflows.plans.states import NATIONAL, Level, StepState, Subject
-from workflows.plans.steps import ANSWERS_REJECTION
 from workflows.plans.tracking.plan_status import WITH_SKIPS, Pending, pending_of, standings_of
 from workflows.plans.tracking.progress import WorkingDays
 from workflows.plans.tracking.skipped_reviews import skipped_decisions

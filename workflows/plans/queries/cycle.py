@@ -11,16 +11,16 @@ from typing import Final
 from sqlalchemy import bindparam, exists, func, select
 from sqlalchemy.orm import Session
 
-from workflows.calendar_steps import CALENDAR_NAMES, EVERY_STEP
+from workflows.plans.access.visibility import NATION, Sight
 from workflows.plans.models import Cycle, CycleDue, CycleReissue, CycleUnit, Decision, Document, Step
-from workflows.plans.queries.left_out import left_out_in
 from workflows.plans.queries.path import StepView, step_view
 from workflows.plans.queries.registers import DecisionView, decision_views
+from workflows.plans.queries.skipped_decisions import left_out_in
+from workflows.plans.rules.steps import steps_of
 from workflows.plans.schedule.cycles import get_cycle
 from workflows.plans.states import CycleState, Level, StepState, Subject
-from workflows.plans.steps import steps_of
 from workflows.plans.tracking.progress import WorkingDays
-from workflows.plans.visibility import NATION, Sight
+from workflows.processes.calendar_steps import CALENDAR_NAMES, EVERY_STEP
 
 MOST_CYCLES = 50
 _DUES: Final = select(CycleDue).where(CycleDue.cycle_id == bindparam("cycle"))

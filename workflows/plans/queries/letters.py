@@ -10,11 +10,11 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import select
 
+from workflows.core.form_values import as_day, day, mapping, text, time_of_day
 from workflows.organization.bodies import SIGNERS, Outcome
 from workflows.plans.editions.required_files import INVITING, MEETING, SIGNING
 from workflows.plans.models import Consultation, Document, Step
 from workflows.plans.queries.plan import PlanPage
-from workflows.plans.values import as_day, day, mapping, text, time_of_day
 
 if TYPE_CHECKING:
     from engine import Task, UnitOfWork

@@ -11,12 +11,12 @@ from sqlalchemy import ColumnElement, Select, func, or_, select
 from sqlalchemy.orm import Session
 
 from engine import find_subjects
+from workflows.plans.access.visibility import Sight
 from workflows.plans.models import Cycle, CycleUnit, Document
 from workflows.plans.queries.plan import PlanSummary, summary_of
 from workflows.plans.states import DocumentState
 from workflows.plans.tracking.plan_status import WITH_SKIPS, Pending, is_overdue, pending_of, standings_of
 from workflows.plans.tracking.skipped_reviews import HAS_SKIPPED_REVIEW
-from workflows.plans.visibility import Sight
 
 Columns = TypeVarTuple("Columns")
 PAGE = 50

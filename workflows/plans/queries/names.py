@@ -11,8 +11,8 @@ from sqlalchemy.orm import Session
 
 from engine import PreparedOfSome
 from workflows.plans.access.edition_access import read_by
-from workflows.plans.editions.documents import find_document
 from workflows.plans.editions.edition_status import Verdict, verdicts_on
+from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.models import Cycle, CycleUnit, Document, Edition, PlanFile
 from workflows.plans.states import WRITTEN, Level
 

@@ -11,17 +11,17 @@ from typing import Final
 from sqlalchemy import bindparam, select
 from sqlalchemy.orm import Session
 
-from workflows.calendar import came_late, day_of, end_of, late_from, moment_of
+from workflows.core.calendar import came_late, day_of, end_of, late_from, moment_of
 from workflows.organization.bodies import Body, Outcome
 from workflows.plans.editions.required_files import SIGNING
 from workflows.plans.models import Cycle, CycleDue, Decision, Document, Step
-from workflows.plans.provenance import Provenance
 from workflows.plans.queries.board import ACTIVE, BoardCell, CellState
 from workflows.plans.queries.board_facts import days_late
-from workflows.plans.queries.left_out import LeftOutView
+from workflows.plans.queries.provenance import Provenance
+from workflows.plans.queries.skipped_decisions import LeftOutView
+from workflows.plans.rules.steps import ANSWERS_POSTPONEMENT, ANSWERS_REJECTION, STAGE_NAMES, Stage, shown_in, stages_of
 from workflows.plans.schedule.imposed_dates import last_return
 from workflows.plans.states import FINAL_STATES, DocumentState, Level, StepState
-from workflows.plans.steps import ANSWERS_POSTPONEMENT, ANSWERS_REJECTION, STAGE_NAMES, Stage, shown_in, stages_of
 from workflows.plans.tracking.progress import WorkingDays
 
 INPUTS = "cluster_inputs"

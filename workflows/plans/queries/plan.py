@@ -10,15 +10,15 @@ from typing import Final
 from sqlalchemy import bindparam, select
 from sqlalchemy.orm import Session
 
-from workflows.plans.editions.documents import get_document
+from workflows.core.database.read_cache import shared_row
+from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.editions.required_files import SIGNINGS
 from workflows.plans.models import Cycle, CycleUnit, Document, Step
-from workflows.plans.provenance import is_implied, provenance_in
 from workflows.plans.queries.board import row_of
 from workflows.plans.queries.cycle import calendar_of
-from workflows.plans.queries.gone_without import Unconsulted, why_unconsulted
-from workflows.plans.queries.left_out import LeftOutView, left_out_of
+from workflows.plans.queries.omissions import Unconsulted, why_unconsulted
 from workflows.plans.queries.path import StageView, StepView, next_stage, path_of, step_view, with_added
+from workflows.plans.queries.provenance import is_implied, provenance_in
 from workflows.plans.queries.registers import (
     DecisionView,
     EditionView,
@@ -38,11 +38,11 @@ from workflows.plans.queries.registers import (
 )
 from workflows.plans.queries.remarks import ObservationView, RemarksOfPlan, observations, remarks_in
 from workflows.plans.queries.rounds import ConsultationView, consultations_of
+from workflows.plans.queries.skipped_decisions import LeftOutView, left_out_of
+from workflows.plans.rules.steps import stages_of
 from workflows.plans.states import DocumentState, Level, StepState
-from workflows.plans.steps import stages_of
 from workflows.plans.tracking.plan_status import RESOLVED, SET_BACK, WITH_SKIPS, Pending, standings_of
 from workflows.plans.tracking.progress import WorkingDays
-from workflows.read_cache import shared_row
 
 _STEPS: Final = select(Step).where(Step.document_id == bindparam("plan")).order_by(Step.opened_at, Step.id)
 

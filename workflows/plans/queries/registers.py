@@ -10,16 +10,17 @@ from typing import Final
 from sqlalchemy import bindparam, select
 from sqlalchemy.orm import Session
 
+from workflows.core.database.read_cache import once_per_reading
+from workflows.core.form_values import points_of
 from workflows.organization.bodies import Body, Outcome
 from workflows.organization.name_order import name_order
+from workflows.plans.data_requests.inputs import external_members
 from workflows.plans.editions.duplicate_files import rival_books
 from workflows.plans.editions.edition_status import Verdict, verdicts_on
 from workflows.plans.editions.files import Upload, sealed_until, with_successors
 from workflows.plans.editions.printed_documents import stand_ins
 from workflows.plans.editions.submission_package import asked_in_package, kept_with, missing_of
-from workflows.plans.families import in_family, kind_of
 from workflows.plans.handover.seal_on_send import remarks_of, standing_return
-from workflows.plans.inputs import external_members
 from workflows.plans.models import (
     ClusterInput,
     Cycle,
@@ -31,10 +32,9 @@ from workflows.plans.models import (
     PlanFile,
     Sending,
 )
-from workflows.plans.queries.left_out import LeftOutView, instead_of, left_out_of
+from workflows.plans.queries.skipped_decisions import LeftOutView, instead_of, left_out_of
+from workflows.plans.rules.plan_types import in_family, kind_of
 from workflows.plans.states import AGAINST, DocumentState, FileRole, InputState, Subject
-from workflows.plans.values import points_of
-from workflows.read_cache import once_per_reading
 
 _YEARS_BACK = 10
 _EDITIONS: Final = select(Edition).where(Edition.document_id == bindparam("plan")).order_by(Edition.number.desc())

@@ -13,13 +13,13 @@ from typing import Final
 from sqlalchemy import ColumnElement, Select, bindparam, func, or_, select
 from sqlalchemy.orm import Session
 
+from workflows.core.database.read_cache import once_per_reading
+from workflows.core.form_values import points_of
 from workflows.organization.bodies import Outcome
-from workflows.plans.carrying import PROMISED_IN
-from workflows.plans.families import in_family, remarks_in_family
 from workflows.plans.models import STANDS, Carrying, Cycle, Decision, Document, Observation
+from workflows.plans.rules.plan_types import in_family, remarks_in_family
 from workflows.plans.states import FINAL_STATES, CarriedBy, CycleKind, CycleState, ObservationState
-from workflows.plans.values import points_of
-from workflows.read_cache import once_per_reading
+from workflows.plans.tracking.carried_remarks import PROMISED_IN
 
 MOST_OF_A_UNIT: Final = 500
 """So many remarks are read for each unit, the open ones first."""

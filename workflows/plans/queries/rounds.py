@@ -11,8 +11,8 @@ from typing import Final
 from sqlalchemy import bindparam, func, select
 from sqlalchemy.orm import Session
 
+from workflows.core.personal_data.masking import STAFF
 from workflows.organization.name_order import name_order
-from workflows.personal_data.masking import STAFF
 from workflows.plans.consultation.consultations import offices_among
 from workflows.plans.models import (
     IS_COUNTED,
@@ -23,9 +23,9 @@ from workflows.plans.models import (
     Invitation,
     Opinion,
 )
-from workflows.plans.queries.left_out import RoundLeftOut, left_out_of_rounds
-from workflows.plans.queries.notice import MeetingNotice, notices_of
-from workflows.plans.queries.spoken import FROM_TASKS, OpinionView, spoken_in
+from workflows.plans.queries.consultation_opinions import FROM_TASKS, OpinionView, spoken_in
+from workflows.plans.queries.notice_period import MeetingNotice, notices_of
+from workflows.plans.queries.skipped_decisions import RoundLeftOut, left_out_of_rounds
 from workflows.plans.states import Presence, Sector
 
 _ROUNDS: Final = select(Consultation).where(Consultation.document_id == bindparam("plan")).order_by(Consultation.round)

@@ -1,1 +1,1 @@
-"""The national review: agendas, corrections of decisions, and answers to remarks."""
+"""These modules record the decisions and remarks of reviewing bodies, and run the national review."""

@@ -8,14 +8,14 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 
 from engine import RepairAct, RepairPlan, RepairStep, Task, TaskFilter, TimeChoice
+from workflows.core.form_values import mapping, rows, text
 from workflows.plans.errors import AgendasChanged
 from workflows.plans.models import Document, Step
-from workflows.plans.review import bundles
+from workflows.plans.review import batches
 from workflows.plans.review.national_review import documents_of
 from workflows.plans.schedule.cycles import get_cycle
 from workflows.plans.states import StepState
 from workflows.plans.tracking.waiting_for import REVIEW
-from workflows.plans.values import mapping, rows, text
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -143,7 +143,7 @@ def _open_anew(uow: UnitOfWork, task: Task, parts: Sequence[Task], plans: Sequen
     place = next(place for place, token in enumerate(tokens) if token.task == task.id)
     around = {token.element_id: token.id for token in tokens[:place]}  # a scope is listed before what is in it
     if task.element_id == REGIONAL:
-        (region,) = bundles.by_region(uow.session, get_cycle(uow.session, task.business_key or ""), plans)
+        (region,) = batches.by_region(uow.session, get_cycle(uow.session, task.business_key or ""), plans)
         before = [RepairStep(RepairAct.SET, variables={"region": region}, scope=around["by_region"])]
     elif task.element_id == CIRCULAR:
         settled = [row for part in parts for row in rows(part.variables.get("plans"))]

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Final
 
-from workflows.plans.contracts import GIVES_ANSWERS, STORES_DECISION
-from workflows.process_contracts import Action, Contract, Ground, Reason, Required, follows
+from workflows.plans.rules.process_contracts import GIVES_ANSWERS, STORES_DECISION
+from workflows.processes.contracts import Action, Contract, Ground, Reason, Required, follows
 
 OPEN_BUNDLE: Final = Action("review.open_bundle", "open_bundle")
 RECEIVE_PLANS: Final = Action("review.receive_plans", "by_plan")

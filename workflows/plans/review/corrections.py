@@ -13,20 +13,20 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import Task, TaskNotActive
-from workflows.errors import ValueRefused
+from workflows.core.errors import ValueRefused
+from workflows.core.form_values import as_one_text, code, day, lines, points_of, text
 from workflows.organization.authority import CORRECTS
 from workflows.organization.bodies import Body, Outcome
-from workflows.plans.decisions import About, ensure_complete, observe
-from workflows.plans.editions.documents import find_edition
+from workflows.plans.editions.lifecycle import find_edition
 from workflows.plans.errors import NotCorrectable, ReasonRequired
-from workflows.plans.meeting_numbers import meeting_number
 from workflows.plans.models import Carrying, Cycle, Decision, Edition, Observation, Step
-from workflows.plans.notices.decision_notices import tell_decided
+from workflows.plans.review.decisions import About, ensure_complete, observe
 from workflows.plans.review.postponements import ask_anew
 from workflows.plans.review.recorded_decisions import Recorded, recorded_in, steps_after
+from workflows.plans.rules.meeting_numbers import meeting_number
 from workflows.plans.signing.document_evidence import DECIDED, decided_on
 from workflows.plans.states import FORWARD, ObservationState, StepState, Subject
-from workflows.plans.values import as_one_text, code, day, lines, points_of, text
+from workflows.plans.tracking.decision_notifications import tell_decided
 
 if TYPE_CHECKING:
     from engine import UnitOfWork

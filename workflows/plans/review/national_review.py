@@ -12,21 +12,21 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import Actor
+from workflows.core.form_values import code, mapping, number, rows, text
 from workflows.organization.bodies import Body, Outcome
 from workflows.organization.geography import NATION
-from workflows.organization.scope import served
-from workflows.plans.decisions import About, record
-from workflows.plans.editions.documents import drafters_of, get_edition
+from workflows.organization.structure.installation_scope import served
 from workflows.plans.editions.edition_status import signature_on
 from workflows.plans.editions.integrity import ensure_intact
+from workflows.plans.editions.lifecycle import drafters_of, get_edition
 from workflows.plans.editions.submission_package import SIGNED_LETTER
 from workflows.plans.models import Cycle, Decision, Document, Edition
-from workflows.plans.notices.decision_notices import tell_meeting, tell_objected
+from workflows.plans.review.decisions import About, record
 from workflows.plans.schedule.cycles import units_of
 from workflows.plans.states import CONSENTING, FORWARD, NATIONAL, DocumentState, ReviewStage, Subject
+from workflows.plans.tracking.decision_notifications import tell_meeting, tell_objected
 from workflows.plans.tracking.plan_status import DEFERRED, REFUSED, WITH_SKIPS, standings_of
 from workflows.plans.tracking.skipped_reviews import skipped_decisions
-from workflows.plans.values import code, mapping, number, rows, text
 
 Answers = Callable[[Document], bool]
 """Tells whether the diagram of a plan lets its unit answer a rejection; on earlier versions a plan ends with it."""

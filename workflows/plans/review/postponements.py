@@ -12,8 +12,8 @@ from engine import InstanceNotActive, TaskNotActive
 from workflows.plans.models import Decision, Document, Step
 from workflows.plans.review.national_review import message_of
 from workflows.plans.review.remark_answers import remarks_to_answer
+from workflows.plans.rules.steps import ANSWERS_POSTPONEMENT
 from workflows.plans.states import NATIONAL, StepState
-from workflows.plans.steps import ANSWERS_POSTPONEMENT
 
 if TYPE_CHECKING:
     from engine import UnitOfWork

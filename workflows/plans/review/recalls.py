@@ -8,15 +8,15 @@ from __future__ import annotations
 from typing import TYPE_CHECKING, Final
 
 from engine import RepairAct, RepairPlan, RepairStep, Task, TimeChoice
+from workflows.core.form_values import mapping
 from workflows.organization.bodies import Body, Outcome
-from workflows.plans.carrying import close_again
 from workflows.plans.errors import NotCorrectable
 from workflows.plans.models import Cycle, Decision, Document
-from workflows.plans.review import agendas, bundles
+from workflows.plans.review import agendas, batches
 from workflows.plans.review.corrections import add_version, hold_open, open_after
 from workflows.plans.states import FORWARD, DocumentState, ReviewStage
+from workflows.plans.tracking.carried_remarks import close_again
 from workflows.plans.tracking.waiting_for import REVIEW
-from workflows.plans.values import mapping
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -78,7 +78,7 @@ def _go_back(uow: UnitOfWork, decision: Decision, instance_id: str, to: str, why
 def _bring_again(uow: UnitOfWork, task: Task, decision: Decision, document: Document) -> None:
     cycle = uow.session.get_one(Cycle, document.cycle_id)
     if decision.body != Body.CENTRAL_TEAM:
-        formed = bundles.form(uow.session, cycle, [document], Body(decision.body))
+        formed = batches.form(uow.session, cycle, [document], Body(decision.body))
         uow.messages.correlate("bundle-formed", cycle.code, {"formed": formed})
         return
     document.review_stage = ReviewStage.ARRIVED

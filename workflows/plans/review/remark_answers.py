@@ -7,17 +7,17 @@ import datetime as dt
 from sqlalchemy.orm import Session
 
 import engine
-from workflows.plans.carrying import carry_on
-from workflows.plans.decisions import close_observation
-from workflows.plans.editions.documents import find_document
+from workflows.core.form_values import number, rows, text
+from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.errors import EditionCannotAnswer
 from workflows.plans.handover.seal_on_send import sent_last
 from workflows.plans.models import Observation
 from workflows.plans.queries.remarks import RemarkStanding, remarks_in
 from workflows.plans.review.answering_editions import answerers_in
+from workflows.plans.review.decisions import close_observation
+from workflows.plans.rules.steps import ANSWERS_POSTPONEMENT
 from workflows.plans.states import ObservationState
-from workflows.plans.steps import ANSWERS_POSTPONEMENT
-from workflows.plans.values import number, rows, text
+from workflows.plans.tracking.carried_remarks import carry_on
 
 
 def remarks_to_answer(session: Session, plan_key: str, *, before_meeting: bool = False) -> list[dict[str, object]]:

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from typing import Final
 
-from workflows.plans.contracts import GIVES_ANSWERS, STORES_ANSWERS, STORES_DECISION
-from workflows.process_contracts import Action, Contract, Ground, NotFollowedBy, Reason, Required, follows
+from workflows.plans.rules.process_contracts import GIVES_ANSWERS, STORES_ANSWERS, STORES_DECISION
+from workflows.processes.contracts import Action, Contract, Ground, NotFollowedBy, Reason, Required, follows
 
 ADOPT_CRITERIA: Final = Action("cycle.adopt_criteria", "adopt_criteria")
 KEEP_ADOPTED: Final = Action("cycle.set_calendar", "keep_announced")

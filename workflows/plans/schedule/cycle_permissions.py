@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING
 from sqlalchemy.orm import Session
 
 from workflows.organization.authority import may
-from workflows.organization.capacities import Directory
-from workflows.organization.scope import is_own_planner, served_units, staffed_units
+from workflows.organization.positions.capacities import Directory
+from workflows.organization.structure.installation_scope import is_own_planner, served_units, staffed_units
 from workflows.plans.errors import CycleRefused
 from workflows.plans.models import Cycle
 from workflows.plans.schedule.cycles import UnitOfCycle, units_of

@@ -10,19 +10,19 @@ from sqlalchemy import select, update
 from sqlalchemy.orm import Session
 
 from engine import Actor, describe_subjects
-from workflows.calendar import DaysOff, end_of, read_calendar
-from workflows.calendar_steps import CALENDAR_NAMES
-from workflows.organization.areas import areas_of
+from workflows.core.calendar import DaysOff, end_of, read_calendar
+from workflows.core.database.read_cache import once_per_reading
+from workflows.core.form_values import as_day, day, mapping, rows, text
 from workflows.organization.bodies import Body, Outcome
 from workflows.organization.roles import UnitKind
+from workflows.organization.structure.calendar_areas import areas_of
 from workflows.organization.units import cluster_at, get_unit
 from workflows.plans.errors import CalendarRefused, CycleRefused, PlanNotFound, ReasonRequired
 from workflows.plans.models import Cycle, CycleDue, CycleReissue, CycleUnit, Document
+from workflows.plans.rules.steps import calendar_row, steps_of
 from workflows.plans.schedule.local_calendar import required_steps
 from workflows.plans.states import CycleKind, CycleState, DocumentState, Level, ReviewStage
-from workflows.plans.steps import calendar_row, steps_of
-from workflows.plans.values import as_day, day, mapping, rows, text
-from workflows.read_cache import once_per_reading
+from workflows.processes.calendar_steps import CALENDAR_NAMES
 
 CABINET_VERBS = (Outcome.APPROVE_WITH_OBSERVATIONS, Outcome.APPROVE, Outcome.NOTE)
 ENDING_BODIES = (Body.CABINET, Body.POLICY_COMMITTEE)

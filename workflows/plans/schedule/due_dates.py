@@ -10,12 +10,12 @@ from sqlalchemy import bindparam, or_, select
 from sqlalchemy.orm import Session
 
 from engine import DueDateCalendar, Prepared, SpelledDueDates, Variables
-from workflows.calendar import THAT_DAY, CountedDate, Period, Unit, day_of, end_of, read_period
+from workflows.core.calendar import THAT_DAY, CountedDate, Period, Unit, day_of, end_of, read_period
+from workflows.core.form_values import day as day_in
+from workflows.core.form_values import text
 from workflows.plans.models import Cycle, CycleDue
-from workflows.plans.schedule.cycle_dates import CycleDate, read_cycle_date
 from workflows.plans.schedule.imposed_dates import date_to_be_back, last_day_of_notice
-from workflows.plans.values import day as day_in
-from workflows.plans.values import text
+from workflows.processes.cycle_dates import CycleDate, read_cycle_date
 
 WITHOUT_DATE: Final = Period(10, Unit.WORKING)
 """Before the calendar is issued nothing is promised; a task without any date would never be looked at."""

@@ -9,12 +9,12 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.calendar import DaysOff
-from workflows.calendar_steps import CALENDAR, CalendarStep
+from workflows.core.calendar import DaysOff
 from workflows.organization.geography import NATION, clusters
-from workflows.organization.scope import served_at
+from workflows.organization.structure.installation_scope import served_at
 from workflows.plans.models import Cycle
-from workflows.plans.steps import calendar_row, steps_of
+from workflows.plans.rules.steps import calendar_row, steps_of
+from workflows.processes.calendar_steps import CALENDAR, CalendarStep
 
 _EXTERNAL: Final = frozenset({"central_screening", "regional_review", "policy_committee", "cabinet"})
 _ALWAYS: Final = frozenset({"cluster_inputs", "notification", "announcement"})

@@ -11,14 +11,14 @@ from sqlalchemy import ColumnElement, func, select
 from sqlalchemy.orm import Session
 
 from engine import Task
+from workflows.core.form_values import as_day, mapping, rows, text
 from workflows.organization.bodies import Body, Outcome
-from workflows.plans.editions.documents import find_document, find_edition
+from workflows.plans.editions.lifecycle import find_document, find_edition
 from workflows.plans.editions.required_files import SIGNING
 from workflows.plans.models import STANDS, Consultation, Cycle, Decision, Document, Invitation
-from workflows.plans.paper_source import paper_of_latest
+from workflows.plans.rules.paper_source import paper_of_latest
 from workflows.plans.schedule.cycles import due_row, find_cycle
 from workflows.plans.states import Subject
-from workflows.plans.values import as_day, mapping, rows, text
 
 PLAN_DAY: Final = "plan:"
 """Start of the name of a day on a plan's path."""

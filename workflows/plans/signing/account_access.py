@@ -10,8 +10,8 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import Select, func
 from sqlalchemy.orm import Session
 
-from workflows.organization.host_questions import HostQuestion
-from workflows.plans.values import text
+from workflows.core.form_values import text
+from workflows.organization.safeguards.account_status import HostQuestion
 
 if TYPE_CHECKING:
     from engine import ProcessEngine

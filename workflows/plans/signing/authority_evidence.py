@@ -11,13 +11,13 @@ from sqlalchemy import ColumnElement, or_, select
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor
-from workflows.approvals.authors import authors_of, changers_of
-from workflows.organization.capacities import split_capacity
+from workflows.core.form_values import rows, text
+from workflows.organization.approvals.authors import authors_of, changers_of
 from workflows.organization.models import ActingOrder, Correction, Holding, covers
+from workflows.organization.positions.capacities import split_capacity
+from workflows.organization.positions.term_history import Days, TermHistory, is_change
 from workflows.organization.roles import ADMIN
-from workflows.organization.term_changes import Days, TermHistory, is_change
 from workflows.plans.signing.account_access import Opening, openings_of, read_opening
-from workflows.plans.values import rows, text
 
 
 class Given(StrEnum):

@@ -10,9 +10,9 @@ from sqlalchemy import ColumnElement, Select, SQLColumnExpression, Text, bindpar
 from sqlalchemy.orm import Session
 
 from engine import Task
-from workflows.organization.barring import signs
 from workflows.organization.bodies import Body
-from workflows.plans.editions.documents import drafters_of
+from workflows.organization.safeguards.barred_signers import signs
+from workflows.plans.editions.lifecycle import drafters_of
 from workflows.plans.models import Document, Edition, PlanFile, Sending, Step
 from workflows.plans.states import FINAL_STATES, StepState
 from workflows.plans.tracking.progress import PLAN_OF_TASK

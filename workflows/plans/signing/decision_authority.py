@@ -12,16 +12,16 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, DecidedByOthers
-from workflows.decision_tasks import SHIPPED_DECISIONS
+from workflows.core.form_values import text
 from workflows.organization.bodies import Body
-from workflows.organization.capacities import Directory, split_capacity
 from workflows.organization.geography import NATION
 from workflows.organization.models import Person
+from workflows.organization.positions.capacities import Directory, split_capacity
 from workflows.organization.roles import split_group
 from workflows.plans.models import CycleUnit, Decision, Document, Step
-from workflows.plans.paper_source import RECORD_LETTER
+from workflows.plans.rules.paper_source import RECORD_LETTER
 from workflows.plans.states import FORWARD, NATIONAL, Subject
-from workflows.plans.values import text
+from workflows.processes.decision_tasks import SHIPPED_DECISIONS
 
 
 class NoAuthority(DecidedByOthers):

@@ -22,17 +22,17 @@ from engine import (
     RepairVerdict,
     Variables,
 )
-from workflows.decision_tasks import IDENTIFIER, decision_variables, last_steps_before
+from workflows.core.form_values import mapping, rows, text
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Notice, notify
 from workflows.organization.bodies import Body, Outcome
-from workflows.organization.capacities import holders_of_any
+from workflows.organization.positions.capacities import holders_of_any
 from workflows.plans.models import Document, LeftOutStep, Step
-from workflows.plans.paper_source import RECORD_LETTER
+from workflows.plans.rules.paper_source import RECORD_LETTER
+from workflows.plans.rules.steps import ANSWERS_REJECTION
 from workflows.plans.states import DocumentState
-from workflows.plans.steps import ANSWERS_REJECTION
 from workflows.plans.subjects import messages_of, subjects_of
-from workflows.plans.values import mapping, rows, text
+from workflows.processes.decision_tasks import IDENTIFIER, decision_variables, last_steps_before
 
 MESSAGES: Final = frozenset({"plan-submitted", "review-outcome", "bundle-formed"})
 """The messages between processes that hand on such a word, or lay plans before a body."""

@@ -12,12 +12,12 @@ from sqlalchemy.orm import Session
 
 from engine import Actor
 from workflows.organization.bodies import Outcome
-from workflows.plans.editions.documents import files_of, hash_of
 from workflows.plans.editions.files import Upload, with_successors
+from workflows.plans.editions.lifecycle import files_of, hash_of
 from workflows.plans.editions.printed_documents import printed_from
 from workflows.plans.editions.submission_package import kept_with
 from workflows.plans.models import Decision, Document, Edition, PaperRecord, PlanFile
-from workflows.plans.paper_source import audited
+from workflows.plans.rules.paper_source import audited
 from workflows.plans.signing.authority_evidence import warrant_of
 
 if TYPE_CHECKING:

@@ -1,1 +1,1 @@
-"""The progress and status of each plan."""
+"""These modules track the status and open remarks of each plan, and notify people of decisions."""

@@ -23,13 +23,13 @@ from sqlalchemy import (
 )
 from sqlalchemy.orm import Session, aliased
 
-from workflows.calendar import came_late, how_pressing, late_from
+from workflows.core.calendar import came_late, how_pressing, late_from
 from workflows.organization.bodies import Outcome
 from workflows.plans.editions.edition_status import last_outcomes
 from workflows.plans.models import STANDS, Consultation, CycleDue, CycleUnit, Decision, Document, Step
-from workflows.plans.paper_source import RECORD_LETTER
+from workflows.plans.rules.paper_source import RECORD_LETTER
+from workflows.plans.rules.steps import ANSWERS_REJECTION, shown_in
 from workflows.plans.states import FINAL_STATES, NATIONAL, DocumentState, Level, ReviewStage, StepState
-from workflows.plans.steps import ANSWERS_REJECTION, shown_in
 from workflows.plans.tracking.skipped_reviews import finished_with_skips
 
 RESOLVED: Final = "resolved"  # it has passed cabinet, of which its unit hears by circular

@@ -11,10 +11,10 @@ from sqlalchemy.orm import Session
 
 import engine
 from engine import Prepared
-from workflows.calendar import came_late, late_from
+from workflows.core.calendar import came_late, late_from
 from workflows.plans.models import Consultation, Cycle, CycleDue, Document, Step
-from workflows.plans.schedule.cycle_dates import CYCLE_DUE
 from workflows.plans.states import StepState
+from workflows.processes.cycle_dates import CYCLE_DUE
 
 WorkingDays = Callable[[Session, dt.datetime, dt.datetime, str], int]
 """Counts the working days of a unit after the day of one moment up to that of a later one; 0 when it is not later."""

@@ -11,11 +11,11 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import ColumnElement, select, true
 from sqlalchemy.orm import Session
 
+from workflows.core.form_values import mapping, rows, text
 from workflows.plans.models import Cycle, Document, Step
-from workflows.plans.paper_source import RECORD_LETTER
+from workflows.plans.rules.paper_source import RECORD_LETTER
 from workflows.plans.states import FINAL_STATES, CycleState, DocumentState, Level, ReviewStage, StepState
-from workflows.plans.tracking.stuck import stuck_run
-from workflows.plans.values import mapping, rows, text
+from workflows.plans.tracking.incidents import stuck_run
 
 if TYPE_CHECKING:
     from engine import UnitOfWork

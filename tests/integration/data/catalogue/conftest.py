@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.support.data import Catalogue
+from tests.support.data.catalogue import Catalogue
 
 
 @pytest.fixture

@@ -3,7 +3,7 @@
 import pytest
 
 from engine import SYSTEM
-from tests.support.data import NOW
+from tests.support.data.catalogue import NOW
 from workflows.data.decisions import Choice, choose, open_disagreements, undo
 from workflows.data.errors import DataChanged
 from workflows.data.models import Batch

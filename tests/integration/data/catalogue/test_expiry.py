@@ -2,7 +2,7 @@
 
 import datetime as dt
 
-from tests.support.data import NOW, record_values
+from tests.support.data.catalogue import NOW, record_values
 from workflows.data.expiry import is_expired
 from workflows.data.models import Measure
 from workflows.data.observations import Origin

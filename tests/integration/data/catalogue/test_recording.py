@@ -10,13 +10,13 @@ from sqlalchemy import select, text
 from sqlalchemy.exc import DBAPIError
 
 from engine import SYSTEM
-from tests.support.data import NAME, NOW, UNIT, Catalogue, current_numbers, observations, record_values
+from tests.support.data.catalogue import NAME, NOW, UNIT, Catalogue, current_numbers, observations, record_values
 from workflows.data import errors
-from workflows.data.breaks import comparable
 from workflows.data.measures import recent_changes
 from workflows.data.models import Batch, Series
 from workflows.data.observations import Origin
 from workflows.data.recording import preview
+from workflows.data.series_breaks import comparable
 from workflows.data.states import Channel
 
 

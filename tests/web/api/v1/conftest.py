@@ -6,11 +6,11 @@ from decimal import Decimal
 
 import pytest
 
-from tests.support.action_plans import ActionOffice
-from tests.support.api import Api
-from tests.support.budget import funded_year
+from tests.support.api.client import Api
+from tests.support.budget.action_plans import ActionOffice
+from tests.support.budget.ledger import funded_year
 from web import create_app
-from web.core.people_directory import OrganizationDirectory
+from web.core.display.people_directory import OrganizationDirectory
 from workflows.data.models import Measure
 from workflows.data.observations import Observation, Origin
 from workflows.data.recording import record

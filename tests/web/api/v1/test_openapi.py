@@ -8,12 +8,12 @@ import pytest
 from hypothesis import HealthCheck, Phase, given, seed, settings
 from lxml import html
 
-from tests.support.api import ALL
+from tests.support.api.client import ALL
 from tests.web.api.v1.test_submissions import send
-from workflows.content.kinds import Indicator
-from workflows.content.tree import Item
-from workflows.content.values import YearValue
-from workflows.content.working_copy import uid_of, writing
+from workflows.plans.content.objects.kinds import Indicator
+from workflows.plans.content.objects.tree import Item
+from workflows.plans.content.objects.values import YearValue
+from workflows.plans.content.storage.working_copy import uid_of, writing
 
 SPEC = json.loads((Path(__file__).parents[4] / "docs/api/openapi.json").read_text("utf-8"))
 OPERATIONS = [(method, path) for path, item in SPEC["paths"].items() for method in item if method != "parameters"]

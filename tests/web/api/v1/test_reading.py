@@ -6,17 +6,17 @@ from decimal import Decimal
 
 from sqlalchemy import text, update
 
-from tests.support.api import Api
-from tests.support.budget import MILLION
-from tests.support.opinions import open_hearing
-from tests.support.spending import register_indicators, report_file, submit, upload
-from tests.web.test_bad_content import alarmed
-from workflows.budget.statements import NewLine, NewStatement, record_statement
-from workflows.budget.states import StatementKind
-from workflows.content.models import ContentFile
+from tests.support.api.client import Api
+from tests.support.budget.ledger import MILLION
+from tests.support.budget.spending import register_indicators, report_file, submit, upload
+from tests.support.participation.opinions import open_hearing
+from tests.web.plans.writing.test_bad_content import alarmed
+from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from workflows.budget.ledger.states import StatementKind
 from workflows.data.observations import Observation, Origin
 from workflows.data.recording import record
 from workflows.data.states import Channel
+from workflows.plans.content.models import ContentFile
 from workflows.plans.models import FileRead
 
 

@@ -5,11 +5,11 @@ import datetime as dt
 import pytest
 
 from engine import NotAuthorized
-from tests.support.progress import report
+from tests.support.budget.progress import report
+from workflows.administration.exchange.submissions import MAX_WAITING
+from workflows.administration.service_accounts.commands import revoke
+from workflows.administration.service_accounts.models import ServiceAccount
 from workflows.data.models import Batch
-from workflows.exchange.submissions import MAX_WAITING
-from workflows.service_accounts.commands import revoke
-from workflows.service_accounts.models import ServiceAccount
 
 
 @pytest.fixture

@@ -1,4 +1,4 @@
-// Reads a typed duration like workflows/calendar/durations.py, which supplies the units.
+// Reads a typed duration like workflows/core/calendar/durations.py, which supplies the units.
 import { plainDigits } from "./numbers.js";
 
 const ISO = /^p(?:(\d+)y)?(?:(\d+)m)?(?:(\d+)w)?(?:(\d+)d)?$/;

@@ -1,4 +1,4 @@
-// Inserts a step or an approval beside the selected step, or removes that step. The server makes the edit (workflows/step_edits).
+// Inserts a step or an approval beside the selected step, or removes that step. The server makes the edit (workflows/processes/step_edits).
 import { is, isAny } from "bpmn-js/lib/util/ModelUtil";
 import { addTranslations } from "../viewer/names.js";
 import { startHistory } from "./history.js";

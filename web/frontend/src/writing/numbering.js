@@ -1,4 +1,4 @@
-// List labels while typing. It follows workflows/richtext/numbering.py, and a browser test compares the two.
+// List labels while typing. It follows workflows/core/richtext/numbering.py, and a browser test compares the two.
 
 const LATIN = "abcdefghijklmnopqrstuvwxyz";
 const ALPHABETS = { thai_letters: "กขคงจฉชซฌญฎฏฐฑฒณดตถทธนบปผฝพฟภมยรลวศษสหฬอฮ", lower_letters: LATIN, upper_letters: LATIN.toUpperCase() };

@@ -1,4 +1,4 @@
-// The editor's schema. It mirrors workflows/richtext/blocks.py, and attributes have the names of the stored fields.
+// The editor's schema. It mirrors workflows/core/richtext/blocks.py, and attributes have the names of the stored fields.
 import { Schema } from "prosemirror-model";
 
 export const MAX_LEVEL = 8;

@@ -1,1 +1,1 @@
-"""The decisions of a draft: tables made and changed as grids, cell by cell in people's words, and tried."""
+"""The editor for the decision tables of a draft."""

@@ -11,17 +11,17 @@ from flask_babel import gettext as _
 
 from engine import DecisionGrids, DeploymentRejected, Draft, DraftState, Grid, GridColumn, GridRule
 from web.core.composition import Reading
-from web.processes.drafts.parts import Files, origin
-from web.processes.editor.decisions.sent import TYPES, Typed, cell_name, mark_of, otherwise_name
-from web.processes.editor.decisions.together import began_of
+from web.processes.drafts.file_pages import Files, origin
+from web.processes.editor.decisions.concurrent_edits import began_of
+from web.processes.editor.decisions.submitted_grid import TYPES, Typed, cell_name, mark_of, otherwise_name
 from web.processes.editor.decisions.try_out import Question, Tried, questions_of, try_table
 from web.processes.editor.views import changed_by
-from web.processes.text.cells import NO_WORDS, TEXT, YES_NO, allowed_texts, heading_of, shown_cell, words_of
 from web.processes.text.diagrams import used_at
+from web.processes.text.expressions.known_values import Known, known_in
 from web.processes.text.findings import ToldProblem, told_all
-from web.processes.text.known_values import Known, known_in
-from web.processes.text.table_legend import Legend, legend_of
-from web.processes.text.table_story import remarks_on
+from web.processes.text.tables.analysis import remarks_on
+from web.processes.text.tables.cells import NO_WORDS, TEXT, YES_NO, allowed_texts, heading_of, shown_cell, words_of
+from web.processes.text.tables.legend import Legend, legend_of
 
 REMARK: Final = "remark"
 _MOST_OFFERED: Final = 100

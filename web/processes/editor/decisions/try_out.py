@@ -14,12 +14,12 @@ from flask_babel import lazy_gettext as _l
 
 from engine import ONE_WORD, ExpressionError, FeelError, Grid, GridColumn, compile_expression
 from web.core.composition import Reading, evaluate
-from web.processes.editor.decisions.sent import Typed, column_for
-from web.processes.text.cells import YES_NO, unit_of, value_of, words_of
-from web.processes.text.known_values import Known, KnownValue
-from web.text.formatting import long_date
-from web.text.names import translated
-from workflows.decision_tables.contracts import CONTRACTS
+from web.core.text.formatting import long_date
+from web.core.text.translated_names import translated
+from web.processes.editor.decisions.submitted_grid import Typed, column_for
+from web.processes.text.expressions.known_values import Known, KnownValue
+from web.processes.text.tables.cells import YES_NO, unit_of, value_of, words_of
+from workflows.processes.decision_tables.contracts import CONTRACTS
 
 _PATH: Final = re.compile(rf"{ONE_WORD}(?:\.{ONE_WORD})*")
 FAILURES: Final[dict[str, LazyString]] = {

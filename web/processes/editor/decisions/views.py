@@ -27,21 +27,21 @@ from engine import (
 from web.core.composition import Reading, composition, reading
 from web.core.forms.page_forms import choice_field, choices, page_form, schema, text_field
 from web.core.http.request_limits import takes_files
-from web.core.route_guards import requires_role
+from web.core.permissions.route_guards import requires_role
+from web.core.task_forms import BoundForm, TaskForm
 from web.processes.blueprint import blueprint
-from web.processes.drafts.parts import ChangedMeanwhile, Changes, Files, beside, by_itself, given_to, keep, origin
+from web.processes.drafts.file_pages import ChangedMeanwhile, Changes, Files, beside, by_itself, given_to, keep, origin
 from web.processes.drafts.uploads import read_upload
-from web.processes.editor.decisions.acts import ACTS, Wish, left_out
+from web.processes.editor.concurrent_edits import BEGAN, Together
+from web.processes.editor.decisions.actions import ACTS, Wish, left_out
+from web.processes.editor.decisions.concurrent_edits import both_cells, inputs_in, with_others
 from web.processes.editor.decisions.page import TablePage, find_table, open_table_page
-from web.processes.editor.decisions.sent import Typed, column_for, mark_of, typed_grid
-from web.processes.editor.decisions.together import both_cells, inputs_in, with_others
-from web.processes.editor.forms.names import made_name
-from web.processes.editor.typed_together import BEGAN, Together
-from web.processes.text.cells import TEXT
+from web.processes.editor.decisions.submitted_grid import Typed, column_for, mark_of, typed_grid
+from web.processes.editor.forms.field_keys import made_name
 from web.processes.text.diagrams import used_at
-from web.processes.text.known_values import KnownValue, known_in
+from web.processes.text.expressions.known_values import KnownValue, known_in
+from web.processes.text.tables.cells import TEXT
 from web.processes.versions.exports import answer_file
-from web.task_forms import BoundForm, TaskForm
 from workflows.organization.roles import ADMINISTRATOR
 
 Answer = Response | str | tuple[str, int]

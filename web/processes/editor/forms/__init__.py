@@ -1,1 +1,1 @@
-"""The forms of a draft: made and changed field by field, beside them the page that people will get."""
+"""The editor for the forms of a draft."""

@@ -8,11 +8,11 @@ from typing import Any, Final
 from flask_babel import gettext as _
 
 from web.core.forms.page_forms import text_field
+from web.core.task_forms.schema_reader import read_option
+from web.core.text.labels import OUTCOMES
 from web.processes.editor.forms.document import LIST, Component, own_part
-from web.processes.editor.forms.kinds import OUTCOME, kind_of
-from web.processes.editor.forms.names import made_name
-from web.task_forms.reader import read_option
-from web.text.labels import OUTCOMES
+from web.processes.editor.forms.field_keys import made_name
+from web.processes.editor.forms.field_types import OUTCOME, kind_of
 
 Row = Mapping[str, Any]
 _WITH_OPTIONS: Final = frozenset({"radio", "select", "checklist", OUTCOME})

@@ -17,18 +17,7 @@ from flask_babel import gettext as _
 from engine import Draft, DraftState, Problem, form_ids
 from web.core.composition import Reading, evaluate
 from web.core.forms.page_forms import add_error
-from web.processes.drafts.parts import Files, origin
-from web.processes.editor.forms.about import about_form
-from web.processes.editor.forms.document import GROUP, LIST, FormDocument, Part, mark_of
-from web.processes.editor.forms.kinds import KINDS, OUTCOME, kind_of, label_of, name_of
-from web.processes.editor.forms.names import asks, spelled
-from web.processes.editor.forms.settings import open_settings, submit_settings
-from web.processes.editor.typed_together import Together, began_with, both_values, inputs_of, put_together
-from web.processes.editor.views import changed_by
-from web.processes.text.diagrams import used_at
-from web.processes.text.findings import ToldProblem, told_all
-from web.processes.text.forms import form_title
-from web.task_forms import (
+from web.core.task_forms import (
     BoundForm,
     DifferentLine,
     FormSchemaError,
@@ -38,9 +27,20 @@ from web.task_forms import (
     parse_form,
     told,
 )
-from web.task_forms.schema import set_apart
-from web.task_forms.translation import translated_form
-from web.text.formatting import bangkok_date
+from web.core.task_forms.schema import set_apart
+from web.core.task_forms.translation import translated_form
+from web.core.text.formatting import bangkok_date
+from web.processes.drafts.file_pages import Files, origin
+from web.processes.editor.concurrent_edits import Together, began_with, both_values, inputs_of, put_together
+from web.processes.editor.forms.document import GROUP, LIST, FormDocument, Part, mark_of
+from web.processes.editor.forms.field_keys import asks, spelled
+from web.processes.editor.forms.field_settings import open_settings, submit_settings
+from web.processes.editor.forms.field_types import KINDS, OUTCOME, kind_of, label_of, name_of
+from web.processes.editor.forms.form_properties import about_form
+from web.processes.editor.views import changed_by
+from web.processes.text.diagrams import used_at
+from web.processes.text.findings import ToldProblem, told_all
+from web.processes.text.forms import form_title
 
 _EXPRESSIONS: Final = re.compile(r""""=([^"]*)"|'=([^']*)'|>\s*=([^<]*)<|<(?:\w+:)?text>([^<]*)<""")
 """Where BPMN and DMN have expressions: attributes and texts that begin with `=`, and the cells of tables."""

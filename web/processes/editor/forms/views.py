@@ -14,9 +14,10 @@ from werkzeug.wrappers import Response
 
 from engine import DraftNotEditable, DraftState, form_ids
 from web.core.composition import reading
-from web.core.route_guards import requires_role
+from web.core.permissions.route_guards import requires_role
+from web.core.task_forms import BoundForm, DifferentLine
 from web.processes.blueprint import blueprint
-from web.processes.drafts.parts import (
+from web.processes.drafts.file_pages import (
     ChangedMeanwhile,
     Changes,
     Files,
@@ -27,13 +28,12 @@ from web.processes.drafts.parts import (
     origin,
     with_steps,
 )
-from web.processes.editor.forms.about import about_form, new_form, write_about
-from web.processes.editor.forms.acts import ACTS, changed, sent_now, typed_before
+from web.processes.editor.concurrent_edits import BEGAN, Inputs, Together
+from web.processes.editor.forms.actions import ACTS, changed, sent_now, typed_before
 from web.processes.editor.forms.document import FormDocument
+from web.processes.editor.forms.form_properties import about_form, new_form, write_about
 from web.processes.editor.forms.page import FormPage, forms_of, open_form_page
-from web.processes.editor.typed_together import BEGAN, Inputs, Together
 from web.processes.text.diagrams import used_at
-from web.task_forms import BoundForm, DifferentLine
 from workflows.organization.roles import ADMINISTRATOR
 
 Answer = Response | str | tuple[str, int]

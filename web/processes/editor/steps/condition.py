@@ -10,9 +10,9 @@ from engine import (
     DiagramSteps,
 )
 from web.core.composition import reading
-from web.core.route_guards import requires_role
+from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
-from web.processes.editor.steps.acts import REFUSALS, Act, Sent, keep_change
+from web.processes.editor.steps.actions import REFUSALS, Act, Sent, keep_change
 from web.processes.editor.steps.page import open_page
 from workflows.organization.roles import ADMINISTRATOR
 

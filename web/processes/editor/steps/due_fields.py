@@ -8,9 +8,9 @@ from typing import Final
 from flask_babel import gettext as _
 
 from web.core.forms.page_forms import choice_field, text_field
+from web.core.task_forms.numbers import CALENDAR_DAYS, WORKING_DAYS, other_unit, plain_figures
 from web.processes.text.choices import Choice, Choices
-from web.processes.text.diagram_values import CYCLE, OTHER, Due, read_due, write_due
-from web.task_forms.numbers import CALENDAR_DAYS, WORKING_DAYS, other_unit, plain_figures
+from web.processes.text.expressions.diagram_values import CYCLE, OTHER, Due, read_due, write_due
 from workflows.organization.roles import UnitKind
 
 MOST_DAYS: Final = 3650

@@ -14,6 +14,7 @@ from flask_babel import gettext as _
 from engine import ElementKind, EventKind, Step
 from web.core.composition import Reading
 from web.core.forms.page_forms import add_error, choice_field, office_field, page_form, schema, text_field
+from web.core.task_forms import BoundForm
 from web.processes.editor.steps.due_fields import (
     days_field,
     due_from,
@@ -25,9 +26,16 @@ from web.processes.editor.steps.due_fields import (
     with_present,
 )
 from web.processes.text.choices import Choice, Choices, level_of
-from web.processes.text.diagram_values import for_both_levels, read_wait, read_who, usual_unit, write_wait, write_who
-from web.processes.text.known_values import KnownValue
-from web.processes.text.result_roles import (
+from web.processes.text.expressions.diagram_values import (
+    for_both_levels,
+    read_wait,
+    read_who,
+    usual_unit,
+    write_wait,
+    write_who,
+)
+from web.processes.text.expressions.known_values import KnownValue
+from web.processes.text.expressions.result_roles import (
     RESULT,
     ByResult,
     answers_of,
@@ -36,9 +44,8 @@ from web.processes.text.result_roles import (
     who_of,
     write_by_result,
 )
-from web.processes.text.step_lines import TAKES_TIME
-from web.task_forms import BoundForm
-from workflows.organization.doers import OFFICE
+from web.processes.text.step_rows import TAKES_TIME
+from workflows.organization.assignees import OFFICE
 from workflows.organization.geography import NATION
 from workflows.organization.roles import IN_PROVINCES, ROLES, UnitKind
 from workflows.organization.units import get_unit

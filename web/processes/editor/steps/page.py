@@ -11,21 +11,23 @@ from flask_babel import gettext as _
 
 from engine import DeploymentRejected, DiagramSteps, Draft, DraftState, Step
 from web.core.composition import Reading
-from web.core.scope import serves_one_province
-from web.processes.editor.pieces import EVENTS, READY, STEPS
+from web.core.permissions.installation_scope import serves_one_province
+from web.core.task_forms import BoundForm, DifferentLine
+from web.core.text.formatting import date_time
+from web.processes.editor.building_blocks import EVENTS, READY, STEPS
+from web.processes.editor.concurrent_edits import BEGAN, began_with, inputs_of
 from web.processes.editor.steps.forms import open_form, submit_form
-from web.processes.editor.typed_together import BEGAN, began_with, inputs_of
 from web.processes.editor.views import changed_by, chosen_diagram
 from web.processes.text.choices import Choices, choices_of
-from web.processes.text.condition_form import ConditionForm, condition_words
 from web.processes.text.diagrams import diagrams_in
+from web.processes.text.expressions.condition_form import ConditionForm, condition_words
+from web.processes.text.expressions.known_values import KnownValue, KnownValues, known_in
+from web.processes.text.expressions.result_roles import results_in
 from web.processes.text.findings import ToldProblem
 from web.processes.text.fixed_steps import FixedNote, fixed_notes
 from web.processes.text.grouped_findings import grouped_findings
-from web.processes.text.known_values import KnownValue, KnownValues, known_in
 from web.processes.text.lanes import lane_choices, lanes_of
-from web.processes.text.result_roles import results_in
-from web.processes.text.step_lines import (
+from web.processes.text.step_rows import (
     CHOOSING,
     TAKES_TIME,
     WAITING,
@@ -35,9 +37,7 @@ from web.processes.text.step_lines import (
     places_for,
     step_lines,
 )
-from web.task_forms import BoundForm, DifferentLine
-from web.text.formatting import date_time
-from workflows.organization.doers import BOTH_LEVELS, PLANNING
+from workflows.organization.assignees import BOTH_LEVELS, PLANNING
 
 
 @dataclass(frozen=True, slots=True)

@@ -14,10 +14,10 @@ from engine import (
     form_ids,
 )
 from web.core.composition import reading, transact
-from web.core.route_guards import requires_role
+from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
 from web.processes.changes.drafts import changes_of, in_short
-from web.processes.drafts.parts import origin
+from web.processes.drafts.file_pages import origin
 from workflows.organization.roles import ADMINISTRATOR
 
 _UNDONE_AT: Final = {

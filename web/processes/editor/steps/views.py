@@ -10,13 +10,13 @@ from engine import (
     DiagramSteps,
 )
 from web.core.composition import reading
-from web.core.route_guards import requires_role
+from web.core.permissions.route_guards import requires_role
 from web.processes.blueprint import blueprint
-from web.processes.drafts.parts import beside, by_itself
-from web.processes.editor.steps.acts import ACTS, Act, Sent, keep_change
+from web.processes.drafts.file_pages import beside, by_itself
+from web.processes.editor.concurrent_edits import BEGAN, Inputs, began_with, both_values, inputs_of, put_together
+from web.processes.editor.steps.actions import ACTS, Act, Sent, keep_change
 from web.processes.editor.steps.forms import settings_from
 from web.processes.editor.steps.page import open_page
-from web.processes.editor.typed_together import BEGAN, Inputs, began_with, both_values, inputs_of, put_together
 from workflows.organization.roles import ADMINISTRATOR
 
 

@@ -1,0 +1,1 @@
+"""These scenarios cover installing and operating the product as the manual describes."""

@@ -1,0 +1,310 @@
+"""No command, repair, migration or changed diagram leads a plan past an opinion; an emergency stands on record."""
+
+from __future__ import annotations
+
+import datetime as dt
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
+
+import pytest
+from sqlalchemy import select, text
+
+from engine import DecidedByOthers, ObstacleCode, RepairAct, RepairPlan, RepairRefused, RepairStep, StateConflict
+from tests.acceptance.plans.test_nobody_is_stranded import stuck
+from tests.acceptance.processes.test_left_out_decisions import ANN, BOB, WHY, leave_out
+from tests.acceptance.processes.test_nobody_decides_for_a_body import Station, deploy_again
+from tests.acceptance.story import LETTER, MEETING, Story
+from tests.soak.harness.site import wait_for
+from tests.support.participation.answers import answer_all, in_one_form, with_effects, without_the_steps
+from tests.support.participation.comment_period import wait_for_closing
+from tests.support.processes.diagram_edits import deploy_without_contracts
+from workflows.core.calendar import day_of, end_of
+from workflows.participation.opinions.errors import EffectsMissing, OpinionsUnanswered, RoundNotOpen, WindowOpen
+from workflows.participation.opinions.process.waivers import waiver_of
+from workflows.participation.opinions.public_queries import skips_of
+from workflows.participation.opinions.register import NewOpinion, enter
+from workflows.participation.opinions.rounds import get_round
+from workflows.plans.models import Opinion
+from workflows.plans.states import OpinionState, Way
+
+UNIT = "TH-52"
+PLAN = f"FY2570-REV/{UNIT}"
+DECLINED, ACCEPTED = ("declined", "เกินกรอบงบประมาณ"), ("accepted", "ปรับในบทที่ 3")
+
+
+def invite(story: Story, **meeting) -> None:
+    if not story.cycle:
+        story.open_cycle(UNIT)
+        story.to_draft(UNIT)
+    (writing,) = story.open(UNIT)
+    story.do(writing, {"edition": story.upload(UNIT), "substance_changed": True}, unit=UNIT)
+    story.do("plan_meeting", {"meeting_date": day(story, 7), "invitations": [], **meeting}, unit=UNIT)
+    story.do("sign_invitation", LETTER, "sign", unit=UNIT)
+
+
+def day(story: Story, ahead: int) -> dt.date:
+    return day_of(story.clock.now()) + dt.timedelta(days=ahead)
+
+
+def meet(story: Story, *spoken: str, early: bool = False) -> str:
+    if not early:
+        wait_for_closing(story.engine, story.clock, PLAN)
+    task = story.task("hold_meeting", UNIT)
+    minutes = {"held_on": day(story, 0), "opinions": [{"sector": "civil", "text": one} for one in spoken]}
+    with story.engine.unit_of_work(story.actor(task)) as uow, uow.reopenings.keeping(task.id):
+        uow.tasks.complete(task.id, minutes)
+    return task.id
+
+
+def put(uow, said: str, **more) -> None:
+    new = NewOpinion(text=said, way=Way.PUBLIC, channel="site", given_at=uow.now, **more)
+    enter(uow.session, get_round(uow.session, PLAN), [new])
+
+
+def send(story: Story, said: str, **more) -> None:
+    with story.engine.unit_of_work() as uow:
+        put(uow, said, **more)
+
+
+def of_round(story: Story, name: str, key: str = PLAN):
+    with story.engine.reading() as read:
+        return getattr(get_round(read.session, key).consultation, name)
+
+
+def register(story: Story) -> list[tuple[str, str | None]]:
+    with story.engine.reading() as read:
+        return [(one.text, one.disposition) for one in read.session.scalars(select(Opinion).order_by(Opinion.id))]
+
+
+def repair(story: Story, here: str, act: str, to: str = "") -> None:
+    at = Station.at(story, here, UNIT)
+    with story.engine.unit_of_work(BOB) as uow:
+        at.repair(RepairStep(RepairAct(act), (at.token.id,), to))(uow)
+    story.engine.run_due()
+
+
+def to_the_announcement(story: Story) -> None:
+    story.do("committee_resolution", MEETING, "approve", unit=UNIT)
+    story.do("sign_submission", LETTER, "sign", unit=UNIT)
+    story.do("screen", {}, "approve", plan=UNIT)
+    for body in ("regional_review", "policy_resolution", "cabinet_resolution"):
+        story.body(body, "approve")
+    story.do("circulate", LETTER)
+
+
+def test_a_round_ends_only_with_every_answer_and_effect_and_what_is_late_enters_the_next(story: Story) -> None:
+    invite(story)
+    assert of_round(story, "window_closes_at") == end_of(day(story, 7))
+    send(story, "ขอฝาย")
+    send(story, "น่าสงสัย", state=OpinionState.HELD)
+    meet(story, "ขอถนน")
+    assert of_round(story, "window_closes_at") == story.clock.now()
+
+    for unanswered in (2, 0):
+        with pytest.raises(OpinionsUnanswered) as refused:
+            story.do("answer", {"unanswered": 0, "opinion_count": 0}, unit=UNIT)
+        assert refused.value.facts == {"round": f"{PLAN}/1", "held": 1, "unanswered": unanswered}
+        answer_all(story.engine, PLAN, ACCEPTED)
+    with story.engine.unit_of_work() as uow:
+        uow.session.scalars(select(Opinion).filter_by(state="held")).one().state = OpinionState.WITHHELD
+    story.do("answer", unit=UNIT)
+    with pytest.raises(RoundNotOpen):
+        send(story, "มาช้า")
+    send(story, "มาช้า", state=OpinionState.NEXT)
+    story.do("amend_draft", {"edition": 1}, unit=UNIT)
+    with pytest.raises(EffectsMissing):
+        story.do("publish_answers", {}, "skipped", unit=UNIT)
+    story.do("publish_answers", {}, "amend", unit=UNIT)
+    story.do("amend_draft", {"edition": story.upload(UNIT)}, unit=UNIT)
+    assert of_round(story, "published_at") is None
+    story.publish(UNIT)
+    assert (of_round(story, "published_at"), of_round(story, "amended_number")) == (story.clock.now(), 2)
+
+    story.do("committee_resolution", MEETING, "return", unit=UNIT, comment="ปรับสาระ")
+    invite(story)
+    meet(story)
+    assert (story.task("answer", UNIT).variables["unanswered"], story.engine.incidents()) == (1, [])
+
+
+@pytest.mark.repeats_sql
+def test_a_day_that_the_public_was_promised_is_kept(story: Story) -> None:
+    invite(story, last_day=day(story, 10))
+    meet(story, early=True)
+    repair(story, "window_closes", "skip")
+    assert (story.open(UNIT), stuck(story)) == ([], [])
+    repair(story, "window_closes", "move", "answer")
+    with pytest.raises(WindowOpen):
+        story.do("answer", unit=UNIT)
+    repair(story, "answer", "move", "count_opinions")
+
+    story.clock.advance(days=10)
+    story.engine.run_due()
+    assert story.open(UNIT) == []
+    send(story, "ขอฝาย")
+    story.clock.advance(days=1)
+    story.engine.run_due()
+    assert story.task("answer", UNIT).variables["opinion_count"] == 1
+
+
+def test_minutes_are_taken_back_with_the_report_and_answers_stay(story: Story) -> None:
+    def take_back(task: str) -> None:
+        with story.engine.unit_of_work() as uow:
+            uow.reopenings.reopen(task, reason="จดผิด")
+
+    def bytes_of_state() -> int:
+        with story.engine.reading() as read:
+            return read.session.scalar(text("SELECT sum(length(data)) FROM bpm_state_part"))
+
+    invite(story)
+    task = meet(story)
+    assert (story.open(UNIT), of_round(story, "published_at")) == (["committee_resolution"], story.clock.now())
+    take_back(task)
+    assert (of_round(story, "published_at"), of_round(story, "window_closes_at")) == (None, end_of(day(story, 0)))
+
+    meet(story, *(f"ความเห็นข้อที่ {number}" for number in range(1_000)))
+    with_many = bytes_of_state()
+    take_back(task)
+    meet(story, "ขอฝาย", "จดเกิน")
+    assert abs(with_many - bytes_of_state()) < 50, "the run does not grow with them"
+
+    send(story, "จากเว็บ")
+    answer_all(story.engine, PLAN, DECLINED)
+    take_back(task)
+    meet(story, "ขอตลาด", "ขอฝาย")
+    assert register(story) == [("ขอฝาย", "declined"), ("จากเว็บ", "declined"), ("ขอตลาด", None)]
+
+
+@pytest.mark.repeats_sql
+def test_no_repair_and_no_migration_leads_past_it(story: Story) -> None:
+    def stays_at(here: str, *ahead: str) -> None:
+        for act, to in (("skip", ""), ("drop", ""), *(("move", one) for one in ahead)):
+            with suppress(RepairRefused):
+                repair(story, here, act, to)
+            assert story.open(UNIT) == [here], (act, to)
+
+    invite(story)
+    meet(story, "ขอฝาย")
+    run = story.task("answer", UNIT).instance_id
+    stays_at("answer", "any_opinions", "keep_answers", "amend_draft", "publish_answers", "publish", "close", "done")
+    with pytest.raises(RepairRefused):
+        repair(story, "consult", "skip")
+    with pytest.raises(StateConflict), story.engine.unit_of_work() as uow:
+        uow.instances.cancel(run, reason=WHY)
+    with pytest.raises(DecidedByOthers), story.engine.unit_of_work() as uow:
+        uow.instances.set_variables(run, {"consultation": 99}, reason=WHY)
+    story.engine.repair(RepairPlan(run, (RepairStep(RepairAct.SET, variables={"opinion_count": 0}),)), reason=WHY)
+    stays_at("answer", "any_opinions")
+    deploy_again(story)
+    past = story.engine.plan_migration("consultation", 1, 2)
+    past = past.edited({"amend_draft": None, "answer": "amend_draft"}, {"amend_draft": "restart"})
+    assert {one.code for one in story.engine.try_migration(past, run).obstacles} & {
+        ObstacleCode.DECIDED_THERE,
+        ObstacleCode.INPUTS_CHANGED,
+    }
+
+    answer_all(story.engine, PLAN, ACCEPTED)
+    story.do("answer", unit=UNIT)
+    story.do("amend_draft", {"edition": 1}, unit=UNIT)
+    stays_at("publish_answers", "publish_now", "publish", "close", "done")
+
+
+@pytest.mark.repeats_sql
+@pytest.mark.parametrize("way", ["broken off", "drawn without the steps"])
+def test_the_plan_asks_for_what_its_round_has_not(story: Story, way: str) -> None:
+    if way != "broken off":
+        deploy_without_contracts(story.engine, without_the_steps())
+    invite(story)
+    meet(story, "ขอฝาย")
+    if way == "broken off":
+        repair(story, "consult", "move", "draft")
+        invite(story)
+        meet(story)
+
+    story.do("committee_resolution", MEETING, "defer", unit=UNIT, comment="รอคำตอบ")
+    with pytest.raises(OpinionsUnanswered):
+        story.do("committee_resolution", MEETING, "approve", unit=UNIT)
+    with pytest.raises(RepairRefused, match="an answer to every opinion"):
+        leave_out(story, "committee_resolution", UNIT)
+    answer_all(story.engine, f"{PLAN}/1", ACCEPTED)
+    to_the_announcement(story)
+    with pytest.raises(EffectsMissing):
+        story.do("announce", {"announced_on": day(story, 0)}, unit=UNIT)
+    with_effects(story.engine, f"{PLAN}/1")
+    story.do("announce", {"announced_on": day(story, 0)}, unit=UNIT)
+
+    assert (story.document(UNIT).state, story.engine.incidents()) == ("announced", [])
+    assert of_round(story, "published_at", f"{PLAN}/1") == story.clock.now()
+
+
+@pytest.mark.repeats_sql
+@pytest.mark.parametrize("steps", [["answer"], ["answer", "publish_answers"], ["consult"]], ids=" and ".join)
+def test_an_emergency_passes_it_and_stands_on_record(story: Story, steps: list[str]) -> None:
+    invite(story)
+    meet(story, "ขอฝาย")
+    for step in steps:
+        at = Station.at(story, step, UNIT)
+        with story.engine.unit_of_work(BOB) as uow:
+            at.repair(RepairStep(RepairAct.LEAVE_OUT, (at.token.id,), basis="ประกาศเขตภัยพิบัติ"))(uow)
+        story.engine.run_due()
+    if is_published := steps == ["answer"]:
+        story.publish(UNIT)
+    to_the_announcement(story)
+    story.do("announce", {"announced_on": day(story, 0)}, unit=UNIT)
+
+    with story.engine.reading() as read:
+        waiver = waiver_of(read.session, get_round(read.session, PLAN))
+        public = [(one.reason, one.round) for one in skips_of(read.session, story.document(UNIT))]
+    assert public == [(WHY, 1)] * len(steps)
+    assert (waiver.element_id, waiver.reason, waiver.people) == (steps[-1], WHY, (ANN.id, BOB.id))
+    assert (story.document(UNIT).state, bool(of_round(story, "published_at"))) == ("announced", is_published)
+
+
+def test_the_form_of_an_older_diagram_answers_and_what_came_since_is_asked_for(story: Story) -> None:
+    story.engine.deploy(in_one_form())
+    invite(story)
+    meet(story, "ขอฝาย")
+    task = story.task("answer", UNIT)
+    answers = {"answers": [{"id": row["id"], "disposition": "accepted"} for row in task.variables["unanswered"]]}
+    send(story, "มาทีหลัง")
+
+    with pytest.raises(OpinionsUnanswered) as refused:
+        story.do("answer", answers, unit=UNIT)
+    assert (refused.value.facts["unanswered"], register(story)) == (1, [("ขอฝาย", None), ("มาทีหลัง", None)])
+    answer_all(story.engine, PLAN, DECLINED)
+    story.do("answer", answers, unit=UNIT)
+    story.do("amend_draft", {"edition": 1}, unit=UNIT)
+    story.do("committee_resolution", MEETING, "approve", unit=UNIT)
+
+    assert register(story) == [("ขอฝาย", "accepted"), ("มาทีหลัง", "declined")]
+    moments = [of_round(story, name) for name in ("window_opens_at", "published_at", "closed_at")]
+    assert moments == [None, None, story.clock.now()]
+
+
+@pytest.mark.parametrize("database_url", ["postgresql"], indirect=True)
+def test_a_sender_who_races_the_gate_is_counted_or_told(story: Story) -> None:
+    def one_waits() -> bool:
+        waiting = (
+            "SELECT count(*) FROM pg_stat_activity WHERE wait_event_type = 'Lock' AND datname = current_database()"
+        )
+        with story.engine.reading() as read:
+            return bool(read.session.scalar(text(waiting)))
+
+    invite(story)
+    meet(story, "ขอฝาย")
+    answer_all(story.engine, PLAN, DECLINED)
+    task = story.task("answer", UNIT)
+    with ThreadPoolExecutor(2) as others:
+        with story.engine.unit_of_work() as uow:
+            put(uow, "ทันพอดี")
+            closing = others.submit(story.do, "answer", unit=UNIT)
+            others.submit(wait_for, one_waits, "the gate").result()
+        assert isinstance(closing.exception(), OpinionsUnanswered)
+
+        answer_all(story.engine, PLAN, DECLINED)
+        with story.engine.unit_of_work(story.actor(task)) as uow:
+            uow.tasks.complete(task.id)
+            sending = others.submit(send, story, "ช้าไปนิด")
+            others.submit(wait_for, one_waits, "the sender").result()
+        assert isinstance(sending.exception(), RoundNotOpen)
+
+    assert register(story) == [("ขอฝาย", "declined"), ("ทันพอดี", "declined")]

@@ -1,0 +1,1 @@
+"""These scenarios cover plans on their way from the draft to the announcement."""

@@ -1,0 +1,1 @@
+"""These scenarios cover the content of plans."""

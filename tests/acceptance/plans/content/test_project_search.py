@@ -1,0 +1,66 @@
+"""Sealed projects are found across plans, each plan once, by those who may read that edition; on both databases."""
+
+from __future__ import annotations
+
+import datetime as dt
+from decimal import Decimal
+
+from tests.acceptance.story import Story
+from workflows.plans.access.visibility import Sight
+from workflows.plans.content import queries
+from workflows.plans.content.objects.kinds import Activity, Project
+from workflows.plans.content.objects.tree import Item
+from workflows.plans.content.objects.values import Money, Place
+from workflows.plans.content.projects.project_index import rebuild
+from workflows.plans.content.projects.project_search import Search, Searched, Tally, Wish, not_indexed, searched_by
+from workflows.plans.content.projects.summaries import summary_of
+from workflows.plans.content.similarity.similar_names import in_sealed
+from workflows.plans.content.storage.working_copy import writing
+from workflows.plans.editions.lifecycle import get_document, last_edition, seal
+from workflows.plans.states import EditionState
+
+PLACES = {
+    "TH-52": (Place(area="520108", latitude=Decimal("18.29"), longitude=Decimal("99.49")), Place(area="5205")),
+    "TH-50": (),
+}
+
+
+def test_the_newest_readable_edition_of_each_plan_is_searched(story: Story) -> None:
+    story.open_cycle(*PLACES)
+    with story.engine.unit_of_work() as uow:
+        session = uow.session
+        for unit, places in PLACES.items():
+            document = get_document(session, story.key(unit))
+            for uid in "ab":
+                with writing(uow, document.plan_key) as copy:
+                    copy.add(Item(uid=uid, body=Project(name=f"ฝายน้ำล้น {uid.upper()}", places=places)))
+                    copy.add(Item(uid=f"{uid}1", parent=uid, body=Activity(money=(Money(year=2028, satang=10**12),))))
+                seal(session, last_edition(session, document), EditionState.DECIDED, now=uow.now)
+        assert searched_by(session, Sight("TH"), "nesdc@TH") == Searched({}, []), "not before they are submitted"
+        for unit in PLACES:
+            get_document(session, story.key(unit)).submitted_at = uow.now
+        session.flush()
+
+        assert rebuild(session) == (6, [])
+        among = searched_by(session, Sight("TH"), "nesdc@TH").sources
+        every = Search(session, among, Wish())
+        assert (every.total(), not_indexed(session, among)) == (Tally(4, 4 * 10**12), [])
+        assert every.by_area() == dict.fromkeys(("50", "52"), Tally(2, 2 * 10**12))
+        assert sorted(Search(session, among, Wish(area="52")).by_area("52")) == ["5201", "5205"]
+        assert sorted(every.points()) == [("ฝายน้ำล้น A", 18.29, 99.49), ("ฝายน้ำล้น B", 18.29, 99.49)]
+        found = Search(session, among, Wish(text="b", area="50", least=10**12)).page(skip=0, limit=9)
+        assert [(one.name, among[one.sha256].document.unit) for one in found] == [("ฝายน้ำล้น B", "TH-50")]
+        alike = in_sealed(session, among, "โครงการฝายน้ำล้น B")
+        assert ([one.name for one in alike], in_sealed(session, among, "ถนนลาดยาง")) == (
+            ["ฝายน้ำล้น B"] * 2 + ["ฝายน้ำล้น A"] * 2, [],
+        )  # fmt: skip
+        own = searched_by(session, Sight("TH-52"), "governor@TH-52", cycle="another")
+        assert (own.sources, len(own.cycles)) == ({}, 1)
+        assert list(queries.working_copy(uow, document.plan_key).of_projects(summary_of)) == ["a", "b"]
+        assert list(queries.working_copy(uow, document.plan_key).around_project("b1").items) == ["b", "b1"]
+
+        with writing(uow, document.plan_key) as copy:
+            copy.remove("a")
+        seal(session, last_edition(session, document), EditionState.DECIDED, now=uow.now + dt.timedelta(days=1))
+        read = [searched_by(session, Sight("TH-50"), one).sources.values() for one in ("governor@TH-50", "nesdc@TH")]
+        assert [[one.edition for one in its] for its in read] == [[3], [2]], "what follows a submission is not sent yet"

@@ -1,0 +1,143 @@
+"""Papers are printed after sealing; a decision waits for them and names them, and no failure holds a plan for good."""
+
+from __future__ import annotations
+
+import hashlib
+
+import pytest
+from sqlalchemy import select, text
+from sqlalchemy.exc import DBAPIError
+
+from tests.acceptance.plans.content.test_plan_content import doing
+from tests.acceptance.plans.test_sealed_editions import LAMPANG, at_once, edition
+from tests.acceptance.story import MEETING, Story
+from workflows.core.jobs.leases import LEASE
+from workflows.plans.content import commands
+from workflows.plans.content.objects.kinds import Project
+from workflows.plans.documents import book_jobs, print_data, print_orders
+from workflows.plans.documents.errors import NotPrinted, PapersNotReady, PapersSettled, Trouble
+from workflows.plans.documents.forms import BookFormat
+from workflows.plans.documents.models import BookPrinting, Paper, Printing, Template
+from workflows.plans.documents.queries import checked
+from workflows.plans.documents.render_job import Press
+from workflows.plans.editions.required_files import missing_at, signing_of
+from workflows.plans.editions.submission_package import package_of
+from workflows.plans.models import PlanFile
+from workflows.plans.signing.document_evidence import DECIDED
+from workflows.plans.states import FileRole
+
+
+def sent_on(story: Story) -> None:
+    story.open_cycle(LAMPANG)
+    story.to_draft(LAMPANG)
+    doing(story)(commands.add, Project(name="ฝาย"))
+    story.do("draft", {"edition": story.upload(LAMPANG, FileRole.PLAN), "substance_changed": False}, unit=LAMPANG)
+
+
+def resolve(story: Story, outcome: str = "approve") -> None:
+    task = story.task("committee_resolution", LAMPANG)
+    story.engine.complete(task.id, {**MEETING, "outcome": outcome, "comment": "มติ"}, story.actor(task), outcome=outcome)
+
+
+def lacks_forms(story: Story) -> set[bool]:
+    document, first = story.document(LAMPANG), edition(story, 1)
+    with story.engine.reading() as read:
+        named = " ".join(package_of(read.session, document, first).missing)
+        return {FileRole.FORMS in missing_at(read.session, signing_of(document), document, first), "จ.1" in named}
+
+
+def test_a_decision_waits_for_the_papers_and_names_their_hashes(story: Story) -> None:
+    sent_on(story)
+    sealed = edition(story, 1).hash
+    with story.engine.unit_of_work() as uow:
+        usual = {"digits": "thai", "money": "baht", "font": "Sarabun", "note": "", "actor": "", "capacity": ""}
+        for unit, year, source in (("", 2570, ""), ("", 2570, "\n#broken"), ("", 2571, ""), ("TH-51", 2570, "")):
+            uow.session.add(Template(unit=unit, from_year=year, source=source, at=uow.now, **usual))
+    with pytest.raises(PapersNotReady):
+        resolve(story)
+
+    assert sorted(at_once(*[Press(story.engine, site="").print_due] * 2)) == [0, 1]
+    resolve(story)
+
+    with story.engine.reading() as read:
+        printing = read.session.scalars(select(Printing)).one()
+        assert (printing.version, '"line":2' in printing.troubles) == ("1", True), "the last good one"
+        hashes = sorted(hashlib.sha256(body).hexdigest() for body in read.session.scalars(select(Paper.body)))
+        (found,) = checked(read.session, printing.code)
+        assert (found.verdict, found.body) == ("decided", "province_committee")
+    history = story.engine.history(story.task("sign_submission", LAMPANG).instance_id, limit=1_000)
+    (line,) = (one.details for one in history if one.kind == DECIDED)
+    assert (sorted(one["sha256"] for one in line["printed"]), len(hashes), line["hash"]) == (hashes, 4, sealed)
+    assert lacks_forms(story) == {False}
+    with pytest.raises(DBAPIError, match="append-only"), story.engine.unit_of_work() as uow:
+        uow.session.execute(text("DELETE FROM paper_file"))
+
+
+def test_papers_that_cannot_be_made_leave_ways_out(story: Story, monkeypatch) -> None:
+    sent_on(story)
+    press = Press(story.engine, site="")
+
+    def do(verb, *arguments: object) -> None:
+        with story.engine.unit_of_work() as uow:
+            verb(uow, uow.session.scalars(select(PlanFile).where(PlanFile.role == "content")).one(), *arguments)
+
+    def failing(error: BaseException) -> None:
+        def printed(*_arguments: object) -> bytes:
+            raise error
+
+        monkeypatch.setattr(print_data, "printed", printed)
+
+    with pytest.raises(PapersSettled):
+        do(print_orders.waive, "ไม่รอ")
+    failing(SystemExit())
+    for _worker_that_dies in range(3):
+        with pytest.raises(SystemExit):
+            press.print_due()
+        assert press.print_due() == 0, "it is lent"
+        story.clock.advance(seconds=LEASE.total_seconds())
+    assert (press.print_due(), press.print_due()) == (1, 0), "the fourth gives it up"
+    for error in (KeyError(), NotPrinted(Trouble.TIME, "slow")):
+        failing(error)
+        do(print_orders.ask_again)
+        assert press.print_due() == 1
+    with pytest.raises(PapersNotReady):
+        resolve(story)
+
+    do(print_orders.waive, "แผนใหญ่เกินไป")
+    resolve(story)
+
+    assert lacks_forms(story) == {True}
+
+
+def test_an_edition_is_returned_without_waiting(story: Story) -> None:
+    sent_on(story)
+
+    resolve(story, "return")
+
+    assert "committee_resolution" not in story.open(LAMPANG)
+
+
+def test_two_who_ask_get_one_book_which_goes_with_the_content_of_its_draft(
+    story: Story, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(
+        print_data, "printed_book", lambda *_given, **_named: {form: form.encode() for form in BookFormat}
+    )
+    story.open_cycle(LAMPANG)
+    story.to_draft(LAMPANG)
+    project = doing(story)(commands.add, Project(name="ฝาย"))
+    with story.engine.reading() as read:
+        file = read.session.scalars(select(PlanFile).where(PlanFile.role == FileRole.CONTENT)).one()
+
+    def ask() -> None:
+        with story.engine.unit_of_work() as uow:
+            book_jobs.ask_for_book(uow, file)
+
+    assert at_once(ask, ask) == [None, None]
+    assert sorted(at_once(*[book_jobs.Bindery(story.engine, site="").print_due] * 2)) == [0, 1]
+
+    with story.engine.reading() as read:
+        assert book_jobs.kept_book(read.session, file, BookFormat.DOCX) == b"book-docx"
+    doing(story)(commands.remove, project.item.uid, revision=project.item.revision)
+    with story.engine.reading() as read:
+        assert read.session.scalars(select(BookPrinting.file_id)).all() == []

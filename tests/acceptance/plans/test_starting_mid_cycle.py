@@ -1,0 +1,130 @@
+"""An office that adopts the product mid-cycle records its earlier work with real dates and evidence."""
+
+from __future__ import annotations
+
+import datetime as dt
+from contextlib import closing
+from dataclasses import replace
+
+import pytest
+
+from tests.acceptance.plans.test_paper_records import nan, refusal
+from tests.support.plans.paper_records import ADOPTED, AGENCY, LoneOffice, ago, decided
+from workflows.core.calendar import day_of
+from workflows.core.errors import DomainError
+from workflows.notifications.models import Notification
+from workflows.plans.models import Consultation, Decision, PaperRecord, PlanFile, Step
+from workflows.plans.states import CycleKind
+
+__all__ = ["nan"]
+
+
+def changed(command, stage, **fields):
+    return replace(
+        command, stages=tuple(replace(one, **fields) if one.stage == stage else one for one in command.stages)
+    )
+
+
+def without(command, stage):
+    return replace(command, stages=tuple(one for one in command.stages if one.stage != stage))
+
+
+def test_earlier_work_keeps_both_dates_opens_no_public_window_and_reminds_nobody(nan):
+    nan.employ("clerk", AGENCY)
+    number = nan.submit(nan.earlier_work("consultation"))
+    assert nan.open() == ["work_plan"]
+
+    nan.confirm(number)
+    nan.engine.run_due()
+    nan.clock.advance(days=90)
+    nan.engine.run_due()
+
+    assert nan.open() == ["amend_draft"]
+    (held,), paper = nan.rows(Consultation), nan.rows(PaperRecord)[-1]
+    assert (held.held_on, held.window_opens_at, held.paper_id) == (ago(65), None, paper.id)
+    assert (paper.dated, day_of(paper.entered_at)) == (ago(65), ADOPTED)
+    told = {str(one.task_id) for one in nan.rows(Notification, Notification.task_id.is_not(None))}
+    earlier = {
+        step.task_id
+        for step in nan.rows(Step, Step.state != "open", Step.element_id.not_in(("work_plan", "adopt_criteria")))
+    }
+    assert nan.task("amend_draft").id in told
+    assert not told & earlier
+    assert nan.rows(Notification, Notification.person_id == "clerk", Notification.task_id.is_not(None)) == []
+
+
+def test_stages_can_be_recorded_one_at_a_time(nan):
+    reached = []
+    for stage in (
+        "work_plan",
+        "data_returns",
+        "analysis",
+        "survey",
+        "draft",
+        "consultation",
+        "committee",
+        "submission",
+    ):
+        nan.start_after(stage)
+        reached.append(nan.open()[0])
+
+    assert reached == [
+        "close_collection", "analysis", "survey", "draft", "plan_meeting", "amend_draft", "sign_submission", "record_letter",
+    ]  # fmt: skip
+
+
+def test_the_committee_decides_on_the_amended_book(nan):
+    nan.confirm(nan.submit(replace(nan.earlier_work("committee"), amended_book=nan.file("amended.pdf"))))
+
+    (held,), (resolved,) = nan.rows(Consultation), nan.rows(Decision)
+    assert (held.edition_number, resolved.edition_number, resolved.meeting_date) == (1, 2, ago(58))
+    assert [one.name for one in nan.rows(PlanFile, PlanFile.role == "plan")] == ["draft.pdf", "amended.pdf"]
+
+
+def test_bad_dates_and_missing_evidence_are_refused_at_their_field(nan):
+    nan.clock.advance(days=10)
+    nan.serve("TH")
+    nan.serve("TH-55")  # neither time nor a change of scope moves the adoption date
+    good = nan.earlier_work("committee")
+
+    for command, expected in [
+        (changed(good, "committee", done_on=ADOPTED), ("not_before_adoption", "committee_date")),
+        (changed(good, "committee", done_on=ADOPTED + dt.timedelta(days=11)), ("date_in_future", "committee_date")),
+        (changed(good, "consultation", done_on=ago(99)), ("date_out_of_order", "consultation_date")),
+        (changed(good, "consultation", file=None), ("evidence_missing", "consultation_file")),
+        (changed(good, "analysis", file=None, reference=""), ("paper_incomplete", "analysis_reference")),
+        (without(good, "consultation"), ("stage_missing", "consultation_date")),
+        (replace(good, stages=()), ("stage_missing", "work_plan_date")),
+    ]:
+        assert refusal(nan, command) == expected
+
+
+def test_an_approval_is_not_confirmed_on_files_that_changed_after_the_request(nan):
+    number = nan.submit(nan.earlier_work("committee"))
+    nan.upload("swapped.pdf")
+
+    with pytest.raises(DomainError) as raised:
+        nan.confirm(number)
+
+    assert (raised.value.code, nan.open()) == ("plan_moved_on", ["work_plan"])
+
+
+def test_nothing_is_backdated_once_a_body_has_decided_here(nan):
+    nan.start_after("committee")
+    signed = nan.earlier_work("submission")
+    nan.do("governor", "sign_submission", "sign", comment="ส่งแบบภายหลัง")
+    nan.receive(decided("central_team", "return", reason="แก้ไข"))
+    nan.do("planner", "correct", edition=nan.upload("corrected.pdf"), substance_changed=False)
+
+    assert refusal(nan, signed) == ("plan_moved_on", None)
+
+
+def test_a_revision_that_kept_the_substance_needs_no_consultation(sqlite_url, tmp_path):
+    with closing(LoneOffice(sqlite_url, tmp_path, kind=CycleKind.REVISION)) as office:
+        office.confirm(office.submit(without(office.earlier_work("committee"), "consultation")))
+
+        assert (office.open(), office.rows(Consultation)) == (["sign_submission"], [])
+        assert [(one.outcome, one.paper_id is not None) for one in office.rows(Decision)] == [
+            ("revise", True),
+            ("approve", True),
+        ]

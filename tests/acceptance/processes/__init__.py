@@ -1,0 +1,1 @@
+"""These scenarios cover changes, migrations and repairs of the planning processes."""

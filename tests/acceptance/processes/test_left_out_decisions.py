@@ -1,0 +1,227 @@
+"""Nobody decides for a body: a repair moves a plan, but neither writes what a body says nor leads past it unseen."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
+from functools import partial
+from pathlib import Path
+from threading import Barrier
+
+import pytest
+
+from engine import (
+    Actor,
+    DecidedByOthers,
+    EngineError,
+    ObstacleCode,
+    RepairAct,
+    RepairPlan,
+    RepairRefused,
+    RepairStep,
+)
+from tests.acceptance.conftest import EveryDayWorks, begun_story, days_between
+from tests.acceptance.story import LETTER, MEETING, Story
+from workflows.organization.bodies import Outcome
+from workflows.plans.queries import CellState, board, plan_page
+from workflows.plans.queries.path import StageState
+from workflows.plans.queries.registers import decisions_of
+from workflows.plans.review import decisions
+from workflows.plans.signing.decision_steps import BodiesDecide
+from workflows.plans.states import DocumentState
+
+ANN, BOB = Actor("ann"), Actor("bob")
+BASIS = "พ.ร.ฎ. ว่าด้วยการบริหารงานเชิงพื้นที่แบบบูรณาการ พ.ศ. 2565"
+WHY = "ไม่มีองค์ประชุมตามประกาศภัยพิบัติ"
+
+
+@pytest.fixture
+def story(database_url: str, tmp_path: Path) -> Iterator[Story]:
+    with begun_story(database_url, tmp_path, calendar=EveryDayWorks(), working_days=days_between) as story:
+        story.open_cycle("TH-52")
+        yield story
+
+
+def at(story: Story, act: str, element: str, unit: str | None = None, **more: object) -> RepairPlan:
+    """Return a repair of the run that waits at an element."""
+    found = story.engine.tasks(business_key=unit and story.key(unit), limit=1_000)
+    task = next(one for one in found if one.element_id == element)
+    tokens = [one.id for one in story.engine.tokens(task.instance_id) if one.element_id == element]
+    return RepairPlan(task.instance_id, (RepairStep(RepairAct(act), tuple(tokens), **more),))
+
+
+def leave_out(story: Story, element: str, unit: str | None = None) -> None:
+    approve(story, at(story, "leave_out", element, unit, basis=BASIS))
+
+
+def approve(story: Story, plan: RepairPlan) -> None:
+    with story.engine.unit_of_work(BOB) as uow:
+        uow.repairs.approve(plan, reason=WHY, asked_by=ANN.id)
+
+
+@pytest.mark.repeats_sql
+def test_no_repair_and_no_command_says_what_a_body_says(story: Story) -> None:
+    story.to_committee("TH-52")
+    engine, run = story.engine, story.task("committee_resolution", "TH-52").instance_id
+    said = {"outcome": "approve", "meeting_no": "1/2569"}
+    refused = {
+        "its answer": at(story, "skip", "committee_resolution", variables=said),
+        "no answer": at(story, "skip", "committee_resolution"),
+        "its data": RepairPlan(run, (RepairStep(RepairAct.SET, variables={"committee": said}),)),
+        "a signature ahead": RepairPlan(
+            run, (RepairStep(RepairAct.SET, variables={"signature": {"outcome": "sign"}}),)
+        ),
+        "the work behind it": at(story, "move", "committee_resolution", to="record_committee"),
+        "the next signature": at(story, "move", "committee_resolution", to="sign_submission"),
+        "the end": at(story, "move", "committee_resolution", to="announce"),
+    }
+
+    for what, plan in refused.items():
+        verdict = engine.preview_repair(plan)
+        assert [one.code for one in verdict.obstacles] == [ObstacleCode.DECIDED_THERE], what
+        with pytest.raises(RepairRefused), engine.unit_of_work(BOB) as uow:
+            uow.repairs.approve(plan, reason=WHY, asked_by=ANN.id)
+    with pytest.raises(DecidedByOthers):
+        engine.set_variables(run, {"committee": said}, actor=ANN)
+    with pytest.raises(DecidedByOthers):
+        engine.correlate(
+            "review-outcome", story.key("TH-52"), {"review": {"outcome": "approve", "final": True}}, actor=ANN
+        )
+
+    assert story.open("TH-52") == ["committee_resolution"]
+    for back in ("draft", "amend", "work_plan"):
+        verdict = engine.preview_repair(at(story, "move", "committee_resolution", to=back))
+        assert {one.code for one in verdict.obstacles} <= {ObstacleCode.TIME_UNDECIDED}, back
+    engine.set_variables(run, {"note": "x"}, actor=ANN)
+
+
+def test_a_plan_goes_on_without_decisions_and_each_stands_as_left_out_where_it_would_have_stood(story: Story) -> None:
+    story.to_committee("TH-52")
+
+    for element in ("committee_resolution", "sign_submission", "screen", "regional_review", "policy_resolution"):
+        leave_out(story, element)
+    leave_out(story, "cabinet_resolution")
+    story.do("circulate", LETTER)
+
+    with story.engine.reading() as read:
+        found = decisions_of(read.session, read.session.merge(story.document("TH-52")))
+    plan = [one for one in found if one.subject == "plan"]
+    bodies = ["province_committee", "governor", "central_team", "regional_subcommittee", "policy_committee", "cabinet"]
+    assert [one.body for one in plan] == bodies
+    for one in plan:
+        assert one.outcome == Outcome.SKIPPED
+        assert one.left_out is not None
+        assert (one.left_out.people, one.left_out.reason, one.left_out.legal_basis) == ((ANN.id, BOB.id), WHY, BASIS)
+    assert story.document("TH-52").state == DocumentState.APPROVED
+    with story.engine.reading() as read:
+        about = {"now": read.now, "working_days": days_between}
+        stages = {one.code: one.state for one in plan_page(read.session, story.key("TH-52"), **about).stages}
+        (row,) = board(read.session, story.cycle, **about).rows
+    cells = {cell.stage: cell.state for cell in row.cells}
+    for stage in ("committee", "submission", "review"):
+        assert (stages[stage], cells[stage]) == (StageState.LEFT_OUT, CellState.LEFT_OUT), stage
+
+
+@pytest.mark.repeats_sql
+def test_only_a_decision_is_left_out_and_only_by_a_rule(story: Story) -> None:
+    engine = story.engine
+    without = engine.preview_repair(at(story, "leave_out", "decide_review"))
+    assert [one.code for one in without.obstacles] == [ObstacleCode.NO_BASIS]
+    leave_out(story, "decide_review")
+    assert story.open("TH-52") == ["work_plan"], "the plan is revised unless the committee says otherwise"
+    other = engine.preview_repair(at(story, "leave_out", "work_plan", basis=BASIS))
+    assert [one.code for one in other.obstacles] == [ObstacleCode.CANNOT_SKIP]
+
+
+@pytest.mark.repeats_sql
+@pytest.mark.parametrize("rival", ["signs", "skips too"])
+def test_who_signs_while_the_signature_is_left_out_is_either_first_or_told_so(story: Story, rival: str) -> None:
+    story.to_committee("TH-52")
+    story.do("committee_resolution", MEETING, "approve", unit="TH-52")
+    together, refused = Barrier(2), []
+
+    def act(what: Callable[[], object]) -> None:
+        together.wait()
+        try:
+            what()
+        except EngineError as error:
+            refused.append(error.code)
+
+    plan = at(story, "leave_out", "sign_submission", basis=BASIS)
+    task = story.task("sign_submission", "TH-52")
+    with ThreadPoolExecutor() as threads:
+        signs = partial(story.engine.complete, task.id, LETTER | {"outcome": "sign"}, Actor("governor"), outcome="sign")
+        skips = partial(approve, story, plan)
+        list(threads.map(act, [signs if rival == "signs" else skips, skips]))
+
+    with story.engine.reading() as read:
+        found = decisions_of(read.session, read.session.merge(story.document("TH-52")))
+    (signed,) = (one for one in found if one.body == "governor")
+    assert len(refused) == 1, refused
+    assert (signed.outcome == Outcome.SKIPPED) == (signed.left_out is not None) == (signed.actor == BOB.id)
+
+
+def signatures(story: Story) -> list[tuple[int | None, str]]:
+    with story.engine.reading() as read:
+        found = decisions_of(read.session, read.session.merge(story.document("TH-52")))
+    return [(one.edition, one.actor) for one in found if one.body == "governor"]
+
+
+def to_the_signature(story: Story) -> str:
+    story.to_committee("TH-52")
+    story.do("committee_resolution", MEETING, "approve", unit="TH-52")
+    return story.task("sign_submission", "TH-52").instance_id
+
+
+def moved(story: Story, run: str, here: str, to: str) -> RepairPlan:
+    tokens = tuple(one.id for one in story.engine.tokens(run) if one.element_id == here)
+    return RepairPlan(run, (RepairStep(RepairAct.MOVE, tokens, to),))
+
+
+@pytest.mark.repeats_sql
+def test_no_repair_exchanges_the_edition_or_has_a_decision_recorded_anew(
+    story: Story, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    run = to_the_signature(story)
+    story.do("sign_submission", LETTER, "sign", unit="TH-52")
+    signed, draft = signatures(story), story.upload("TH-52")
+
+    def obstacles(plan: RepairPlan) -> set[ObstacleCode]:
+        return {one.code for one in story.engine.preview_repair(plan).obstacles} - {ObstacleCode.TIME_UNDECIDED}
+
+    for edition in (draft, 99):
+        exchange = RepairPlan(run, (RepairStep(RepairAct.SET, variables={"edition": edition}),))
+        assert obstacles(exchange) == {ObstacleCode.DECIDED_ON}
+    with pytest.raises(DecidedByOthers):
+        story.engine.set_variables(run, {"edition": draft}, actor=ANN)
+    for to in ("submit", "signed", "record_committee", "record_review"):
+        assert obstacles(moved(story, run, "await_outcome", to)) == {ObstacleCode.RECORDS_DECISION}, to
+    for to in ("sign_submission", "committee_resolution", "draft"):
+        assert not obstacles(moved(story, run, "await_outcome", to)), to
+
+    # The work itself asks for the task, however a token has come to it.
+    monkeypatch.setattr("engine.repair.service.forgeries", lambda *_all: ())
+    for to in ("submit", "record_committee"):
+        with pytest.raises(RepairRefused, match="not on record yet"):
+            approve(story, moved(story, run, "await_outcome", to))
+    assert signatures(story) == signed
+
+
+@pytest.mark.repeats_sql
+def test_a_recording_that_failed_is_tried_again_in_the_name_of_who_decided_and_only_on_their_edition(
+    story: Story, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    run = to_the_signature(story)
+    task = story.task("sign_submission", "TH-52")
+    with monkeypatch.context() as broken:
+        broken.setattr(decisions, "record", lambda *_all, **_named: 1 / 0)
+        story.engine.complete(
+            task.id, LETTER | {"outcome": "sign"}, Actor("governor", "governor@TH-52"), outcome="sign"
+        )
+    draft = story.upload("TH-52")
+    monkeypatch.setattr(BodiesDecide, "subjects", lambda *_all: ())
+
+    for edition, kept in ((draft, []), (1, [(1, "governor")])):
+        story.engine.set_variables(run, {"edition": edition}, actor=ANN)
+        story.engine.run_due()
+        assert signatures(story) == kept

@@ -1,0 +1,45 @@
+"""The demo's budget year is complete on any day of a fiscal year."""
+
+from __future__ import annotations
+
+from contextlib import closing
+
+import pytest
+from sqlalchemy import select
+
+from tests.support.clock import ManualClock
+from workflows import install
+from workflows.budget.ledger.permissions import access_of
+from workflows.budget.ledger.years import activities_of
+from workflows.budget.monitoring.overview import overviews_of
+from workflows.budget.monitoring.signals.models import Signal
+from workflows.budget.monitoring.signals.states import Rule
+from workflows.simulation.demo.budget import add_budget_year
+from workflows.simulation.replay.people import seed
+from workflows.simulation.replay.plan_content import seed_references
+from workflows.simulation.replay.script import at
+
+
+@pytest.mark.parametrize(
+    ("day", "time", "year"),
+    [("2026-09-30", "23:59", 2569), ("2026-10-01", "00:01", 2570), ("2032-02-29", "12:00", 2575)],
+)
+def test_the_governor_sees_spending_a_late_project_and_warnings(database_url, day, time, year):
+    now = at(day, time)
+    with closing(install.open_engine(database_url, clock=ManualClock(now))) as engine:
+        with engine.unit_of_work() as uow:
+            seed(uow.session, now)
+            seed_references(uow.session, now)
+
+        add_budget_year(engine, now)
+        engine.run_due()
+
+        assert not engine.incidents()
+        assert not engine.tasks()
+        with engine.unit_of_work() as uow:
+            (found,) = overviews_of(uow.session, access_of(uow), ["TH-52"], year, now.date())
+            assert (found.own.budget, found.own.paid) == (44_100_000_00, 20_155_000_00)
+            assert len(found.reported) == len(found.funded) == 8
+            assert [status.days_late for _id, status in found.late] == [75]
+            assert sum(one.outcome == "Y2" for one in activities_of(uow.session, found.year.id).values()) == 2
+            assert {Rule.SLIPPING, Rule.LEFTOVER} <= set(uow.session.scalars(select(Signal.rule)))

@@ -1,0 +1,97 @@
+"""A province goes from the link that `init` prints to its plan in force, and opens its next cycle."""
+
+from __future__ import annotations
+
+import pytest
+from playwright.sync_api import expect
+
+from tests.support.clock import ManualClock
+from tests.support.pages.browser import flaws, look, served
+from web import create_app
+from web.cli.administration.scope import apply_scope
+from web.cli.init.administrator import Newcomer, invite_administrator, make_administrator
+from web.core.config.settings import Settings
+from web.core.display.people_directory import OrganizationDirectory
+from workflows import install
+
+pytestmark = pytest.mark.browser
+
+
+@pytest.fixture
+def link(sqlite_url, tmp_path):
+    engine = install.open_engine(sqlite_url, clock=ManualClock("2026-11-24T02:30:00"), deploy=True)
+    settings = Settings(database_url=sqlite_url, data_dir=tmp_path, secret_key="k" * 40)
+    apply_scope(engine, "TH-55")
+    make_administrator(engine, Newcomer("นายเริ่ม ก่อนใคร", "", "first"))
+    with served(create_app(settings, engine=engine, people=OrganizationDirectory())) as address:
+        yield address, invite_administrator(engine, settings).token
+    engine.close()
+
+
+def leave(page, screens, by="main button.btn-primary"):
+    """Check and count the screen, and go on to the next one."""
+    screens.append(page.title())
+    assert flaws(page) == []
+    look(page, f"unit-{len(screens)}")
+    with page.expect_navigation():
+        page.locator(by).first.click()
+
+
+def set_password(page, screens, address, code):
+    page.goto(f"{address}/begin#{code}")
+    page.locator("[type=password]").first.wait_for()
+    for field in page.locator("[type=password]").all():
+        field.fill("ดอกชมพูภูคา บานหน้าหนาว 69")
+    leave(page, screens)
+
+
+def invite_planner(page, screens, link):
+    set_password(page, screens, *link)
+    page.fill("[name='v:name']", "นางสาวแผน ดีงาม")
+    leave(page, screens)
+    return page.locator(".mono.slip-code").inner_text()
+
+
+def fill_date(page, key, day, month, year):
+    page.fill(f"[name='v:{key}:day']", day)
+    page.select_option(f"[name='v:{key}:month']", month)
+    page.fill(f"[name='v:{key}:year']", year)
+
+
+def test_the_planner_starts_mid_cycle_with_the_circular_alone(link, own_page):
+    planner, screens = own_page("phone"), []
+    set_password(planner, screens, link[0], invite_planner(own_page("phone"), screens, link))
+    planner.goto(f"{link[0]}/cycles/new")
+    planner.select_option("[name='v:first_step']", "committee")
+    leave(planner, screens)
+    expect(planner.locator("main")).not_to_contain_text("สศช.")
+    leave(planner, screens)
+    planner.fill("[name='v:document_number']", "นร 1100/ว 12")
+    fill_date(planner, "document_date", "15", "6", "2569")
+    leave(planner, screens, "button.btn-primary:has-text('บันทึกและเริ่มรอบ')")
+    leave(planner, screens, "[data-confirm]")
+    assert planner.goto(f"{link[0]}/plans/FY2571-NEW/TH-55").status == 200
+
+
+def test_the_plan_in_force_is_on_screen_within_ten_screens(link, own_page, tmp_path):
+    admin, planner, screens = own_page("desk"), own_page("desk"), []
+    code = invite_planner(admin, screens, link)
+    leave(admin, screens, "main a[href='/plans/register']")
+    admin.fill("[name='v:period']", "2566-2570")
+    fill_date(admin, "approved_on", "5", "4", "2565")
+    admin.fill("[name='v:letter']", "นร 1112/ว 2268")
+    admin.screenshot(path=tmp_path / "letter.jpg")
+    admin.set_input_files("#file-scan", tmp_path / "letter.jpg")
+    leave(admin, screens)
+    screens.append(admin.title())
+
+    set_password(planner, screens, link[0], code)
+    leave(planner, screens, "main a[href*='/confirmations/']")
+    leave(planner, screens)
+    screens.append(planner.title())
+
+    assert "/plans/" in planner.url
+    expect(planner.locator("h1")).to_contain_text("2566–2570")
+    assert len(screens) <= 10, screens
+    admin.goto(link[0])
+    expect(admin.locator("main h2 .chip-done")).to_have_count(2)

@@ -1,0 +1,80 @@
+"""Administrators change a decision table, and a planner adopts it, answers its questions and overrides a rule."""
+
+from __future__ import annotations
+
+from contextlib import closing
+
+import pytest
+from playwright.sync_api import expect
+
+from tests.support.budget.action_plans import ActionOffice
+from tests.support.pages.browser import flaws, look, served
+from tests.support.web import PASSWORD
+from workflows.plans.content.objects.kinds import Project
+from workflows.plans.content.objects.tree import Item
+from workflows.plans.content.storage.working_copy import new_uid, writing
+
+pytestmark = [pytest.mark.browser, pytest.mark.slow]
+
+
+def press(page, selector="main button.btn-primary:visible"):
+    with page.expect_navigation():
+        page.locator(selector).first.click()
+
+
+def sign_in(page, address, login, url):
+    page.context.clear_cookies()
+    page.goto(f"{address}/sign-in")
+    page.fill("[name=login]", login)
+    page.fill("[name=password]", PASSWORD)
+    press(page)
+    page.goto(url)
+
+
+def inspect(page, name):
+    for width in (360, 1280):
+        page.set_viewport_size({"width": width, "height": 800})
+        look(page, name)
+    assert flaws(page) == []
+
+
+def test_new_criteria_go_from_the_editor_to_an_override(desk, tmp_path):
+    with closing(ActionOffice(f"sqlite:///{tmp_path}/office.db", tmp_path)) as office, served(office.app) as address:
+        office.employ("second", "system_admin@TH")
+        office.add_project()
+        with office.engine.unit_of_work(office.actor("planner")) as uow, writing(uow, office.key) as copy:
+            for name in ("ปรับปรุงถนนสายบ่อเกลือ", "ก่อสร้างฝายบ้านดอนมูล"):
+                copy.add(Item(uid=new_uid(), body=Project(name=name)))
+        plan = f"{address}/action-plans/{office.document_id}"
+        sign_in(desk, address, "admin", f"{plan}/criteria")
+        press(desk, "main a[href^='/processes/']")
+        press(desk, "form[action='/processes/drafts'] button")
+        draft = desk.url.removesuffix("/edit")
+        desk.goto(f"{draft}/decision?decision=saanphaen-eligibility")
+        desk.fill("[name='cell:small_project:in_amount']", "5,000,000")
+        desk.fill("[name='cell:small_project:out_blocks']", "ใช่")
+        desk.fill("[name='try:handouts']", "ใช่")
+        press(desk, "button[value=try]")
+        expect(desk.locator(".is-matched")).to_have_count(1)
+        look(desk, "criteria-editor")
+        desk.goto(draft)
+        desk.fill("[name='v:note']", "หลักเกณฑ์ปี 2571")
+        look(desk, "criteria-draft")
+        press(desk, "form[action$='/propose'] button.btn-primary")
+        sign_in(desk, address, "second", draft)
+        press(desk, "form[action$='/approve'] button.btn-primary, button[formaction$='/approve']")
+
+        sign_in(desk, address, "planner", f"{plan}/criteria")
+        press(desk, "a[href$='version=newer']")
+        inspect(desk, "criteria-preview")
+        press(desk)
+        desk.goto(f"{plan}/checks?status=unanswered")
+        desk.check("#all")
+        desk.select_option("#works", "construction")
+        inspect(desk, "criteria-answers")
+        press(desk)
+        desk.click("[data-results] summary")
+        desk.fill("[name=reason]", "เป็นโครงการเร่งด่วนตามมติ ก.บ.จ.")
+        inspect(desk, "criteria-override")
+        press(desk, "[data-results] button")
+        expect(desk.locator("[data-override]")).to_contain_text("เร่งด่วน")

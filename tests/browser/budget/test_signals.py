@@ -1,0 +1,54 @@
+"""The governor turns a warning into a task, and the project's owner answers it."""
+
+import datetime as dt
+from contextlib import closing
+
+import pytest
+from playwright.sync_api import expect
+
+from tests.support.budget.ledger import MILLION
+from tests.support.budget.signals import SignalOffice
+from tests.support.pages.browser import look, served
+from tests.support.plans.paper_records import PASSWORD
+from workflows.budget.monitoring.national.commands import record_report
+from workflows.budget.monitoring.national.figures import Figures
+from workflows.organization.geography import provinces
+
+pytestmark = pytest.mark.browser
+
+
+def open_as(page, url, person):
+    page.context.clear_cookies()
+    page.goto(url)
+    page.locator("[name=login]").fill(person)
+    page.locator("[name=password]").fill(PASSWORD)
+    page.keyboard.press("Enter")
+    page.wait_for_url(url)
+
+
+def test_a_warning_becomes_a_task(sqlite_url, tmp_path, desk, phone):
+    with closing(SignalOffice(sqlite_url, tmp_path)) as office, served(office.app) as address:
+        office.spend(paving=(1, 1))
+        figures = dict.fromkeys(provinces(), Figures(12 * MILLION, 4 * MILLION, 4 * MILLION))
+        figures[office.unit] = Figures(12 * MILLION, MILLION, MILLION)
+        with office.work() as uow:
+            record_report(uow, office.unit, 2570, dt.date(2027, 4, 2), figures)
+        office.engine.run_due()
+        for page in (phone, desk):
+            open_as(page, address + office.url, "governor")
+            for summary in page.locator("main details.fold summary").all():
+                summary.click()
+            look(page, "signals")
+            page.locator("[data-signal=not_contracted] a").click()
+            expect(page.locator("[data-item]")).to_have_count(3)
+            look(page, "signal")
+        desk.locator("main .btn-primary").click()
+        expect(desk.locator("[data-decision]")).to_have_count(2)
+        open_as(phone, f"{address}/tasks/{office.action_tasks()['agency'].id}", "agency")
+        look(phone, "signal-task")
+        phone.locator("[name='v:comment']").fill("ลงนามสัญญาเดือนหน้า")
+        with phone.expect_navigation():
+            phone.get_by_role("button", name="ส่งรายงาน").click()
+        desk.reload()
+        expect(desk.locator("main")).to_contain_text("ลงนามสัญญาเดือนหน้า")
+        look(desk, "signal-assigned")

@@ -1,0 +1,63 @@
+"""A planner releases leftover money, records the year end and asks for a compensation."""
+
+from contextlib import closing
+
+import pytest
+from playwright.sync_api import expect
+
+from tests.support.budget.project_changes import CUT
+from tests.support.budget.year_end import YearEndOffice
+from tests.support.pages.browser import flaws, look, served
+from web.core.http.cookies import NAME
+
+pytestmark = [pytest.mark.browser, pytest.mark.slow]
+
+
+def press(page):
+    with page.expect_navigation():
+        page.locator("main .btn-primary:visible").first.click()
+
+
+def inspect(page, name):
+    for width in (360, 1280):
+        page.set_viewport_size({"width": width, "height": 800})
+        look(page, f"year-end-{name}")
+    assert flaws(page) == []
+
+
+def test_a_planner_records_the_year_end(sqlite_url, tmp_path, desk):
+    with closing(YearEndOffice(sqlite_url, tmp_path)) as office, served(office.app) as address:
+        office.spend()
+        office.year_id = office.later.id
+        office.approve(office.send(CUT))
+        cookie = office.browser("planner").client.get_cookie(NAME)
+        desk.context.add_cookies([{"name": NAME, "value": cookie.value, "url": address}])
+        desk.goto(f"{address}/budget/1/projects/1")
+        desk.click("#leftover a")
+        desk.fill("[name='v:released_1']", "1,500,000")
+        desk.fill("[name='v:reason']", "ราคาตามสัญญาต่ำกว่างบประมาณ")
+        inspect(desk, "release")
+        press(desk)
+        expect(desk.locator("[data-released]")).to_contain_text("1,500,000")
+        desk.goto(f"{address}/budget/1/changes/new?fund=market")
+        expect(desk.locator("[name='v:target']")).to_have_value("y2:market")
+        desk.goto(f"{address}/budget/1/year-end")
+        desk.click("[data-row='3'] summary")
+        desk.fill("#carry-3", "2,000,000")
+        press(desk)
+        expect(desk.locator("#reason-3-error")).to_be_visible()
+        inspect(desk, "list")
+        desk.fill("#reason-3", "กันเงินงวดสุดท้ายไม่ทัน")
+        press(desk)
+        expect(desk.locator("[data-total=lapsed]")).to_have_text("4,000,000")
+        desk.get_by_role("link", name="ขยายเวลาเบิกจ่ายเงินกัน").click()
+        desk.fill("[name='v:reason']", "กค 0402.5/ว 45")
+        press(desk)
+        expect(desk.locator("[data-year-state]")).to_contain_text("กันยายน 2570")
+        inspect(desk, "recorded")
+        desk.click("[data-compensate]")
+        desk.fill("[name='v:reason']", "ต้องจ่ายตามสัญญา")
+        press(desk)
+        expect(desk.locator("[data-compensation]")).to_contain_text("1,000,000")
+        press(desk)
+        expect(desk.locator("main")).to_contain_text("กรณีที่ 6")

@@ -1,0 +1,1 @@
+"""These tests cover the data catalogue, in a real browser."""

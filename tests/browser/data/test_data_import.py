@@ -1,0 +1,40 @@
+"""The import of several statistical tables in Chromium."""
+
+import pytest
+from playwright.sync_api import expect
+
+from tests.browser.plans.test_plan_page import product, site  # noqa: F401
+from tests.support.pages.browser import flaws, look, sign_in
+from tests.web.data.test_data_import import HOTELS, PLANNER, UNNAMED, URL
+
+pytestmark = pytest.mark.browser
+
+
+@pytest.mark.parametrize("screen", ["desk", "phone"])
+def test_several_files_are_imported(site, screen, request):  # noqa: F811
+    page = request.getfixturevalue(screen)
+    button = page.locator("main .btn-primary").first
+    tables = (HOTELS, HOTELS.replace("130", "13000"), UNNAMED)
+    sign_in(page, site, person=PLANNER)
+    page.goto(site + URL)
+    files = [{"name": f"table-{n}.csv", "mimeType": "text/csv", "buffer": one.encode()} for n, one in enumerate(tables)]
+    page.locator("#file").set_input_files(files)
+    button.click()
+    expect(page.locator("[data-file=ready]")).to_have_count(2)
+    look(page, f"data-import-files-{screen}")
+    assert flaws(page) == []
+    button.click()
+    expect(page.locator("[data-file=applied]")).to_have_count(1)
+
+    page.get_by_role("link", name="table-1.csv").click()
+    page.locator("#confirmed").check()
+    look(page, f"data-import-preview-{screen}")
+    assert flaws(page) == []
+    button.click()
+    page.locator("[data-imported] .btn-primary").click()
+    page.get_by_role("link", name="table-2.csv").click()
+    page.locator("[data-sheet-question] [name=other]").fill("ร้านค้า (แห่ง)")
+    button.click()
+    page.locator("[data-import] .btn-primary").click()
+    expect(page.locator("[data-imported]")).to_contain_text("ร้านค้า แห่ง")
+    look(page, f"data-import-result-{screen}")

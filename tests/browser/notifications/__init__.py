@@ -1,0 +1,1 @@
+"""These tests cover notifications, in a real browser."""

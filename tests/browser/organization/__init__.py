@@ -1,0 +1,1 @@
+"""These tests cover signing in, offices and people, in a real browser."""

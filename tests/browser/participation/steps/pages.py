@@ -1,0 +1,15 @@
+"""What the steps do on any page."""
+
+from tests.support.pages.browser import flaws, look
+
+
+def press(page, selector="main .btn-primary:visible"):
+    with page.expect_navigation():
+        page.locator(selector).first.click()
+
+
+def inspect(page, name):
+    for width in (360, 1280):
+        page.set_viewport_size({"width": width, "height": 800})
+        look(page, name)
+    assert flaws(page) == []

@@ -1,0 +1,58 @@
+"""From the held queue to topics, which are chosen without the mouse."""
+
+from contextlib import closing
+
+import pytest
+from playwright.sync_api import expect
+
+from tests.support.pages.browser import look, sign_in
+from tests.support.participation.opinion_pages import DESK
+from tests.support.participation.opinions import grouped, kept, open_hearing, said
+from tests.support.plans.writing import WRITERS
+from workflows.participation.opinions.classification.comparison_job import Comparer
+
+pytestmark = [pytest.mark.browser, pytest.mark.slow]
+
+
+@pytest.fixture
+def product(sqlite_url, tmp_path):
+    with closing(open_hearing(sqlite_url, tmp_path)) as opened:
+        yield opened
+
+
+def test_held_released_compared_and_sorted_by_keys(product, address, desk):
+    def look_twice(name):
+        for width in (360, 1280):
+            desk.set_viewport_size({"width": width, "height": 800})
+            look(desk, f"opinions-{name}")
+
+    rooms = [f"ขอห้องปลอดฝุ่นให้ศูนย์เด็กเล็กตำบล{one} เด็กป่วยทุกปี" for one in ("พิชัย", "ชมพู", "บ่อแฮ้ว 2 แห่ง")]
+    ids = said(product, *rooms, "น้ำประปาไม่ไหล <b>" + "w" * 60)
+    room = grouped(product, "ห้องปลอดฝุ่น", ids[:1])
+    ids += said(product, "ประปาขุ่น โทร 080-000-0001", state="held", held_for="phone")
+    said(product, *(f"สมัครวันนี้รับโบนัส {n}" for n in range(9)), state="held", held_for="no_form", burst="f")
+    sign_in(desk, address, person=product.holder(WRITERS).actor.id)
+    desk.goto(f"{address}{DESK}/held")
+    desk.check(f"[data-opinion='{ids[4]}'] input")
+    look_twice("held")
+    desk.click("button[value=in]")
+    desk.click(".crumbs a")
+    desk.click(".opinions-queue a[href$='/release']")
+    look_twice("release")
+    desk.goto(f"{address}{DESK}/copies")
+    comparer = Comparer(product.engine)
+    comparer(product.engine.clock.now())
+    desk.click("[data-uncompared='0'] a")
+    comparer.stop()
+    look_twice("copies")
+    desk.click("[data-set] .opinions-aside a")
+    look_twice("near")
+    desk.goto(f"{address}{DESK}/sort")
+    desk.keyboard.type("104")
+    desk.keyboard.insert_text("น้ำประปา")
+    desk.keyboard.press("Enter")
+    expect(desk.locator("[data-opinion]")).to_have_count(2)
+    look_twice("sort")
+    desk.keyboard.type("01\n")
+    expect(desk.locator("[data-opinion]")).to_have_count(1)
+    assert kept(product, "group_id", ids) == [room, room, None, room + 1, room + 1]

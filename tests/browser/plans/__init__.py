@@ -1,0 +1,1 @@
+"""These tests cover development plans and planning cycles, in a real browser."""

@@ -1,0 +1,127 @@
+"""Nan, with four accounts and no demo data, goes from its plan in force to the announcement of the next one."""
+
+from __future__ import annotations
+
+from contextlib import closing
+
+import pytest
+from playwright.sync_api import expect
+
+from tests.support.pages.browser import served
+from tests.support.pages.browser_person import Person
+from tests.support.plans.paper_records import ADOPTED, NAMES, LoneOffice, ago
+from workflows.organization.models import Holding
+from workflows.plans.models import Decision, LeftOutStep
+from workflows.processes.repairs.models import RepairRequest
+
+pytestmark = [pytest.mark.browser, pytest.mark.slow]
+
+
+def register_the_plan_in_force(admin, planner):
+    admin.go("/plans/register")
+    admin.fill(period="2566-2570", approved_on=ADOPTED.replace(2022, 4, 5), letter="นร 1112/ว 2268")
+    admin.attach("#file-scan", "หนังสืออนุมัติ.pdf")
+    admin.attach("#file-book", "แผน 2566-2570.pdf")
+    admin.send_record("register")
+    planner.confirm("register")
+    expect(planner.page.locator("h1")).to_contain_text("2566–2570")
+
+
+def start_after_the_consultation(planner, secretary):
+    planner.go("/cycles/new")
+    planner.fill(first_step="committee")
+    planner.press()
+    planner.press()
+    planner.take("บันทึกหลักเกณฑ์")
+    planner.fill(document_number="นร 1112/ว 12", document_date=ago(161))
+    planner.finish()
+    planner.open_task("วางแผนงาน")
+    planner.follow("[data-from-paper]")
+    for days, stage in ((140, "work_plan"), (110, "data_returns"), (90, "analysis"), (80, "survey")):
+        planner.fill(**{f"{stage}_date": ago(days), f"{stage}_reference": f"นน 0017.2/{days}"})
+    planner.fill(draft_date=ago(50), consultation_date=ago(28))
+    planner.attach("#file-draft_file", "ร่างแผน.pdf")
+    planner.attach("#file-consultation_file", "รายงานการประชุม.pdf")
+    planner.send_record("earlier")
+    secretary.confirm("earlier")
+    planner.open_task("บันทึกหนังสือถึงกลุ่มจังหวัด")
+    planner.follow("[data-from-paper]")
+    planner.fill(document_number="นน 0017.2/70", document_date=ago(70), projects="เส้นทางท่องเที่ยวน่าน–แพร่")
+    planner.attach("#file-scan", "หนังสือถึงกลุ่มจังหวัด.pdf")
+    planner.send_record("cluster")
+    secretary.confirm("cluster")
+    planner.take("ปรับร่างแผน")
+    planner.finish()
+
+
+def correct_and_sign_on_paper(planner, secretary, governor, plan):
+    planner.take("แก้ไขตามผลการพิจารณา")
+    expect(planner.page.locator("main")).to_contain_text("ตัวชี้วัดไม่มีค่าฐาน")
+    for closed in planner.page.locator("details.upload:not([open]) > summary").all():
+        closed.click()
+    planner.attach("form[data-upload] [type=file]", "แผนที่แก้ไข.pdf")
+    planner.page.locator("form[data-upload] [type=submit]").first.click()
+    expect(planner.page.get_by_role("link", name="แผนที่แก้ไข.pdf", exact=True)).to_be_visible()
+    planner.fill(comment="เพิ่มค่าฐานแล้ว")
+    planner.page.check("[name='v:substance_changed'][value=false]")
+    planner.finish()
+    governor.go(f"{plan}/from-paper")
+    governor.press("button[name=allowed]")
+    secretary.go(f"{plan}/from-paper")
+    secretary.check("options")
+    secretary.follow("main a:has-text('ลงนามส่งแผน')")
+    secretary.fill(document_number="นน 0017.2/902", document_date=ADOPTED, comment="แบบ จ.1 อยู่ในเล่ม")
+    secretary.page.check("[name='v:outcome'][value=sign]")
+    secretary.attach("#file-scan", "หนังสือนำส่ง.pdf")
+    secretary.send_record("signature")
+    planner.confirm("signature")
+
+
+def test_from_the_plan_in_force_to_the_next_announcement(sqlite_url, tmp_path, own_page):
+    with closing(LoneOffice(sqlite_url, tmp_path, kind=None)) as nan, served(nan.app) as address:
+        people = [Person(own_page("phone" if who == "secretary" else "desk"), address, who) for who in NAMES]
+        admin, planner, secretary, governor = people
+        plan = f"/plans/{nan.key}"
+
+        register_the_plan_in_force(admin, planner)
+        start_after_the_consultation(planner, secretary)
+        secretary.take("บันทึกมติ ก.บ.จ.")
+        secretary.fill(meeting_no="4/2569", meeting_date=ADOPTED)
+        secretary.finish("approve")
+        governor.take("ลงนามส่งแผน")
+        governor.page.click(".fields-fold > summary")
+        governor.fill(document_number="นน 0017.2/901", document_date=ADOPTED, comment="แบบ จ.1 อยู่ในเล่ม")
+        governor.finish("sign")
+        planner.record_letter(
+            "นร 1112/501", "central_team",
+            central_team_outcome="return", central_team_date=ADOPTED, central_team_reason="ตัวชี้วัดไม่มีค่าฐาน",
+        )  # fmt: skip
+        nan.clock.advance(minutes=5)
+        secretary.confirm("return")
+        nan.clock.advance(minutes=5)
+        correct_and_sign_on_paper(planner, secretary, governor, plan)
+        planner.record_letter(
+            "นร 1112/ว 777", "policy_committee", "cabinet",
+            policy_committee_outcome="agree", policy_committee_date=ADOPTED, cabinet_outcome="approve", cabinet_date=ADOPTED,
+        )  # fmt: skip
+        secretary.confirm("approval")
+        planner.take("ประกาศแผน")
+        planner.fill(announced_on=ADOPTED, url="https://www.nan.go.th/plan")
+        planner.page.check("[name='v:notified']")
+        planner.finish()
+
+        planner.go(f"{plan}?tab=history")
+        planner.check("plan")
+        for fact in ("มีผลใช้แล้ว", "นน 0017.2/901", "นน 0017.2/902", "นร 1112/501", "นร 1112/ว 777", NAMES["planner"]):
+            expect(planner.page.locator("main")).to_contain_text(fact)
+        expect(planner.page.locator("main")).not_to_contain_text("ลงนามหนังสือเชิญประชุม")
+        secretary.go("/p")
+        secretary.check("public")
+        expect(secretary.page.locator("main")).to_contain_text("นร 1112/ว 777")
+        assert [(one.body, one.outcome, one.paper_id is not None) for one in nan.rows(Decision)] == [
+            ("province_committee", "approve", False), ("governor", "sign", False), ("central_team", "return", True),
+            ("governor", "sign", True), ("policy_committee", "agree", True), ("cabinet", "approve", True),
+        ]  # fmt: skip
+        assert (nan.rows(RepairRequest), nan.rows(LeftOutStep)) == ([], [])
+        assert {one.position for one in nan.rows(Holding)} == set(nan.positions.values())
+        assert [person.complaints.serious() for person in people] == [[]] * 4

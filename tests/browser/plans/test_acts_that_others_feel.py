@@ -1,0 +1,51 @@
+"""Ending what dozens of offices still owe: the message gives the number, and reopening lists the names."""
+
+from __future__ import annotations
+
+import pytest
+from playwright.sync_api import Page, expect
+
+from tests.support.pages.browser import Complaints, flaws, served, sign_in
+from tests.support.product import Product
+from workflows.organization.roles import UnitKind
+from workflows.organization.structure.offices import add_office
+
+pytestmark = pytest.mark.browser
+LAMPHUN = "TH-51"
+PLANNER = f"province_strategy@{LAMPHUN}"
+
+
+@pytest.fixture
+def product(product: Product) -> Product:
+    """A province in which thirty further offices owe data."""
+    with product.engine.unit_of_work() as uow:
+        for number in range(30):
+            add_office(uow.session, LAMPHUN, kind=UnitKind.AGENCY, name_th=f"สำนักงานสมมติที่ {number + 1} จังหวัดลำพูน")
+    return product
+
+
+def test_whose_work_ends_is_told_afterwards_and_searched_before_reopening(product: Product, phone: Page) -> None:
+    key = f"{product.open_cycle([LAMPHUN])}/{LAMPHUN}"
+    product.act(key, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
+    task, before = product.task(key, "close_collection").id, product.open(key)
+    with served(product.app) as address:
+        page, complaints = phone, Complaints(phone)
+        sign_in(page, address, person=product.holder(PLANNER).actor.id)
+        page.goto(f"{address}/tasks/{task}")
+        page.get_by_label("บันทึกการปิดรับ").fill("ปิดก่อนกำหนด")
+        page.get_by_role("button", name="ปิดรับข้อมูล").click()
+
+        expect(page.locator("#messages")).to_contain_text(f"งานที่ยังไม่เสร็จ {before.count('return_data')} งาน")
+        assert product.open(key) == ["analysis"]
+
+        page.locator("[data-undo]").click()
+        page.get_by_role("button", name="ดึงงานกลับ").click()
+        page.get_by_label("ค้นหาในรายชื่อนี้").fill("สมมติที่ 17")
+        page.keyboard.press("Enter")
+        expect(page.locator("[data-confirmation] tbody tr")).to_have_count(1)
+        assert product.open(key) == ["analysis"]
+        assert flaws(page) == []
+        page.get_by_role("button", name="ดึงงานกลับ").click()
+        expect(page.get_by_label("บันทึกการปิดรับ")).to_have_value("ปิดก่อนกำหนด")
+        assert product.open(key) == before
+        assert complaints.serious() == []

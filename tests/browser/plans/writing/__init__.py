@@ -1,0 +1,1 @@
+"""These tests cover writing the chapters and projects of a plan, in a real browser."""

@@ -1,0 +1,35 @@
+"""A redline is fetched when it is unfolded, and the proposal on the substance follows the edition that is chosen."""
+
+from __future__ import annotations
+
+import pytest
+from playwright.sync_api import Page, expect
+
+from tests.browser.plans.test_plan_page import PLANNER, product  # noqa: F401
+from tests.support.pages.browser import sign_in
+from tests.support.plans.drafting import LAMPANG
+from tests.support.plans.writing import added, chapter
+from tests.support.product import Product
+from tests.web.plans.checks.test_findings import send, taken, write
+from tests.web.plans.writing.test_comparison import TEXT, alter, consulted_and_returned
+
+pytestmark = pytest.mark.browser
+
+
+def test_from_the_question_to_the_words_that_changed(product: Product, address: str, desk: Page) -> None:  # noqa: F811
+    send(taken(product, LAMPANG, "draft")[0])
+    dust = added(product, chapter("ฝุ่น", TEXT.format(8)))
+    consulted_and_returned(product)
+    alter(product, dust, blocks=chapter("", TEXT.format(12)).blocks)
+    write(product)
+    sign_in(desk, address, PLANNER)
+    desk.goto(f"{address}/tasks/{taken(product, LAMPANG, 'amend')[1]}")
+
+    desk.get_by_label("ฉบับของแผน").select_option("1")
+    expect(desk.locator("[data-substance]")).to_have_count(0)
+    desk.get_by_label("ฉบับของแผน").select_option("2")
+    desk.locator("[data-substance=changed] a").click()
+
+    expect(desk.locator("#changed :is(del, ins)")).to_have_text(["8", "12"])
+    desk.locator("#added summary").click()
+    expect(desk.locator("#added ins").first).to_have_text("สร้างฝาย")

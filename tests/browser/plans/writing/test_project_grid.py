@@ -1,0 +1,75 @@
+"""The project grid in Chromium: a bulk cut, the keyboard, and cells pasted from Excel."""
+
+from __future__ import annotations
+
+import pytest
+from playwright.sync_api import expect
+
+from tests.browser.plans.test_plan_page import PLANNER, product, site  # noqa: F401
+from tests.support.pages.browser import Complaints, flaws, look, sign_in
+from tests.support.plans.drafting import LAMPANG
+from tests.web.plans.projects.test_project_page import plan
+from web.benchmarks.workloads.content_plans import objects
+from workflows.plans.content.objects.kinds import Project
+
+pytestmark = pytest.mark.browser
+COUNT_CLICKS = "addEventListener('mousedown', () => (sessionStorage.clicks = Number(sessionStorage.clicks ?? 0) + 1))"
+PASTE = """(text) => {
+  const clipboardData = new DataTransfer();
+  clipboardData.setData("text/plain", text);
+  document.activeElement.dispatchEvent(new ClipboardEvent("paste", { clipboardData, bubbles: true, cancelable: true }));
+}"""
+
+
+def test_thirty_projects_are_cut_with_four_clicks_and_restored_with_one(product, site, desk):  # noqa: F811
+    before = plan(product, *objects(30, chapters=0)).money()
+    sign_in(desk, site, PLANNER)
+    desk.goto(f"{site}/plans/{LAMPANG}/projects")
+    desk.evaluate(COUNT_CLICKS)
+    desk.locator("[data-bulk] summary").click()
+    desk.locator("#bulk-percent").click()
+    desk.keyboard.type("10")
+    look(desk, "project-grid")
+    desk.locator("#bulk button").click()
+    expect(desk.locator("[data-changes] tbody tr")).to_have_count(30)
+    look(desk, "project-grid-preview")
+    assert flaws(desk) == []
+    desk.evaluate(COUNT_CLICKS)
+    desk.locator("main .btn-primary").click()
+    expect(desk.locator("[data-saved]")).to_be_visible()
+    assert desk.evaluate("sessionStorage.clicks") == "4"
+    assert plan(product).money() == {year: satang * 9 // 10 for year, satang in before.items()}
+    desk.locator("[data-saved] button").click()
+    expect(desk.locator("[data-saved]")).to_have_count(0)
+    assert plan(product).money() == before
+
+
+def test_cells_are_pasted_corrected_and_saved_by_keyboard(product, site, desk):  # noqa: F811
+    uids, complaints = [one.uid for one in plan(product, *objects(2, chapters=0)).every(Project)], Complaints(desk)
+    sign_in(desk, site, PLANNER)
+    desk.goto(f"{site}/plans/{LAMPANG}/projects")
+    desk.locator("[data-tick-all]").check()
+    expect(desk.locator("[name=uid]:checked")).to_have_count(2)
+    desk.locator(f"[name='cell:{uids[0]}:2028']").focus()
+    desk.evaluate(PASTE, "1\r\n2\r\n3\r\n")
+    expect(desk.locator("[data-paste-refused]")).to_be_visible()
+    desk.evaluate(PASTE, '๑,๐๐๐,๐๐๐\t\r\n 2,500.50 \t"100\n200"\r\n')
+    expect(desk.locator("tfoot [data-sum]").first).to_have_text("1,002,500.50")
+    for key in ("Enter", "ArrowRight", "ArrowRight", "9", "Escape"):
+        desk.keyboard.press(key)
+    expect(desk.locator(f"[name='cell:{uids[1]}:2030']")).to_be_focused()
+    expect(desk.locator(".is-edited")).to_have_count(4)
+    assert complaints.serious() == []
+    desk.locator("[data-bulk] summary").click()
+    desk.locator("#bulk button").click()
+    expect(desk.locator("[data-save-first]")).to_be_visible()
+    desk.locator(".is-edited").first.press("Control+Enter")
+    desk.locator("[data-error-summary] a").click()
+    expect(desk.locator("[aria-invalid]:focus")).to_have_value("100 / 200")
+    look(desk, "project-grid-error")
+    assert flaws(desk) == []
+    desk.locator("td [aria-invalid]").fill("3 แสน")
+    desk.keyboard.press("Control+Enter")
+    expect(desk.locator("[data-saved]")).to_be_visible()
+    money = [plan(product).money(uid) for uid in uids]
+    assert [(one[2028], one.get(2029)) for one in money] == [(100_000_000, None), (250_050, 30_000_000)]

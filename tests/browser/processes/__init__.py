@@ -1,0 +1,1 @@
+"""These tests cover process versions, running instances and tasks, in a real browser."""

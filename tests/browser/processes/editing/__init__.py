@@ -1,0 +1,1 @@
+"""These tests cover the editors for diagrams, forms and decision tables, in a real browser."""

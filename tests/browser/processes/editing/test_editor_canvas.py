@@ -1,0 +1,53 @@
+"""The editor fills the window, zooms to a search hit, reads durations and reports a deleted flow once."""
+
+from __future__ import annotations
+
+import pytest
+from playwright.sync_api import Page, expect
+
+from tests.support.pages.browser import edit_new_draft, look, violations
+from tests.support.web import Office
+from workflows.processes.definitions import bundle
+
+pytestmark = pytest.mark.browser
+ZOOM = "() => window.saanphaenEditor.modeler.get('canvas').zoom()"
+DELETE = """(id) => {
+  const { modeler } = window.saanphaenEditor;
+  modeler.get("modeling").removeElements([modeler.get("elementRegistry").get(id)]);
+  modeler.get("selection").select([]);
+}"""
+
+
+def test_an_administrator_edits_the_plan_without_scrolling_the_page(desk: Page, address: str, office: Office) -> None:
+    edit_new_draft(desk, address, office, bundle("provincial-plan"))
+    canvas, findings = desk.locator("[data-canvas]").bounding_box(), desk.locator("[data-findings] > .finding")
+    before = findings.count()
+    assert canvas["width"] * canvas["height"] > 1280 * 800 / 2
+    assert (desk.evaluate(ZOOM), desk.evaluate("() => document.documentElement.scrollHeight")) == (1, 800)
+    expect(desk.locator("#findings-title")).to_be_in_viewport(ratio=1)
+
+    desk.locator("[data-editor-act=fit]").click()
+    desk.keyboard.press("Control+f")
+    desk.keyboard.insert_text("ยกร่างแผน")
+    desk.keyboard.press("Enter")
+    for visible in ('.selected[data-element-id="draft"]', "#findings-title", ".editor-leaving .btn-primary"):
+        expect(desk.locator(visible)).to_be_in_viewport(ratio=0.99)
+    assert desk.evaluate(ZOOM) == 1
+
+    days = desk.locator("[data-entry-id=due-days] input")
+    for kind, typed, shown in (
+        ("working-days", "8 working days", "8"),
+        ("working-days", "2 weeks", "2 weeks"),
+        ("calendar-days", "๓ สัปดาห์", "21"),
+    ):
+        desk.locator("[data-entry-id=due-kind] select").select_option(kind)
+        days.fill(typed)
+        days.blur()
+        expect(days).to_have_value(shown)
+        expect(days).to_have_attribute("aria-invalid", str(shown == typed).lower())
+
+    desk.evaluate(DELETE, "draft_to_must_consult")
+    expect(findings.locator("summary")).to_contain_text("ผลอื่นจากสาเหตุเดียวกัน")
+    expect(findings).to_have_count(before + 1)
+    look(desk, "editor-one-finding")
+    assert violations(desk) == []

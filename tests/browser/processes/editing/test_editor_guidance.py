@@ -1,0 +1,86 @@
+"""The editor tells a newcomer how to begin, opens the field of a finding, and shows tables in English."""
+
+from __future__ import annotations
+
+import pytest
+from playwright.sync_api import expect
+
+from engine import SYSTEM, with_layout
+from tests.support.engine.bpmn import process
+from tests.support.pages.browser import edit_new_draft, open_editor, select_element, violations
+from tests.support.web import PLANNERS
+from web.processes.drafts.views import new_diagram
+from workflows.organization.translations.catalogue import has_thai
+from workflows.processes.definitions import bundle
+
+pytestmark = pytest.mark.browser
+FORM = {"note.form": b'{"id": "note", "type": "default", "components": []}'}
+
+
+def switch_to_english(desk):
+    with desk.expect_navigation():
+        desk.get_by_role("button", name="English").first.click()
+
+
+def test_an_empty_canvas_shows_a_hint_until_the_first_step_is_drawn(desk, address, office):
+    draft = edit_new_draft(desk, address, office, new_diagram("ขอใช้รถ"))
+    expect(desk.locator("[data-first-step]")).to_contain_text("กระบวนการนี้ยังไม่มีขั้นตอน")
+    switch_to_english(desk)
+    open_editor(desk, address, draft)
+
+    expect(desk.locator("[data-first-step]")).to_contain_text("click the start circle")
+    expect(desk.locator(".finding, .finding-badge")).to_have_count(0)
+    expect(desk.locator("[data-findings-count]")).to_be_hidden()
+    assert violations(desk) == []
+
+    desk.locator('[data-canvas] .djs-element[data-element-id="start"]').first.click()
+    desk.get_by_role("button", name="Insert after").click()
+    desk.locator("#step-dialog [name=name]").fill("Ask for a car")
+    desk.locator("#step-dialog").get_by_label("Role", exact=True).select_option(index=2)
+    desk.get_by_role("button", name="Insert the step").click()
+
+    expect(desk.locator("[data-first-step]")).to_have_count(0)
+    expect(desk.locator("[data-findings-count]")).to_be_visible()
+
+
+@pytest.mark.parametrize("is_folded", [False, True])
+def test_open_the_field_reaches_a_due_date_expression_from_another_task(desk, address, product, is_folded):
+    def diagram(result):
+        drawn = process("minutes").start().script("sign", '="return"', result)
+        drawn.user_task("call", groups=PLANNERS, form="note", due="working-days:3")
+        drawn.user_task(
+            "record", groups=PLANNERS, form="note", due='=if outcome = "return" then "working-days:5" else null'
+        ).end()
+        return {"minutes.bpmn": with_layout(drawn.xml()), **FORM}
+
+    with product.engine.unit_of_work(SYSTEM) as uow:
+        uow.deployments.deploy(diagram("outcome"))
+    draft = edit_new_draft(desk, address, product, diagram("other"))
+    switch_to_english(desk)
+    open_editor(desk, address, draft)
+    select_element(desk, "call")
+    expect(desk.locator("[data-entry-id=due-days]")).to_be_visible()
+    if is_folded:
+        desk.locator("[data-group-id=group-own-until-when] .bio-properties-panel-group-header").click()
+    finding = desk.locator(".finding", has_text="“outcome”")
+
+    finding.get_by_role("button", name="Open the field").click()
+
+    field = desk.locator("[data-entry-id=due-expression] [role=textbox]")
+    expect(field).to_be_focused()
+    expect(field).to_be_in_viewport()
+    expect(finding).to_contain_text("The expression in “due date” reads “outcome”")
+
+
+def test_the_project_change_table_is_shown_in_english_and_names_a_typo(desk, address, office):
+    draft = edit_new_draft(desk, address, office, bundle("project-change"))
+    switch_to_english(desk)
+    desk.goto(f"{address}/processes/drafts/{draft}/decision")
+    assert not has_thai(desk.locator("h1").inner_text() + desk.locator(".decision-grid").inner_text())
+
+    desk.get_by_label("Rule 2: Highest deciding body").fill("regoinal")
+
+    expect(desk.locator("#grid-state")).to_contain_text("In rule 2, the result “regoinal” is not an allowed value.")
+    expect(desk.locator("#grid-state")).to_contain_text('"committee", "regional", "national"')
+    desk.reload()
+    assert violations(desk) == []

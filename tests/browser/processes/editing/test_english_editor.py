@@ -1,0 +1,48 @@
+"""The editor draws English labels and saves the Thai names."""
+
+from __future__ import annotations
+
+import pytest
+from playwright.sync_api import expect
+
+from engine import DiagramSteps
+from tests.support.pages.browser import edit_new_draft, open_editor, violations
+from workflows.organization.translations.catalogue import has_thai
+from workflows.processes.definitions import bundle
+
+pytestmark = pytest.mark.browser
+
+
+def names(files):
+    diagram = DiagramSteps(files["provincial-plan.bpmn"])
+    return {one.id: one.name for step in diagram.steps() for one in (step, *step.ways)} | diagram.lanes()
+
+
+def test_saving_in_english_changes_only_the_edited_name(desk, address, office):
+    files = bundle("provincial-plan")
+    draft = edit_new_draft(desk, address, office, files)
+    with desk.expect_navigation():
+        desk.get_by_role("button", name="English").first.click()
+    open_editor(desk, address, draft)
+    assert not has_thai(desk.locator("[data-canvas]").text_content())
+
+    desk.goto(f"{desk.url}?step=survey")
+    expect(desk.locator('[data-entry-id="name"]')).to_contain_text("Survey public opinion")
+    with desk.expect_response("**/save"):
+        desk.locator("#bio-properties-panel-name").fill("Ask the public")
+
+    with office.engine.reading() as read:
+        assert names(read.drafts.files(draft)) == names(files) | {"survey": "Ask the public"}
+    desk.goto(f"{address}/processes/translations?draft={draft}&all=1")
+    assert violations(desk) == []
+
+    asked = []
+    desk.on("dialog", lambda dialog: (asked.append(dialog.type), dialog.dismiss()))
+    field = desk.locator(".translations textarea").first
+    field.fill("Not saved yet")
+    with desk.expect_event("dialog"):
+        desk.get_by_role("link", name="Untranslated").click(no_wait_after=True)
+    expect(field).to_have_value("Not saved yet")
+    desk.get_by_role("button", name="Save translations").click()
+    expect(desk.get_by_role("region", name="Changes")).to_contain_text("Not saved yet")
+    assert asked == ["beforeunload"]

@@ -1,0 +1,125 @@
+"""Every remedy heals, in real Chromium: each is applied to an example of its finding, and the check is asked again."""
+
+from __future__ import annotations
+
+from typing import Any
+
+import pytest
+from playwright.sync_api import Page, expect
+
+from engine import Problem, with_layout
+from engine.validation import Known, validate
+from tests.support.engine.bpmn_xml import bpmn_file, line
+from tests.support.pages.browser import edit_new_draft, look
+from tests.support.processes.broken_rules import E, S
+from tests.support.processes.healing import ANSWERS, BESIDE, IN_FORCE, OTHER_FILES, THREE_WAYS, examples
+from tests.support.speedups.turns import has_turn
+from tests.support.web import Office
+from web.processes.editor.quick_fixes import REMEDIES, with_remedies
+from web.processes.text.findings import told_all
+from workflows.core.process_ids import ORDER
+from workflows.install import rules
+from workflows.processes.definitions import messages
+from workflows.processes.deploy_rules.added_steps import steps_on_one_way
+from workflows.processes.deploy_rules.declared_steps import DECLARED_STEP_RULES
+from workflows.processes.deploy_rules.lost_results import lost_results
+from workflows.processes.deploy_rules.validation import DOMAIN_RULES, known_offices
+
+pytestmark = [pytest.mark.browser, pytest.mark.slow]
+KNOWN = Known(
+    processes=frozenset({"known", "plan", *ORDER}), decisions=frozenset({"known"}), messages=messages() | {"own"}
+)
+NOT_IN_THE_EDITOR = {"files", "none", "law"}  # these are healed in tests/web/processes/editing/test_file_remedies.py
+# Presses the button, and answers what it asks as somebody would: by a choice, or by typing into the field that opens.
+PRESS = """async ([xml, problem, answers]) => {
+  const { modeler, mend } = window.saanphaenEditor;
+  const frames = () => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)));
+  document.activeElement?.blur();
+  modeler.get("popupMenu").close();
+  await modeler.importXML(xml);
+  const other = problem.button.act === "connect" ? mend.partners(problem.button)[0].value : undefined;
+  await mend(problem, new MouseEvent("click", { clientX: 500, clientY: 400 }), other);
+  if (modeler.get("popupMenu").isOpen()) {
+    await frames();
+    const entry = document.querySelector(`.djs-popup [data-id="${answers[0]}"]`);
+    if (!entry) throw new Error([...document.querySelectorAll(".djs-popup [data-id]")].map(({ dataset }) => dataset.id).join(" "));
+    entry.click();
+  } else for (const answer of answers) {
+    const [id, value] = Array.isArray(answer) ? answer : [undefined, answer];
+    const field = id ? document.querySelector(`[data-entry-id="${id}"] :is(input, select, textarea, [contenteditable])`) : document.activeElement;
+    if (!field?.closest("[data-entry-id]")) throw new Error(`no field ${id} ${[...document.querySelectorAll("[data-entry-id]")].map(({ dataset }) => dataset.entryId)}`);
+    field.focus();
+    const kept = new Promise((done) => (modeler.get("eventBus").once("commandStack.changed", done), setTimeout(done, 2000)));
+    if (field.tagName === "SELECT") field.value = value ?? [...field.options].find((one) => one.value && !one.selected).value;
+    else if (field.isContentEditable) document.execCommand("selectAll") && document.execCommand("insertText", false, value.replace(/^=/, ""));
+    else field.value = value;
+    for (const name of ["input", "change"]) field.dispatchEvent(new Event(name, { bubbles: true }));
+    await frames();
+    field.blur();
+    await kept;
+    await frames();
+  }
+  return (await modeler.saveXML()).xml;
+}"""
+
+
+def _check(office: Office, data: bytes, rule: str) -> list[Problem]:
+    of_domain, files = rule in DOMAIN_RULES, {**OTHER_FILES.get(rule, {}), "a.bpmn": data, **BESIDE}
+    result = validate(files, known=KNOWN, rules=rules() if of_domain else ())
+    if not of_domain:
+        return list(result.problems)
+    if rule in {"result_gone", "answer_gone"}:
+        in_force = validate(IN_FORCE).definitions[0].processes[0], BESIDE
+        return [*result.problems, *lost_results("a.bpmn", (result.definitions[0].processes[0], files), in_force)]
+    if rule == "step_on_one_way":
+        now, old = (one.definitions[0].processes[0] for one in (result, validate({"p.bpmn": THREE_WAYS})))
+        assert now.elements["g"].default_flow == "g_t"  # wherever it leads
+        return [*result.problems, *steps_on_one_way(None, "a.bpmn", now, old)]
+    with office.engine.reading() as read:
+        return [*result.problems, *known_offices(read.session, "a.bpmn", result.definitions[0].processes[0], None)]
+
+
+def _kind(button: dict[str, Any]) -> tuple[str, str, bool]:
+    """Return which of the editor's acts a button calls. In short each is pressed once, and for one of six rules always."""
+    return button["act"], button["of"][0] if button["act"] in {"draw", "mend", "connect"} else "", bool(button["then"])
+
+
+def test_every_remedy_heals(desk: Page, address: str, office: Office) -> None:
+    apart = bpmn_file(S + '<bpmn:task id="x"/><bpmn:task id="y" name="ถัดไป"/>' + E + line("s", "x") + line("y", "e"))
+    edit_new_draft(desk, address, office, {"a.bpmn": with_layout(apart), **BESIDE})
+    stops = desk.locator(".finding.is-refusing")
+    stops.get_by_label("ลากเส้นไปยัง").select_option(label="ถัดไป")
+    look(desk, "line-to-a-step")
+    stops.locator("[data-mend=to]").click()
+    expect(desk.locator(".finding")).to_have_count(0)  # nor does the other step begin by itself any more
+
+    wrong, tried, kinds = [], set(), set()
+    for rule, element_id, data in examples():
+        before = _check(office, data, rule)
+        problem = next(one for one in before if (one.rule, one.element_id) == (rule, element_id))
+        with office.app.test_request_context():
+            told: Any = with_remedies(told_all([problem]))[0]
+        for button in filter(None, (told["button"], told["other"])):
+            if button["act"] in NOT_IN_THE_EDITOR or b"BPMNShape" not in data:
+                continue  # where nothing is drawn the editor cannot be opened
+            tried.add(rule)
+            if (kind := _kind(button)) in kinds and not has_turn(rule, every=6):
+                continue
+            kinds.add(kind)
+            answers = ANSWERS.get(rule, [None] if button["act"] in {"field", "mapping"} or button["then"] else [])
+            try:
+                mended = desk.evaluate(PRESS, [data.decode(), {**told, "button": button}, list(answers)])
+            except Exception as error:  # noqa: BLE001 - all of them are told at once
+                wrong.append(f"{rule} {element_id} {button['act']}: {str(error)[:420]!r}")
+                continue
+            others = {(one.rule, one.element_id) for one in before} - {(rule, element_id)}
+            after = _check(office, mended.encode(), rule)
+            if left := {(one.rule, one.element_id) for one in after} - others:
+                wrong.append(f"{rule} {element_id} {button['act']}: {sorted(left)}")
+
+    waiting = with_layout(bpmn_file(S + '<bpmn:receiveTask id="x" name="รอหนังสือตอบ"/>' + E + line("s", "x", "e")))
+    opening = {"button": {"act": "field", "of": ["message"], "then": [], "at": "x"}}
+    assert 'name="ข้อความ รอหนังสือตอบ"' in desk.evaluate(PRESS, [waiting.decode(), opening, ["ข้อความ รอหนังสือตอบ"]])
+    assert not wrong, "\n".join(wrong)
+    tried |= {rule.code for rule in DECLARED_STEP_RULES}  # they need a shipped process: see test_edited_processes.py
+    assert {rule for rule in REMEDIES.keys() - tried if REMEDIES[rule].act not in NOT_IN_THE_EDITOR} == set()

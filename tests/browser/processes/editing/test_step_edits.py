@@ -1,0 +1,106 @@
+"""An administrator inserts a legal review on the canvas, undoes it, and removes it."""
+
+import pytest
+from playwright.sync_api import expect
+
+from engine import DiagramSteps
+from tests.support.pages.browser import look, open_editor, select_element, served, sign_in
+from tests.support.product import Product
+from workflows.processes.definitions import bundle
+
+pytestmark = pytest.mark.browser
+REVIEW = "ตรวจสอบทางกฎหมาย"
+SHIPPED = bundle("provincial-plan")
+
+
+@pytest.fixture
+def saved(desk, tmp_path):
+    """Open the editor. The result reads the draft's state, step names and file names once it is saved."""
+    product = Product(f"sqlite:///{tmp_path / 'test.db'}", tmp_path)
+    admin = product.holder("system_admin@TH").actor
+    with product.engine.unit_of_work(admin) as uow:
+        draft = uow.drafts.create(SHIPPED, base_id=uow.deployments.find(process_id="provincial-plan")[0].id).id
+
+    def read_draft():
+        expect(desk.locator("[data-save-state]:not([data-state='saved'])")).to_have_count(0, timeout=20_000)
+        with product.engine.reading() as read:
+            files, state = read.drafts.files(draft), read.drafts.get(draft).state
+        return state, {step.name: step for step in DiagramSteps(files["provincial-plan.bpmn"]).steps()}, set(files)
+
+    with served(product.app) as address:
+        sign_in(desk, address, person=admin.id)
+        open_editor(desk, address, draft)
+        yield read_draft
+        desk.goto("about:blank")
+    product.close()
+
+
+def test_a_legal_review_with_a_new_role_is_proposed_within_15_clicks(desk, saved):
+    clicks = []
+
+    def click(target, text=""):
+        clicks.append(target)
+        target.click()
+        if text:
+            target.fill(text)
+
+    dialog = desk.locator("#step-dialog")
+    click(desk.locator("[data-editor-act='find']"))
+    expect(desk.locator(".djs-search-input input")).to_be_focused()
+    desk.keyboard.type("ลงนามส่งแผน")
+    click(desk.locator(".djs-search-result").first)
+    click(desk.locator("[data-action='insert.before']"))
+    click(dialog.get_by_label("ชื่อขั้นตอนใหม่"), REVIEW)
+    dialog.get_by_label("บทบาท", exact=True).select_option(label="เพิ่มบทบาท …")
+    clicks += ["open the list", "choose from it"]
+    click(dialog.get_by_label("ชื่อบทบาทภาษาไทย"), "นิติกร")
+    click(dialog.get_by_label("กี่วัน"), "๑๐ วัน")
+    expect(dialog.get_by_label("เมื่อส่งกลับ ให้ไปที่")).to_have_value("amend")
+    look(desk, "step-dialog")
+    click(dialog.get_by_role("button", name="แทรกขั้นตอน"))
+    expect(desk.locator("[data-step-result]")).to_contain_text("ยังไม่มีผู้ทำหน้าที่ “นิติกร”", timeout=20_000)
+    expect(desk.locator("[data-deadline-warning]")).to_contain_text(f"“{REVIEW}” ใช้เวลาได้ไม่เกิน", timeout=20_000)
+    look(desk, "step-inserted")
+    click(desk.get_by_role("link", name="วาดเสร็จแล้ว"))
+    click(desk.locator("[name='v:note']"), "เพิ่มการตรวจสอบทางกฎหมาย")
+    click(desk.get_by_role("button", name="เสนอให้ผู้ดูแลระบบอีกคนพิจารณา"))
+    desk.locator("blockquote.note").wait_for()
+    look(desk, "step-proposed")
+
+    state, steps, _files = saved()
+    assert (state, steps[REVIEW].lane, steps[REVIEW].settings["due"]) == ("proposed", "นิติกร", '="working-days:10"')
+    assert len(clicks) <= 15
+
+
+def test_each_edit_is_one_undo_and_earlier_changes_can_still_be_undone(desk, saved):
+    undo, redo = (desk.locator(f"[data-editor-act='{act}']") for act in ("undo", "redo"))
+    dialog, review = desk.locator("#step-dialog"), desk.locator(".djs-shape[data-element-id^='task_']")
+    select_element(desk, "work_plan")
+    desk.locator("[data-panel]").get_by_label("ชื่อ", exact=True).fill("เตรียมงาน")
+    expect(undo).to_be_enabled()
+    desk.locator("[data-action='insert.after']").dispatch_event("click")
+    dialog.get_by_label("ชื่อขั้นตอนใหม่").fill(REVIEW)
+    expect(dialog.get_by_label("กี่วัน")).to_have_value("3")
+    dialog.get_by_label("กี่วัน").fill("นาน")
+    desk.keyboard.press("Enter")
+    expect(dialog.get_by_role("alert")).to_contain_text("กรอกจำนวนวัน")
+    desk.set_viewport_size({"width": 360, "height": 740})
+    look(desk, "step-dialog")
+    desk.set_viewport_size({"width": 1280, "height": 800})
+    dialog.get_by_label("กี่วัน").fill("3")
+    desk.keyboard.press("Enter")
+    expect(dialog).to_be_hidden(timeout=20_000)
+
+    for button, count in ((desk.locator("[data-action='delete']"), 0), (undo, 1), (undo, 0)):
+        button.click()
+        expect(review).to_have_count(count)
+        _state, steps, files = saved()
+        assert (REVIEW in steps, "ผลตรวจ" in steps, len(files - SHIPPED.keys())) == (count, count, count)
+        assert "เตรียมงาน" in steps
+    undo.click()
+    expect(undo).to_be_disabled()
+    expect(desk.locator(".djs-shape[data-element-id='work_plan']")).to_contain_text("วางแผนงาน")
+    redo.click()
+    redo.click()
+    expect(review).to_have_count(1)
+    assert len(saved()[2] - SHIPPED.keys()) == 1

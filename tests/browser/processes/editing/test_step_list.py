@@ -1,0 +1,149 @@
+"""The list editor in real Chromium, by keyboard alone, without the script of the diagram's editor."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+
+import pytest
+from playwright.sync_api import Page, expect
+
+from engine import SYSTEM, DiagramSteps, Step
+from tests.browser.processes.editing.test_editing_together import RENAME
+from tests.support.pages.browser import HOME, Complaints, open_editor, overflow, sign_in, violations
+from tests.support.web import Office
+
+pytestmark = pytest.mark.browser
+FOCUS = """() => {
+  const here = document.activeElement;
+  if (here.matches(".skip-link")) return null;
+  if (here.tabIndex < 0) return ""; // where a page opens; nothing can be done there
+  const label = here.labels?.[0]?.textContent ?? here.getAttribute("aria-label") ?? here.textContent;
+  return label.replace(/\\s+/g, " ").trim();
+}"""
+
+
+def reach(page: Page, label: str, *, whole: bool = False) -> None:
+    """Press Tab until what has this label, or one that begins so, has the focus; the frame is passed by its link."""
+    for _press in range(200):
+        found = page.evaluate(FOCUS)
+        if found is None:
+            page.keyboard.press("Enter")
+        elif found == label or (found.startswith(label) and not whole):
+            return
+        page.keyboard.press("Tab")
+    raise AssertionError(f"Expected to reach “{label}” by Tab, but it is never focused.")
+
+
+def choose(page: Page, label: str, option: str) -> None:
+    """Choose in a list with the arrow keys."""
+    reach(page, label)
+    for _press in range(200):
+        if option in page.evaluate("document.activeElement.selectedOptions[0].textContent"):
+            return
+        page.keyboard.press("ArrowDown")
+    raise AssertionError(f"Expected “{option}” in “{label}”, but it is not there.")
+
+
+def press(page: Page, label: str) -> None:
+    """Reach a link or button and press Enter; the next page is there then."""
+    reach(page, label, whole=True)
+    with page.expect_navigation():
+        page.keyboard.press("Enter")
+
+
+def _steps(office: Office) -> Sequence[Step]:
+    with office.engine.reading() as read:
+        (draft,) = read.drafts.find()
+        return DiagramSteps(read.drafts.files(draft.id)["plan.bpmn"]).steps()
+
+
+def test_a_step_is_added_named_given_away_moved_connected_and_taken_out_by_keyboard(
+    office: Office, address: str, own_page: Callable[..., Page]
+) -> None:
+    phone = own_page("phone")
+    complaints = Complaints(phone)
+    line = phone.context.new_cdp_session(phone)  # with a route of Playwright's, each page would fetch everything anew
+    line.send("Network.enable")
+    line.send("Network.setBlockedURLs", {"urls": ["*/modeler*"]})
+    with office.engine.reading() as read:
+        version = read.deployments.latest("plan").id
+    phone.goto(f"{address}/sign-in")
+    phone.get_by_role("button", name="ผู้ดูแล ระบบ").press("Enter")
+    phone.wait_for_url(HOME)
+    phone.goto(f"{address}/processes/{version}")
+    with phone.expect_event("requestfailed", lambda request: "/modeler" in request.url):
+        press(phone, "แก้ไขกระบวนการนี้")
+    phone.goto(phone.url.replace("/edit", "/steps"))
+
+    press(phone, "2. ยกร่างแผน")
+    choose(phone, "ชนิดของขั้นตอน", "งานสำหรับคน")
+    reach(phone, "ชื่อของขั้นตอน")
+    phone.keyboard.type("ตรวจร่าง")
+    press(phone, "เพิ่มขั้นตอนนี้")
+    expect(phone.get_by_role("heading", level=1)).to_have_text("3. ตรวจร่าง")
+    choose(phone, "ใครทำ", "ผู้ว่าราชการจังหวัด")
+    choose(phone, "ครบกำหนด", "นับวันทำการ")
+    reach(phone, "กี่วัน")
+    phone.keyboard.type("5")
+    assert violations(phone) == []
+    assert overflow(phone) <= 0
+    press(phone, "บันทึก")
+    expect(phone.locator(":focus")).to_contain_text("ตรวจร่าง")  # the list opens at what was changed
+    assert violations(phone) == []
+    assert overflow(phone) <= 0
+
+    press(phone, "3. ตรวจร่าง")
+    choose(phone, "ย้ายไปที่", "4. พิจารณาแผน” กับ")
+    press(phone, "ย้าย")
+    press(phone, "2. ยกร่างแผน")
+    choose(phone, "ให้ต่อไปยัง", "ตรวจร่าง")
+    press(phone, "เชื่อม")
+    assert [len(step.ways) for step in _steps(office)] == [1, 2, 1, 1, 0]
+    press(phone, phone.get_by_role("button", name="ลบเส้นทางที่ไปยัง").filter(has_text="ตรวจร่าง").inner_text())
+    press(phone, "นำขั้นตอนนี้ออก")
+    press(phone, "เลิกทำการแก้ไขล่าสุด")
+
+    steps = _steps(office)
+    assert [step.name for step in steps] == ["", "ยกร่างแผน", "พิจารณาแผน", "ตรวจร่าง", ""]
+    assert steps[3].settings == {"role": '="governor@" + unit', "due": '="working-days:5"'}
+    assert complaints.serious() == []
+
+
+def test_the_list_stands_beside_the_diagram_follows_it_and_leads_to_each_step(
+    office: Office, address: str, desk: Page
+) -> None:
+    with office.engine.unit_of_work(SYSTEM) as uow:
+        draft = uow.drafts.begin_from(uow.deployments.latest("plan").id, title="ร่างใหม่").id
+    sign_in(desk, address, "ผู้ดูแล ระบบ")
+    open_editor(desk, address, draft)
+    steps = desk.locator("[data-step-list]").get_by_role("heading")
+
+    desk.get_by_text("ขั้นตอนเป็นรายการ").press("Enter")
+    expect(steps.nth(1)).to_have_text("2. ยกร่างแผน")
+    desk.evaluate(RENAME, ["draft", "ร่างแผนฉบับแรก"])
+    expect(steps.nth(1)).to_have_text("2. ร่างแผนฉบับแรก")
+    assert violations(desk) == []
+    steps.nth(1).get_by_role("link").press("Enter")
+
+    expect(desk.locator('.selected[data-element-id="draft"]')).to_be_in_viewport()
+    expect(desk.locator("[data-panel]").get_by_label("ชื่อ", exact=True)).to_have_value("ร่างแผนฉบับแรก")
+
+
+def test_the_text_for_another_legal_basis_comes_and_goes_with_that_choice(
+    office: Office, address: str, phone: Page
+) -> None:
+    with office.engine.reading() as read:
+        files = read.deployments.files(read.deployments.latest("plan").id)
+    with office.engine.unit_of_work(SYSTEM) as uow:
+        draft = uow.drafts.create(files).id
+    sign_in(phone, address, "ผู้ดูแล ระบบ")
+    phone.goto(f"{address}/processes/drafts/{draft}/step?step=draft")
+    laws, text = phone.get_by_role("group", name="ฐานกฎหมาย"), phone.get_by_label("ฐานกฎหมายอื่น")
+
+    expect(text).to_be_hidden()
+    laws.get_by_label("อื่น ๆ (พิมพ์เอง)").check()
+    expect(text).to_be_visible()
+    phone.get_by_role("button", name="บันทึก", exact=True).click()
+    expect(phone.get_by_text("กรอก “ฐานกฎหมายอื่น”").first).to_be_visible()
+    laws.get_by_label("ไม่ได้ระบุ").check()
+    expect(text).to_be_hidden()

@@ -1,0 +1,44 @@
+"""The path that gets stuck is drawn on the draft's page and in the editor, until it is fixed."""
+
+from __future__ import annotations
+
+from contextlib import closing
+from functools import partial
+
+import pytest
+from playwright.sync_api import expect
+
+from engine import Ports, with_layout
+from tests.support.engine.stuck import provincial_plan_with_dead_join
+from tests.support.pages.browser import edit_new_draft, look, open_editor
+from tests.support.web import Office
+from workflows.processes.definitions import bundle
+
+pytestmark = [pytest.mark.browser, pytest.mark.slow]
+FOCUS = ".path-stuck.path-focus[data-element-id=injected]"
+
+
+@pytest.fixture
+def office(sqlite_url, monkeypatch):
+    monkeypatch.setattr("tests.support.web.Ports", partial(Ports, refuse_stuck=True))
+    with closing(Office(sqlite_url, demo=True)) as opened:
+        yield opened
+
+
+def test_the_path_is_drawn_until_the_join_is_fixed(desk, address, office):
+    office.engine.deploy(bundle("consultation"))
+    files = provincial_plan_with_dead_join()
+    files["provincial-plan.bpmn"] = with_layout(files["provincial-plan.bpmn"])
+    draft = edit_new_draft(desk, address, office, files)
+    desk.locator("[data-stuck-path] > summary").click()
+    expect(desk.locator(FOCUS)).to_be_in_viewport()
+    look(desk, "stuck-editor")
+
+    desk.goto(f"{address}/processes/drafts/{draft}")
+    desk.locator("[data-stuck-path]").scroll_into_view_if_needed()
+    expect(desk.locator(FOCUS)).to_be_in_viewport()
+    look(desk, "stuck-draft")
+
+    open_editor(desk, address, draft)
+    desk.locator("[data-mend=merge]").click()
+    expect(desk.locator(".path-stuck, [data-stuck-path]")).to_have_count(0)

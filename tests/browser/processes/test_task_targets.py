@@ -1,0 +1,46 @@
+"""Every shipped task meets the targets of docs/development/task-page-targets.md."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.support.pages.browser import served
+from tests.support.pages.task_targets.clicks import Clicks, NotCompleted
+from tests.support.pages.task_targets.demo_run import demo_run, load_demo
+from tests.support.pages.task_targets.pages import TaskPages, is_signature
+from tests.support.pages.task_targets.scripts import every_task, name_of, shipped_tasks
+
+pytestmark = [pytest.mark.browser, pytest.mark.timeout(900)]
+
+MOST_TAPS = 3
+
+
+def sign_from_notification(pages, task, outcome):
+    """Sign on a phone without typing anything, and return the violations."""
+    counted = Clicks(pages, task)
+    counted.open_from_notification()
+    try:
+        counted.complete(outcome, {})
+    except NotCompleted as error:
+        return [f"{name_of(task)}: taps alone do not sign: {error}"]
+    return [f"{name_of(task)}: taps {counted.clicks} > {MOST_TAPS}"] if counted.clicks > MOST_TAPS else []
+
+
+def test_every_shipped_task_meets_the_targets(phone, tmp_path):
+    load_demo(tmp_path)
+    found = []
+    with demo_run(tmp_path) as run, served(run.app) as address:
+        pages = TaskPages(run, phone, address)
+
+        def visit(task, scene):
+            pages.visit(task)
+            if is_signature(task):
+                found.extend(sign_from_notification(pages, task, scene and scene.outcome))
+
+        run.visit = visit
+        every_task(run)
+
+    found += [line for page in pages.measured for line in page.violations()]
+    missing = shipped_tasks() - {page.name for page in pages.measured}
+    found += [f"{name}: not reached; add it to every_task()" for name in sorted(missing)]
+    assert not found, "\n".join(["Targets missed:", *found])

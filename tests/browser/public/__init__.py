@@ -1,0 +1,1 @@
+"""These tests cover the public site, in a real browser."""

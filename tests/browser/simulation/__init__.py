@@ -1,0 +1,1 @@
+"""These tests cover the demo, in a real browser."""

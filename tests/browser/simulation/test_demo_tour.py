@@ -1,0 +1,120 @@
+"""The six uses of docs/simulation/demo.md, in English."""
+
+from __future__ import annotations
+
+import pytest
+from playwright.sync_api import expect
+
+from tests.support.pages.browser import flaws, look, served, submit_task
+from tests.support.simulation.demo import demo_app
+
+pytestmark = [pytest.mark.browser, pytest.mark.timeout(600)]  # it loads the demo data first
+
+
+def click(page, name, role="button"):
+    page.get_by_role(role, name=name).first.click()
+
+
+def switch_to(page, person):
+    page.locator(".demo-toolbar").get_by_role("button", name=person).click()
+    expect(page.locator(".demo-toolbar [aria-current]")).to_have_text(person)
+    expect(page.locator("html")).to_have_attribute("lang", "en")
+
+
+def complete_first_task(page):
+    # The inbox may still be loading its preview, which would replace the button under the pointer.
+    page.goto(page.locator("[data-row-link]").first.evaluate("link => link.href"))
+    task = page.locator("[data-task]").get_attribute("data-task")
+    submit_task(page, page.locator(".outcome .btn-primary"))
+    expect(page.locator("#messages .notice-done")).to_be_visible()
+    expect(page.locator(f"#task-form-{task}")).to_have_count(0)
+
+
+def work_an_inbox(page, engine):
+    click(page, "Work an inbox")
+    complete_first_task(page)
+    switch_to(page, "Governor")
+    complete_first_task(page)
+    expect(page.locator("#messages")).to_contain_text("the outcome “Sign” is recorded")
+    assert engine.tasks(business_key="FY2571-NEW/TH-52", element_id="hold_meeting")
+
+
+def change_a_diagram(page, engine):
+    click(page, "Change a diagram")
+    click(page, "Change this process")
+    page.wait_for_selector("[data-editor][data-state=ready]")
+    page.locator("[data-canvas] .djs-shape[data-element-id=plan_meeting]").first.click()
+    expect(page.locator(".bio-properties-panel-header-label")).to_have_text("Set the meeting date and invitees")
+    page.locator("[data-entry-id=due-days] input").fill("9")
+    page.locator("[data-editor] a.btn-primary").click()
+    page.locator("[name='v:note']").fill("More time to plan the meeting")
+    page.locator("form[action$=propose] button[type=submit]").click()
+    expect(page.locator("form[action$=propose]")).to_have_count(0)
+    switch_to(page, "Admin 2")
+    page.locator("form[action$=approve] button[type=submit]").click()
+    expect(page.locator("form[action$=approve]")).to_have_count(0)
+    with engine.reading() as read:
+        assert (
+            b"working-days:9" in read.deployments.files(read.deployments.latest("consultation").id)["consultation.bpmn"]
+        )
+
+
+def watch_a_deadline_escalate(page):
+    click(page, "Watch a deadline escalate")
+    click(page, "Advance to the next escalation")
+    email = page.locator(".demo-email[open]")
+    expect(email).to_contain_text("Escalated to a superior")
+    expect(email).to_contain_text("Upper Northern Cluster 1")
+    look(page, "demo-mailbox")
+    email.get_by_role("button").first.click()
+    expect(page.locator(".capacity")).to_contain_text("Upper Northern Cluster 1")
+    assert "/NU1" in page.url
+
+
+def trace_a_number(page):
+    click(page, "Trace a number to its source")
+    look(page, "demo-baseline")
+    page.locator("[data-baseline]").click()
+    expect(page.locator("main")).to_contain_text("invented demo data")
+    assert "/data/measures/" in page.url
+    page.go_back()
+    click(page, "Update the baseline")
+    expect(page.locator("#baseline")).to_have_value("3,215")
+
+
+def rank_projects(page):
+    click(page, "Rank a year's projects")
+    rows = page.locator("[data-ranked]")
+    expect(rows).to_have_count(15)
+    last = rows.last.get_attribute("data-ranked")
+    page.fill(f"#rank-{last}", "1")
+    with page.expect_response(lambda response: response.request.method == "POST"):
+        page.keyboard.press("Enter")
+    page.reload()
+    expect(rows.first).to_have_attribute("data-ranked", last)
+
+
+def monitor_the_budget(page):
+    click(page, "Monitor the budget")
+    expect(page.locator(".demo-toolbar [aria-current]")).to_have_text("Governor")
+    expect(page.locator("main")).to_contain_text("บ้านป่าเหมี้ยง")
+
+
+def test_a_visitor_sees_the_six_uses_in_english(desk, tmp_path_factory):
+    with demo_app(tmp_path_factory) as app, served(app) as address:
+        engine = app.extensions["saanphaen"].engine
+        desk.goto(address)
+        expect(desk.locator("main button:visible")).to_have_count(12)
+        assert flaws(desk) == []
+        work_an_inbox(desk, engine)
+        click(desk, "Demo start", "link")
+        change_a_diagram(desk, engine)
+        click(desk, "Demo start", "link")
+        desk.set_viewport_size({"width": 360, "height": 740})
+        watch_a_deadline_escalate(desk)
+        click(desk, "Demo start", "link")
+        trace_a_number(desk)
+        click(desk, "Demo start", "link")
+        rank_projects(desk)
+        click(desk, "Demo start", "link")
+        monitor_the_budget(desk)

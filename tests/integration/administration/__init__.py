@@ -1,0 +1,1 @@
+"""These integration tests cover privacy and operating an installation."""

@@ -1,0 +1,133 @@
+"""The nightly backup: a folder of good ones, whatever their age, and a doctor who looks whether they are there."""
+
+from __future__ import annotations
+
+import datetime as dt
+import json
+import os
+import shlex
+from pathlib import Path
+
+import pytest
+
+from engine import SigningKey, SystemClock
+from tests.integration.administration.operations.conftest import Installation
+from web.administration.backups.archive import written
+from web.administration.backups.manifest import AuditState, Manifest
+from web.administration.backups.nightly_folder import drop_old, kept_in, last_good
+
+
+def place(folder: Path, days_ago: int, *, is_sound: bool = True) -> Path:
+    """Put a small backup of a day into the folder."""
+    source = folder / "dump"
+    source.write_bytes(b"x")
+    path = folder / f"saanphaen-{days_ago:02}.backup"
+    made_at = SystemClock().now() - dt.timedelta(days=days_ago)
+    with written(path) as writer:
+        member = writer.add("database.sqlite", source, packs=False, tell=lambda _count: None)
+        audit = AuditState(chains=0, lines=0, heads="", verified=is_sound)
+        writer.close_with(
+            Manifest(
+                made_at=made_at.isoformat(), product="1", store="sqlite", store_version="3", revision="r", audit=audit,
+                counts={}, members=(member,),
+            )
+        )  # fmt: skip
+    source.unlink()
+    return path
+
+
+def test_the_last_good_ones_stay_whatever_their_age(tmp_path: Path) -> None:
+    days = {day: place(tmp_path, day, is_sound=day not in {1, 2, 400}) for day in (1, 2, 90, 300, 400, 500)}
+    (tmp_path / "saanphaen-cut.backup").write_bytes(days[90].read_bytes()[:100])
+    (tmp_path / "notes.txt").write_text("theirs")
+
+    assert drop_old(tmp_path, keep=4) == []  # there are three good ones only
+    gone = drop_old(tmp_path, keep=2)
+
+    assert sorted(gone) == sorted([days[400], days[500]])
+    assert [one.path for one in kept_in(tmp_path)] == [days[1], days[2], days[90], days[300]]
+    found = last_good(tmp_path)
+    assert found is not None
+    assert (SystemClock().now() - found).days == 90
+    assert last_good(tmp_path / "none") is None
+    assert (tmp_path / "notes.txt").exists()
+
+
+@pytest.mark.parametrize(
+    ("days", "status", "words"),
+    [([0, 9], "good", ": 2."), ([2], "warning", "48 hours old"), ([8], "failing", "192 hours old"), ([], "failing", "no good")],
+)  # fmt: skip
+@pytest.mark.repeats_sql
+def test_the_doctor_tells_when_the_last_good_one_is_too_old(
+    installation: Installation, tmp_path: Path, days: list[int], status: str, words: str
+) -> None:
+    folder = tmp_path / "backups"
+    folder.mkdir()
+    place(folder, 0, is_sound=False).rename(folder / "saanphaen-bad.backup")
+    for day in days:
+        place(folder, day)
+    (folder / "copied-elsewhere").touch()
+    installation.environment["SAANPHAEN_BACKUP_DIR"] = str(folder)
+
+    told = {one["check"]: one for one in json.loads(installation("doctor", "--json").stdout)["checks"]}["backups"]
+
+    assert (told["status"], words in told["message"]) == (status, True), told
+
+
+def test_backups_that_are_on_the_disk_of_the_data_alone_are_told(installation: Installation, tmp_path: Path) -> None:
+    place(tmp_path, 0)
+    installation.environment["SAANPHAEN_BACKUP_DIR"] = str(tmp_path)
+
+    def told() -> tuple[str, str]:
+        found = json.loads(installation("doctor", "--json").stdout)["checks"]
+        return next((one["status"], one["message"]) for one in found if one["check"] == "backups")
+
+    never = told()
+    (tmp_path / "copied-elsewhere").touch()
+    lately = told()
+    two_days_ago = SystemClock().now().timestamp() - 48 * 3600
+    os.utime(tmp_path / "copied-elsewhere", (two_days_ago, two_days_ago))
+    long_ago = told()
+
+    assert (never[0], "no off-site copy is recorded" in never[1]) == ("warning", True)
+    assert lately[0] == "good"
+    assert (long_ago[0], "last copied elsewhere 48 hours ago" in long_ago[1]) == ("warning", True)
+
+
+def test_without_a_file_it_goes_into_the_folder(installation: Installation, tmp_path: Path) -> None:
+    installation.work(1)
+    assert installation("backup").exit_code == 2
+    folder = tmp_path / "backups"
+    installation.environment |= {"SAANPHAEN_BACKUP_DIR": str(folder), "SAANPHAEN_BACKUPS_KEPT": "1"}
+    told = json.loads(installation("doctor", "--json").stdout)["checks"]
+    assert [one["status"] for one in told if one["check"] == "backups"] == ["failing"]  # the folder has gone
+    assert "there is no" in installation("backup").stderr
+
+    folder.mkdir()
+    old = place(folder, 3)
+    answer = installation("backup")
+
+    assert answer.exit_code == 0, answer.output
+    assert str(old) in answer.stderr
+    (made,) = folder.iterdir()
+    assert made.name.startswith(f"saanphaen-{SystemClock().now().astimezone():%Y-%m-}")
+
+
+def test_a_backup_is_tried_out_as_the_document_says(sqlite_url: str, tmp_path: Path) -> None:
+    real = Installation(sqlite_url, tmp_path / "data", {"SAANPHAEN_AUDIT_KEY": str(tmp_path / "anchors.pem")})
+    SigningKey.create(tmp_path / "anchors.pem")
+    real.work(1)
+    assert real("audit", "anchor").exit_code == 0
+    assert real("backup", str(tmp_path / "last.backup")).exit_code == 0
+    page = (Path(__file__).resolve().parents[4] / "docs" / "administration" / "backups.md").read_text("utf-8")
+    lines = page.partition("## Test a backup")[2].split("```")[1].splitlines()
+    commands = [shlex.split(line)[1:] for line in lines if line.startswith("saanphaen ")]
+    (tmp_path / "try").mkdir()
+    trial = Installation(f"sqlite:///{tmp_path}/try/saanphaen.db", tmp_path / "try" / "data", real.environment)
+
+    assert [command[0] for command in commands] == ["restore", "db", "audit"]
+    for command in commands:
+        answer = trial(*(str(tmp_path / "last.backup") if "$(" in word else word for word in command))
+        assert answer.exit_code == 0, answer.output
+
+    assert trial.rows() == real.rows()

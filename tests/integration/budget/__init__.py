@@ -1,0 +1,1 @@
+"""These integration tests cover the budget ledger, project changes and monitoring."""

@@ -1,1 +1,0 @@
-"""Clocks and ladders on a real engine and database."""

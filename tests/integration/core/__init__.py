@@ -1,0 +1,1 @@
+"""These integration tests cover the database, background jobs and the read cache."""

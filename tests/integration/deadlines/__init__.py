@@ -1,0 +1,1 @@
+"""These integration tests cover due dates, holidays and process analytics."""

@@ -1,0 +1,203 @@
+"""Ladders are data: named, versioned, for a process, step or role; open clocks follow the one in force."""
+
+from __future__ import annotations
+
+import datetime as dt
+
+import pytest
+
+from engine import Actor
+from tests.integration.deadlines.due_dates.conftest import DUE, GOVERNOR, Clockwork
+from tests.support.engine.bpmn import process
+from workflows.deadlines.due_dates import read_ladders
+from workflows.deadlines.due_dates.errors import LadderRefused
+from workflows.deadlines.due_dates.escalation_policy import Act, Deed, Rung, Until
+from workflows.deadlines.due_dates.escalation_policy_changes import assign_ladder, save_ladder
+from workflows.deadlines.due_dates.escalation_policy_lookup import Use
+from workflows.organization.bodies import Body
+from workflows.organization.roles import DECIDING
+
+ADMIN = Actor("admin", "system_admin@TH")
+PLUS_1, PLUS_2, PLUS_3, PLUS_4 = (dt.date(2026, 1, day) for day in (20, 21, 22, 23))
+
+
+def change(clockwork: Clockwork, *rungs: Rung, name: str = "default") -> None:
+    with clockwork.driver.engine.unit_of_work(ADMIN) as uow:
+        save_ladder(uow.session, name, "บันได", rungs, actor=ADMIN, reason="ทดลอง", now=uow.now)
+
+
+def use(clockwork: Clockwork, ladder: str, **place: str) -> None:
+    with clockwork.driver.engine.unit_of_work(ADMIN) as uow:
+        assign_ladder(uow.session, Use(**place), ladder, actor=ADMIN, reason="ทดลอง", now=uow.now)
+
+
+@pytest.mark.repeats_sql
+def test_open_clocks_follow_a_changed_ladder_and_nothing_is_told_twice(clockwork: Clockwork) -> None:
+    clockwork.begin()
+    clockwork.at(PLUS_1)
+    before = clockwork.told("ann")
+
+    change(clockwork, Rung(days=1, tells=("owner",)), Rung(days=2, tells=("owner",)))
+    clockwork.at(PLUS_1, "12:00")
+    same = clockwork.told("ann")
+    clockwork.at(PLUS_4)
+
+    assert same == before
+    assert clockwork.told("ann") == [*before, ("overdue", 2)]
+    assert clockwork.told("governor") == []
+    assert [line.ladder for line in clockwork.clock().history if line.rung is not None][-2:] == [
+        "default/0",
+        "default/1",
+    ]
+
+
+def test_what_a_new_ladder_would_have_told_long_ago_is_told_by_its_newest_rung_only(clockwork: Clockwork) -> None:
+    change(clockwork, Rung(days=0, tells=("owner",)))
+    clockwork.begin()
+    clockwork.at(PLUS_4)
+
+    change(clockwork, *(Rung(days=day, tells=("superior",)) for day in (1, 2, 3, 9)))
+    clockwork.driver.engine.run_due()
+
+    assert clockwork.told("head") == [("overdue_below", 3)]
+
+
+@pytest.mark.repeats_sql
+def test_what_an_outage_left_is_still_told_after_the_ladder_changed(clockwork: Clockwork) -> None:
+    clockwork.begin()
+    clockwork.at(DUE)
+    clockwork.driver.clock.set("2026-01-23T10:00:00+07:00")  # nobody has climbed +1 and +3
+
+    change(clockwork, *(Rung(days=day, tells=("superior",)) for day in (1, 2, 3, 9)))
+    clockwork.driver.engine.run_due()
+
+    assert clockwork.told("head") == [("overdue_below", 1), ("overdue_below", 2), ("overdue_below", 3)]
+
+
+@pytest.mark.repeats_sql
+def test_a_rung_speaks_again_every_so_many_working_days_until_somebody_has_the_task(clockwork: Clockwork) -> None:
+    change(clockwork, Rung(days=1, tells=("group",), every=2, times=4, until=Until.TAKEN))
+    clockwork.begin()
+
+    for day in range(20, 24):
+        clockwork.at(dt.date(2026, 1, day))
+    clockwork.driver.engine.claim(clockwork.driver.task("draft").id, "ann")
+    clockwork.at(dt.date(2026, 3, 2))
+
+    assert clockwork.told("bob") == [("overdue", 1), ("overdue", 3)]
+
+
+def test_the_most_particular_ladder_counts(clockwork: Clockwork) -> None:
+    for name in ("step", "named", "ours", "roles"):
+        change(clockwork, Rung(days=0, tells=("owner",)), name=name)
+    use(clockwork, "roles", role="governor")
+    use(clockwork, "ours", process_id="p")
+    with clockwork.driver.engine.reading() as read:
+        book = read_ladders(read.session)
+
+    assert book.ladder_for("other", "draft", "governor").name == "roles"
+    assert book.ladder_for("p", "draft", "governor").name == "ours"
+    assert book.ladder_for("p", "draft", "governor", "named").name == "named"
+    assert book.ladder_for("q", "draft", "", "not there").name == "default"
+    use(clockwork, "step", process_id="p", element_id="draft")
+    use(clockwork, "", process_id="p")
+    with clockwork.driver.engine.reading() as read:
+        book = read_ladders(read.session)
+    assert book.ladder_for("p", "draft", "governor", "named").name == "step"
+    assert book.ladder_for("p", "next", "governor").name == "roles"
+
+
+@pytest.mark.repeats_sql
+def test_a_diagram_names_the_ladder_of_a_task(clockwork: Clockwork) -> None:
+    change(clockwork, Rung(days=2, tells=("owner",)), name="gentle")
+    builder = process("p").start().user_task("draft", groups="planner@TH-52", due="working-days:10").end()
+    xml = builder.xml().replace(
+        b'<bpmn:userTask id="draft"',
+        b'<bpmn:userTask id="draft" xmlns:saanphaen="https://saanphaen.org/schema/1.0" saanphaen:ladder="gentle"',
+    )
+    clockwork.driver.engine.deploy({"p.bpmn": xml})
+    clockwork.driver.start("p", {"unit": "TH-52"})
+
+    clockwork.at(PLUS_4)
+
+    assert clockwork.told("ann") == [("overdue", 2)]
+
+
+def test_a_rung_raises_the_priority_and_offers_the_task_further(clockwork: Clockwork) -> None:
+    acts = (Act(Deed.PRIORITY, "80"), Act(Deed.RELEASE), Act(Deed.OFFER, "superior"))
+    change(clockwork, Rung(days=1, tells=("superior",), acts=acts))
+    clockwork.begin()
+    clockwork.driver.engine.claim(clockwork.driver.task("draft").id, "ann")
+
+    clockwork.at(PLUS_1)
+    clockwork.at(PLUS_2)
+
+    task = clockwork.driver.task("draft")
+    assert (task.priority, task.assignee, task.candidate_groups) == (80, None, ("planner@TH-52", "head@TH-52"))
+    assert [line.reason for line in clockwork.clock().history if line.kind == "deed"] == [
+        "priority:80",
+        "release:",
+        "offer:superior",
+    ]
+
+
+def test_no_rung_lets_others_decide_for_a_body(clockwork: Clockwork) -> None:
+    change(clockwork, Rung(days=1, acts=(Act(Deed.OFFER, "position:system_admin@TH"),)))
+    clockwork.driver.deploy(process("p").start().user_task("sign", groups=GOVERNOR, due="working-days:10").end())
+    clockwork.driver.start("p", {"unit": "TH-52"})
+
+    clockwork.at(PLUS_1)
+    clockwork.at(PLUS_2)
+
+    assert clockwork.driver.task("sign").candidate_groups == ("governor@TH-52",)
+    assert set(Body) == DECIDING
+
+
+@pytest.mark.repeats_sql
+def test_a_rung_escalates_into_the_run_and_the_diagram_catches_it(clockwork: Clockwork) -> None:
+    change(clockwork, Rung(days=1, acts=(Act(Deed.ESCALATION, "late"),)))
+    flow = process("p").start().user_task("draft", groups="planner@TH-52", due="working-days:10").end()
+    flow.boundary("draft", "too_late", escalation="late", interrupting=False).user_task("help", groups=GOVERNOR)
+    clockwork.driver.deploy(flow)
+    clockwork.driver.start("p", {"unit": "TH-52"})
+
+    clockwork.at(PLUS_1)
+    clockwork.at(PLUS_2)
+
+    assert clockwork.driver.open() == ["draft", "help"]
+
+
+@pytest.mark.repeats_sql
+def test_a_deed_on_a_suspended_run_waits_until_it_goes_on(clockwork: Clockwork) -> None:
+    change(clockwork, Rung(days=1, acts=(Act(Deed.PRIORITY, "80"),)))
+    run = clockwork.begin()
+    clockwork.driver.engine.suspend(run.id)
+    clockwork.at(PLUS_1)
+
+    clockwork.driver.engine.resume(run.id)
+    clockwork.at(PLUS_1, "10:00")
+
+    assert clockwork.driver.task("draft").priority == 80
+
+
+@pytest.mark.parametrize(
+    ("why", "rung"),
+    [
+        ("days", Rung(days=400, tells=("owner",))),
+        ("days", Rung(days=200, tells=("owner",), every=10, times=9)),
+        ("times", Rung(days=1, tells=("owner",), times=2)),
+        ("silent", Rung(days=1)),
+        ("audience", Rung(days=1, tells=("role:emperor",))),
+        ("audience", Rung(days=1, tells=("position:governor",))),
+        ("channel", Rung(days=1, tells=("owner",), channels=("pigeon",))),
+        ("act", Rung(days=1, acts=(Act(Deed.PRIORITY, "101"),))),
+        ("act", Rung(days=1, acts=(Act(Deed.OFFER, "owner"),))),
+        ("act", Rung(days=1, acts=(Act(Deed.ESCALATION, ""),))),
+    ],
+)
+@pytest.mark.repeats_sql
+def test_a_ladder_that_cannot_be_climbed_is_refused(clockwork: Clockwork, why: str, rung: Rung) -> None:
+    with pytest.raises(LadderRefused) as refused:
+        change(clockwork, rung)
+
+    assert refused.value.facts["why"] == why

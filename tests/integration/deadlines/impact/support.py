@@ -1,0 +1,69 @@
+"""Drafts for schedule tests, and a trial run with which to compare a schedule."""
+
+from __future__ import annotations
+
+import datetime as dt
+
+from workflows.core.calendar import day_of, moment_of
+from workflows.deadlines.impact.impact import draft_impact
+from workflows.processes.definitions import bundle
+from workflows.processes.step_edits import NewStep, insert_step
+from workflows.simulation.test_runs.script import Answer, Date, Message
+from workflows.simulation.test_runs.stubs import MESSAGES
+
+
+def noon(day):
+    return moment_of(day, dt.time(12))
+
+
+def with_review(days, before="sign_submission", process="provincial-plan"):
+    """Return the files of a shipped process, with an approval added for some working days or a due date rule."""
+    if not days:
+        return bundle(process)
+    step = NewStep(name="Legal review", role="nesdc", due="working-days:99", approval=True)
+    files = insert_step(bundle(process), f"{process}.bpmn", step, before=before).files
+    rule = days if isinstance(days, str) else f"working-days:{days}"
+    return {name: content.replace(step.due.encode(), rule.encode()) for name, content in files.items()}
+
+
+def new_draft(engine, files):
+    with engine.unit_of_work() as uow:
+        return uow.drafts.create(files, title="Draft").id
+
+
+def impact_of(engine, files, sight=None):
+    draft = new_draft(engine, files)
+    with engine.reading() as read:
+        return draft_impact(read, draft, sight)
+
+
+def milestones(impact, process=0, basis=0):
+    return {one.code: one for one in impact.processes[process].comparisons[basis].milestones}
+
+
+def play(trial, *, finish=None, values=None, outcome_on=None):
+    """Complete each task on the due date that the engine gives it, or on its day in `finish`.
+
+    A day in `finish` may be a function of the opening day.
+    Returns the element, opening day, due date and last day of every task, sorted.
+    """
+    finish, seen = finish or {}, {}
+    while not trial.is_over:
+        assert not trial.incidents
+        today, moves, tasks = day_of(trial.now), [], [task for _answer, task in trial.tasks]
+        for task in tasks:
+            due = day_of(task.due_at) if task.due_at else None
+            seen.setdefault(task.id, [task.element_id, today, due, None])
+            answer = Answer(element_id=task.element_id, values={"outcome": "approve", **(values or {})})
+            day = finish.get(task.element_id) or due or today
+            moves.append((max(trial.now, noon(day(seen[task.id][1]) if callable(day) else day)), answer))
+        for wait in trial.expected if not tasks and outcome_on else ():
+            message = Message(name=wait.name, key=trial.run.business_key, values=MESSAGES[wait.name])
+            moves.append((noon(outcome_on), message))
+        if upcoming := trial.next_move:
+            moves.append((upcoming[0], None))
+        moment, move = min(moves, key=lambda one: one[0])
+        trial.do(Date(until=moment) if moment > trial.now else move)
+        for task in tasks:
+            seen[task.id][-1] = day_of(trial.now)
+    return sorted(map(tuple, seen.values()))

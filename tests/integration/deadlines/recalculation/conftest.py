@@ -1,0 +1,51 @@
+"""An engine with clocks, a seeded calendar and the recount plugged in."""
+
+from __future__ import annotations
+
+import datetime as dt
+from typing import Any
+
+import pytest
+from sqlalchemy import text
+
+from tests.integration.deadlines.due_dates.conftest import Clockwork, areas_of
+from tests.support.engine.driver import Driver
+from workflows.core.calendar import Change, Kind, SeedHoliday, seed_holidays
+from workflows.deadlines.recalculation import Recounting, announce
+from workflows.deadlines.recalculation.models import Recount
+
+SPECIAL = dt.date(2026, 1, 14)  # a Wednesday in the middle of ten working days from Monday, 5 January
+
+
+class Announcements(Clockwork):
+    """Drives an engine whose calendar changes."""
+
+    def __init__(self, driver: Driver) -> None:
+        super().__init__(driver)
+        duties = (Recounting(areas_of=areas_of, positions=self.office), *driver.ports.duties)
+        driver.plug(duties=duties)
+        with driver.engine.unit_of_work() as uow:
+            seed_holidays(uow.session, uow.now)
+
+    def announce(self, day: dt.date = SPECIAL, area: str = "TH", *, run: bool = True) -> Recount:
+        """Announce a special day off."""
+        holiday = SeedHoliday(day, "วันหยุดพิเศษ", Kind.SPECIAL, area=area, source="มติคณะรัฐมนตรีเมื่อวันที่ 6 มกราคม 2569")
+        return self.change(Change(add=[holiday]), run=run)
+
+    def change(self, change: Change, *, note: str = "ประกาศวันหยุดพิเศษ", run: bool = True) -> Recount:
+        """Change the calendar and let due dates follow."""
+        with self.driver.engine.unit_of_work("admin") as uow:
+            recount = announce(uow, change, note=note)
+        if run:
+            self.driver.engine.run_due()
+        return recount
+
+    def rows(self, statement: str) -> list[Any]:
+        """Read."""
+        with self.driver.engine.reading() as read:
+            return list(read.session.execute(text(statement)).all())
+
+
+@pytest.fixture
+def office(driver: Driver) -> Announcements:
+    return Announcements(driver)

@@ -1,0 +1,1 @@
+"""These integration tests cover BPMN elements and decisions in the engine."""

@@ -1,0 +1,93 @@
+"""An assignment that names nobody creates an incident in every dialect, and lists of candidates are flattened."""
+
+from contextlib import closing
+
+import pytest
+
+from engine import ProcessEngine
+from tests.support.engine.bpmn import process
+
+FILE = """<definitions xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL" id="d" targetNamespace="urn:test">
+<process id="p" isExecutable="true"><startEvent id="s"/><userTask id="t" {}</userTask><endEvent id="e"/>
+<sequenceFlow id="a" sourceRef="s" targetRef="t"/><sequenceFlow id="b" sourceRef="t" targetRef="e"/>
+</process></definitions>"""
+ROLE = (
+    "><{0}><resourceAssignmentExpression><formalExpression>{1}</formalExpression></resourceAssignmentExpression></{0}>"
+)
+JAVA = ("http://camunda.org/schema/1.0/bpmn", "http://flowable.org/bpmn", "http://activiti.org/bpmn")
+
+
+def drawn(task):
+    return {"p.bpmn": FILE.format(task).encode()}
+
+
+def java(setting, expression, namespace=JAVA[0]):
+    return drawn(f'xmlns:x="{namespace}" x:{setting}="{expression}">')
+
+
+def native(**settings):
+    return process("p").start().user_task("t", **settings).end().file()
+
+
+@pytest.fixture
+def engine():
+    with closing(ProcessEngine.open("sqlite://")) as engine:
+        yield engine
+
+
+@pytest.mark.parametrize(
+    "files",
+    [
+        *(native(**{setting: "=who"}) for setting in ("assignee", "users", "groups")),
+        native(assignee="ann", groups="=who"),
+        *(
+            java(setting, "${who}", one)
+            for setting in ("assignee", "candidateUsers", "candidateGroups")
+            for one in JAVA
+        ),
+        java("candidateGroups", "${who},${who}"),
+        drawn(ROLE.format("humanPerformer", "${who}")),
+        drawn(ROLE.format("potentialOwner", "group(${who})")),
+    ],
+)
+def test_an_unusable_value_creates_an_incident_that_a_correction_resolves(engine, files):
+    engine.deploy(files)
+    for value in (None, "", " ", [], [[""]], [None], True, 1.5, {"id": "ann"}):
+        run = engine.start("p", {"who": value}).id
+        assert (engine.tasks(instance_id=run), [one.element_id for one in engine.incidents()]) == ([], ["t"]), value
+
+        engine.set_variables(run, {"who": "ann"})
+
+        (task,) = engine.tasks(instance_id=run)
+        assert {task.assignee, *task.candidate_users, *task.candidate_groups} - {None} == {"ann"}
+        assert engine.incidents() == []
+
+
+@pytest.mark.parametrize(
+    ("files", "groups"),
+    [
+        (native(groups='=[offices, "chair", offices]'), ("water", "roads", "chair")),
+        (
+            java("candidateGroups", "${offices}, head_${unit},${unit},${pair}"),
+            ("water", "roads", "head_7", "7", "a", "b"),
+        ),
+        (drawn(ROLE.format("potentialOwner", "group(${offices}), chair")), ("water", "roads", "chair")),
+        (native(assignee="=missing", users="=missing", groups="chair"), ("chair",)),
+        (native(), ()),
+    ],
+)
+def test_candidates(engine, files, groups):
+    engine.deploy(files)
+    engine.start("p", {"offices": ["water", ["roads"]], "unit": 7, "pair": "a,b"})
+
+    assert [task.candidate_groups for task in engine.tasks()] == [groups]
+
+
+def test_a_migration_does_not_open_a_task_to_everyone(engine):
+    engine.deploy(native(groups="chair"))
+    run = engine.start("p").id
+    engine.deploy(native(groups="=missing"))
+
+    verdict = engine.try_migration(engine.plan_migration("p", 1, 2), run)
+
+    assert [one.element_id for one in verdict.obstacles] == ["t"]

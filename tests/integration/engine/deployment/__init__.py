@@ -1,0 +1,1 @@
+"""These integration tests cover drafts, deployments and diagrams from other tools."""

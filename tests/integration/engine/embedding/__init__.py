@@ -1,0 +1,1 @@
+"""These integration tests cover the engine's public API in a host program."""

@@ -1,0 +1,69 @@
+"""Run every Python example of the manual exactly as it is printed."""
+
+import re
+import subprocess
+import sys
+from itertools import pairwise
+from pathlib import Path
+
+import pytest
+
+from tests.support.environment.manual import PAGES, ROOT, blocks, is_python, python_examples
+
+TESTED_SEPARATELY = {
+    "docs/engine/embedding.md": (2, "tests/integration/engine/embedding/test_documented.py"),
+    "docs/api/v2.md": (1, "tests/web/api/test_v2_sdk.py"),
+    "docs/audit.md": (1, "tests/integration/administration/operations/test_anchor_delivery.py"),
+    "docs/recipes/add-a-page.md": (1, "tests/web/core/test_documented_form.py"),
+}
+"""Pages whose examples need special set-up: the number of examples and the test module that runs them."""
+DIAGRAMS = {"approval.bpmn": "docs/engine/tutorial.md", "order.bpmn": "docs/engine/embedding.md"}
+
+
+@pytest.mark.parametrize("page", [page for page in PAGES if python_examples(page) and page not in TESTED_SEPARATELY])
+def test_the_examples_of_a_page_print_what_it_shows(page, tmp_path, monkeypatch, capsys):
+    monkeypatch.chdir(tmp_path)
+    for name, source in DIAGRAMS.items():
+        (xml,) = (block.content for block in blocks(source) if block.info == "xml")
+        Path(name).write_text(xml, "utf-8")
+    names = {"__name__": __name__}
+
+    try:
+        for block, following in pairwise([*blocks(page), None]):
+            if is_python(block):
+                exec(compile("\n" * (block.map[0] + 1) + block.content, ROOT / page, "exec"), names)
+                expected = following.content if following and following.info == "text" else ""
+                assert capsys.readouterr().out == expected
+    finally:
+        if "engine" in names:
+            names["engine"].close()
+
+
+@pytest.mark.parametrize("page", TESTED_SEPARATELY)
+def test_a_separately_tested_page_has_no_new_examples(page):
+    count, module = TESTED_SEPARATELY[page]
+
+    assert len(python_examples(page)) == count, f"Run the new example in {module}, then update the count."
+    assert Path(page).name in (ROOT / module).read_text("utf-8")
+
+
+def test_every_code_block_names_its_language():
+    """A Python example without a language would not be run."""
+    code = [(page, block) for page in PAGES for block in blocks(page) if block.type in {"fence", "code_block"}]
+
+    assert sum(is_python(block) for _, block in code) > 10
+    assert [f"{page}:{block.map[0] + 1}" for page, block in code if not block.info] == []
+
+
+def test_the_whole_program_passes_its_own_tests(tmp_path):
+    page = (ROOT / "docs/engine/embedding.md").read_text("utf-8")
+    for name, content in re.findall(r"^## `(.+?)`\n.*?^```\w+\n(.*?)^```", page, re.MULTILINE | re.DOTALL):
+        (tmp_path / name).write_text(content, "utf-8")
+    for name in ("engine", "workflows", "web", "migrations"):
+        (tmp_path / f"{name}.py").write_text("raise SystemExit('these are of the host')")
+    pytest_ = [sys.executable, "-m", "pytest", "-q", "--disable-plugin-autoload", "-p", "no:cacheprovider"]
+
+    said = subprocess.run(pytest_, cwd=tmp_path, capture_output=True, text=True, check=False).stdout
+
+    assert re.search(r"^5 passed", said, re.MULTILINE), said
+    assert "ORDER-1" in subprocess.check_output([sys.executable, "shop.py"], cwd=tmp_path, text=True)

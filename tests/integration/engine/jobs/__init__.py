@@ -1,0 +1,1 @@
+"""These integration tests cover the engine's jobs and its worker."""

@@ -1,0 +1,1 @@
+"""These integration tests cover migrating instances to another version."""

@@ -1,0 +1,1 @@
+"""These integration tests cover incidents and repairs of instances."""

@@ -1,0 +1,1 @@
+"""These integration tests cover the engine's storage, transactions and audit trail."""

@@ -1,0 +1,59 @@
+"""The domain refuses the rows of a file while its reader has a question, whoever calls it."""
+
+from contextlib import closing
+
+import pytest
+
+from tests.support.imports.import_cases import CASES
+from tests.support.participation.opinions import ROUND, open_hearing
+from tests.support.plans.drafting import LAMPANG
+from web.core.text.areas import find_area
+from workflows.core.calendar import Change
+from workflows.deadlines.holidays.commands import ChangeCalendar
+from workflows.deadlines.holidays.imports import open_holidays
+from workflows.deadlines.holidays.stored_imports import HolidayReader, load_holidays
+from workflows.imports.errors import QuestionsOpen
+from workflows.imports.models import ImportKind
+from workflows.imports.reading import read_table
+from workflows.imports.store import add_import
+from workflows.organization.approvals import changes
+from workflows.organization.staff_import import applying as staff
+from workflows.organization.staff_import.preview import Choice
+from workflows.organization.staff_import.reader import read_staff
+from workflows.participation.opinions.intake import importing as opinions
+from workflows.participation.opinions.rounds import get_round
+from workflows.participation.readers.opinions import read_opinions
+from workflows.plans.content.imports import applying as content
+from workflows.plans.content.imports.reading import read_list
+from workflows.plans.states import Way
+
+
+def import_projects(uow, file, choices):
+    return content.take(uow, LAMPANG, read_list(file, content.frame_for_list(uow, LAMPANG), choices=choices)).items
+
+
+def import_staff(uow, file, choices):
+    listed = read_staff(file, province="TH-52", choices=choices)
+    return staff.take(uow.session, listed, "TH-52", Choice(), may=bool, reason="x", actor=uow.actor, now=uow.now).new
+
+
+def import_opinions(uow, file, choices):
+    lines = opinions.lines_of(read_opinions(file, choices=choices), Way.PAPER)
+    return opinions.take(uow, get_round(uow.session, ROUND), lines)
+
+
+def import_holidays(uow, file, choices):
+    parsed = read_table(uow.session, HolidayReader(find_area, "TH"), open_holidays(file), choices)
+    stored = add_import(uow, ImportKind.HOLIDAYS, "", "list.xlsx", parsed)
+    change = Change(add=[line.holiday for line in load_holidays(stored.content).lines])
+    return changes.submit(uow, ChangeCalendar(change, "x", import_id=stored.id)).result
+
+
+@pytest.mark.parametrize("run", [import_projects, import_staff, import_opinions, import_holidays])
+def test_rows_are_refused_until_the_question_is_answered(sqlite_url, tmp_path, run):
+    file = CASES[run.__name__.removeprefix("import_")].doubtful()
+    with closing(open_hearing(sqlite_url, tmp_path)) as product:
+        with pytest.raises(QuestionsOpen), product.engine.unit_of_work() as uow:
+            run(uow, file, {})
+        with product.engine.unit_of_work() as uow:
+            assert run(uow, file, {"mismatch": "accept"})

@@ -1,0 +1,1 @@
+"""These integration tests cover notifications and their delivery channels."""

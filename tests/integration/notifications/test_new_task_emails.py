@@ -1,0 +1,125 @@
+"""New tasks leave together: one letter for all of a while, none at night or on a day off, none that was seen already."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterator
+
+import pytest
+from sqlalchemy.orm import Session
+
+from tests.integration.notifications.test_dispatch import at, inside, office, took
+from workflows.notifications.delivery.dispatch import sent
+from workflows.notifications.delivery.log import LogFilter, find_deliveries
+from workflows.notifications.kinds import Arrival, MessageKind
+from workflows.notifications.messages import Notice, mark_all_read, notify, unread_count
+from workflows.notifications.preference_commands import mute, save_wishes, wishes_of
+from workflows.notifications.preferences import NewTasks, Wishes
+
+
+@pytest.fixture
+def session(database_url: str) -> Iterator[Session]:
+    with office(database_url) as database, Session(database) as opened:
+        yield opened
+
+
+def come(session: Session, *tasks: int, now: dt.datetime, person: str = "ann", urgent: bool = False) -> None:
+    """Let tasks come to a person."""
+    notices = [
+        Notice(
+            person_id=person,
+            kind=MessageKind.NEW_TASK,
+            key=f"task:{task}",
+            urgent=urgent,
+            facts={"task_id": str(task), "name": str(task), "how": str(Arrival.OPENED), "business_key": f"plan:{task}"},
+        )
+        for task in tasks
+    ]
+    notify(session, notices, now=now)
+    session.commit()
+
+
+def remind(session: Session, now: dt.datetime) -> None:
+    notify(session, [Notice(person_id="ann", kind=MessageKind.DUE_SOON, key="a", facts={"name": "a"})], now=now)
+    session.commit()
+
+
+@pytest.mark.repeats_sql
+def test_a_cycle_that_opens_is_one_letter(session: Session) -> None:
+    come(session, *range(90), now=at("10:00"))
+    come(session, *range(90, 94), now=at("10:04"))
+
+    early, letters = took(session, at("10:04")), took(session, at("10:05"))
+
+    assert early == []
+    assert [(person, len(names)) for person, names in inside(letters)] == [("ann", 94)]
+    assert unread_count(session, "ann") == 1
+
+
+def test_no_more_than_two_letters_of_new_tasks_leave_in_an_hour(session: Session) -> None:
+    left = []
+    for minute in range(0, 120, 2):
+        moment = at("10:00") + dt.timedelta(minutes=minute)
+        come(session, minute, now=moment)
+        for parcel in took(session, moment):
+            sent(session, parcel, now=moment)
+            left.append(f"{moment:%H:%M}")
+
+    assert left == ["10:06", "10:36", "11:06", "11:36"]
+
+
+@pytest.mark.repeats_sql
+@pytest.mark.parametrize(
+    "told",
+    [
+        at("21:00"),  # Thursday, in quiet hours
+        at("07:30", 8),  # Friday, before the offices open
+    ],
+)
+def test_what_comes_at_night_is_in_the_summary_of_the_next_morning(session: Session, told: dt.datetime) -> None:
+    come(session, 1, now=told)
+    remind(session, told)
+    night = [took(session, at(time, 8)) for time in ("07:35", "08:31")]
+
+    letters = took(session, at("08:32", 8))
+
+    assert night == [[], []]
+    assert inside(letters) == [("ann", ["1", "a"])]
+
+
+def test_what_comes_on_a_saturday_waits_for_monday(session: Session) -> None:
+    come(session, 1, now=at("10:00", 9), urgent=True)
+
+    weekend = [took(session, at("10:05", day)) for day in (9, 10)]
+
+    assert weekend == [[], []]
+    assert inside(took(session, at("08:32", 11))) == [("ann", ["1"])]
+
+
+@pytest.mark.repeats_sql
+def test_what_the_person_has_seen_needs_no_letter(session: Session) -> None:
+    come(session, 1, now=at("10:00"))
+    mark_all_read(session, "ann", now=at("10:02"))
+    come(session, 2, now=at("10:03"))
+
+    assert inside(took(session, at("10:05"))) == [("ann", ["2"])]
+    assert [(row.state, row.trouble) for row in find_deliveries(session, LogFilter())][-1] == ("dropped", "read")
+
+
+def test_a_muted_plan_stays_quiet(session: Session) -> None:
+    mute(session, "ann", "plan:1", reason="รอมติ", until=dt.date(2027, 1, 20), now=at("09:00"))
+
+    come(session, 1, 2, now=at("10:00"))
+
+    assert inside(took(session, at("10:05"))) == [("ann", ["2"])]
+
+
+def test_who_chose_before_there_was_this_choice_gets_new_tasks_with_all_the_rest(session: Session) -> None:
+    for person, digest in (("ann", True), ("bob", False)):
+        save_wishes(session, person, Wishes(digest=digest), now=at("09:00"))
+    session.connection().exec_driver_sql("UPDATE note_preference SET new_tasks = NULL")
+    session.expire_all()
+
+    assert wishes_of(session, "ann").new_tasks is NewTasks.MORNING
+    assert wishes_of(session, "bob").new_tasks is NewTasks.AT_ONCE
+    assert wishes_of(session, "nobody").new_tasks is NewTasks.AT_ONCE

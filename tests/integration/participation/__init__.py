@@ -1,0 +1,1 @@
+"""These integration tests cover opinions, committees and partnerships."""

@@ -1,0 +1,32 @@
+"""Opinions enter as written, and have the answer of their group."""
+
+import pytest
+
+from tests.support.participation.opinions import at_work, grouped, said
+from workflows.imports.readers.values.opinion_hashes import digest_of
+from workflows.participation.opinions.answers import groups
+from workflows.participation.opinions.errors import OpinionsUnanswered
+from workflows.participation.opinions.process import unanswered_check
+from workflows.participation.opinions.register import carry_in
+from workflows.plans.models import Opinion
+
+
+def test_an_answer_reaches_who_joins_and_leaves_who_is_taken_out(hearing):
+    first, second, third = said(hearing, "ขอฝาย", "ขอนํ้า 🙏", "ขอถนน")
+    group = grouped(hearing, "น้ำ", [first, third], "declined", "อยู่ในเขตป่า")
+    said(hearing, "มาช้า", state="next", held_for="link")
+
+    with at_work(hearing) as (uow, round_):
+        assert groups.sort_into(uow, round_, group, Opinion.id.in_([first, second])) == 1
+        groups.sort_into(uow, round_, None, Opinion.id == third)
+        carry_in(uow.session, round_)
+
+        rows = [uow.session.get(Opinion, one) for one in (second, third)]
+        assert [(one.text, one.reason) for one in rows] == [("ขอนํ้า 🙏", "อยู่ในเขตป่า"), ("ขอถนน", "")]
+        with pytest.raises(OpinionsUnanswered, match="1 have none and 1 are held"):
+            unanswered_check.ensure_answered(uow.session, round_)
+
+
+def test_the_same_words_are_known_however_they_were_typed():
+    assert digest_of("ขอนํ้า หมู่ ๑๒ เเม่วัง!! 🙏") == digest_of("ขอน้ำหมู่12แม่วัง")
+    assert len({digest_of(one) for one in ("ขอ 1.5 กม.", "ขอ 15 กม.", "👍", "👎")}) == 4

@@ -1,0 +1,171 @@
+"""Resolutions complete their tasks under the tasks' own checks, and everything undecided waits again."""
+
+import datetime as dt
+from contextlib import closing
+from dataclasses import replace
+
+import pytest
+from sqlalchemy import delete
+
+from engine import NotAuthorized
+from tests.support.participation.committees import SIX_SEATS, TODAY, Sitting, office_with_matters
+from tests.support.plans.paper_records import ADOPTED, LoneOffice
+from web.organization.accounts.models import Account
+from workflows.budget.evaluation.commands import save_judgement
+from workflows.budget.evaluation.figures import OVERALL
+from workflows.budget.evaluation.models import Evaluation
+from workflows.budget.evaluation.scopes import Scope
+from workflows.budget.project_changes.models import ChangeDecision
+from workflows.core.calendar import day_of
+from workflows.participation.committees import agenda, errors, meetings
+from workflows.participation.committees.models import Meeting
+from workflows.participation.committees.process import MEETING
+from workflows.participation.committees.quorum_and_votes import Rules, Votes
+from workflows.participation.committees.resolutions import Attendance, Notes, record_attendance, save_notes
+from workflows.participation.committees.seats import save_committee
+from workflows.plans.errors import ReasonRequired
+from workflows.plans.models import Decision
+from workflows.simulation.replay.participation.committees import hold_meeting
+
+PLAN, CHANGE, EVALUATION, FREE = "ร่าง", "คำขอ", "ประเมิน", "งานประจำปี"
+
+
+@pytest.fixture
+def office(database_url, tmp_path):
+    with closing(office_with_matters(database_url, tmp_path)) as opened:
+        yield opened
+
+
+def test_resolutions_complete_their_tasks_and_signed_minutes_are_final(office):
+    sitting = Sitting(office)
+    assert sitting.waiting == []
+    with pytest.raises(NotAuthorized):
+        sitting.resolve(PLAN, by="planner")
+    with pytest.raises(ReasonRequired):
+        sitting.resolve(PLAN, "return")
+    assert sitting.item(PLAN).resolution is None
+    sitting.resolve(PLAN)
+    sitting.resolve(CHANGE, votes=Votes(2, 2, casting=True))
+    office.clock.advance(days=1)
+    office.engine.claim(office.task("evaluate").id, office.actor("planner"))
+    sitting.resolve(EVALUATION)
+    (decision,), (change,) = office.rows(Decision), office.rows(ChangeDecision, ChangeDecision.reference == "1/2569")
+    assert (decision.meeting_no, decision.meeting_date, change.dated) == ("1/2569", ADOPTED, ADOPTED)
+    assert decision.edition_hash in sitting.item(PLAN).shown
+    assert office.rows(Evaluation)[0].concluded_on
+    assert office.rows(Evaluation)[0].recorded_by == "secretary"
+    with pytest.raises(errors.WrongStage):
+        sitting.do(meetings.cancel, "ยกเลิก")
+    sitting.do(meetings.close)
+    assert sitting.waiting == [FREE]
+    sitting.sign("return", comment="เพิ่มข้ออภิปราย")
+    sitting.do(save_notes, sitting.item(PLAN).id, Notes("อภิปราย", recused=[2]))
+    assert sitting.item(PLAN).recused == []
+    sitting.do(meetings.close)
+    with pytest.raises(NotAuthorized):
+        sitting.sign(by="secretary")
+    sitting.sign()
+    assert (sitting.meeting.stage, sitting.meeting.signed_by) == ("signed", "governor")
+    with pytest.raises(errors.WrongStage):
+        sitting.do(save_notes, sitting.item(PLAN).id, Notes("แก้ไข"))
+
+
+def test_a_matter_that_changed_or_was_decided_meanwhile_is_refused(office):
+    sitting = Sitting(office)
+    office.add_project("โครงการใหม่")
+    office.answer(office.task("committee_decision"), "secretary")
+    with office.engine.unit_of_work(office.actor("planner")) as uow:
+        save_judgement(uow, Scope(office.unit, 2568, 2568), OVERALL, "ดีขึ้น")
+    for word, error in {PLAN: errors.ItemChanged, EVALUATION: errors.ItemChanged, CHANGE: errors.NotWaiting}.items():
+        with pytest.raises(error):
+            sitting.resolve(word)
+    sitting.do(agenda.present_current, sitting.item(PLAN).id)
+    sitting.resolve(PLAN, "defer", comment="รอข้อมูล")
+    assert sitting.item(PLAN).revised
+    assert sitting.waiting == [sitting.item(PLAN).title]
+
+
+def test_recusals_and_attendance_count_for_each_item(office):
+    sitting = Sitting(office)
+    item = sitting.item(CHANGE).id
+    for notes, error in (
+        (Notes(dissent="ไม่คุ้มค่า"), errors.DissentWithoutVote),
+        (Notes(recused=[1]), errors.NoChair),
+        (Notes(recused=[2, 3, 4]), errors.NoQuorum),
+    ):
+        sitting.do(save_notes, item, notes)
+        with pytest.raises(error):
+            sitting.resolve(CHANGE)
+    with office.engine.unit_of_work(office.actor("planner")) as uow:
+        save_committee(uow, office.unit, [SIX_SEATS[0], ("ปลัดจังหวัด", ""), *SIX_SEATS[1:]], Rules())
+    assert sitting.item(CHANGE).recused == [3, 4, 5]
+    sitting.resolve(FREE)
+    sitting.do(record_attendance, Attendance([1, 2], {}))
+    sitting.resolve(CHANGE)
+    assert [sitting.item(one).resolution.quorum.voters for one in (FREE, CHANGE)] == [(1, 3, 4, 5), (1, 2)]
+    with office.engine.reading() as read:
+        assert [one.seat for one in read.session.get(Meeting, sitting.id).members if one.presence == "left"] == [
+            3,
+            4,
+            5,
+        ]
+
+
+def test_postponing_and_cancelling(office):
+    sitting, later = Sitting(office), replace(TODAY, day=ADOPTED + dt.timedelta(days=7))
+    with pytest.raises(errors.ShortNotice):
+        sitting.do(meetings.reschedule, replace(TODAY, reason=""))
+    with pytest.raises(errors.InvalidNumber):
+        Sitting(office, "๐๑/๒๕๖๙")
+    sitting.do(meetings.reschedule, later)
+    assert sitting.meeting.postponed_from == ADOPTED
+    with pytest.raises(errors.NotHeld):
+        sitting.resolve(FREE)
+    with pytest.raises(errors.NotHeld):
+        sitting.do(meetings.close)
+    sitting.do(meetings.cancel, "น้ำท่วม")
+    assert (sitting.meeting.stage, sitting.meeting.reason, len(sitting.waiting)) == ("cancelled", "น้ำท่วม", 4)
+    again = Sitting(office, secretary_signs=True)
+    assert again.waiting == []
+    again.do(meetings.close)
+    again.sign(by="secretary")
+
+
+@pytest.mark.parametrize("unit", ["TH-55", "NU2"])
+def test_a_replayed_meeting_decides_a_development_plan(sqlite_url, tmp_path, unit):
+    with closing(LoneOffice(sqlite_url, tmp_path, unit)) as office:
+        office.upload("plan.pdf")
+        office.start_after("consultation")
+        office.do("planner", "amend_draft", edition=office.upload("amended.pdf"))
+        answers = {office.task("committee_resolution").id: {"outcome": "approve"}}
+        hold_meeting(office.engine, unit, office.actor("secretary"), office.actor("governor"), answers)
+        assert office.task("sign_submission")
+        assert office.rows(Meeting)[0].stage == "signed"
+
+
+def test_due_dates_follow_the_day_of_the_meeting(office):
+    def on(day):
+        return replace(TODAY, day=dt.date(2027, 1, day))
+
+    with office.engine.unit_of_work(office.actor("secretary")) as uow:
+        save_committee(uow, office.unit, SIX_SEATS, Rules())
+        meeting, due = meetings.plan_meeting(uow, office.unit, "1/2570", on(12)), []
+        for command, *arguments in (
+            (agenda.add_free_item, FREE),
+            (meetings.reschedule, on(14)),
+            (meetings.call,),
+            (meetings.reschedule, on(15)),
+        ):
+            command(uow, meeting.id, *arguments)
+            due.append(day_of(MEETING.open_tasks(uow, meeting)[0].due_at))
+    assert due == [on(day).day for day in (8, 11, 28, 29)]
+
+
+def test_the_secretary_signs_when_the_governor_has_no_account(office):
+    sitting = Sitting(office)
+    with office.engine.unit_of_work() as uow:
+        uow.session.execute(delete(Account).filter_by(person_id="governor"))
+    sitting.do(meetings.close)
+    assert day_of(office.task("sign_minutes").due_at) == ADOPTED + dt.timedelta(days=7)
+    sitting.sign(by="secretary")
+    assert sitting.meeting.signed_by == "secretary"

@@ -1,0 +1,1 @@
+"""These integration tests cover process diagrams and the inbox."""

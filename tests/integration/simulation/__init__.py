@@ -1,0 +1,1 @@
+"""These integration tests cover test runs of processes."""

@@ -1,0 +1,1 @@
+"""These security tests cover permissions and the isolation of provinces."""

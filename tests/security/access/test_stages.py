@@ -1,0 +1,270 @@
+"""Check each row of the table in docs/plans/plan-visibility.md for each group of users."""
+
+from __future__ import annotations
+
+import datetime as dt
+import hashlib
+import io
+import re
+from collections.abc import Callable, Iterable
+from functools import partial
+from http import HTTPStatus
+from pathlib import Path
+from typing import Final
+
+import pytest
+from lxml import html
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from engine import SYSTEM, Actor, NotAuthorized
+from tests.support.security.permissions import CYCLE, LAMPANG, PDF, Walls
+from tests.support.speedups.turns import in_turn, one_of_each
+from workflows.deadlines.due_dates.escalation_defaults import DEFAULT
+from workflows.organization.authority import Authority
+from workflows.organization.positions.capacities import Directory
+from workflows.participation.opinions.process.task_opinions import keep_spoken
+from workflows.participation.opinions.rounds import Round
+from workflows.plans.commands import attach_file
+from workflows.plans.consultation.consultations import invite, open_consultation
+from workflows.plans.editions.lifecycle import get_edition, seal
+from workflows.plans.models import DataReturn, Document, PlanFile, Withholding
+from workflows.plans.states import NAMING_PEOPLE, EditionState, FileRole, Sector
+
+MANUAL: Final = Path(__file__).parents[3] / "docs/plans/plan-visibility.md"
+CLUSTER: Final = f"{CYCLE}/NU1"
+_ABOVE: Final = {
+    "Reviewers": ("central_team", "regional_subcommittee"),
+    "Auditors, administrators": ("auditor", "system_admin"),
+}
+WHO: Final = {
+    LAMPANG: {"Owner": ("province_strategy", "governor"), "Partners": ("agency", "business", "cluster_office")},
+    CLUSTER: {"Owner": ("cluster_office", "cluster_head"), "Partners": ("province_strategy", "governor")},
+}
+_OF_A_RECORD: Final = re.compile(r"(?<=[/=])\d+\b|(?<=step=)\w+")  # links that differ in no more take turns
+SPEAKER: Final = "นางสาวผู้พูด สมมติ"
+DATA: Final = "ผลผลิตครั่ง"
+OF_PROVINCES: Final = "Other offices' data and the analysis, after submission"  # a cluster asks no offices
+
+
+def read_table() -> dict[str, dict[str, bool]]:
+    """Return of each line who is answered."""
+    section = MANUAL.read_text(encoding="utf-8").split("## What each group can read")[1].split("\n## ")[0]
+    head, _rule, *lines = (
+        [cell.strip() for cell in line.strip("|").split("|")] for line in section.splitlines() if line.startswith("|")
+    )
+    return {what: {who: said == "yes" for who, said in zip(head[1:], cells, strict=True)} for what, *cells in lines}
+
+
+def send_on(session: Session, document: Document, now: dt.datetime) -> None:
+    seal(session, get_edition(session, document, 1), EditionState.SUBMITTED, now=now)
+
+
+def consult(session: Session, document: Document, now: dt.datetime) -> None:
+    send_on(session, document, now)
+    held = open_consultation(session, document, edition=1, instance_id=str(document.process_instance_id), now=now)
+    said = [{"text": "ขอเพิ่มพื้นที่สีเขียว", "speaker": SPEAKER, "sector": Sector.CIVIL}]
+    keep_spoken(session, Round(held, document), said, now)
+
+
+def hand_in(session: Session, document: Document, now: dt.datetime) -> None:
+    consult(session, document, now)
+    document.submitted_at = now
+
+
+def book_of(walls: Walls, plan: str, kind: FileRole = FileRole.PLAN) -> str:
+    """Return the address of the plan book; the cluster writes its own when it is first asked for."""
+    engine = walls.product.engine
+    books = select(PlanFile.id).join(Document, Document.id == PlanFile.document_id).where(Document.plan_key == plan)
+    with engine.reading() as read:
+        book = read.session.scalar(books.where(PlanFile.role == kind))
+    if book is None:
+        stored = walls.product.app.extensions["saanphaen"].files.put(io.BytesIO(PDF))
+        with engine.unit_of_work(SYSTEM) as uow:
+            book = attach_file(uow, plan, stored, name=f"{kind}.pdf", role=kind).file_id
+    return f"/plans/{plan}/files/{book}"
+
+
+def reads_the_draft(walls: Walls, role: str, plan: str, kind: FileRole = FileRole.PLAN) -> bool:
+    """Ask for the file, and whether the page of the plan leads to it: both say the same."""
+    address = book_of(walls, plan, kind)
+    answer = walls.ask(f"home-{role}", "GET", address)
+    assert answer.status_code in {200, 404}
+    assert (address in walls.ask(f"home-{role}", "GET", f"/plans/{plan}?tab=documents").text) == (
+        answer.status_code == 200
+    )
+    return answer.status_code == 200
+
+
+def reads_names(walls: Walls, role: str, plan: str) -> bool:
+    page = walls.ask(f"home-{role}", "GET", f"/plans/{plan}?tab=consultations").text
+    assert "ขอเพิ่มพื้นที่สีเขียว" in page
+    return SPEAKER in page
+
+
+def collect(session: Session, document: Document, now: dt.datetime) -> None:
+    hand_in(session, document, now)
+    said = {"summary": DATA, "needs": "", "source": "", "role": "agency", "returned_at": now}
+    session.add(DataReturn(document_id=document.id, unit="TH-52-OTHER", name="สำนักงานสมมติ", **said))
+
+
+def reads_data(walls: Walls, role: str, _plan: str) -> bool:
+    return DATA in walls.ask(f"home-{role}", "GET", f"/plans/{LAMPANG}?tab=all").text
+
+
+def withhold(session: Session, document: Document, now: dt.datetime) -> None:
+    """The plan book has the same bytes, so it is withheld with the attachment."""
+    hand_in(session, document, now)
+    said = {"sha256": hashlib.sha256(PDF).hexdigest(), "name": "", "reason": "มีรายชื่อ", "actor": "", "capacity": ""}
+    session.add(Withholding(document_id=document.id, withholds=True, at=now, **said))
+
+
+def reads_withheld(walls: Walls, role: str, plan: str) -> bool:
+    reads = reads_the_draft(walls, role, plan, FileRole.ATTACHMENT)
+    assert (walls.ask(f"home-{role}", "GET", book_of(walls, plan)).status_code == HTTPStatus.OK) == reads
+    return reads
+
+
+def opens_invitation(walls: Walls, role: str, plan: str) -> bool:
+    return walls.ask(f"home-{role}", "GET", f"/plans/{plan}/invitation").status_code == HTTPStatus.OK
+
+
+def explains(walls: Walls, role: str, plan: str) -> bool:
+    with walls.product.engine.reading() as read:
+        try:
+            Authority(Directory()).check_unit(
+                read.session, "explain", Actor(f"wall-home-{role}"), read.now, unit=plan.partition("/")[2]
+            )
+        except NotAuthorized:
+            return False
+    return True
+
+
+def reads_rules(walls: Walls, role: str, _plan: str) -> bool:
+    found = {
+        walls.ask(f"home-{role}", "GET", page).status_code for page in ("/processes", "/processes/repairs", "/ladders")
+    }
+    assert found in ({HTTPStatus.OK}, {HTTPStatus.FORBIDDEN})
+    return found == {HTTPStatus.OK}
+
+
+Stage = Callable[[Session, Document, dt.datetime], None]
+LINES: Final[dict[str, tuple[Stage | None, Callable[[Walls, str, str], bool]]]] = {
+    "The working copy": (None, reads_the_draft),
+    "An edition submitted only to the owner's committee": (send_on, reads_the_draft),
+    "An edition in consultation, and later submitted editions": (consult, reads_the_draft),
+    "An edition submitted for national review": (hand_in, reads_the_draft),
+    "Names of attendees and speakers at a consultation": (consult, reads_names),
+    "Minutes submitted with the plan": (hand_in, partial(reads_the_draft, kind=FileRole.MINUTES)),
+    "Attendance sheets and other lists of people": (hand_in, partial(reads_the_draft, kind=FileRole.ATTENDANCE)),
+    "Individuals' opinion forms, letters and questionnaires": (
+        hand_in,
+        partial(reads_the_draft, kind=FileRole.OPINIONS),
+    ),
+    "An attachment, survey or plan book that the owner withholds": (withhold, reads_withheld),
+    OF_PROVINCES: (collect, reads_data),
+    "The consultation invitation, without the list of invitees": (consult, opens_invitation),
+    "Entering the reason why the owner's step is overdue": (None, explains),
+    "Process versions, repairs, escalation policies and orders": (None, reads_rules),
+}
+
+
+def test_the_table_has_these_lines_and_no_other() -> None:
+    assert read_table().keys() == LINES.keys()
+
+
+@pytest.mark.parametrize(
+    ("what", "plan"), [(what, plan) for what in LINES for plan in WHO if (what, plan) != (OF_PROVINCES, CLUSTER)]
+)
+def test_everybody_is_answered_as_the_manual_says(walls: Walls, what: str, plan: str) -> None:
+    stage, sees = LINES[what]
+    for kind in (FileRole.PLAN, FileRole.ATTACHMENT, *NAMING_PEOPLE):
+        book_of(walls, plan, kind)
+    if stage is not None:
+        with walls.product.engine.unit_of_work(SYSTEM) as uow:
+            document = uow.session.scalars(select(Document).where(Document.plan_key == plan)).one()
+            stage(uow.session, document, uow.now)
+
+    asked = {  # in short, those of a column take turns
+        who: roles if what == OF_PROVINCES else in_turn(roles[:: 1 if plan == LAMPANG else -1], what, every=2)
+        for who, roles in (WHO[plan] | _ABOVE).items()
+    }
+
+    found = {who: {sees(walls, role, plan) for role in roles} for who, roles in asked.items()}
+
+    assert found == {who: {said} for who, said in read_table()[what].items()}
+
+
+def test_whoever_a_cluster_consults_opens_its_plan_with_day_place_and_draft(walls: Walls) -> None:
+    """The chamber of Lampang is invited by the cluster; the network of its rivers is not."""
+    page, asked = f"/plans/{CLUSTER}", ("home-business", "home-civil_society")
+    book = book_of(walls, CLUSTER)
+    before = [walls.ask(who, "GET", address).status_code for who in asked for address in (page, book)]
+    with walls.product.engine.unit_of_work(SYSTEM) as uow:
+        session, now = uow.session, uow.now
+        document = session.scalars(select(Document).where(Document.plan_key == CLUSTER)).one()
+        send_on(session, document, now)
+        held = open_consultation(session, document, edition=1, instance_id=str(document.process_instance_id), now=now)
+        meeting = {"date": dt.date(2026, 3, 19), "place": "หอประชุมเชียงใหม่"}
+        meeting["invitations"] = [{"sector": "business", "name": "หอการค้า"}]
+        invite(
+            session,
+            held,
+            meeting,
+            {},
+            known=[{"name": "หอการค้า", "unit": "TH-52-CHAMBER", "role": "business"}],
+            now=now,
+        )
+
+    after = [walls.ask(who, "GET", f"{page}?tab=all") for who in asked]
+
+    assert before == [404] * 4
+    assert [answer.status_code for answer in after] == [200, 404]
+    assert "หอประชุมเชียงใหม่" in after[0].text
+    assert "19 มีนาคม 2569" in after[0].text
+    assert book in after[0].text
+    assert [walls.ask(who, "GET", book).status_code for who in asked] == [200, 404]
+    for role in ("business", "province_strategy"):
+        assert closed_doors(walls, role, [f"{page}?tab=all"]) == {}, role
+
+
+def closed_doors(walls: Walls, role: str, pages: Iterable[str]) -> dict[str, int]:
+    """Open pages and whatever they lead to; return what does not open, by the page and the address on it."""
+    closed, known = {}, {}
+    for page in pages:
+        answer = walls.ask(f"home-{role}", "GET", page)
+        content = html.fromstring(answer.text).xpath("//main")[0]
+        known[page] = answer.status_code
+        links = sorted({*content.xpath(".//a/@href"), *content.xpath(".//*/@hx-get")})
+        for address in (page, *one_of_each(links, role, kind=partial(_OF_A_RECORD.sub, "*"))):
+            asked = address.partition("#")[0]
+            if not asked.startswith("/"):
+                continue
+            if asked not in known:
+                known[asked] = walls.ask(f"home-{role}", "GET", asked).status_code
+            if known[asked] >= HTTPStatus.BAD_REQUEST:
+                closed[f"{page} → {address}"] = known[asked]
+    return closed
+
+
+@pytest.mark.parametrize("role", ["agency", "governor", "cluster_office", "nesdc", "auditor"])
+def test_no_page_leads_to_what_its_reader_may_not_open(walls: Walls, role: str) -> None:
+    pages = [
+        "/tasks?tab=waiting", f"/tasks/{walls.tasks[f'home-{role}', 'own']}", "/plans", f"/plans/{LAMPANG}?tab=all",
+        "/deadlines", f"/deadlines/{walls.deadlines[LAMPANG]}", f"/cycles/{CYCLE}", f"/cycles/{CYCLE}/calendar",
+        "/positions", "/away",
+    ]  # fmt: skip
+
+    assert closed_doors(walls, role, pages) == {}
+
+
+def test_auditors_read_versions_repairs_ladders_and_orders_and_are_offered_no_change(walls: Walls) -> None:
+    pages = [
+        "/processes", f"/processes/{walls.definition}", f"/processes/{walls.definition}/compare", "/processes/repairs",
+        f"/processes/repairs/{walls.request}", "/ladders", "/ladders/ahead", f"/ladders/{DEFAULT}",
+        "/positions?unit=TH-52", f"/clocks/{walls.tasks['governor', 'far']}",
+    ]  # fmt: skip
+
+    assert closed_doors(walls, "auditor", pages) == {}
+    for page in pages:
+        assert '<form method="post"' not in walls.ask("home-auditor", "GET", page).text.split("<main")[1], page

@@ -1,0 +1,1 @@
+"""These security tests cover accounts, sign-in and sessions."""

@@ -1,0 +1,129 @@
+"""Who has left signs in by nothing that they had, from the moment on; who comes back can again."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from engine import SYSTEM
+from tests.support.organization.staffed import TUESDAY, Staffed, set_password
+from tests.support.web import PASSWORD, Browser
+from web.core.encryption import Sealer
+from web.organization.accounts.credentials import two_factor
+from web.organization.accounts.credentials.one_time_links import Purpose, new_link
+from web.organization.accounts.credentials.password_hashing import hash_password
+from web.organization.accounts.models import Account
+from web.organization.accounts.service import any_account, create_account
+from workflows.organization.models import Person
+from workflows.organization.positions.appointments import leave
+
+ADDRESS, NUMBER = "kanda@lampang.go.th", "482710"
+
+
+@pytest.fixture
+def staffed(database_url: str, tmp_path: Path) -> Iterator[Staffed]:
+    opened = Staffed(database_url, tmp_path)
+    hashed = hash_password(PASSWORD)
+    for person, login, password in (("kanda", NUMBER, hashed), ("wipa", "482711", None)):
+        opened.employ(person, f"นาง{person}", email=f"{person}@lampang.go.th")
+        with opened.engine.unit_of_work(SYSTEM) as uow:
+            create_account(uow.session, person_id=person, login=login, password_hash=password, now=uow.now)
+    yield opened
+    opened.engine.close()
+
+
+def let_leave(staffed: Staffed, person: str, **after: float) -> None:
+    """Let somebody leave some time from now."""
+    with staffed.engine.unit_of_work(SYSTEM) as uow:
+        at = staffed.clock.advance(**after)
+        leave(uow.session, person, at=at, reason="ลาออก", actor=SYSTEM)
+    staffed.clock.set(TUESDAY)
+
+
+def link(staffed: Staffed, person: str, purpose: Purpose) -> str:
+    account = staffed.account(person)
+    assert account is not None
+    with staffed.engine.unit_of_work(SYSTEM) as uow:
+        return new_link(uow.session, account_id=account.id, purpose=purpose, now=uow.now)
+
+
+def sign_in(staffed: Staffed, name: str) -> tuple[int, Browser]:
+    browser = staffed.visitor()
+    return browser.post("/sign-in", {"login": name, "password": PASSWORD}).status_code, browser
+
+
+def give_factor(staffed: Staffed, account: Account) -> str:
+    """Let an account have a second step; returns a recovery code."""
+    shown, stored = two_factor.new_recovery_codes()
+    sealed = Sealer(staffed.settings.secret_key).seal(
+        two_factor.new_secret(), purpose=two_factor.purpose_of(account.id)
+    )
+    with staffed.engine.unit_of_work(SYSTEM) as uow:
+        two_factor.enable(uow.session, account.id, sealed, step=0, now=uow.now)
+        two_factor.store_recovery_codes(uow.session, account.id, stored)
+    return shown[0]
+
+
+def test_nothing_lets_somebody_in_who_has_left(staffed: Staffed) -> None:
+    (_status, present), account = sign_in(staffed, NUMBER), staffed.account("kanda")
+    assert account is not None
+    feed = re.findall(r"http://localhost(/feeds/[\w-]+\.ics)", present.post("/notifications/settings/feed").text)[0]
+    code = give_factor(staffed, account)
+    _status, halfway = sign_in(staffed, NUMBER)
+    links = [link(staffed, "kanda", Purpose.NEW_PASSWORD), link(staffed, "wipa", Purpose.INVITATION)]
+    for person in ("kanda", "wipa"):
+        let_leave(staffed, person, minutes=5)
+    assert (present.get("/tasks").status_code, staffed.visitor().get(feed).status_code) == (200, 200)
+
+    staffed.clock.advance(minutes=5)  # nobody does anything: the date comes by itself
+
+    assert present.get("/tasks").status_code == 303
+    assert "บัญชีนี้ปิดใช้งานแล้ว" in present.get("/sign-in").text
+    assert halfway.post("/sign-in/code", {"code": code}).location.startswith("/sign-in")
+    assert halfway.get("/tasks").status_code == 303
+    assert [sign_in(staffed, name)[0] for name in (ADDRESS, NUMBER, "482 710")] == [422] * 3
+    assert [set_password(staffed.visitor(), each) for each in links] == [422] * 2
+    assert staffed.visitor().get(feed).status_code == 404
+
+
+def test_who_comes_back_signs_in_as_before(staffed: Staffed) -> None:
+    let_leave(staffed, "kanda")
+    assert sign_in(staffed, NUMBER)[0] == 422
+
+    with staffed.engine.unit_of_work(SYSTEM) as uow:
+        uow.session.get_one(Person, "kanda").left_at = None
+
+    assert [sign_in(staffed, name)[0] for name in (ADDRESS, NUMBER)] == [303] * 2
+
+
+def test_administrators_see_who_has_left_and_close_and_open_the_others(staffed: Staffed) -> None:
+    admin, (kanda, wipa, own) = staffed.admin(), map(staffed.account, ("kanda", "wipa", "admin"))
+    assert kanda is not None
+    assert wipa is not None
+    assert own is not None
+    let_leave(staffed, "wipa")
+
+    assert "พ้นจากหน้าที่เมื่อ 24 พ.ย. 69" in admin.get("/users").text
+    left = admin.get(f"/users/{wipa.id}").text
+    assert "พ้นจากหน้าที่เมื่อ 24 พ.ย. 69" in left
+    assert "/people/wipa" in left, "where somebody comes back"
+    assert f"/users/{wipa.id}/link" not in left
+    assert admin.post(f"/users/{wipa.id}/link", {"way": "paper"}, follow_redirects=True).text.count("slip-code") == 0
+
+    _status, present = sign_in(staffed, NUMBER)
+    assert admin.post(f"/users/{kanda.id}/closed", {"closed": "1", "reason": "ลาศึกษาต่อ"}).status_code == 303
+    assert present.get("/tasks").status_code == 303
+    assert sign_in(staffed, NUMBER)[0] == 422
+    assert "ปิดแล้ว" in admin.get("/users").text
+    assert admin.post(f"/users/{kanda.id}/closed", {"closed": "", "reason": "ลาศึกษาต่อ"}).status_code == 303
+    assert sign_in(staffed, NUMBER)[0] == 303
+
+    admin.post(f"/users/{own.id}/closed", {"closed": "1", "reason": "ลาศึกษาต่อ"})
+    assert admin.get("/users").status_code == 200, "nobody locks themselves out"
+    with staffed.engine.reading() as read:
+        known = any_account(read.session, login="admin")
+        assert known is not None
+        assert known.disabled_at is None

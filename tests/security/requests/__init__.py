@@ -1,0 +1,1 @@
+"""These security tests cover forged, malformed and failing requests."""

@@ -1,0 +1,275 @@
+"""S4: nothing is done without the form token of the own session, and whatever only reads leaves the database as it was."""
+
+from __future__ import annotations
+
+import io
+from collections.abc import Iterator
+from typing import Any, Final
+
+import pytest
+from itsdangerous import URLSafeTimedSerializer
+from werkzeug.test import TestResponse
+
+from tests.support.files.word_files import document, p
+from tests.support.security.identities import Identity, identities
+from tests.support.security.permission_requests import address_of, form_of
+from tests.support.security.permissions import LAMPANG, Walls
+from tests.support.speedups.turns import in_turn
+from tests.support.web_areas import ROUTES
+from web.core.permissions.access_terms import Answer, Route, Thing
+from workflows.plans.models import FileRead
+
+MOST_ABLE: Final = (
+    "province_strategy",
+    "system_admin",
+    "nesdc",
+    "cluster_office",
+    "auditor",
+    "governor",
+    "central_team",
+)
+SIGNED_OTHERWISE: Final = {
+    "own_addresses.line_events",
+    "public.send",
+    "public.offer_support",
+    "public.send_survey",
+    "public.send_invited_survey",
+    "public.open_receipt",
+    "public.change",
+    "public.answer_invitation",
+}
+"""Without a session: machines sign each request (tests/web/notifications/test_own_addresses.py), and the public has tickets and
+receipts (tests/web/participation/opinions/test_sending_opinions.py)."""
+
+WRITES: Final = [route for route in ROUTES if route.method != "GET" and route.endpoint not in SIGNED_OTHERWISE]
+READS: Final = [route for route in ROUTES if route.method == "GET"]
+WITH_A_TRACE: Final = [route for route in READS if route.trace is not None]
+"""That the others write nothing at all is seen by test_access_table.py, whoever asks."""
+LEFT_BY_READING: Final = {
+    # When a session was last used: it ends after a while without use. Once a minute at most, in a row of its own.
+    ("web_session", "last_seen_at"),
+}
+LEFT_BY_FOLLOWING: Final = {("note_notification", "read_at")}  # Route.trace says so on the auditors' page
+LEFT_BY_DOWNLOADING: Final = {("plan_file_read", column.name) for column in FileRead.__table__.columns}
+LEFT_BY_ANALYTICS: Final = {
+    (name, column.name)
+    for name, table in FileRead.metadata.tables.items()
+    if name.startswith("analytics_")
+    for column in table.columns
+}
+LEFT_BY: Final = {
+    **dict.fromkeys(("analytics.index", "analytics.cases", "analytics.export"), LEFT_BY_ANALYTICS),
+    "notifications.follow": LEFT_BY_FOLLOWING,
+    "findings.pins": LEFT_BY_DOWNLOADING,
+    "ranking.sealed": LEFT_BY_DOWNLOADING,
+    "findings.summary": LEFT_BY_DOWNLOADING,
+    "findings.compare": LEFT_BY_DOWNLOADING,
+    "papers.download": LEFT_BY_DOWNLOADING,
+    "papers.letter": LEFT_BY_DOWNLOADING,  # of a draft; that of a finished task is kept, too
+    "plans.content.show": LEFT_BY_DOWNLOADING,
+    "plans.files.download": LEFT_BY_DOWNLOADING,
+    "plans.returns.download": LEFT_BY_DOWNLOADING,
+    "feeds.feed": {("note_address", "used_at")},
+}
+NOT_IN_THE_WALLS: Final = {
+    "ranking.sealed",
+    "imports.show",
+    "imports.rejected",
+    "imports.confirm_undo",
+    "opinions.list_show",
+    "public.answer",
+    "public.image",
+    "public.report_file",
+    "paper_records.record",
+    "projects.show",
+    "projects.remove_form",
+    "projects.list_show",
+    "projects.list_returned",
+    "projects.list_columns",
+    "projects.text_show",
+    "projects.show_offer",
+}
+"""The fixture has no object for these routes, so they answer 404. A test below reads a project, a list and an offer."""
+NOTHING_TO_SHOW: Final = {"findings.pins": 409, "processes.step_dialog": 422}
+"""Refused, as the access table says: the fixture has no national decision on content, and the URL names no step."""
+
+
+def name_of(route: Route) -> str:
+    return f"{route.method}-{route.endpoint}"
+
+
+def able(route: Route) -> tuple[Identity, Thing]:
+    """Return somebody who is let in, and the object: nothing but the token stands in the way."""
+    known = {who.name: who for who in identities()}
+    for line in route.lines:
+        for role in MOST_ABLE:
+            if line.answer(role) in {Answer.YES, Answer.CHECKED}:
+                return known[f"home-{role}"], line.thing
+    return known[f"home-{MOST_ABLE[0]}"], route.lines[0].thing  # who is signed in, and told that there is nothing
+
+
+def addressed(walls: Walls, route: Route) -> tuple[Identity, str, dict[str, Any]]:
+    who, thing = able(route)
+    rules = walls.product.app.url_map.iter_rules(route.endpoint)
+    rule = next(rule.rule for rule in rules if route.method in (rule.methods or set()))
+    address = address_of(walls, who, rule, thing)
+    assert address is not None
+    return who, address, dict(form_of(walls, who, route.endpoint, thing)) if route.method == "POST" else {}
+
+
+def forged(walls: Walls, who: str) -> dict[str, str | None]:
+    """Return tokens that are none of the own session; None is not sent at all."""
+    elsewhere = URLSafeTimedSerializer("another secret of forty characters, at least", salt="wtf-csrf-token")
+    signed = elsewhere.dumps("x")
+    assert isinstance(signed, str)
+    return {
+        "without": None,
+        "empty": "",
+        "foreign": walls.tokens["home-cabinet"],
+        "of a visitor": walls.tokens["anonymous" if who != "anonymous" else "no-position"],
+        "old": walls.old_tokens[who],
+        "cut": walls.tokens[who][:-1],
+        "signed elsewhere": signed,
+    }
+
+
+@pytest.mark.parametrize("route", WRITES, ids=name_of)
+def test_nothing_is_done_without_the_token_of_the_own_session(walls: Walls, route: Route) -> None:
+    who, address, _form = addressed(walls, route)
+    answers = {}
+
+    without, *others = forged(walls, who.name).items()
+    for name, token in (without, *in_turn(others, route.endpoint, every=3)):  # one guard reads them for all views
+        typed = form_of(walls, who, route.endpoint, able(route)[1])  # anew each time: files are read once
+        answers[name] = walls.send(who.name, "POST", address, {**typed, "csrf_token": token}).status_code
+    in_address = f"{address}?csrf_token={walls.tokens[who.name]}"
+    answers["in the address"] = walls.send(who.name, "POST", in_address, {}).status_code
+    foreign = {"X-CSRFToken": walls.tokens["home-cabinet"]}
+    answers["foreign, as a header"] = walls.send(who.name, "POST", address, {}, headers=foreign).status_code
+
+    assert set(answers.values()) == {400}, answers
+    assert not walls.has_changed()
+
+
+def test_the_token_counts_over_https_only_from_a_page_of_our_own(walls: Walls) -> None:
+    secure = {"base_url": "https://plans.example", "headers": {"Referer": "https://evil.example/tasks"}}
+    ours = {"base_url": "https://plans.example", "headers": {"Referer": "https://plans.example/tasks"}}
+
+    assert walls.ask("home-governor", "POST", "/preferences/shortcuts", {}, **secure).status_code == 400
+    assert walls.ask("home-governor", "POST", "/preferences/shortcuts", {}, **ours).status_code == 303
+    for status, headers in (
+        (303, {"Origin": "https://plans.example"}),
+        (303, {"Origin": "null", "Sec-Fetch-Site": "same-origin"}),
+        (400, {"Origin": "https://other.example", "Sec-Fetch-Site": "same-origin"}),
+        (400, {"Origin": "null", "Sec-Fetch-Site": "same-site"}),
+        (400, {}),
+    ):
+        without_referer = secure | {"headers": headers}
+        assert walls.ask("home-governor", "POST", "/preferences/shortcuts", {}, **without_referer).status_code == status
+
+
+@pytest.mark.parametrize(
+    ("route", "method"),
+    [
+        pytest.param(route, method, id=f"{method}-{route.endpoint}")
+        for method, routes in (
+            ("GET", WITH_A_TRACE),
+            ("HEAD", in_turn(READS, "HEAD", every=6)),
+        )  # one view answers both
+        for route in routes
+    ],
+)
+def test_reading_leaves_the_database_as_it_was(walls: Walls, route: Route, method: str) -> None:
+    who, address, _form = addressed(walls, route)
+    allowed = LEFT_BY_READING | (LEFT_BY[route.endpoint] if route.trace is not None else set())
+    walls.product.clock.advance(minutes=3)
+    before = walls.dump()
+
+    answer = walls.ask(who.name, method, address)
+    walls.product.clock.advance(minutes=-3)
+
+    is_there = {line.thing for line in route.lines} != {Thing.UNKNOWN}  # of what this installation has not set up
+    is_there = is_there and route.endpoint not in NOT_IN_THE_WALLS
+    refusal = NOTHING_TO_SHOW.get(route.endpoint)
+    expected = {refusal} if refusal else {200, 204, 303} if is_there else {404}
+    assert answer.status_code in expected
+    assert method == "GET" or answer.text == ""
+    assert set(differences(walls, before)) <= allowed
+
+
+def test_reading_a_project_a_list_or_an_offer_leaves_the_database_as_it_was(walls: Walls) -> None:
+    who, plan = "home-province_strategy", f"/plans/{LAMPANG}"
+    project = walls.ask(who, "POST", f"{plan}/projects", {"name": "ฝาย"}).location
+    file = io.BytesIO(walls.ask(who, "GET", f"{plan}/export").data)
+    sent = walls.ask(who, "POST", f"{plan}/import", {"file": (file, "a.xlsx")}).location
+    listed = io.BytesIO("ชื่อโครงการ,งบประมาณ 2571\nสระ,500000\n".encode())
+    theirs = walls.ask(who, "POST", f"{plan}/import", {"file": (listed, "b.csv")}).location
+    text = walls.ask(who, "POST", f"{plan}/import/text", {"file": (io.BytesIO(document(p("ก"))), "c.docx")}).location
+    walls.ask(who, "POST", f"{plan}/offers", {"uid": project.rpartition("/")[2], "note": "น้ำ"})
+    before = walls.dump()
+    (offer,) = (row[walls.columns("content_offer").index("id")] for row in before["content_offer"])
+
+    for reader, its in ((who, plan), ("home-cluster_office", plan.replace("TH-52", "NU1"))):
+        for address in (f"{its}/offers", f"{its}/offers/{offer}"):
+            shown = walls.ask(reader, "GET", address)
+            assert (shown.status_code, "ฝาย" in shown.text) == (200, True), address
+    for address in (project, f"{project}/remove", text, sent, f"{sent}/returned"):
+        assert walls.ask(who, "GET", address).status_code == 200, address
+    assert walls.ask(who, "GET", f"{theirs}/columns").status_code == 200
+    assert set(differences(walls, before)) <= LEFT_BY_READING
+
+
+@pytest.mark.parametrize("route", in_turn(ROUTES, "methods", every=12), ids=name_of)  # the router is the same for all
+def test_no_other_method_and_no_header_makes_an_address_do_more(walls: Walls, route: Route) -> None:
+    who, address, _form = addressed(walls, route)
+    rules = list(walls.product.app.url_map.iter_rules())
+    matched = {method for rule in rules if rule.endpoint == route.endpoint for method in rule.methods or ()}
+    shared = {"POST", "GET"} if {"GET", "POST"} <= methods_at(walls, address) else matched
+
+    others = sorted({"PUT", "PATCH", "DELETE", "TRACE", "PROPFIND", "GET", "POST"} - shared - matched)
+    assert not methods_at(walls, address).intersection(others)
+    turn = others[
+        ROUTES.index(route) % len(others)
+    ]  # the router refuses all of them alike: each address is asked with one
+    assert walls.ask(who.name, turn, address).status_code == 405, turn
+    asked = walls.ask(who.name, "OPTIONS", address)
+    assert asked.status_code == 200
+    assert asked.text == ""
+    plain = walls.ask(who.name, "GET", address)
+    overridden = dict.fromkeys(("X-HTTP-Method-Override", "X-HTTP-Method", "X-Method-Override"), route.method)
+    in_address = f"{address}?_method={route.method}&csrf_token={walls.tokens[who.name]}"
+    tricked = walls.ask(who.name, "GET", in_address, headers=overridden)  # by whichever of them
+    assert tricked.status_code == plain.status_code
+    if route.trace is None:
+        assert not walls.has_changed()
+
+
+def methods_at(walls: Walls, address: str) -> set[str]:
+    """Return what an address takes, of whatever endpoint."""
+    adapter = walls.product.app.url_map.bind("localhost")
+    return set(adapter.allowed_methods(address.split("?", maxsplit=1)[0]))
+
+
+def differences(walls: Walls, before: dict[str, list[tuple[Any, ...]]]) -> Iterator[tuple[str, str]]:
+    """Yield the columns in which rows differ; a new or missing row differs in all of its columns."""
+    after = walls.dump()
+    for table, rows in after.items():
+        if rows == before[table]:
+            continue
+        columns = walls.columns(table)
+        if len(rows) != len(before[table]):
+            yield from ((table, column) for column in columns)
+            continue
+        for old, new in zip(before[table], rows, strict=True):
+            yield from ((table, column) for column, one, other in zip(columns, old, new, strict=True) if one != other)
+
+
+def test_the_comparison_of_databases_finds_a_changed_cell_and_a_new_row(walls: Walls) -> None:
+    before = walls.dump()
+
+    answer: TestResponse = walls.ask("home-governor", "POST", "/notifications/read", {})
+
+    assert answer.status_code == 303
+    assert set(differences(walls, before)) == LEFT_BY_FOLLOWING
+    walls.ask("anonymous", "POST", "/sign-in", {"login": "nobody", "password": "x"})
+    assert {table for table, _column in differences(walls, before)} > {"note_notification"}

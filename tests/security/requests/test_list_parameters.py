@@ -1,0 +1,29 @@
+"""No page value or search text that fits in a URL causes a server error, on any page of the access table."""
+
+import pytest
+
+from tests.security.access.test_access_table import rule_of
+from tests.support.security.identities import identities
+from tests.support.security.permission_requests import address_of
+from tests.support.web_areas import ROUTES
+from web.core.permissions.access_terms import Answer
+
+PARAMETERS = ("page", "after", "before", "start", "versions_after", "runs_after", "people", "done", "sets", "offers")
+QUERIES = (
+    *("&".join(f"{name}={value}" for name in PARAMETERS) for value in ("-1", "²", 2**63 - 1, "9" * 1500)),
+    "q=" + "+".join(f"w{number}" for number in range(2500)),
+)
+
+
+@pytest.mark.parametrize("query", QUERIES, ids=["negative", "superscript", "largest ID", "many digits", "many words"])
+def test_absurd_list_parameters_cause_no_server_error(walls, query):
+    statuses = {}
+    for route in (route for route in ROUTES if route.method == "GET"):
+        line, rule = route.lines[0], rule_of(walls.product.app, route)
+        for who in identities():
+            if line.answer(who.standing) is Answer.YES and (url := address_of(walls, who, rule, line.thing)):
+                statuses[url] = walls.ask(who.name, "GET", f"{url}{'&' if '?' in url else '?'}{query}").status_code
+                break
+
+    assert list(statuses.values()).count(200) > 100
+    assert [url for url, status in statuses.items() if status == 500] == []

@@ -1,0 +1,1 @@
+"""These security tests cover the source code and its dependencies."""

@@ -1,0 +1,1 @@
+"""These helpers build action plans, budget years and monitoring data."""

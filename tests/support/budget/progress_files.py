@@ -1,0 +1,65 @@
+"""An invented progress sheet."""
+
+from io import BytesIO
+
+from lxml import html
+
+from tests.support.imports.list_files import workbook
+from workflows.budget.monitoring.progress_sheet.imports import SheetReader
+from workflows.imports.models import ImportKind
+from workflows.imports.readers.formats.format_detection import open_file
+from workflows.imports.reading import read_table
+from workflows.imports.store import add_import
+
+WEIR, FAIR = "ก่อสร้างฝายบ้านน้ำพาง", "จัดงานผ้าทอ อำเภอปัว"
+HEAD = [
+    "รหัสโครงการ",
+    "โครงการ",
+    "หน่วยงาน",
+    "งบประมาณ (บาท)",
+    "วงเงินตามสัญญา",
+    "เบิกจ่ายสะสม",
+    "ความก้าวหน้า",
+    "กำหนดแล้วเสร็จ",
+]
+
+
+def weir(paid=400_000, budget=2_000_000, name=WEIR):
+    return ["N-01", name, "สนง.เกษตรจังหวัด", budget, 1_900_000, paid, 25, "ก.ย. 69"]
+
+
+def fair(paid=100_000):
+    return ["N-02", FAIR, "สมาคมผ้าทอ", 500_000, 450_000, paid, 40, "31/8/69"]
+
+
+def sheet(quarter, *rows):
+    return [[f"ไตรมาสที่ {quarter} ปีงบประมาณ พ.ศ. 2569"], HEAD, *rows]
+
+
+FIRST = sheet(1, weir(), fair(), [None, "รวมทั้งสิ้น", None, 2_500_000, 2_350_000, 500_000])
+
+
+def previewed_sheet(uow, unit):
+    """Store the first sheet as a preview, and return its id."""
+    parsed = read_table(uow.session, SheetReader(unit, 2569), open_file(workbook(*FIRST)), {})
+    return add_import(uow, ImportKind.PROGRESS, f"{unit}/2569", "sheet.xlsx", parsed).id
+
+
+def upload(office, rows, year=2569):
+    file = BytesIO(rows if isinstance(rows, bytes) else workbook(*rows))
+    return office.client.post("/budget/register", {"year": year, "file": (file, "ผล.xlsx")}).location
+
+
+def submit(office, url, *ticked, choice=None):
+    forms = html.fromstring(office.client.get(url).text).forms
+    form = next(one for one in forms if "/sheets/" in (one.action or "") or (one.action or "").endswith("undo"))
+    values = dict(form.form_values()) | {name: form.inputs[name].get("value") for name in ticked}
+    values |= {key: choice for key in values if choice and key.startswith("row:")}
+    return office.client.post(form.action, values).status_code
+
+
+def imported(office, rows, *ticked, year=2569, choice=None):
+    url = upload(office, rows, year)
+    assert submit(office, url, *ticked, choice=choice) == 303
+    assert f"{url}/undo" in office.client.get(url).text
+    return url

@@ -1,0 +1,78 @@
+"""A lone province or cluster with a funded year, and the steps of its project changes."""
+
+from engine import TaskFilter
+from tests.support.budget.action_plans import ActionOffice
+from tests.support.budget.ledger import MILLION, funded_year
+from tests.support.plans.paper_records import ADOPTED
+from workflows.budget.ledger.balances import position_of
+from workflows.budget.ledger.years import activities_of
+from workflows.budget.project_changes import commands
+from workflows.budget.project_changes.models import ProjectChange
+from workflows.budget.project_changes.paper_resolution import RecordChangeDecision
+from workflows.budget.project_changes.proposals import Edit, Request
+from workflows.budget.project_changes.values import Step
+from workflows.core.calendar import day_of
+
+CUT = Edit("road", budgets={"paving": 5 * MILLION})
+ANSWERS = {"document_number": "3/2569", "document_date": ADOPTED, "comment": "ตามที่เสนอ"}
+
+
+def change_at_committee(uow, year_id):
+    """Send a change in a `funded_year`, and record the Budget Bureau's opinion."""
+    change = commands.send(uow, Request(year_id, [CUT], "ราคากลางลดลง"))
+    (task,) = uow.tasks.find(TaskFilter(instance_id=change.instance_id))
+    uow.tasks.complete(task.id, ANSWERS | {"outcome": "approve", "document_date": day_of(uow.now)})
+    return change.id
+
+
+class ChangeOffice(ActionOffice):
+    """Its year, 2568, has no action plan and has already ended. The agency owns the road."""
+
+    def __init__(self, url, data_dir, unit="TH-55", *, serves=None, fiscal_year=2568):
+        super().__init__(url, data_dir, unit, opened=False, serves=serves)
+        with self.engine.unit_of_work(self.actor("planner")) as uow:
+            self.year = funded_year(uow, unit, fiscal_year, owner="TH-55-A1")
+        self.year_id = self.year.id
+
+    def send(self, *edits, by="planner", skip_reason=""):
+        with self.engine.unit_of_work(self.actor(by)) as uow:
+            return commands.send(uow, Request(self.year_id, edits, "ราคากลางลดลง", skip_reason))
+
+    def withdraw(self, change, by="planner"):
+        with self.engine.unit_of_work(self.actor(by)) as uow:
+            commands.withdraw(uow, change.id, "ไม่จำเป็นแล้ว")
+
+    def task_of(self, change):
+        return next(iter(self.engine.tasks(instance_id=change.instance_id)), None)
+
+    def answer(self, task, by, outcome="approve", **answers):
+        self.engine.complete(task.id, ANSWERS | {"outcome": outcome} | answers, self.actor(by), outcome=outcome)
+
+    def on_paper(self, task, outcome="approve"):
+        return RecordChangeDecision(task.id, self.letter(), {"outcome": outcome, "comment": "ตามหนังสือ"})
+
+    def decide(self, change, outcome="approve"):
+        """Complete a change's open step in the usual way, and return that step."""
+        task = self.task_of(change)
+        if task.element_id in {Step.REGIONAL, Step.NATIONAL}:
+            self.confirm(self.submit(self.on_paper(task, outcome)))
+        else:
+            self.answer(task, "secretary" if task.element_id == Step.COMMITTEE else "planner", outcome)
+        return task.element_id
+
+    def approve(self, change, until=None):
+        """Approve the steps before `until`, or all of them, and return them."""
+        done = []
+        while (task := self.task_of(change)) and task.element_id != until:
+            done.append(self.decide(change))
+        return done
+
+    def state(self, change):
+        return self.rows(ProjectChange, ProjectChange.id == change.id)[0].state
+
+    def money(self, name="budget"):
+        """Return the amounts other than zero by activity uid, with the free funds under None."""
+        with self.engine.reading() as read:
+            position = position_of(read.session, self.year_id)
+            ids = {uid: one.id for uid, one in activities_of(read.session, self.year_id).items()} | {None: None}
+            return {uid: amount for uid, key in ids.items() if (amount := getattr(position.of(key), name))}

@@ -1,0 +1,65 @@
+"""A budget year in which one project is far behind the others."""
+
+from engine import SYSTEM
+from tests.support.budget.action_plans import ActionOffice
+from tests.support.budget.ledger import MILLION, funded_year
+from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from workflows.budget.ledger.states import StatementKind
+from workflows.budget.monitoring.signals.models import Signal, SignalItem
+from workflows.budget.monitoring.signals.queries import open_signals
+from workflows.budget.monitoring.signals.states import Rule, State
+from workflows.core.calendar import day_of
+
+BUDGETS = {"paving": 6, "lights": 2, "weir": 4}
+
+
+def stored_signal(uow, year_id, project_id):
+    """Store an open signal without running the rules, and return its id."""
+    day, evidence = day_of(uow.now), {"days": 90}
+    item = SignalItem(key=str(project_id), project_id=project_id, name="โครงการพัฒนาแหล่งน้ำ", active=True, stale=False)
+    item.as_of, item.raised_on, item.version, item.evidence, item.first_evidence = day, day, 1, evidence, evidence
+    signal = Signal(
+        year_id=year_id, rule=Rule.SLIPPING, state=State.OPEN, as_of=day, count=1, stale=False, items=[item]
+    )
+    uow.session.add(signal)
+    uow.session.flush()
+    return signal.id
+
+
+class SignalOffice(ActionOffice):
+    """It is April of fiscal year 2570. The agency owns the road."""
+
+    def __init__(self, url, data_dir):
+        super().__init__(url, data_dir, opened=False)
+        self.go_to("2027-04-05")
+        with self.work() as uow:
+            self.year = funded_year(uow, self.unit, 2570, owner="TH-55-A1")
+        self.url = f"/budget/{self.year.id}/warnings"
+
+    def work(self, by="planner"):
+        return self.engine.unit_of_work(self.actor(by) if by else SYSTEM)
+
+    def go_to(self, day):
+        self.clock.set(f"{day}T09:00:00+07:00")
+
+    def spend(self, *, omitted_since=None, **amounts):
+        """Record a statement with the millions that each activity has (committed, paid), and return its id."""
+        lines = []
+        for uid, millions in BUDGETS.items():
+            budget, (committed, paid) = millions * MILLION, amounts.get(uid, (0, 0))
+            money = {"committed": committed * MILLION, "paid": paid * MILLION}
+            as_of = None if uid in amounts else omitted_since
+            lines.append(NewLine(uid, budget, shares={self.year.activities[uid]: budget}, as_of=as_of, **money))
+        with self.work() as uow:
+            new = NewStatement(StatementKind.SPENDING, day_of(uow.now), lines)
+            return record_statement(uow, self.year.id, new).statement.id
+
+    def signal(self, rule=Rule.NOT_CONTRACTED):
+        """Run the jobs that are due, and return a rule's signal if there is one."""
+        self.engine.run_due()
+        with self.engine.reading() as read:
+            found = open_signals(read.session, [self.year.id], list(State))[self.year.id]
+            return next((one for one in found if one.rule == rule), None)
+
+    def action_tasks(self):
+        return {one.candidate_groups[0].split("@")[0]: one for one in self.engine.tasks(process_id="warning-action")}

@@ -1,0 +1,1 @@
+"""These helpers support the tests of calendars, charts, task forms and queries."""

@@ -1,0 +1,1 @@
+"""These helpers fill the data catalogue."""

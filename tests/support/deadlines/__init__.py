@@ -1,0 +1,1 @@
+"""These helpers support the tests of escalation, analytics and time zones."""

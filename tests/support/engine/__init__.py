@@ -1,0 +1,1 @@
+"""These helpers build diagrams, drive the engine and check its state."""

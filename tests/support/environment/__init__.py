@@ -1,0 +1,1 @@
+"""These helpers find, isolate or set up the programs and files that tests need."""

@@ -1,0 +1,34 @@
+"""Keeps the tests from the settings of an installation on this machine: they give the same results with one."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+from functools import wraps
+from pathlib import Path
+from typing import Any
+
+from web.cli.doctor import nginx
+from web.core.config import settings_file
+from web.core.outbound.proxies import PROXY_VARIABLES
+
+
+def environment_for_downloads():
+    """Return the environment with the machine's proxy, which pip and npm may need."""
+    return os.environ | {name: value for name in PROXY_VARIABLES if (value := os.environ.get(f"TESTS_{name}"))}
+
+
+def know_no_installation() -> None:
+    """Let neither this process nor any that it starts find the machine's settings file or proxy."""
+    settings_file.MACHINE = Path("/nowhere/saanphaen/environment")  # type: ignore[misc]
+    nginx.FOLDER = Path("/nowhere/nginx")  # type: ignore[misc]
+    for name in PROXY_VARIABLES & os.environ.keys():
+        os.environ[f"TESTS_{name}"] = os.environ.pop(name)
+    start = subprocess.Popen.__init__
+
+    @wraps(start)
+    def start_without(self: Any, *arguments: Any, env: Any = None, **options: Any) -> None:
+        given = os.environ if env is None else env
+        start(self, *arguments, env={settings_file.VARIABLE: "", **given}, **options)
+
+    subprocess.Popen.__init__ = start_without  # type: ignore[method-assign]

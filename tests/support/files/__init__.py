@@ -1,0 +1,1 @@
+"""These helpers build and read documents and images."""

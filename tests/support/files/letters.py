@@ -1,0 +1,27 @@
+"""What letters say, as their Word files have it."""
+
+from __future__ import annotations
+
+import io
+import zipfile
+
+from lxml import etree
+from sqlalchemy import select
+
+from engine import ProcessEngine
+from workflows.plans.documents.official_letters.printing import letters_in, order_of
+from workflows.plans.models import Document
+
+
+def said_in(docx: bytes) -> str:
+    """Return the paragraphs of a file, one a line."""
+    with zipfile.ZipFile(io.BytesIO(docx)) as file:
+        body = etree.fromstring(file.read("word/document.xml"))
+    return "\n".join(" ".join(one.itertext()) for one in body.iter("{*}p") if any(one.itertext()))
+
+
+def letters_of_all(engine: ProcessEngine) -> dict[str, str]:
+    """Print every letter of every plan, and return the last of each kind."""
+    with engine.reading() as read:
+        found = (one for plan in read.session.scalars(select(Document)).all() for one in letters_in(read, plan))
+        return {one.kind: said_in(order_of(read, one).print("docx")[0]["docx"]) for one in found}

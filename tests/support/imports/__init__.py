@@ -1,0 +1,1 @@
+"""These helpers build files to import, and undo imports."""

@@ -1,0 +1,207 @@
+"""Writes known lists in layouts and file formats that a seed picks."""
+
+import io
+import random
+from decimal import Decimal
+from html import escape
+
+import xlwt
+
+from tests.support.files.word_files import document, p, table
+from tests.support.imports.list_files import open_document, quoted, web_page, workbook
+from workflows.imports.readers.sheets import letters
+
+ABOVE, LEFT = object(), object()
+"""A cell that is merged with its neighbour. Formats without merged cells leave it empty."""
+THAI_DIGITS = str.maketrans("0123456789", "๐๑๒๓๔๕๖๗๘๙")
+
+PROJECTS = (
+    ("ก่อสร้างฝายน้ำล้น บ้านห้วยหก", "โครงการชลประทานลำปาง", 2_500_000, None),
+    ("รวมพลังขุดลอกลำห้วย ระยะที่ 2", "โครงการชลประทานลำปาง", 30_000, 1_120_000),
+    ("ส่งเสริมข้าวอินทรีย์ ครบวงจร", "สำนักงานเกษตรจังหวัด", 2_571_000, 2_572_000),
+    ("ปรับปรุงถนนสายหลัก ระยะทาง 12 กิโลเมตร", "แขวงทางหลวงชนบท", None, 45_000_000),
+    ("ติดตั้งไฟฟ้าส่องสว่าง จำนวน 40 จุด", "แขวงทางหลวงชนบท", 1_207_000, 500_000),
+    ("หนึ่งตำบลหนึ่งล้านบาท เพื่ออาชีพ", "สำนักงานพัฒนาชุมชนจังหวัด", 1_000_000, 1_000_000),
+)
+TOTAL_IN_WORDS = "ห้าสิบเจ็ดล้านห้าแสนบาทถ้วน"
+PEOPLE = (
+    ("นาย", "สมมติ ใจดี", "นักวิชาการเกษตร", "สำนักงานเกษตรจังหวัด", (2023, 10, 1)),
+    ("นางสาว", "ทดลอง รักงาน", "นักจัดการงานทั่วไป", "สำนักงานเกษตรจังหวัด", (2022, 4, 18)),
+    ("นาง", "รวมพร มีสุข", "นิติกร", "สำนักงานจังหวัด", (2024, 2, 3)),
+)
+YEARS = (2017, 2019, 2022)
+STATISTICS = (
+    ("TH", "ทั่วราชอาณาจักร", "Whole Kingdom", (26_946, 26_018, 27_352)),
+    ("TH-50", "เชียงใหม่", "Chiang Mai", (18_934, 20_443, 22_195)),
+    ("TH-52", "ลำปาง", "Lampang", (19_799, 19_850, 20_466)),
+    ("TH-58", "แม่ฮ่องสอน", "Mae Hong Son", (2_560, 2_562, 2_565)),
+)
+
+
+class Layout(dict):
+    """The traits that were picked, by name. The first option of each trait is that of a clean file."""
+
+    def __init__(self, seed):
+        self.seed = seed
+
+    def pick(self, trait, *options):
+        """Return the option for a trait; without a seed, the first."""
+        chance, options = random.Random(f"{self.seed} {trait}"), options or (False, True)
+        return self.setdefault(trait, options[0] if self.seed is None else chance.choice((options[0], *options)))
+
+
+def project_file(layout):
+    """Return `PROJECTS` as a file."""
+    unit = layout.pick("unit", "baht", "million", "thousand")
+    word = {"baht": "บาท", "million": "ล้านบาท", "thousand": "พันบาท"}[unit]
+    where = layout.pick("unit stated in", "header", "title", "nowhere")
+    header = _project_header(layout, f" ({word})" * (where == "header"))
+    titles = [[text] for text in layout.pick("title", (), ("บัญชีโครงการ จังหวัดลำปาง",), ("แบบ จ.1", "จำนวน 6 โครงการ"))]
+    titles += [[f"หน่วย : {word}"]] * (where == "title")
+    rows, groups = [*titles, *header], layout.pick("groups", None, "headings", "subtotals", "restart")
+    for start in (0, 3):
+        rows += [[f"ประเด็นการพัฒนาที่ {start // 3 + 1} ด้านเศรษฐกิจ"]] * bool(groups)
+        for index in range(start, start + 3):
+            rows += _project_rows(layout, index, index + 1 - start * (groups == "restart"))
+        rows += [[None, "รวม", None, *_money(layout, PROJECTS[start : start + 3])]] * (groups == "subtotals")
+        rows += [[], *titles, *header] * (start == 0 and layout.pick("page break"))
+    if label := layout.pick("total row", None, "รวมทั้งสิ้น", "รวม 6 โครงการ"):
+        rows.append([label, LEFT, LEFT, *_money(layout, PROJECTS)])
+    if note := layout.pick(
+        "footer", None, f"({TOTAL_IN_WORDS})", f"หมายเหตุ รวมเป็นเงิน 57,500,000 บาท ({TOTAL_IN_WORDS})"
+    ):
+        rows.append([note])
+    return _file(layout, rows)
+
+
+def _project_header(layout, unit):
+    labels = [
+        layout.pick("number heading", "ลำดับ", "ที่"),
+        layout.pick("name heading", "ชื่อโครงการ", "โครงการ/กิจกรรม", "โครงการ"),
+        layout.pick("office heading", "หน่วยดำเนินงาน", "หน่วยงาน\nรับผิดชอบหลัก"),
+    ]
+    years = [*layout.pick("years", ("ปี 2571", "ปี 2572"), (2571, 2572), ("พ.ศ. ๒๕๗๑", "พ.ศ. ๒๕๗๒"))]
+    years += ["รวม"] * layout.pick("total column")
+    if layout.pick("header", "one row", "two rows", "enacted block") == "one row":
+        return [[*labels, *(f"{year}{unit}" for year in years)]]
+    blocks = ["งบประมาณ"] if layout["header"] == "two rows" else ["งบประมาณตามแผน", "งบประมาณที่ได้รับจัดสรร"]
+    above = [cell for block in blocks for cell in (f"{block}{unit}", *[LEFT] * (len(years) - 1))]
+    return [[*labels, *above], [ABOVE] * len(labels) + years * len(blocks)]
+
+
+def _project_rows(layout, index, number):
+    name, office = PROJECTS[index][:2]
+    money, number = _money(layout, PROJECTS[index : index + 1]), layout.pick("numbers", "{}", "{}.").format(number)
+    if index and office == PROJECTS[index - 1][1]:
+        office = layout.pick("same office", None, '"', "〃") or office
+    first, rest = name.split(" ", 1)
+    return {
+        "one row": [[number, name, office, *money]],
+        "typed over two": [[number, first, office, *money], [None, rest]],
+        "amount on the second": [[number, first, office], [None, rest, None, *money]],
+        "merged over two": [[number, name, office, *money], [ABOVE] * (3 + len(money))],
+    }[layout.pick("record", "one row", "typed over two", "amount on the second", "merged over two")]
+
+
+def _money(layout, projects):
+    amounts = [sum(one[column] or 0 for one in projects) for column in (2, 3)]
+    amounts += [sum(amounts)] * layout["total column"]
+    amounts += [amount // 2 for amount in amounts] * (layout["header"] == "enacted block")
+    divisor = {"baht": 1, "thousand": 1_000, "million": 1_000_000}[layout["unit"]]
+    mark = layout.pick("closing mark", "", ".-", "-.") if divisor == 1 else ""
+    return [_number(layout, Decimal(one) / divisor, mark) if one else layout.pick("none", None, "-") for one in amounts]
+
+
+def _number(layout, number, mark=""):
+    style = layout.pick("digits", "number", "text", "thai")
+    if style == "number":
+        return int(number) if number == int(number) else float(number)
+    return f"{number:,}{mark}".translate(THAI_DIGITS if style == "thai" else {})
+
+
+def staff_file(layout):
+    """Return `PEOPLE` as a file."""
+    date = layout.pick("dates", "{d}/{m}/{be}", "{y}-{m:02}-{d:02}", "{m}/{d}/{y}", "{d}/{m}/{y}")
+    in_parts, order = layout.pick("name in parts"), layout.pick("order", (0, 1, 2), (2, 1, 0))
+    names, others = ["คำนำหน้า", "ชื่อ", "นามสกุล"] if in_parts else ["ชื่อ - สกุล"], ("ตำแหน่ง", "หน่วยงาน", "ตั้งแต่วันที่")
+    header = ["ลำดับ", *names, *(others[one] for one in order)]
+    rows = [["บัญชีรายชื่อเจ้าหน้าที่"]] * layout.pick("title") + [header]
+    for number, (title, name, position, office, (year, month, day)) in enumerate(PEOPLE, 1):
+        same = layout.pick("same office", None, '"', ABOVE) if number == 2 else None
+        cells = (position, same or office, date.format(y=year, be=year + 543, m=month, d=day))
+        rows += [[], header] * (number == 3 and layout.pick("page break"))
+        rows.append([number, *([title, *name.split()] if in_parts else [title + name]), *(cells[one] for one in order)])
+    if layout["same office"] is ABOVE:
+        layout.pick("format", "xlsx", "xls", "docx")
+    return _file(layout, rows + [["รวม 3 คน"]] * layout.pick("count"))
+
+
+def statistics_file(layout):
+    """Return `STATISTICS` as a file."""
+    name = layout.pick("areas", "{0}", "{1}", "{0} {1}")
+    years = [layout.pick("years", "{be}", "{y}", "ปี {be}").format(y=year, be=year + 543) for year in YEARS]
+    heading = layout.pick("area heading", "จังหวัด", "ภาคและจังหวัด", "Province")
+    wide = [[name.format(*names), *(_number(layout, one) for one in values)] for _code, *names, values in STATISTICS]
+    long = [[year, row[0], value] for row in wide for year, value in zip(years, row[1:], strict=True)]
+    rows = {
+        "wide": [[heading, *years], *wide],
+        "two header rows": [[heading, "ปี", LEFT, LEFT], [ABOVE, *years], *wide],
+        "long": [["ปี", heading, "ค่าข้อมูล"], *long],
+        "transposed": [list(row) for row in zip(["ปี", *years], *wide, strict=True)],
+    }[layout.pick("shape", "wide", "two header rows", "long", "transposed")]
+    return _file(layout, [["รายได้เฉลี่ยของครัวเรือน (บาท)"], *rows, *[["ที่มา: สำนักงานสถิติแห่งชาติ"]] * layout.pick("source")])
+
+
+def _file(layout, rows):
+    rows += [[], [None, "ลงชื่อ ........ ผู้จัดทำ"]] * layout.pick("signature")
+    kind = layout.pick("format", "xlsx", "xls", "ods", "html", "docx", "csv", "tsv")
+    if kind == "docx":
+        return _docx(rows)
+    if layout.pick("margin"):
+        rows = [[], *([None, *row] for row in rows)]
+    merged = list(_merged(rows))
+    rows = [[None if cell in (ABOVE, LEFT) else cell for cell in row] for row in rows]
+    ranges = [f"{letters(left)}{top + 1}:{letters(right)}{bottom + 1}" for top, bottom, left, right in merged]
+    return {
+        "xlsx": lambda: workbook(*rows, merged=ranges, sheet="Sheet1"),
+        "xls": lambda: xls(*rows, edit=lambda sheet: [sheet.merge(*area) for area in merged]),
+        "ods": lambda: open_document(*rows, sheet="Sheet1"),
+        "html": lambda: web_page(*(['"' if cell == "〃" else cell for cell in row] for row in rows)),
+        "csv": lambda: quoted(*rows).encode("utf-8-sig"),
+        "tsv": lambda: quoted(*rows, by="\t").encode("utf-16"),
+    }[kind]()
+
+
+def _merged(rows):
+    cells = {(top, left): cell for top, row in enumerate(rows) for left, cell in enumerate(row)}
+    for (top, left), cell in cells.items():
+        bottom, right = top + (cells.get((top + 1, left)) is ABOVE), left
+        while cells.get((top, right + 1)) is LEFT:
+            right += 1
+        if cell not in (ABOVE, LEFT) and (bottom, right) != (top, left):
+            yield top, bottom, left, right
+
+
+def _docx(rows):
+    def cell(value):
+        return {ABOVE: "^", LEFT: "LEFT", None: ""}.get(value, escape(str(value)))
+
+    width = max(map(len, rows))
+    blocks = (
+        table([cell(one) for one in row + [None] * (width - len(row))]) if len(row) > 1 else p(*map(cell, row))
+        for row in rows
+    )
+    body = "".join(blocks).replace("</w:tbl><w:tbl>", "")
+    return document(body.replace(f"</w:tcPr>{p('LEFT')}", "<w:hMerge/></w:tcPr>"))
+
+
+def xls(*rows, edit=lambda _sheet: None):
+    """Return a binary Excel workbook. `edit` can change its sheet."""
+    book, file = xlwt.Workbook(), io.BytesIO()
+    sheet = book.add_sheet("แผน", cell_overwrite_ok=True)
+    for number, row in enumerate(rows):
+        for column, value in enumerate(row):
+            sheet.write(number, column, value)
+    edit(sheet)
+    book.save(file)
+    return file.getvalue()

@@ -1,0 +1,27 @@
+"""Undoes imports without a web application."""
+
+import pytest
+
+from engine import SYSTEM, Actor
+from workflows.imports.models import StoredImport
+from workflows.imports.undo import ImportInUse
+from workflows.organization.approvals import changes
+from workflows.organization.approvals.undo import undo_command
+
+FIRST, SECOND = Actor("demo-th-system-admin"), Actor("demo-th-second-admin")
+
+
+def undo(engine, number, actor=SYSTEM):
+    with engine.unit_of_work(actor) as uow:
+        return changes.submit(uow, undo_command(uow.session.get_one(StoredImport, number))).request
+
+
+def approve(engine, request, actor=SECOND):
+    with engine.unit_of_work(actor) as uow:
+        changes.approve(uow, request.id)
+
+
+def dependencies(engine, number):
+    with pytest.raises(ImportInUse) as refused:
+        undo(engine, number)
+    return list(refused.value.dependencies)

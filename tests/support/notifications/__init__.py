@@ -1,0 +1,1 @@
+"""These helpers set up an office that sends notifications."""

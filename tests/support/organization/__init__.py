@@ -1,0 +1,1 @@
+"""These helpers set up people, accounts and requests for approval."""

@@ -1,0 +1,66 @@
+"""One command for each action of the two-person rule. The builders get a unit of work with the demo's people."""
+
+import datetime as dt
+
+from sqlalchemy import select
+
+from workflows.administration.service_accounts.commands import AddServiceAccount
+from workflows.core.calendar import Change, Kind, day_of
+from workflows.core.calendar.shipped_holidays import SeedHoliday
+from workflows.deadlines.due_dates.escalation_commands import AssignPolicy, SavePolicy
+from workflows.deadlines.due_dates.escalation_policy import Rung
+from workflows.deadlines.due_dates.escalation_policy_lookup import Use
+from workflows.deadlines.holidays.commands import ChangeCalendar
+from workflows.notifications.template_commands import ChangeMessageText
+from workflows.organization.approvals.rule_command import ChangeApprovalRule
+from workflows.organization.models import Holding, Person
+from workflows.organization.positions.acting_orders import ActingKind
+from workflows.organization.positions.substitute_rules import Substitutes
+from workflows.organization.staffing.appointments import AppointPerson, IssueActingOrder
+from workflows.organization.staffing.people import CorrectPerson
+from workflows.organization.staffing.substitutes import ChangeSubstitutes
+from workflows.organization.staffing.term_commands import EndTerm
+from workflows.plans.documents.form_commands import AddFormVersion
+from workflows.plans.editions.required_files import STEPS, Demand
+from workflows.plans.process.step_rule_commands import ChangeBlockingFindings, ChangeRequiredFiles, RuleChange
+
+PLANNER = "demo-th52-planner"
+HOLIDAY = SeedHoliday(dt.date(2027, 12, 29), "วันหยุดพิเศษ", Kind.SPECIAL)
+
+
+def relaxed(code):
+    return (RuleChange(STEPS[0], code, Demand.REQUIRED, Demand.FREE),)
+
+
+def holding(uow, position):
+    return uow.session.scalars(select(Holding).where(Holding.position == position)).first()
+
+
+def acting_order(uow):
+    today = day_of(uow.now)
+    return IssueActingOrder(
+        "province_office_head@TH-52", PLANNER, ActingKind.IN_PLACE, "1/2569", today, today, today + dt.timedelta(3)
+    )
+
+
+def new_address(uow):
+    governor = uow.session.get_one(Person, holding(uow, "governor@TH-52").person_id)
+    return CorrectPerson(governor.id, governor.name, "other@example.go.th", "x")
+
+
+CASES = [
+    ("enclosures", lambda _: ChangeRequiredFiles(relaxed("plan"), "x")),
+    ("findings", lambda _: ChangeBlockingFindings(relaxed("open_comment"), "x")),
+    ("reminders", lambda _: SavePolicy("default", "x", (Rung(days=1, tells=("owner",)),), "x")),
+    ("reminders", lambda _: AssignPolicy(Use(role="agency"), "invited", "x")),
+    ("days_off", lambda _: ChangeCalendar(Change(add=(HOLIDAY,)), "x")),
+    ("texts", lambda _: ChangeMessageText("message", "th", "x", "y", 0, "x")),
+    ("forms", lambda _: AddFormVersion("", 2571, None, "arabic", "baht", "Sarabun", "", "", "", "x")),
+    ("substitutes", lambda uow: ChangeSubstitutes("governor", Substitutes(), day_of(uow.now), 0, "x")),
+    ("service_account", lambda uow: AddServiceAccount("x", "TH", ("read",), "x", day_of(uow.now))),
+    ("lower_rule", lambda _: ChangeApprovalRule((), "x")),
+    ("appoint", lambda uow: AppointPerson("nesdc@TH", PLANNER, day_of(uow.now))),
+    ("dismiss", lambda uow: EndTerm(holding(uow, "province_strategy@TH-52").id, "x")),
+    ("acting_order", acting_order),
+    ("account_access", new_address),
+]

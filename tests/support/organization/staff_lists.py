@@ -1,0 +1,63 @@
+"""Lists of staff and what the register knows, written in a line each, and what taking one would do."""
+
+from __future__ import annotations
+
+import datetime as dt
+from dataclasses import replace
+
+from workflows.imports.readers.findings import Place
+from workflows.organization.roles import UnitKind
+from workflows.organization.staff_import.preview import Choice, propose
+from workflows.organization.staff_import.reader import StaffLine, StaffList
+from workflows.organization.staff_import.register_snapshot import KnownOffice, KnownTerm, Register
+
+LAMPANG = "TH-52"
+THAI = dt.timezone(dt.timedelta(hours=7))
+NOW = dt.datetime(2026, 12, 24, 9, 0, tzinfo=THAI)
+SINCE = dt.datetime(2024, 10, 1, tzinfo=THAI)
+OCTOBER = dt.datetime(2027, 10, 1, tzinfo=THAI)
+AGRICULTURE = "agency@TH-52-A1"
+GOVERNOR = "governor@TH-52"
+STRATEGY = "province_strategy@TH-52"
+ANALYST, HEAD = "นักวิเคราะห์นโยบายและแผนชำนาญการ", "หัวหน้ากลุ่มงานยุทธศาสตร์"
+
+
+def line(name, position="นักวิชาการเกษตร", unit="สำนักงานเกษตรจังหวัด", **said):
+    title = next((title for title in ("นางสาว", "นาง", "นาย") if name.startswith(title)), None)
+    start = said.pop("start", dt.date(2024, 10, 1))
+    known = {"email": None, "end": None, "cells": {}} | said
+    return StaffLine(
+        at=Place("บุคลากร", 2), title=title, name=name.removeprefix(title or ""), position=position, unit=unit, start=start,
+        **known,
+    )  # fmt: skip
+
+
+def listed(*lines):
+    return StaffList([replace(one, at=Place("บุคลากร", number)) for number, one in enumerate(lines, 2)], [])
+
+
+def register(people=(), terms=(), offices=()):
+    there = [
+        KnownOffice(LAMPANG, UnitKind.PROVINCE, "จังหวัดลำปาง"),
+        KnownOffice("TH-52-A1", UnitKind.AGENCY, "สำนักงานเกษตรจังหวัดลำปาง"),
+        KnownOffice("TH-52-A2", UnitKind.AGENCY, "สำนักงานประมงจังหวัดลำปาง"),
+        *offices,
+    ]
+    return Register(LAMPANG, NOW, {one.code: one for one in there}, {one.id: one for one in people}, terms)
+
+
+def proposed(*lines, known=None, may=lambda _position: True, **choice):
+    return propose(listed(*lines), known or register(), Choice(**choice), may=may)
+
+
+def holds(key, person, position=AGRICULTURE, *, start=SINCE, end=None, title="นักวิชาการเกษตร", was_ended=False):
+    return KnownTerm(key, person, position, start, end, title, was_ended)
+
+
+def states(proposal):
+    return [proposal.states[number] for number in range(len(proposal.lines))]
+
+
+def asked(proposal, kind):
+    (question,) = [one for one in proposal.questions if one.asked is kind and not one.answer]
+    return question

@@ -1,0 +1,66 @@
+"""Sends each staffing and account form that can wait for approval, each about a different person."""
+
+import datetime as dt
+
+from engine import SYSTEM
+from tests.web.organization.staffing.test_staff_list_pages import GOOD, fields, send, workbook
+from web.organization.accounts.models import Account, Identity, SecondFactor
+from workflows.organization.models import Holding
+from workflows.organization.positions.appointments import end_holding, leave, register_person
+
+PLANNERS = "province_strategy@TH-52"
+PEOPLE = "appoint order end member follow correct move leave return term go_on call_off closed factor identity slip"
+IDS = {person: 9000 + place for place, person in enumerate(PEOPLE.split())}  # of the holding and of the account
+
+
+def add_people(uow):
+    """Add a planner with an account in use for each form."""
+    session, now = uow.session, uow.now
+    for person, number in IDS.items():
+        register_person(session, f"นายสมมติ {person}", email=f"{person}@example.go.th", person_id=person)
+        term = {"valid_from": now - dt.timedelta(days=30), "recorded_at": now, "recorded_by": SYSTEM.id}
+        session.add(Holding(id=number, person_id=person, position=PLANNERS, title="", end_reason="", **term))
+        session.add(Account(id=number, person_id=person, login=person, password_hash="a hash", created_at=now))
+    session.flush()
+    session.add(SecondFactor(account_id=IDS["factor"], sealed="x", last_step=0, enabled_at=now))
+    linked = {"issuer": "https://id.example", "subject": "s", "shown": "s", "linked_at": now, "used_at": now}
+    session.add(Identity(id=1, account_id=IDS["identity"], **linked))
+    yesterday = now - dt.timedelta(days=1)
+    leave(session, "return", at=yesterday, reason="ลาออก", actor=SYSTEM, now=now)
+    end_holding(session, IDS["go_on"], end=yesterday, reason="ย้าย", actor=SYSTEM, now=now)
+
+
+def _day(name, day):
+    return {f"v:{name}:day": str(day), f"v:{name}:month": "3", f"v:{name}:year": "2569"}
+
+
+def send_all(browser):
+    """Return the number of the request that each form created."""
+    start, end, why = _day("start", 20), _day("end", 30), {"v:reason": "ตามคำสั่ง"}
+    order = {"act": "order", "v:person": "order", "v:kind": "on_behalf", "v:number": "7/2569", **_day("dated", 10)}
+    committee = {"v:position": "province_committee@TH-52", **start}
+    listed = send(browser, workbook(*GOOD)).location
+    forms = {
+        "appoint": ("/positions/nesdc@TH", {"act": "appoint", "v:person": "appoint", "v:title": "นิติกร"} | start),
+        "order": ("/positions/province_office_head@TH-52", order | start | end),
+        "end": (f"/positions/{PLANNERS}", {"act": "end", "which": f"holding:{IDS['end']}"} | why),
+        "member": (
+            "/offices/TH-52/people/new",
+            {"v:name": "นายสมมติ member", "v:same": "member", "v:present": "leaves"} | committee,
+        ),
+        "follow": (f"/positions/{PLANNERS}/successor", {"after": IDS["follow"], "v:name": "นางใหม่ สมมติ"} | start | why),
+        "correct": ("/people/correct", {"act": "correct", "v:name": "นายอื่น สมมติ", "v:email": "new@example.go.th"}),
+        "move": ("/people/move", {"act": "move", "v:holding": IDS["move"]} | committee | why),
+        "leave": ("/people/leave", {"act": "leave"} | end | why),
+        "return": ("/people/return", {"act": "return"}),
+        "term": ("/people/term", {"act": "term", "which": IDS["term"]} | _day("start", 1) | end),
+        "go_on": ("/people/go_on", {"act": "go_on", "which": IDS["go_on"]}),
+        "call_off": ("/people/call_off", {"act": "call_off", "which": IDS["call_off"], "why": "ผิดคน"}),
+        "office": ("/offices/TH-52-AGRI", {"act": "close"} | why),
+        "list": (listed, {**fields(browser.get(listed).text), "act": "take"}),
+        "closed": (f"/users/{IDS['closed']}/closed", {"closed": "1", "reason": "ลาศึกษาต่อ"}),
+        "factor": (f"/users/{IDS['factor']}/second-factor/reset", {}),
+        "identity": (f"/users/{IDS['identity']}/office-accounts/take-off", {"identity": "1"}),
+        "slip": (f"/users/{IDS['slip']}/link", {"way": "paper", "here_only": "1"}),
+    }
+    return {name: int(browser.post(*sent).location.removeprefix("/approvals/")) for name, sent in forms.items()}

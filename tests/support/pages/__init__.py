@@ -1,0 +1,1 @@
+"""These helpers operate and inspect pages, with or without a browser."""

@@ -1,0 +1,259 @@
+"""Real Chromium against the application on a loopback port, with axe at hand."""
+
+from __future__ import annotations
+
+import os
+import re
+import shutil
+import threading
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+import pytest
+from flask import Flask
+from lxml import html
+from playwright.sync_api import Browser, Locator, Page, Playwright
+from werkzeug.serving import make_server
+
+from engine import SYSTEM
+from tests.support.speedups.turns import IN_FULL
+from tests.support.system_packages import find_chromium
+
+if TYPE_CHECKING:
+    from collections.abc import Mapping
+
+    from _typeshed.wsgi import StartResponse, WSGIApplication, WSGIEnvironment
+
+    from tests.support.web import Office
+
+CHROMIUM = os.environ.get("CHROMIUM") or find_chromium() or "/usr/bin/chromium"
+ARGUMENTS = [
+    "--no-sandbox",
+    "--disable-gpu",
+    "--disable-background-networking",
+    "--disable-component-update",
+    "--disable-sync",
+    "--no-first-run",
+    "--js-flags=--max-opt=1",  # no page lives long enough to repay the optimising of its scripts
+    # The next page is drawn in the frame of the last one. This replaces Playwright's list, hence the first two.
+    "--enable-features=CDPScreenshotNewSurface,SkipListAccountsWithoutGaiaCookies,RenderDocument:level/crashed-frame",
+    "--font-render-hinting=none",  # letters as wide as in a browser with windows
+]
+SIZES = {"desk": (1280, 800), "phone": (360, 740)}
+HOME = re.compile(r"/(tasks|first-steps)(\?|$)")
+"""Where one is after signing in: with the inbox, or with what begins an installation."""
+AXE = Path(__file__).resolve().parents[3] / "web" / "frontend" / "node_modules" / "axe-core" / "axe.min.js"
+AXE_ADDRESS = "/axe.js"  # beside the product: a browser fetches and compiles it once for all its pages
+BLANK = "/blank"  # beside it too: where a page waits for its next test
+LOOK = Path(__file__).with_name("accessibility.js").read_text("utf-8")
+RULES = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-practice"]
+
+
+def launch(playwright: Playwright) -> Browser:
+    """Start Chromium; without it the test is skipped, in CI it fails."""
+    if not shutil.which(CHROMIUM):
+        if os.environ.get("CI") == "true":
+            pytest.fail(f"Expected Chromium at {CHROMIUM}, but there is none; CI must not skip.")
+        pytest.skip(f"no Chromium at {CHROMIUM}")
+    return playwright.chromium.launch(executable_path=CHROMIUM, args=ARGUMENTS)
+
+
+@dataclass
+class _Site:
+    """What answers at the one address: axe, a blank page, and the application of the present test."""
+
+    address: str = ""
+    app: WSGIApplication | None = None
+
+    def __call__(self, environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
+        path, app = environ["PATH_INFO"], self.app
+        if path == AXE_ADDRESS:
+            kept = [("Content-Type", "text/javascript;charset=utf-8"), ("Cache-Control", "max-age=3600")]
+            start_response("200 OK", kept)
+            return [AXE.read_bytes()]
+        if path != BLANK and app is not None:
+            return app(environ, start_response)
+        start_response("200 OK" if path == BLANK else "503 Service Unavailable", [("Content-Type", "text/html")])
+        return [b'<!doctype html><link rel="icon" href="data:,">']
+
+
+_SITE = _Site()
+
+
+@contextmanager
+def one_address() -> Iterator[str]:
+    """Keep a free port of this machine for one application after another: what a browser has fetched stays of use."""
+    server = make_server("127.0.0.1", 0, _SITE, threaded=True)
+    thread = threading.Thread(target=server.serve_forever, kwargs={"poll_interval": 0.1}, daemon=True)
+    thread.start()
+    _SITE.address = f"http://127.0.0.1:{server.server_port}"
+    try:
+        yield _SITE.address
+    finally:
+        _SITE.address = ""
+        server.shutdown()
+        thread.join(timeout=10)
+        server.server_close()
+
+
+@contextmanager
+def served(app: Flask) -> Iterator[str]:
+    """Serve an application, and axe, at that address."""
+    assert _SITE.address, "Expected to be within one_address(), as the tests of tests/browser are."
+    assert _SITE.app is None, "Expected one application at a time, but another is still served."
+    _SITE.app = _answers_whole(app)
+    try:
+        yield _SITE.address
+    finally:
+        _SITE.app = None
+
+
+def _answers_whole(app: Flask) -> WSGIApplication:
+    """Close every answer before it is sent: Werkzeug's server leaves open what a browser calls off half-way."""
+
+    def answer(environ: WSGIEnvironment, start_response: StartResponse) -> Iterable[bytes]:
+        parts = app(environ, start_response)
+        try:
+            return [b"".join(parts)]
+        finally:
+            if hasattr(parts, "close"):
+                parts.close()
+
+    return answer
+
+
+class Complaints:
+    """What a page wrote to its console: errors of scripts, refusals of the content policy."""
+
+    def __init__(self, page: Page) -> None:
+        self.lines: list[str] = []
+        page.on("pageerror", lambda error: self.lines.append(f"script: {error}"))
+        page.on("console", lambda said: self.lines.append(said.text) if said.type in {"error", "warning"} else None)
+
+    def serious(self) -> list[str]:
+        """Return them without answers of the server, which tests look at themselves."""
+        return [line for line in self.lines if "Failed to load resource" not in line]
+
+
+def sign_in(page: Page, address: str, name: str = "", *, person: str = "") -> None:
+    """Sign in as whoever is called so, or has this id, and open no page: what the form sends is sent without looking at it.
+
+    That one click does it is tried where signing in is the question (`click_to_sign_in`).
+    """
+    asking = page.context.request
+    forms = html.fromstring(asking.get(f"{address}/sign-in").text()).forms
+    (form, *_others) = (
+        form
+        for form in forms
+        for button in form.iterfind(".//button[@name='person']")
+        if (button.get("value") == person if person else name in button.text_content())
+    )
+    (button,) = form.iterfind(".//button[@name='person']")
+    sent = {**dict(form.form_values()), "person": button.get("value")}
+    answer = asking.post(f"{address}{form.action}", form=sent, max_redirects=0)
+    assert answer.status == 303, answer.text()
+
+
+def click_to_sign_in(page: Page, address: str, name: str) -> None:
+    """Sign in with one click on whoever is called so: each position of a person has a button."""
+    page.goto(f"{address}/sign-in")
+    page.get_by_role("button", name=name).first.click()
+    page.wait_for_url(HOME)
+
+
+def submit_task(page: Page, button: Locator) -> None:
+    """Press a button of a task's form, confirm if a confirmation page follows, and wait for the result."""
+    with page.expect_navigation():
+        button.click()
+    if page.locator("[data-confirm]").count():
+        with page.expect_navigation():
+            page.locator("[data-confirm]").click()
+
+
+def open_detail(page: Page, name: str) -> Locator:
+    """Open a closed detail of the task page, and return it once it has loaded."""
+    page.click(f"#open-{name}")
+    detail = page.locator(f"details#detail-{name}[open]:not(.htmx-added, .htmx-settling)")
+    detail.wait_for()
+    return detail
+
+
+def open_editor(page: Page, address: str, draft: int) -> None:
+    """Open the editor of a draft, and wait until one can draw."""
+    page.goto(f"{address}/processes/drafts/{draft}/edit")
+    page.wait_for_selector("[data-editor][data-state=ready]")
+
+
+def select_element(page: Page, element: str) -> None:
+    """Select a step or a way on the editor's canvas; an id that none has selects nothing."""
+    script = """(id) => {
+      const { modeler } = window.saanphaenEditor;
+      modeler.get("selection").select(modeler.get("elementRegistry").get(id));
+    }"""
+    page.evaluate(script, element)
+
+
+def edit_new_draft(page: Page, address: str, office: Office, files: Mapping[str, bytes]) -> int:
+    """Open the editor of a draft with these files as an administrator; returns the draft's number."""
+    with office.engine.unit_of_work(SYSTEM) as uow:
+        draft = uow.drafts.create(files).id
+    sign_in(page, address, "ผู้ดูแลระบบ")
+    open_editor(page, address, draft)
+    return draft
+
+
+def wait_until(page: Page, holds: str) -> None:
+    """Wait until a function of the page says yes; Playwright's own way evaluates text again and again, which the content policy refuses."""
+    page.evaluate(
+        f"""async () => {{
+          const holds = {holds};
+          const end = performance.now() + 10000;
+          while (!holds()) {{
+            if (performance.now() > end) throw new Error("Expected the page to get there within 10 s, but it did not.");
+            await new Promise(requestAnimationFrame);
+          }}
+        }}"""
+    )
+
+
+def violations(page: Page) -> list[str]:
+    """Return what axe finds on a page; in short, it looks at two of each kind of row, item and shape."""
+    page.wait_for_load_state()  # a click returns before the next page has been parsed
+    found: list[str] = page.evaluate(LOOK, [AXE_ADDRESS, RULES, IN_FULL])
+    return found
+
+
+def overflow(page: Page) -> int:
+    """Return by how many pixels a page is wider than its window."""
+    page.wait_for_load_state()
+    width: int = page.evaluate("document.documentElement.scrollWidth - window.innerWidth")
+    return width
+
+
+def flaws(page: Page) -> list[str]:
+    """Return what is wrong with a page in the windows of a phone and of a desk: what axe finds, and sideways scrolling.
+
+    In short, axe looks at each page in the window that it was opened in.
+    """
+    opened, found = page.viewport_size, []
+    in_both = IN_FULL or opened not in [{"width": x, "height": y} for x, y in SIZES.values()]
+    for size, (width, height) in SIZES.items():
+        page.set_viewport_size({"width": width, "height": height})
+        if in_both or page.viewport_size == opened:
+            found += [f"{size}: {told}" for told in violations(page)]
+        if (wider := overflow(page)) > 0:
+            found.append(f"{size}: {wider} pixels wider than the window")
+    if opened is not None:
+        page.set_viewport_size(opened)
+    return found
+
+
+def look(page: Page, name: str) -> None:
+    """Look whether a page is accessible and within its width; with `SHOTS` its picture is kept there."""
+    if os.environ.get("SHOTS"):
+        page.screenshot(path=f"{os.environ['SHOTS']}/{name}-{page.viewport_size['width']}.png", full_page=True)
+    assert (found := violations(page)) == [], found
+    assert overflow(page) <= 0

@@ -1,0 +1,119 @@
+"""People at the pages' own forms: they send what a page offers, with its hidden fields, and nothing else."""
+
+from __future__ import annotations
+
+import datetime as dt
+import io
+from collections.abc import Mapping
+
+from lxml import html
+from werkzeug.datastructures import MultiDict
+
+from engine import Task
+from tests.support.product import Product
+from tests.support.web import Browser
+from workflows.core.form_values import mapping, text
+
+Answers = Mapping[str, object]
+Page = html.HtmlElement
+
+
+def words(page: Page, path: str = "//main") -> str:
+    """Return what stands in some parts of a page, as one line."""
+    return " ".join(" ".join(part.text_content() for part in page.xpath(path)).split())
+
+
+class Clerks:
+    """Everybody of an installation, each in a browser of their own."""
+
+    def __init__(self, product: Product, *, with_details: bool = True) -> None:
+        self.product = product
+        self._with_details = with_details
+        self._browsers: dict[str, Browser] = {}
+
+    def read(self, office: str, address: str) -> Page:
+        """Open a page as whoever holds an office."""
+        browser = self._of(office)
+        answer = (browser if self._with_details else browser.client).get(address, follow_redirects=True)
+        assert answer.status_code == 200, address
+        return html.fromstring(answer.text)
+
+    def find(self, key: str, element: str, about: str = "") -> Task:
+        """Return an open task; of the national review the one that is about a unit's plan."""
+        engine = self.product.engine
+        engine.run_due()
+        for found in engine.tasks(business_key=key, element_id=element):
+            known = engine.task(found.id).variables
+            plans = known.get("plans") if element != "screen" else [known.get("plan")]
+            if not about or about in [text(mapping(plan), "unit") for plan in plans or ()]:
+                return found
+        raise AssertionError(f"no {element!r} of {key} {about}, open are {self.product.open(key)}")
+
+    def take(self, key: str, element: str, about: str = "") -> tuple[str, Page]:
+        """Open a task; returns whose it is and its page."""
+        task = self.find(key, element, about)
+        office = task.candidate_groups[0]
+        return office, self.read(office, f"/tasks/{task.id}")
+
+    def do(self, key: str, element: str, outcome: str = "", *, about: str = "", **answers: object) -> Page:
+        """Finish a task, and confirm what its page asks; returns the page as it was read before."""
+        office, seen = self.take(key, element, about)
+        page = self.send(office, seen, "/complete", answers, outcome)
+        if page.xpath("//*[@data-confirm]"):
+            page = self.send(office, page, "/complete")
+        assert "เลขอ้างอิง" in words(page, "//*[@id='messages']"), words(page, "//*[@data-error-summary]")
+        return seen
+
+    def send(self, office: str, page: Page, action: str, answers: Answers | None = None, outcome: str = "") -> Page:
+        """Fill in the form whose address ends so, and press its button; returns the page that follows.
+
+        An answer that is a mapping is about the row with this heading, a date fills its three fields, bytes with a name
+        are a file, and what is chosen is named by its code or by how its words begin.
+        """
+        form = next(form for form in page.forms if form.get("action", "").endswith(action))
+        files = {name: value for name, value in (answers or {}).items() if isinstance(value, tuple)}
+        _fill(form, {name: value for name, value in (answers or {}).items() if name not in files})
+        data = MultiDict(form.form_values())
+        for name, (content, filename) in files.items():
+            assert form.inputs[name].type == "file"
+            data.add(name, (io.BytesIO(content), filename))
+        if outcome:
+            pressed = form.xpath(".//*[@name='v:outcome'][@value=$code]", code=outcome)
+            assert pressed, f"the page does not offer {outcome!r}"
+            data["v:outcome"] = outcome
+        answer = self._of(office).client.post(form.get("action"), data=data, follow_redirects=True)
+        assert answer.status_code < 500
+        return html.fromstring(answer.text)
+
+    def _of(self, office: str) -> Browser:
+        if office not in self._browsers:
+            self._browsers[office] = self.product.browser(self.product.holder(office).actor.id, office)
+        return self._browsers[office]
+
+
+def _fill(part: Page, answers: Answers) -> None:
+    for name, value in answers.items():
+        if isinstance(value, Mapping):
+            (row,) = part.xpath(".//fieldset[@data-list-row][contains(legend, $name)]", name=name)
+            _fill(row, value)
+        elif isinstance(value, dt.date):
+            _fill(part, {f"{name}:day": value.day, f"{name}:month": value.month, f"{name}:year": value.year + 543})
+        elif radios := part.xpath(".//*[@type='radio'][@name=$name]", name=f"v:{name}"):
+            for radio in radios:
+                radio.checked = radio.get("value") == str(value).lower()
+        else:
+            (field,) = [
+                one for one in part.xpath(".//*[@name]") if f":{one.get('name')}".endswith((f":{name}", f".{name}"))
+            ]
+            _put(field, value)
+
+
+def _put(field: Page, value: object) -> None:
+    if field.get("type") == "checkbox":
+        field.checked = bool(value)
+    elif field.tag == "select":
+        wanted = str(value)
+        codes = [one.get("value") for one in field if one.get("value") == wanted]
+        field.value = (codes or [one.get("value") for one in field if one.text.startswith(wanted)])[0]
+    else:
+        field.value = str(value)

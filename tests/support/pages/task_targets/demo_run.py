@@ -1,0 +1,112 @@
+"""Continues the demo task by task, and lets a visitor see each task before it is completed."""
+
+from __future__ import annotations
+
+import datetime as dt
+from contextlib import closing, contextmanager
+from dataclasses import replace
+from functools import partial
+from unittest.mock import patch
+
+from web import create_app
+from web.core.config.settings import Settings
+from web.core.demo_clock import DemoClock
+from web.core.display.people_directory import OrganizationDirectory
+from web.organization.accounts.demo import create_demo_accounts
+from workflows.core.calendar import day_of, shipped_calendar
+from workflows.core.files.store import DirectoryStore
+from workflows.install import open_engine
+from workflows.plans.documents import print_data
+from workflows.simulation.demo import build
+from workflows.simulation.replay.clock import ScriptClock
+from workflows.simulation.replay.people import office_holder
+from workflows.simulation.replay.player import Player
+from workflows.simulation.replay.scenes import BESIDE_CONTENT
+from workflows.simulation.replay.script import Scene, Writing, at
+
+START = at("2026-12-21")  # late enough for the demo to include last year's plans, which the pages compare with
+_SUBMIT_AN_EDITION = {"draft", "amend", "amend_draft", "correct"}
+_without_printing = partial(patch.object, print_data, "printed", lambda *_given: b"paper")
+
+
+class _Clock(ScriptClock, DemoClock):
+    """The script's clock. As a `DemoClock`, it also turns on the demo toolbar."""
+
+
+class DemoRun(Player):
+    """The application on a loaded demo. `visit(task, scene)` sees each task first, and may complete it."""
+
+    def __init__(self, folder, now):
+        url, self.clock = f"sqlite:///{folder / 'demo.db'}", _Clock(now)
+        self.engine = open_engine(url, clock=self.clock)
+        settings = Settings(database_url=url, data_dir=folder, secret_key="k" * 40, demo=True).with_demo_mailbox()
+        self.app = create_app(settings, engine=self.engine, people=OrganizationDirectory())
+        self.visit = lambda _task, _scene: None
+        cast, store = partial(office_holder, self.engine), DirectoryStore(folder / "files")
+        super().__init__(self.engine, clock=self.clock, cast=cast, store=store)
+
+    def actor(self, position):
+        return office_holder(self.engine, position, self.clock.now()).actor
+
+    def day(self, working_days=0):
+        return shipped_calendar(("TH",)).days_off.shift(day_of(self.clock.now()), working_days)
+
+    def wait(self, working_days):
+        self.pass_time(at(self.day(working_days).isoformat()))
+
+    def is_open(self, task):
+        return self.engine.task(task.id).ended_at is None
+
+    def show(self, element, key=None):
+        """Visit a task without a scene, so that it stays open."""
+        found = self.engine.tasks(business_key=key, element_id=element)
+        assert found, f"No task {element} of {key} is open."
+        self.visit(found[0], None)
+
+    def do(self, key, element, outcome=None, *, plan=None, comment=None, **answers):
+        """Visit a task, then complete it unless the visitor did."""
+        self.clock.go_to(self.clock.now() + dt.timedelta(minutes=1))
+        scene = Scene(
+            at=self.clock.now(),
+            key=key,
+            element=element,
+            outcome=outcome,
+            plan=plan,
+            comment=comment,
+            variables=answers,
+        )
+        task = self._find(scene)
+        actor = self.actor(task.candidate_groups[0])
+        if element in _SUBMIT_AN_EDITION and task.process_id != "action-plan":
+            answers["edition"] = self._upload(replace(scene, upload=BESIDE_CONTENT), actor)
+        self.visit(task, scene)
+        if self.is_open(task):
+            self._complete(scene)
+        self._press.start()
+        self.engine.run_due()
+
+    def write(self, key, act):
+        """Change a plan's content or opinions as its drafter."""
+        self._write(Writing(at=self.clock.now(), key=key, act=act))
+
+    def _publish(self, *_given):
+        return ()  # the player would complete this task without a visit
+
+    def _lines(self, *_given):
+        return ()  # the replay report knows only the tasks of plans
+
+
+def load_demo(folder):
+    url = f"sqlite:///{folder / 'demo.db'}"
+    with _without_printing():
+        build.load(url, now=START, store=DirectoryStore(folder / "files"))
+    with closing(open_engine(url, clock=ScriptClock(START))) as engine:
+        create_demo_accounts(engine)
+
+
+@contextmanager
+def demo_run(folder, now=START):
+    """Open the demo that `load_demo` put into a folder."""
+    run = DemoRun(folder, now)
+    with closing(run.engine), _without_printing():
+        yield run

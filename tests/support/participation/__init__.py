@@ -1,0 +1,1 @@
+"""These helpers build consultations, surveys, committees and partnerships."""

@@ -1,0 +1,46 @@
+"""The end of a round in a story that is about something else; and the diagram that answers in the rows of one form."""
+
+from __future__ import annotations
+
+from itertools import cycle
+from pathlib import Path
+
+from engine import ProcessEngine
+from workflows.participation.opinions.process.legacy_answers_form import keep_rows, rows_to_answer
+from workflows.participation.opinions.rounds import get_round
+from workflows.processes.definitions import bundle
+from workflows.simulation.replay.opinion_answers import show_effects
+
+FIXTURES = Path(__file__).parents[2] / "fixtures"
+
+
+def answer_all(engine: ProcessEngine, key: str, *said: tuple[str, str]) -> None:
+    """Give the open opinions of a round these dispositions and reasons in turn."""
+    with engine.unit_of_work() as uow:
+        round_ = get_round(uow.session, key)
+        pairs = zip(rows_to_answer(uow.session, round_), cycle(said))
+        rows = [{"id": row["id"], "disposition": how, "reason": why} for row, (how, why) in pairs]
+        keep_rows(uow.session, round_, rows, by=uow.actor.id, now=uow.now)
+
+
+def with_effects(engine: ProcessEngine, key: str) -> None:
+    with engine.unit_of_work() as uow:
+        show_effects(uow, key)
+
+
+def in_one_form() -> dict[str, bytes]:
+    """Return the released diagram of a consultation, with the last forms that it ran with."""
+    files = bundle("consultation")
+    del files["consultation-publish.form"]
+    return files | {
+        "consultation.bpmn": (FIXTURES / "releases/1a77777/files/consultation-1/consultation.bpmn").read_bytes(),
+        "consultation-answers.form": (FIXTURES / "answers-in-rows.form").read_bytes(),
+    }
+
+
+def without_the_steps() -> dict[str, bytes]:
+    """Return a consultation whose ways lead around answering and publishing."""
+    files = bundle("consultation")
+    drawn = files["consultation.bpmn"].replace(b"=opinion_count = 0", b"=opinion_count != null")
+    drawn = drawn.replace(b">=must_amend<", b">=must_amend = true<")
+    return files | {"consultation.bpmn": drawn.replace(b".close_answers", b".count_opinions")}

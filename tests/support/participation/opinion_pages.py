@@ -1,0 +1,36 @@
+"""Somebody at the pages of a register, who sends forms as a browser without scripts does."""
+
+from __future__ import annotations
+
+import lxml.html
+from werkzeug.datastructures import MultiDict
+
+from tests.support.plans.drafting import LAMPANG
+from tests.support.plans.writing import WRITERS
+from tests.support.product import Product
+
+DESK = f"/plans/{LAMPANG}/opinions/1"
+
+
+class AtDesk:
+    def __init__(self, product: Product, position: str = WRITERS) -> None:
+        actor = product.holder(position).actor
+        self.browser = product.browser(actor.id, actor.capacity)
+        self.browser.post("/preferences/language", {"language": "en"})
+
+    def status(self, path: str) -> int:
+        return self.browser.get(DESK + path).status_code
+
+    def open(self, path: str = "", **query):
+        return _page(self.browser.get(DESK + path, query_string=query), 200)
+
+    def send(self, page, to: str, status: int = 200, *, action: str = "", **typed):
+        """Send the form of a page whose address ends in `to`, and return the page that follows."""
+        form = next(one for one in page.forms if one.method == "POST" and one.action.partition("?")[0].endswith(to))
+        data = MultiDict(MultiDict(form.form_values()).to_dict(flat=False) | typed)
+        return _page(self.browser.client.post(action or form.action, data=data, follow_redirects=True), status)
+
+
+def _page(answer, status: int):
+    assert answer.status_code == status
+    return lxml.html.fromstring(answer.text)

@@ -1,0 +1,97 @@
+"""A round to test on: Lampang's written draft is before the public, and its meeting is ten days away."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
+
+from engine import UnitOfWork
+from tests.support.plans.drafting import LAMPANG
+from tests.support.plans.writing import WRITERS, added, chapter, content_of
+from tests.support.product import Product
+from tests.support.speedups.made_once import fill_once
+from workflows.participation.opinions.answers import groups
+from workflows.participation.opinions.intake import public_submission
+from workflows.participation.opinions.register import NewOpinion, enter
+from workflows.participation.opinions.rounds import Round, get_round
+from workflows.plans.content.objects.kinds import Activity, Issue, Project
+from workflows.plans.content.objects.values import Money
+from workflows.plans.models import Opinion
+from workflows.plans.states import Disposition, Way
+
+ROUND = f"{LAMPANG}/1"
+CHAPTER, ISSUE, WEIR, ROAD = "สภาพทั่วไป", "น้ำเพื่อการเกษตร", "โครงการฝายแม่วัง", "โครงการถนนสายวัฒนธรรม"
+
+
+def open_hearing(database_url, folder, **settings) -> Product:
+    """Open a product whose round `ROUND` takes opinions; the caller closes it."""
+
+    def prepare():
+        with closing(Product(database_url, folder)) as product:
+            to_the_hearing(product)
+
+    fill_once(database_url, "hearing", prepare)
+    return Product(database_url, folder, prepared=True, **settings)
+
+
+def to_the_hearing(product: Product) -> None:
+    write_draft(product)
+    publish_draft(product)
+
+
+def write_draft(product: Product) -> None:
+    product.open_cycle(["TH-52"])
+    product.act(LAMPANG, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
+    product.act(LAMPANG, "close_collection", {"comment": "ปิดรับตามกำหนด"})
+    product.act(LAMPANG, "analysis", {"summary": "วิเคราะห์"})
+    product.act(LAMPANG, "survey", {"respondents": 10, "summary": "สำรวจ"})
+    added(product, chapter(CHAPTER, "จังหวัดมีฝาย 12 แห่ง", "หน้าแล้งน้ำไม่พอใช้"))
+    added(product, Issue(name=ISSUE))
+    for name in (WEIR, ROAD):
+        money = (Money(year=2028, satang=200_000_000),)
+        added(product, Activity(name="ก่อสร้าง", money=money), added(product, Project(name=name)))
+
+
+def publish_draft(product: Product) -> None:
+    product.act(LAMPANG, "draft", {"edition": 1})
+    invited = product.engine.task(product.task(LAMPANG, "plan_meeting").id).variables["suggested"]
+    meeting = {"meeting_date": product.day(10), "place": "หอประชุม", "channel": "onsite", "invitations": invited}
+    product.act(LAMPANG, "plan_meeting", meeting)
+    product.act(LAMPANG, "sign_invitation", {}, "sign")
+
+
+@contextmanager
+def at_work(product: Product, position: str = WRITERS) -> Iterator[tuple[UnitOfWork, Round]]:
+    with product.engine.unit_of_work(product.holder(position).actor) as uow:
+        yield uow, get_round(uow.session, ROUND)
+
+
+def uid_of(product: Product, name: str) -> str:
+    return next(uid for uid, item in content_of(product).items.items() if item.body.name == name)
+
+
+def said(product: Product, *texts: str, **fields) -> list[int]:
+    """Let opinions enter, from the public site unless told; returns their ids."""
+    with at_work(product) as (uow, round_):
+        given = {"way": Way.PUBLIC, "channel": "site", "given_at": uow.now} | fields
+        return [one.id for one in enter(uow.session, round_, [NewOpinion(text=text, **given) for text in texts])]
+
+
+def grouped(product: Product, topic: str, ids, disposition: str | None = None, reason="งบประมาณปีนี้มีจำกัด") -> int:
+    """Put opinions into a group, answered where a disposition is given; returns its id."""
+    with at_work(product) as (uow, round_):
+        group = groups.make_group(uow, round_, topic).id
+        groups.sort_into(uow, round_, group, Opinion.id.in_(ids))
+        if disposition:
+            groups.answer(uow, round_, group, groups.Answer(Disposition(disposition), reason, "แขวงทางหลวง"))
+        return group
+
+
+def kept(product, column, ids):
+    with product.engine.reading() as read:
+        return [getattr(read.session.get(Opinion, one), column) for one in ids]
+
+
+def corrects(product, opinion_id, text):
+    with at_work(product) as (uow, round_):
+        public_submission.correct(uow.session, round_, uow.session.get(Opinion, opinion_id), text, moment=uow.now)

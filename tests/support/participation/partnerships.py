@@ -1,0 +1,44 @@
+"""Builds partnerships and offers of support."""
+
+import datetime as dt
+from dataclasses import replace
+
+from workflows.core.calendar import day_of
+from workflows.participation.opinions.intake.rate_limits import Source
+from workflows.participation.partnerships import commands, deliveries, offers
+from workflows.participation.partnerships.command_support import Proof
+from workflows.participation.partnerships.models import Offer
+from workflows.participation.partnerships.terms import Pledge, Terms
+
+PARTNER = "บริษัท น้ำใจสมมติ จำกัด"
+
+
+def pledge(uow, days=30, **changes):
+    return replace(Pledge(PARTNER, "สมทบค่าวัสดุ", 500_000_00, day_of(uow.now) + dt.timedelta(days)), **changes)
+
+
+def terms(uow, *pledges, is_public=True):
+    return Terms("ความร่วมมือด้านแหล่งน้ำ", "mou", pledges or [pledge(uow)], is_public=is_public)
+
+
+def proof(uow, file=None):
+    return Proof(day_of(uow.now), "หนังสือที่ 1/2569", file)
+
+
+def proposed(uow, unit, *pledges):
+    return commands.create(uow, unit, terms(uow, *pledges))
+
+
+def recorded(uow, unit, *pledges, is_public=True):
+    return commands.create(uow, unit, terms(uow, *pledges, is_public=is_public), proof(uow))
+
+
+def deliver(uow, partnership, part=None, row=0, file=None):
+    one = uow.session.get_one(type(partnership), partnership.id).commitments[row]
+    return deliveries.deliver(uow, partnership.id, one.id, proof(uow, file), part)
+
+
+def offered(uow, unit, key="offer"):
+    said = {"organisation": PARTNER, "contact": "054 000 000", "text": "ท่อส่งน้ำ", "amount": 0}
+    offer = Offer(unit=unit, key=key, about="water", about_name="ก่อสร้างฝาย", **said)
+    return offers.receive(uow, offer, Source(f"s{key}", f"n{key}", 5, 5), words=key, has_ticket=True)

@@ -1,0 +1,70 @@
+"""Survey replies as Google Forms and Google Sheets export them."""
+
+import csv
+import datetime as dt
+import io
+import random
+
+from lxml import html
+from werkzeug.datastructures import MultiDict
+
+from workflows.imports.models import ImportKind
+from workflows.imports.store import add_import
+from workflows.participation.invitations.links import code_of
+from workflows.participation.stakeholders.queries import stakeholders
+from workflows.participation.surveys.imports.applying import read_file
+from workflows.participation.surveys.invitees import invite, invitees_of
+from workflows.participation.surveys.queries import get_survey
+from workflows.participation.surveys.questions import FIVE_LEVELS
+from workflows.participation.surveys.results import Results
+from workflows.simulation.replay.participation.surveys import add_survey
+
+PROBLEMS = ("ถนน, สะพาน", "น้ำ (ประปา, บาดาล)", "รายได้ต่ำกว่า 3,000 บาท", "ขยะ")
+HEADINGS = (
+    "ประทับเวลา", "ที่อยู่อีเมล", "ชื่อ-นามสกุล", "เบอร์โทรที่สะดวก", "อำเภอที่ท่านอาศัยอยู่", "ภาคส่วน", "1. ปัญหาในพื้นที่",
+    "ความพอใจ [ถนน]", "ความพอใจ [สัญญาณโทรศัพท์]", "คะแนนโดยรวม", "ข้อเสนอแนะ",
+)  # fmt: skip
+
+
+def form_rows(count, separator=", ", stamp=lambda at: f"{at.day}/{at.month}/{at.year + 543}, {at:%H:%M:%S}"):
+    """Return the headings and the first replies to a form in Nan."""
+    dice, rows = random.Random(1), [list(HEADINGS)]
+    for number in range(count):
+        ticked = [one for one in PROBLEMS if dice.random() < 0.5] + (["ลิงบุกสวน, ช้างป่า"] if number == 3 else [])
+        rows.append([
+            stamp(dt.datetime.fromisoformat("2026-11-02 09:00:07") + dt.timedelta(minutes=47 * number)),
+            f"person{number}@example.com", f"สมปอง คนที่{number}", f"08123{number:05}",
+            dice.choice(("อ.เมือง", "ปัว", "อำเภอเวียงสา")), dice.choice(("ประชาชนทั่วไป", "ภาคเอกชน")), separator.join(ticked),
+            dice.choice(FIVE_LEVELS[1:]), dice.choice(FIVE_LEVELS), dice.randint(2, 5),
+            ("-", "ไม่มี", f"ซ่อมถนนสายที่ {number} โทร 0899876543")[number % 3],
+        ])  # fmt: skip
+    return rows
+
+
+def csv_file(rows):
+    text = io.StringIO()
+    csv.writer(text).writerows(rows)
+    return text.getvalue().encode()
+
+
+def running_survey(engine, unit, secret):
+    """Open a survey with replies, and return an invitee's code and the id of a previewed import."""
+    survey_id = add_survey(engine, unit, 8)
+    with engine.unit_of_work() as uow:
+        invite(uow, survey_id, [stakeholders(uow.session, unit, uow.now)[0].sector])
+        parsed = read_file(uow.session, csv_file(form_rows(6)), unit, None)
+        stored = add_import(uow, ImportKind.SURVEY, unit, "form.csv", parsed)
+        return code_of(uow.session.scalar(invitees_of(get_survey(uow.session, survey_id))).link, secret), stored.id
+
+
+def submit(client, url, form="//main//form", **changes):
+    """Send a page's form as it is shown, with some fields changed."""
+    page = html.fromstring(client.get(url).text)
+    found = page.xpath(form)[0]
+    data = MultiDict(found.form_values()).to_dict(flat=False) | changes
+    return client.post(found.action or url, data=data)
+
+
+def results_of(office, survey_id=1, *, invited=False):
+    with office.engine.reading() as read:
+        return Results(read.session, get_survey(read.session, survey_id), invited=invited)

@@ -1,0 +1,1 @@
+"""These helpers build plans and take them through their steps."""

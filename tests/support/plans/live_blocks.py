@@ -1,0 +1,30 @@
+"""Builds live blocks and the data behind them."""
+
+from dataclasses import replace
+
+from tests.support.data.catalogue import record_values
+from workflows.core.richtext.blocks import Block, BlockKind
+from workflows.core.richtext.walk import cell_text
+from workflows.data.models import Measure
+from workflows.data.releases.commands import release
+from workflows.data.releases.preview import default_terms
+from workflows.plans.content.live.building import live_of
+
+
+def live(query="trend", view="table", **parameters):
+    """Return a live block."""
+    return Block(id=f"{query}-{view}", kind=BlockKind.LIVE, live=live_of(query, view, **parameters))
+
+
+def recorded(engine, values, *, released=True, **fields):
+    """Record {period: number}, and return the measure's id."""
+    with engine.unit_of_work() as uow:
+        measure = uow.session.get(Measure, record_values(uow.session, values, now=uow.now, **fields).measure_id)
+        if released:
+            release(uow, measure.id, replace(default_terms(uow.session, measure), contact_email="data@example.org"))
+        return measure.id
+
+
+def rows_of(block):
+    """Return the texts of a table below its header."""
+    return [[cell_text(cell) for cell in row.cells] for row in block.table.rows[block.table.header_rows :]]

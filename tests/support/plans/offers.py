@@ -1,0 +1,105 @@
+"""The writers of a province or a cluster at the pages of offers."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from dataclasses import replace
+
+import pytest
+from lxml import html
+from sqlalchemy import select
+
+from tests.support.plans.writing import form_in
+from tests.support.product import Product
+from tests.support.web import Browser
+from tests.web.plans.checks.test_findings import at, taken
+from tests.web.plans.test_plan_files import send
+from workflows.plans.content import commands, queries
+from workflows.plans.content.models import Offer
+from workflows.plans.content.objects.kinds import Activity, Project
+from workflows.plans.content.objects.tree import Content
+from workflows.plans.content.objects.values import Money, Place
+from workflows.plans.documents import forms
+
+SEEKING = "//@data-seeking"
+
+
+class Side:
+    """The writers of one plan."""
+
+    def __init__(self, product: Product, key: str, role: str) -> None:
+        self.product, self.key, self.offers = product, key, f"/plans/{key}/offers"
+        self.actor = product.holder(f"{role}@{key.partition('/')[2]}").actor
+        self.browser: Browser = product.browser(self.actor.id, self.actor.capacity)
+
+    def write(self, name: str, area: str, baht: int, source: str = "") -> str:
+        with self.product.engine.unit_of_work(self.actor) as uow:
+            uid = commands.add(uow, self.key, Project(name=name, places=(Place(area=area),))).item.uid
+            money = (Money(year=2028, satang=baht * 100, source=source),)
+            commands.add(uow, self.key, Activity(name="งาน", money=money), parent=uid)
+        return uid
+
+    def content(self) -> Content:
+        with self.product.engine.reading() as read:
+            return queries.working_copy(read, self.key)
+
+    def ask_for(self, uid: str, baht: int, at: int = 0) -> None:
+        one = self.content().parts(uid, Activity)[at]
+        with self.product.engine.unit_of_work(self.actor) as uow:
+            body = replace(one.body, money=(Money(year=2028, satang=baht * 100),))
+            commands.change(uow, self.key, one.uid, body, revision=one.revision)
+
+    def offer(self, *uids: str, **typed: object) -> int:
+        """Return the id of the newest offer."""
+        assert self.send(self.offers, {"uid": list(uids), "note": "ไฟข้ามจังหวัด", **typed})[0] == 303
+        with self.product.engine.reading() as read:
+            return max(read.session.scalars(select(Offer.id)))
+
+    def answer(self, offer: int, outcome: str, reason: str = "ตามมติ", **typed: str) -> tuple[int, str]:
+        address = f"{self.offers}/{offer}"
+        shown = form_in(self.browser.get(address), address)
+        return self.send(address, shown | {"outcome": outcome, "reason": reason, **typed})
+
+    def send(self, address: str, form: dict) -> tuple[int, str]:
+        """Return the status, and the page of a refusal."""
+        answer = self.browser.post(address, {"proof_from": address.removesuffix("/withdraw"), **form})
+        return answer.status_code, answer.text
+
+    def reads(self, path: str, below: object = "") -> list[str]:
+        """Return what a page says; one that is asked for its search orders the search for duplicates, as its script does."""
+        address = f"{self.offers}/{below}".rstrip("/")
+        found = at(self.browser, address, path)
+        for order in (
+            at(self.browser, address, "//*[@id='seeking']//@hx-post") if "hx-get" in path or SEEKING in path else ()
+        ):
+            assert self.browser.post(order, {}, headers={"HX-Request": "true"}).status_code == 204
+        return found
+
+    def inputs(self) -> list[tuple[str, str, list[str]]]:
+        """Return what a cluster's page says that each province has sent."""
+        page = html.fromstring(self.browser.get(f"/plans/{self.key}?tab=data").text)
+        return [
+            (one[0].text.strip().removeprefix("จังหวัด"), one[0][0].text_content().strip(), one.xpath("ul/li/text()"))
+            for one in page.xpath("//*[@class='data-rows']/li")
+        ]
+
+    def to_the_meeting(self, write: Callable[[], None], patch: pytest.MonkeyPatch) -> Iterator[tuple[str, Browser]]:
+        """Send a cluster's first edition, write, and consult on the second; yields its two steps with who does each."""
+        patch.setattr(forms, "as_pdf", lambda *_given: b"%PDF-")
+        product, invited = self.product, [{"sector": "local", "name": "เทศบาล"}]
+        product.act(self.key, "consolidate", {"note": "รวมแล้ว"})
+        send(self.browser, address=f"/plans/{self.key}")
+        product.act(self.key, "draft", {"edition": 1})
+        write()
+        yield "plan_meeting", taken(product, self.key, "plan_meeting")[0]
+        meeting = {"meeting_date": product.day(10), "place": "หอประชุม", "channel": "onsite", "invitations": invited}
+        product.act(self.key, "plan_meeting", meeting | {"edition": 2})
+        yield "sign_invitation", taken(product, self.key, "sign_invitation")[0]
+        product.act(self.key, "sign_invitation", {}, "sign")
+
+    def strays(self) -> int:
+        """Return how many findings say that a part of an offer stays against its answer."""
+        return len(at(self.browser, f"/plans/{self.key}/findings?kind=left_of_offer", "//li[@data-finding]"))
+
+    def told(self) -> str:
+        return " ".join(at(self.browser, "/notifications", "//main"))

@@ -1,0 +1,1 @@
+"""These helpers edit, run and repair processes."""

@@ -1,0 +1,1 @@
+"""These helpers provide the identities, requests and data of the security tests."""

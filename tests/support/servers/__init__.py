@@ -1,0 +1,1 @@
+"""These helpers run mock servers on the loopback interface."""

@@ -1,0 +1,52 @@
+"""Starts the mail server of the tests and reads what it has taken."""
+
+from __future__ import annotations
+
+import email
+import subprocess
+import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+from email.message import EmailMessage
+from email.policy import default
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[3]
+
+
+@dataclass(frozen=True)
+class PostOffice:
+    """A mail server on loopback."""
+
+    port: int
+    folder: Path
+
+    @property
+    def url(self) -> str:
+        """Its address as a setting."""
+        return f"smtp://127.0.0.1:{self.port}"
+
+    def raw(self) -> list[bytes]:
+        """Return what was taken, byte for byte, in order."""
+        return [path.read_bytes() for path in sorted(self.folder.glob("*.eml"))]
+
+    def messages(self) -> list[EmailMessage]:
+        """Return what was taken, as a program for mail reads it."""
+        return [email.message_from_bytes(content, policy=default) for content in self.raw()]
+
+    def empty(self) -> None:
+        """Forget everything."""
+        for path in self.folder.iterdir():
+            path.unlink()
+
+
+@contextmanager
+def post_office(folder: Path, *arguments: str) -> Iterator[PostOffice]:
+    """Run a mail server; see `smtp_server` for the arguments."""
+    folder.mkdir(parents=True, exist_ok=True)
+    command = [sys.executable, "-m", "tests.support.servers.smtp_server", str(folder), *arguments]
+    with subprocess.Popen(command, stdout=subprocess.PIPE, text=True, cwd=ROOT) as server:
+        assert server.stdout is not None
+        yield PostOffice(int(server.stdout.readline()), folder)
+        server.terminate()

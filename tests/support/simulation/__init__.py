@@ -1,0 +1,1 @@
+"""These helpers start the demo."""

@@ -1,0 +1,168 @@
+"""Starts commands of the product from a process that has imported it already: importing is most of what a start takes.
+
+What `subprocess.Popen` returns is a child of the test as ever, with its own environment, folder, files and signals.
+The first start of each command in a run is from nothing, so that its own imports are tried. What Python itself takes from the
+environment (locale, time zone) is not for the tests that ask for the fixture `warm_starts`. Linux only.
+"""
+
+from __future__ import annotations
+
+import ctypes
+import fcntl
+import gc
+import importlib
+import inspect
+import os
+import pickle
+import runpy
+import socket
+import subprocess
+import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from typing import Any, Final
+
+from web.cli import NOUNS
+
+_ROOT: Final = Path(__file__).resolve().parents[3]
+_SCRIPT: Final = str(Path(sys.executable).with_name("saanphaen"))
+_MODULES: Final = (
+    "web.cli",
+    "web.benchmarks.baselines.server",
+    "web.benchmarks.engine.completing",
+    "tests.soak.harness.mutants",
+)
+_COLD_ELSEWHERE: Final = {"demo", "init", "serve", "worker"}  # as installed, in tests/web/cli/server/test_demo.py
+_ADOPT_ORPHANS: Final = 36  # PR_SET_CHILD_SUBREAPER
+_ASIDE: Final = 500  # descriptors wait from here on until they get their numbers
+_start_cold: Final = subprocess.Popen._execute_child  # type: ignore[attr-defined]
+
+
+class Starter:
+    """The line to the process that has imported everything."""
+
+    def __init__(self, line: socket.socket, folder: Path) -> None:
+        self._line = line
+        self._folder = folder
+
+    def start(self, popen: Any, *given: Any) -> None:
+        """Do what `Popen._execute_child` does; other programs than ours are left to it."""
+        asked = inspect.signature(_start_cold).bind(popen, *given).arguments
+        arguments = _of_python(asked["args"])
+        is_odd = asked["preexec_fn"] or asked["start_new_session"] or asked["uid"] is not None
+        if arguments is None or is_odd or self._is_first(arguments):
+            _start_cold(popen, *given)
+            return
+        usual = enumerate((asked["p2cread"], asked["c2pwrite"], asked["errwrite"]))
+        files = {number: number if file == -1 else file for number, file in usual}
+        files |= {number: number for number in asked["pass_fds"]}
+        order = (arguments, dict(asked["env"] or os.environ), asked["cwd"] or Path.cwd(), list(files))
+        prctl = ctypes.CDLL(None).prctl
+        prctl(_ADOPT_ORPHANS, 1, 0, 0, 0)
+        try:
+            socket.send_fds(self._line, [pickle.dumps(order)], list(files.values()))
+            popen.pid = int(self._line.recv(32))
+        finally:
+            prctl(_ADOPT_ORPHANS, 0, 0, 0, 0)
+        popen._child_created = True
+        pipes = ("p2cread", "p2cwrite", "c2pread", "c2pwrite", "errread", "errwrite")
+        popen._close_pipe_fds(*(asked[name] for name in pipes))
+
+    def _is_first(self, arguments: list[str]) -> bool:
+        nouns = (NOUNS.keys() & arguments) - _COLD_ELSEWHERE
+        new = [mark for noun in nouns if not (mark := self._folder / f"{noun}.begun").exists()]
+        for mark in new:
+            mark.touch()
+        return bool(new)
+
+
+@contextmanager
+def starter(folder: Path) -> Iterator[Starter]:
+    """Keep such a process; the folder, which workers share, keeps compiled templates and which commands have begun."""
+    ours, theirs = socket.socketpair(type=socket.SOCK_SEQPACKET)
+    command = [sys.executable, "-m", __name__, str(theirs.fileno()), str(folder)]
+    quiet: dict[str, Any] = {"stdin": subprocess.DEVNULL, "stdout": subprocess.DEVNULL}
+    with subprocess.Popen(command, cwd=_ROOT, pass_fds=[theirs.fileno()], **quiet), ours:
+        theirs.close()
+        yield Starter(ours, folder)
+
+
+def _of_python(command: Any) -> list[str] | None:
+    """Return a command of ours as Python's own arguments, None for any other."""
+    words = [os.fsdecode(word) for word in command] if isinstance(command, list | tuple) else []
+    if words[:1] == [_SCRIPT]:
+        return ["-m", "web.cli", *words[1:]]
+    if words[:2] == [sys.executable, "-c"] or (words[:2] == [sys.executable, "-m"] and words[2] in _MODULES):
+        return words[1:]
+    return None
+
+
+def _warm_up(folder: Path) -> None:
+    from tests.support.speedups.compiled_once import keep_templates_in, share_what_is_compiled
+    from web.cli.serve.application import make_application
+    from web.core.config.settings import Settings
+
+    share_what_is_compiled()
+    keep_templates_in(folder)
+    for module in (*NOUNS.values(), "psycopg", "sqlalchemy.dialects.postgresql.psycopg"):
+        importlib.import_module(module)
+    app = make_application(Settings(database_url="sqlite://", secret_key="k" * 40, data_dir=folder))
+    app.extensions["saanphaen"].engine.close()
+    gc.collect()
+    gc.freeze()
+
+
+def _take_orders(line: socket.socket) -> list[str]:
+    """Fork twice for each order, so that the test adopts the child; only that child returns, with its arguments."""
+    while True:
+        order, files, _flags, _sender = socket.recv_fds(line, 2**20, 16)
+        if not order:
+            os._exit(0)
+        reading, writing = os.pipe()
+        if (between := os.fork()) == 0:
+            if child := os.fork():
+                os.write(writing, str(child).encode())
+                os._exit(0)
+            line.close()
+            os.close(reading)
+            os.close(writing)
+            return _settle(order, files)
+        os.waitpid(between, 0)
+        line.send(os.read(reading, 32))
+        for file in (*files, reading, writing):
+            os.close(file)
+
+
+def _settle(order: bytes, files: list[int]) -> list[str]:
+    arguments, environment, folder, numbers = pickle.loads(order)
+    aside = [fcntl.fcntl(file, fcntl.F_DUPFD, max(_ASIDE, *numbers) + 1) for file in files]
+    for file in files:
+        os.close(file)
+    for number, file in zip(numbers, aside, strict=True):
+        os.dup2(file, number)
+        os.close(file)
+    # Those that this process began with remember what kind of file was behind them.
+    sys.stdin = os.fdopen(0, encoding="utf-8", closefd=False)
+    sys.stdout = os.fdopen(1, "w", encoding="utf-8", closefd=False)
+    sys.stderr = os.fdopen(2, "w", buffering=1, encoding="utf-8", errors="backslashreplace", closefd=False)
+    os.environ.clear()
+    os.environ.update(environment)
+    os.chdir(folder)
+    return list(arguments)
+
+
+def _main() -> None:
+    gc.disable()
+    _warm_up(Path(sys.argv[2]))
+    gc.enable()
+    way, what, *rest = _take_orders(socket.socket(fileno=int(sys.argv[1])))
+    sys.argv = [what, *rest]
+    if way == "-m":
+        runpy.run_module(what, run_name="__main__")
+    else:
+        exec(what, {"__name__": "__main__"})
+
+
+if __name__ == "__main__":
+    _main()

@@ -1,0 +1,1 @@
+"""These unit tests cover the settings and storage of an installation."""

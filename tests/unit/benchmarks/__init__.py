@@ -1,0 +1,1 @@
+"""These tests cover the calculations of the benchmarks."""

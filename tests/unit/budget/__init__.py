@@ -1,0 +1,1 @@
+"""These unit tests cover budget files, progress sheets and warning rules."""

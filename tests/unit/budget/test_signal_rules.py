@@ -1,0 +1,90 @@
+"""The rules flag outliers only, and treat missing or old data as unknown."""
+
+import datetime as dt
+from decimal import Decimal
+
+import pytest
+
+from tests.support.budget.ledger import MILLION
+from workflows.budget.ledger.balances import Position
+from workflows.budget.monitoring.national.figures import Figures, Report
+from workflows.budget.monitoring.national.targets import Slot, Target, Targets
+from workflows.budget.monitoring.reports.status import Status
+from workflows.budget.monitoring.signals import rules
+from workflows.budget.monitoring.signals.facts import Facts, Project
+from workflows.budget.monitoring.signals.rules import Finding, Verdict
+from workflows.organization.geography import provinces
+
+JULY = dt.date(2026, 7, 3)
+
+
+def facts(*projects, today=JULY, **more):
+    """Each project is its (committed, paid) millions out of 100, and optionally its status."""
+    rows = {}
+    for key, (committed, paid, *status) in enumerate(projects):
+        money = Position(
+            budget=100 * MILLION, committed=committed and committed * MILLION, paid=paid and paid * MILLION
+        )
+        rows[key] = Project(key, "", money, *status)
+    return Facts("TH-52", 2569, today, rows, JULY, 1, **more)
+
+
+def flagged(results):
+    return {key for key, one in results.items() if isinstance(one, Finding)}
+
+
+def nation(own):
+    paid = dict.fromkeys(provinces(), 60) | {"TH-52": own}
+    return Report(1, "TH", JULY, "", {unit: Figures(100 * MILLION, 0, one * MILLION) for unit, one in paid.items()})
+
+
+@pytest.mark.parametrize(("own", "target", "expected"), [(45, 87, {"unit"}), (46, 87, set()), (45, 45, set())])
+def test_a_unit_must_be_behind_both_its_peers_and_the_target(own, target, expected):
+    targets = Targets({Slot(10, "all", "used"): Target(Decimal(target), dt.date(2026, 7, 31), "")})
+    assert flagged(rules.not_contracted(facts(national=nation(own), targets=targets))) == expected
+
+
+def test_only_the_last_tenth_of_the_units_is_flagged():
+    units = {unit: Figures(100 * MILLION, 0, paid * MILLION) for paid, unit in enumerate(provinces())}
+    report = Report(1, "TH", JULY, "", units)
+    assert [one for one in units if flagged(rules.carry_over(Facts(one, 2569, JULY, national=report)))] == [*units][:8]
+
+
+def test_a_signed_contract_is_a_risk_of_carry_over_only():
+    year = facts((10, 40), (90, 0), *[(40, 40)] * 4)
+    assert flagged(rules.not_contracted(year)) == {"0"}
+    assert flagged(rules.carry_over(year)) == {"1"}
+
+
+def test_a_late_end_matters_only_while_payment_is_behind():
+    status = Status(1, JULY, expected_end=dt.date(2026, 10, 1))
+    assert flagged(rules.carry_over(facts((40, 30, status), (10, 80, status), *[(40, 40)] * 4))) == {"0"}
+
+
+@pytest.mark.parametrize("rule", [rules.not_contracted, rules.carry_over, rules.slipping, rules.off_pace, rules.needs])
+def test_missing_and_old_data_are_unknown(rule):
+    status = Status(1, JULY, percent=0, first_end=dt.date(2026, 1, 1), expected_end=dt.date(2026, 12, 1))
+    old = facts((0, 0, status), national=nation(0), today=JULY + dt.timedelta(days=121))
+    assert {*rule(old).values(), *rule(facts((None, None))).values()} == {Verdict.UNKNOWN}
+
+
+def test_a_report_stands_in_for_missing_spending():
+    year = facts(*((None, None, Status(1, JULY, milestone)) for milestone in ("procuring", "contracted", "stopped")))
+    assert flagged(rules.not_contracted(year)) == {"0"}
+
+
+@pytest.mark.parametrize(("step", "expected"), [(10, {"16", "17", "18", "19"}), (1, set())])
+def test_only_the_largest_slips_are_flagged(step, expected):
+    ends = (JULY + dt.timedelta(days=step * number) for number in range(20))
+    year = facts(*((0, 0, Status(1, JULY, first_end=JULY, expected_end=end)) for end in ends))
+    assert flagged(rules.slipping(year)) == expected
+
+
+def test_leftover_money_is_offered_once_and_in_rank_order():
+    assert flagged(rules.leftover(facts(*[(0, 0)] * 4, leftover=10, standby={0: 11, 1: 6, 2: 5, 3: 4}))) == {"1", "3"}
+
+
+def test_rules_apply_only_in_their_months():
+    assert rules.evaluate(facts(today=dt.date(2025, 9, 30))) == {}
+    assert "not_contracted" not in rules.evaluate(facts(today=dt.date(2025, 12, 31)))
+    assert list(rules.evaluate(facts(today=dt.date(2026, 10, 1)))) == ["slipping"]

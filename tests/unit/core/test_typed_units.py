@@ -1,0 +1,23 @@
+"""A unit behind a number is read where it is the one that is counted, and named where it is another."""
+
+from __future__ import annotations
+
+import pytest
+
+from web.core.task_forms.numbers import other_unit, plain_figures, unit_in
+
+
+@pytest.mark.parametrize(
+    ("label", "typed", "other"),
+    [("แจ้งซ้ำทุกกี่วันทำการ", "๗ วันทำการ", ""), ("แจ้งซ้ำทุกกี่วันทำการ", "๗ วัน", ""), ("แจ้งซ้ำทุกกี่วันทำการ", "7 วันปฏิทิน", "วันปฏิทิน"),
+     ("รอกี่วัน", "7 วันตามปฏิทิน", ""), ("รอกี่วัน", "๗ วันทำการ", "วันทำการ"), ("รอกี่วัน", "7 เดือน", "เดือน"),
+     ("กี่วันทำการ", "7 เดือน", "เดือน"),
+     ("รอกี่วัน", "1 week", ""), ("รอกี่วัน", "7 ชั่วโมง", "ชั่วโมง"), ("กี่วันทำการ", "7 Business Days", ""), ("กี่วันทำการ", "P7D", "P7D"),
+     ("Repeat every … working days", "๗ วันทำการ", ""), ("Working days from the due date", "1 week", "week"),
+     ("Days after it", "๑ สัปดาห์", ""), ("Days after it", "7 working days", "working days"),
+     ("ยาวได้ไม่เกินกี่ตัวอักษร", "๗ ตัวอักษร", ""), ("ทศนิยมไม่เกินกี่ตำแหน่ง", "7ตำแหน่ง", ""), ("แจ้งไม่เกินกี่ครั้ง", "7 วัน", "วัน")],
+)  # fmt: skip
+def test_a_unit_is_read_or_named(label: str, typed: str, other: str) -> None:
+    unit = unit_in(label)
+
+    assert (plain_figures(typed, unit) == "7", other_unit(typed, unit)) == (not other, other)

@@ -1,0 +1,1 @@
+"""These unit tests cover the readers of statistical tables."""

@@ -1,0 +1,1 @@
+"""These unit tests cover holiday lists and forecasts."""

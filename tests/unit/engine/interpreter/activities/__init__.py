@@ -1,0 +1,1 @@
+"""These unit tests cover activities, loops and sub-processes in the interpreter."""

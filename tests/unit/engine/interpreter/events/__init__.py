@@ -1,0 +1,1 @@
+"""These unit tests cover events and timers in the interpreter."""

@@ -1,0 +1,1 @@
+"""These unit tests cover flows, gateways and links in the interpreter."""

@@ -1,0 +1,1 @@
+"""These unit tests cover random models, with the reference implementation that predicts their results."""

@@ -1,0 +1,1 @@
+"""These unit tests cover variables and data objects in the interpreter."""

@@ -1,0 +1,1 @@
+"""These unit tests cover the readers that all imports share."""

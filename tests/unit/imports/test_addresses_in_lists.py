@@ -1,0 +1,39 @@
+"""E-mail addresses in a cell: a mistyped one is none, since a part of it would bring an invitation to a stranger."""
+
+import pytest
+
+from workflows.imports.readers.values.emails import find_addresses
+
+
+@pytest.mark.parametrize(
+    "typed",
+    [
+        "rattana@pao.example,go.th",
+        "rattana@moi.go,th",
+        "rattana@moi.go th",
+        "rattana@moi.go;th",
+        "rattana@pao.example go.th",
+        "rattana,k@moi.go.th",
+        "rattanaใk@moi.go.th",
+        "rattana@moi.goใth",
+    ],
+)
+def test_no_part_of_a_mistyped_address_is_taken(typed):
+    assert find_addresses(typed) == []
+
+
+@pytest.mark.parametrize(
+    ("typed", "addresses"),
+    [
+        ("a@moi.go.th,b@moi.go.th", ["a@moi.go.th", "b@moi.go.th"]),
+        ("a@moi.go.th; thana@moi.go.th", ["a@moi.go.th", "thana@moi.go.th"]),
+        ("a@moi.go.th, th.b@moi.go.th", ["a@moi.go.th", "th.b@moi.go.th"]),
+        ("Rattana K. <a@moi.go.th>", ["a@moi.go.th"]),
+        ("อีเมลa@moi.go.th (ส่วนตัว)", ["a@moi.go.th"]),
+        ("a@moi.go.th,081-234-5678", ["a@moi.go.th"]),
+        ("a@moi.go. th", ["a@moi.go.th"]),
+        ("a@moi.\ngo.th", ["a@moi.go.th"]),
+    ],
+)
+def test_addresses_are_found_among_other_words(typed, addresses):
+    assert find_addresses(typed) == addresses

@@ -1,0 +1,189 @@
+"""Files of every kind that people bring: the same list out of each, or a refusal with a reason."""
+
+from __future__ import annotations
+
+import datetime as dt
+import io
+from zipfile import ZipFile
+
+import pytest
+
+from tests.support.imports.list_files import (
+    HEADS,
+    PEOPLE,
+    open_document,
+    rewritten,
+    separated,
+    strict,
+    web_page,
+    workbook,
+)
+from workflows.imports.readers.errors import FileUnreadable, Reason
+from workflows.imports.readers.formats.format_detection import open_file
+from workflows.imports.readers.sheets import MOST_ROWS, Area, Value
+from workflows.organization.staff_import.reader import read_staff
+
+TEXT = separated(HEADS, *PEOPLE)
+OLE = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1" + bytes(504)
+GARBLED = "".join(bytes([byte]).decode("cp874", "ignore") or chr(byte) for byte in TEXT.encode())
+"""What Excel shows, and saves, of a UTF-8 file without a mark."""
+LOST = "".join("?" if "\x80" <= char < "\xa0" else char for char in GARBLED)
+
+
+@pytest.mark.parametrize(
+    "content",
+    [
+        pytest.param(workbook(HEADS, *PEOPLE), id="xlsx"),
+        pytest.param(strict(workbook(HEADS, *PEOPLE)), id="strict open xml"),
+        pytest.param(open_document(HEADS, *PEOPLE), id="ods"),
+        pytest.param(web_page(HEADS, *PEOPLE), id="web page as xls"),
+        pytest.param(TEXT.encode(), id="utf-8"),
+        pytest.param(TEXT.encode("utf-8-sig"), id="utf-8 with a mark"),
+        pytest.param(TEXT.encode("cp874"), id="windows-874"),
+        pytest.param(TEXT.encode("utf-16"), id="utf-16"),
+        pytest.param(TEXT.encode("utf-16-le"), id="utf-16 without a mark"),
+        pytest.param(separated(HEADS, *PEOPLE, by="\t").encode(), id="pasted from excel"),
+        pytest.param(separated(HEADS, *PEOPLE, by=";", ends="\n").encode("cp874"), id="semicolons"),
+        pytest.param(("sep=;\r" + separated(HEADS, *PEOPLE, by=";", ends="\r")).encode(), id="sep= and old ends"),
+        pytest.param(TEXT.replace("ใจดี", "ใจดี\0").encode(), id="signs that no text has"),
+        pytest.param(GARBLED.encode(), id="utf-8 that was taken for windows-874"),
+    ],
+)
+def test_the_same_list_comes_out_of_every_file(content: bytes) -> None:
+    found = read_staff(content, province="TH-52")
+
+    assert [(line.at.row, line.title, line.name, line.email, *line.told.values()) for line in found.lines] == [
+        (2, "นาย", "สมมติ ใจดี", "a@x.example", "2023-10-01"),
+        (3, "นางสาว", "ทดลอง รักงาน", "b@x.example", "2022-10-01", "2026-09-30"),
+    ]
+    assert not found.findings
+
+
+@pytest.mark.parametrize(
+    ("content", "reason"),
+    [
+        (b"", Reason.EMPTY),
+        (b" \r\n", Reason.EMPTY),
+        (OLE + "Workbook".encode("utf-16-le"), Reason.BROKEN),
+        (OLE + "WordDocument".encode("utf-16-le"), Reason.OLD_FORMAT),
+        (OLE + "EncryptedPackage".encode("utf-16-le"), Reason.ENCRYPTED),
+        (b'<?xml version="1.0"?><Workbook xmlns="urn:schemas-microsoft-com:office:spreadsheet">', Reason.OLD_FORMAT),
+        (b"%PDF-1.7\n", Reason.NOT_A_LIST),
+        (b"\x89PNG\r\n\x1a\n", Reason.NOT_A_LIST),
+        (b"\x00\x01\x02", Reason.NOT_A_LIST),
+        (rewritten(workbook(HEADS), (b"xl/", b"ppt/")), Reason.NOT_A_LIST),
+        (open_document(HEADS, *PEOPLE, kind="text"), Reason.NOT_A_LIST),
+        (workbook(HEADS, *PEOPLE)[:3000], Reason.BROKEN),
+        (rewritten(workbook(HEADS), (b"<worksheet", b"<!DOCTYPE a [<!ENTITY a 'a'>]><worksheet")), Reason.BROKEN),
+        (LOST.encode("cp874"), Reason.GARBLED),
+        (workbook(), Reason.NO_TABLE),
+        (workbook(HEADS), Reason.NO_TABLE),
+        (workbook(("โครงการ", "งบประมาณ"), ("ก่อสร้างถนน", 1)), Reason.NO_TABLE),
+        (separated(*[("ก",)] * (MOST_ROWS + 1)).encode(), Reason.TOO_LARGE),
+        (separated(["ก"] * 201).encode(), Reason.TOO_LARGE),
+    ],
+)
+def test_what_cannot_be_read_is_refused_with_its_reason(content: bytes, reason: Reason) -> None:
+    with pytest.raises(FileUnreadable) as refused:
+        read_staff(content, province="TH-52")
+
+    assert refused.value.reason is reason
+
+
+def _sheet(cells: str, *, after: str = "") -> bytes:
+    """Return a workbook whose sheet is written by hand."""
+    content = workbook((1,))
+    with ZipFile(io.BytesIO(content)) as package:
+        old = package.read("xl/worksheets/sheet1.xml")
+    data = old[old.index(b"<sheetData>") : old.index(b"</sheetData>") + 12]
+    return rewritten(content, (data, f"<sheetData>{cells}</sheetData>{after}".encode()))
+
+
+def _values(content: bytes) -> list[tuple[int, list[Value]]]:
+    return [(row.number, list(row.values)) for sheet in open_file(content).sheets for row in sheet.rows]
+
+
+def test_cells_say_what_excel_shows() -> None:
+    cells = (
+        '<row r="3"><c r="B3" t="str"><v>ก_x000D_ข</v></c><c r="D3" t="b"><v>1</v></c></row>'
+        '<row><c><v>1.50</v></c><c t="d"><v>2026-11-14T00:00:00</v></c><c t="e"><v>#N/A</v></c>'
+        '<c t="inlineStr"><is><r><t>สอง</t></r><r><t xml:space="preserve"> ส่วน</t></r><rPh><t>อ่าน</t></rPh></is></c></row>'
+        '<row r="9"><c r="A9" s="0"/><c r="B9"><v/></c></row>'
+    )
+
+    assert _values(_sheet(cells)) == [
+        (3, [None, "ก\rข", None, "TRUE"]),
+        (4, [1.5, dt.date(2026, 11, 14), "#N/A", "สอง ส่วน"]),
+    ]
+
+
+@pytest.mark.parametrize(
+    ("number", "code", "shown"),
+    [
+        (0.125, "0.0%", 12.5),
+        (46447, "[$-D07041E]d mmm yy", dt.date(2027, 3, 1)),
+        (46447, "ว/ด/ปปปป", dt.date(2027, 3, 1)),
+        (46447.5, "d/m/bbbb h:mm", dt.datetime(2027, 3, 1, 12)),  # noqa: DTZ001
+        (0.5, "h:mm", "12:00"),
+        (46447, '#,##0" บาท"', 46447),
+        (46447, "[Red]0.00E+00", 46447),
+        (46447, "General", 46447),
+    ],
+)
+def test_a_number_is_what_its_format_makes_of_it(number: float, code: str, shown: Value) -> None:
+    content = rewritten(
+        workbook((number,)),
+        (b"<cellXfs", f'<numFmts><numFmt numFmtId="170" formatCode="{code.replace(chr(34), "&quot;")}"/></numFmts><cellXfs'.encode()),
+        (b'<xf numFmtId="0"', b'<xf numFmtId="170"'),
+        part="styles",
+    )  # fmt: skip
+
+    assert _values(content) == [(1, [shown])]
+
+
+def test_hidden_and_merged_parts_are_known_and_hidden_sheets_are_none() -> None:
+    content = rewritten(
+        workbook(("ก", "ข"), ("ค", "ง"), merged=["A1:A2"], hidden="B", more={"ซ่อน": [("จ",)]}),
+        (b'name="\xe0\xb8\x8b', b'state="hidden" name="\xe0\xb8\x8b'),
+        (b'state="visible" state="hidden"', b'state="hidden"'),
+        (b' state="visible"', b""),
+    )
+
+    (sheet,) = open_file(content).sheets
+
+    assert (sheet.name, set(sheet.hidden_columns), list(sheet.merged)) == ("รายชื่อ", {1}, [Area(1, 0, 2, 0)])
+
+
+def test_a_web_page_has_the_rows_and_merged_cells_that_excel_shows() -> None:
+    page = "<h1>บัญชีรายชื่อ</h1><table><tr><td rowspan=2>ก<td colspan=2>ข<tr><td>ค<br>ง<td>จ</table>ท้าย"
+
+    (sheet,) = open_file(page.encode()).sheets
+
+    assert [(row.number, list(row.values)) for row in sheet.rows] == [
+        (1, ["บัญชีรายชื่อ"]),
+        (2, ["ก", "ข"]),
+        (3, [None, "ค\nง", "จ"]),
+        (4, ["ท้าย"]),
+    ]
+    assert list(sheet.merged) == [Area(2, 0, 3, 0), Area(2, 1, 2, 2)]
+
+
+def test_formatted_rows_without_content_count_for_nothing() -> None:
+    rows = "".join(f'<row r="{number}" ht="21"><c r="A{number}" s="0"/></row>' for number in range(2, 3 * MOST_ROWS))
+
+    assert _values(_sheet(f'<row r="1"><c r="A1" t="str"><v>ก</v></c></row>{rows}')) == [(1, ["ก"])]
+
+
+@pytest.mark.parametrize(
+    "sheet",
+    [
+        f'<row r="1">{" " * 70_000_000}</row>',  # unpacks to more than it says lists have
+        f'<row r="1">{"<c><v>1</v></c>" * 300_000}</row>',
+        "".join(f'<row r="{number}"><c><v>1</v></c></row>' for number in range(1, 40_000)),
+    ],
+)
+def test_what_unpacks_to_more_than_a_list_is_refused(sheet: str) -> None:
+    with pytest.raises(FileUnreadable) as refused:
+        open_file(_sheet(sheet))
+
+    assert refused.value.reason is Reason.TOO_LARGE

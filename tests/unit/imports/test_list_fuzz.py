@@ -1,0 +1,168 @@
+"""Damaged lists: each is read or refused with a reason, in time; no file ends in another error.
+
+300 of them run with all tests; `make fuzz` runs 20,000 (FUZZ_RUNS=n any other number, FUZZ_SEED=n others).
+"""
+
+from __future__ import annotations
+
+import io
+import os
+import random
+import time
+from contextlib import suppress
+from zipfile import ZIP_DEFLATED, ZipFile
+
+import pytest
+
+from tests.support.budget.budget_files import EXTRACT, PRINTED
+from tests.support.budget.progress_files import FIRST
+from tests.support.budget.spending import report_file, report_rows
+from tests.support.imports.formatted_files import FORMATTED, STRAY_QUOTES
+from tests.support.imports.list_files import (
+    HEADS,
+    INDICATORS,
+    PEOPLE,
+    PROJECT_HEADS,
+    PROJECTS,
+    open_document,
+    separated,
+    strict,
+    web_page,
+    workbook,
+)
+from web.core.text.areas import find_area
+from workflows.budget.readers.budget.reader import read_budget
+from workflows.budget.readers.progress.reader import read_progress
+from workflows.budget.readers.spending.reader import read_spending
+from workflows.data.imports.reader import read_indicators
+from workflows.deadlines.holidays.imports import decode, read_lines
+from workflows.imports.readers.errors import FileUnreadable
+from workflows.organization.staff_import.reader import read_staff
+from workflows.participation.readers.opinions import read_opinions
+from workflows.plans.content.project_reader import read_projects
+
+RUNS = int(os.environ.get("FUZZ_RUNS", "300"))
+SEED = int(os.environ.get("FUZZ_SEED", "1"))
+BLOCKS = 3
+LONGEST = 5.0  # seconds of this process for one file
+ROWS = [
+    ("บัญชีรายชื่อ",),
+    ("ลำดับ", "ชื่อ - สกุล", "ตำแหน่ง", "สังกัด", "อีเมล", "ระยะเวลา", None, "โทรศัพท์"),
+    (None, None, None, None, None, "ตั้งแต่", "ถึง"),
+    ("สำนักงานจังหวัด",),
+    *((*person, "080-000-0001") for person in PEOPLE),
+    ("รวม 2 คน",),
+]
+PLANNED = [
+    ("บัญชีโครงการ (หน่วย: พันบาท)",),
+    (*PROJECT_HEADS[:5], "งบประมาณ"),
+    (*[None] * 5, *PROJECT_HEADS[5:]),
+    ("ประเด็นการพัฒนาที่ 1 น้ำ",),
+    *PROJECTS,
+    (None, None, "กิจกรรมที่ 1", None, "ต.ผาปัง", None, None, "รวม 5 ปี 71: 1 ปี 72-73 ปีละ 2"),
+    ("รวม", *[None] * 6, 3_700_000),
+]
+MEASURED = [
+    ("ตารางที่ 1 ข้อมูลพื้นฐาน จังหวัดลำปาง",),
+    *INDICATORS,
+    (None, None, "รวม", "70*", 136.1),
+    ("หมายเหตุ: * ข้อมูลเบื้องต้น",),
+]
+HEARD = [
+    ("ความคิดเห็นจากเวทีประชุม วันที่ 14 พ.ย. 2569",),
+    ("ที่", "ชื่อ - สกุล", "วันที่", "ภาคส่วน", "ข้อเสนอแนะ"),
+    ("ประเด็นที่ 1 น้ำ",),
+    (1, "นายมานะ ใจดี", "12/10/69", "อปท.", "ผมมานะ ใจดี ขอฝาย 080-000-0001"),
+    (None, None, None, None, "และถนน"),
+    (2, None, None, "เอกชน", "ขอไฟถนน"),
+    ("รวม", 2),
+]
+PACKED = (
+    workbook(*report_rows(count=4)),
+    workbook(*FIRST),
+    workbook(*PRINTED, more={"รายการ": EXTRACT}),
+    workbook(*HEARD, merged=["A3:E3", "C4:C6"], hidden="B"),
+    workbook(*PLANNED, merged=["A2:A3", "F2:H2", "B5:B6"], more={"ตัวชี้วัด": MEASURED}),
+    workbook(*ROWS, merged=["A2:A3", "F2:G2", "A4:H4"], hidden="D", more={"อื่น": [HEADS, *PEOPLE]}),
+    strict(workbook(HEADS, *PEOPLE)),
+    open_document(*ROWS),
+    FORMATTED["xlsx"],
+    FORMATTED["ods"],
+)
+PLAIN = (
+    report_file(count=4),
+    separated(*FIRST).encode(),
+    separated(*EXTRACT).encode(),
+    separated(*PRINTED).encode(),
+    separated(*HEARD).encode(),
+    separated(*PLANNED).encode(),
+    separated(*MEASURED, by=";").encode("cp874"),
+    web_page(*ROWS),
+    FORMATTED["html"],
+    STRAY_QUOTES.encode(),
+    separated(*ROWS).encode(),
+    separated(*ROWS, by=";").encode("cp874"),
+    separated(*ROWS, by="\t").encode("utf-16"),
+    "วันที่;ชื่อวันหยุด\n13-15 เม.ย. 2570;วันสงกรานต์\n".encode(),
+    b"BEGIN:VCALENDAR\nBEGIN:VEVENT\nDTSTART:20270413\nRRULE:FREQ=YEARLY\nSUMMARY:a\nEND:VEVENT\nEND:VCALENDAR\n",
+)
+ODD = (
+    b"",
+    b"0",
+    b"-1",
+    b"99999999999999999999",
+    b"\xff",
+    b"\x00",
+    b"&#0;",
+    b'"',
+    b"<",
+    b">",
+    b"1e999",
+    b"nan",
+    "ํา".encode(),
+)
+
+
+def damaged(data: bytes, chance: random.Random) -> bytes:
+    """Return a text with pieces cut, doubled, moved or replaced by odd ones."""
+    for _ in range(chance.randint(1, 8)):
+        start = chance.randrange(len(data) + 1)
+        end = min(len(data), start + chance.choice((1, 2, 5, 30, 300)))
+        piece = chance.choice((b"", data[start:end] * 2, chance.choice(ODD), data[-end:][: end - start]))
+        data = data[:start] + piece + data[end:]
+    return data
+
+
+def damaged_file(chance: random.Random) -> bytes:
+    """Return a damaged file: its bytes, or one of its parts packed anew."""
+    if chance.random() < 0.4:
+        return damaged(chance.choice(PLAIN), chance)
+    content = chance.choice(PACKED)
+    if chance.random() < 0.1:
+        return damaged(content, chance)
+    written = io.BytesIO()
+    with ZipFile(io.BytesIO(content)) as old, ZipFile(written, "w", ZIP_DEFLATED) as new:
+        unlucky = chance.choice(old.namelist())
+        for name in old.namelist():
+            new.writestr(name, damaged(old.read(name), chance) if name == unlucky else old.read(name))
+    return written.getvalue()
+
+
+@pytest.mark.parametrize("block", range(BLOCKS))
+def test_a_damaged_list_is_read_or_refused_in_time(block: int) -> None:
+    for number in range(block, RUNS, BLOCKS):
+        content = damaged_file(random.Random(f"{SEED}:{number}"))
+        began = time.process_time()
+        try:
+            for read in (read_staff, read_projects, read_indicators, read_progress, read_budget):
+                with suppress(FileUnreadable):
+                    assert read(content, province="TH-52").lines
+            with suppress(FileUnreadable):
+                assert read_spending(content).lines
+            with suppress(FileUnreadable):
+                assert read_opinions(content).lines
+            with suppress(FileUnreadable):
+                read_lines(decode(content), area_of=find_area)
+        except Exception as fault:
+            raise AssertionError(f"list {SEED}:{number}: {fault!r}") from fault
+        assert time.process_time() - began < LONGEST, number

@@ -1,0 +1,61 @@
+"""A known list, written in any layout, is read as that list, or the reader asks and the answer gives the list."""
+
+import pytest
+
+from tests.support.imports import list_layouts as known
+from tests.support.speedups.turns import IN_FULL
+from workflows.data.imports.reader import read_indicators
+from workflows.imports.readers.findings import Place
+from workflows.imports.readers.formats.format_detection import open_file
+from workflows.organization.staff_import.reader import read_staff
+from workflows.plans.content.project_reader import read_projects
+
+KINDS = {
+    "projects": (
+        known.project_file,
+        read_projects,
+        # Thai has no spaces between words, so a name that is typed over two rows can be joined with or without one.
+        lambda line: ("".join(line.name.split()), line.unit, {year: one for year, one in line.money.items() if one}),
+        [
+            (name.replace(" ", ""), office, {year: 100 * baht for year, baht in enumerate(money, 2028) if baht})
+            for name, office, *money in known.PROJECTS
+        ],
+    ),
+    "staff": (
+        known.staff_file,
+        read_staff,
+        lambda line: (line.title, line.name, line.position, line.unit, line.told.get("from")),
+        [(*person, "{}-{:02}-{:02}".format(*start)) for *person, start in known.PEOPLE],
+    ),
+    "statistics": (
+        known.statistics_file,
+        read_indicators,
+        lambda line: (line.measure, line.unit, line.area, dict(line.values)),
+        [
+            ("รายได้เฉลี่ยของครัวเรือน", "บาท", code, dict(zip(known.YEARS, values, strict=True)))
+            for code, *_names, values in known.STATISTICS
+        ],
+    ),
+}
+
+
+def check(kind, layout):
+    write, read, fields, expected = KINDS[kind]
+    opened = open_file(write(layout))
+    found = read(opened, province="TH-52")
+    if questions := found.interpretation.questions:
+        # Only a file that leaves something out may cause a question, so a reader cannot pass by always asking.
+        assert layout.get("unit stated in") == "nowhere", (questions, layout)
+        assert [one.choice.aspect for one in questions] == ["money_unit"], (questions, layout)
+        found = read(opened, province="TH-52", choices={questions[0].choice.key: layout["unit"]})
+        assert not found.interpretation.questions, layout
+
+    assert [fields(line) for line in found.lines] == expected, layout
+    rows = {Place(sheet.name, row.number) for sheet in opened.sheets for row in sheet.rows}
+    assert found.interpretation.roles.keys() == rows, layout
+
+
+@pytest.mark.parametrize(("kind", "rounds"), [("projects", 300), ("staff", 60), ("statistics", 100)])
+def test_every_layout_gives_the_list(kind, rounds):
+    for seed in (None, *range(rounds * (5 if IN_FULL else 1))):
+        check(kind, known.Layout(seed))

@@ -1,0 +1,184 @@
+"""An office's choices help with its next file, and never make that file silently wrong."""
+
+import datetime as dt
+from functools import partial
+from importlib import import_module
+
+import pytest
+from alembic.migration import MigrationContext
+from alembic.operations import Operations
+from sqlalchemy import create_engine, select, text
+from sqlalchemy.orm import Session
+
+from tests.support.imports.list_files import workbook
+from workflows.data.imports.reader import read_indicators
+from workflows.imports.models import RememberedChoice
+from workflows.imports.readers.errors import FileUnreadable
+from workflows.imports.readers.formats.format_detection import open_file
+from workflows.imports.remembered_choices import Recalled, forget, recall, remember
+from workflows.participation.readers.opinions import read_opinions
+from workflows.plans.content.project_reader import read_projects
+
+NOW = dt.datetime(2026, 12, 1, tzinfo=dt.UTC)
+HEADS = ("โครงการ", "เจ้าเรื่อง", "ปี 2571")
+SMALL = (HEADS, ("สร้างฝาย", "ชลประทาน", 2.5), ("ขุดสระ", "เกษตร", 4))
+LARGE = (HEADS, ("สร้างฝาย", "ชลประทาน", 30_000), ("ขุดสระ", "เกษตร", 45_000))
+
+
+@pytest.fixture
+def session():
+    engine = create_engine("sqlite://")
+    RememberedChoice.__table__.create(engine)
+    with Session(engine) as session:
+        yield session
+    engine.dispose()
+
+
+def interpret(opened, choices):
+    try:
+        return read_projects(opened, province="TH-52", choices=choices).interpretation
+    except FileUnreadable as error:
+        return error.interpretation
+
+
+def imported(session, rows, choices):
+    opened = open_file(workbook(*rows, sheet="old"))
+    remember(session, "TH-52", "projects", opened, interpret(opened, choices), now=NOW)
+
+
+def recalled(session, rows, office="TH-52", kind="projects"):
+    opened = open_file(workbook(*rows, sheet="new"))
+    return recall(session, office, kind, opened, lambda choices: interpret(opened, choices))
+
+
+def test_a_column_is_recognised_in_another_position_and_year_for_the_same_office_and_kind(session):
+    imported(session, LARGE, {"column:B": "unit"})
+    moved = [("บัญชีใหม่",), ("โครงการ", "ปี 2572", "เจ้า เรื่อง"), ("สร้างถนน", 900_000, "แขวง")]
+
+    assert recalled(session, moved) == Recalled({"column:C@new": "unit"})
+    assert recalled(session, moved, office="TH-51") == recalled(session, moved, kind="staff") == Recalled()
+    assert recalled(session, [(*HEADS, "พื้นที่"), *LARGE[1:]]) == Recalled()
+
+
+def test_a_unit_is_only_offered_for_similar_amounts(session):
+    imported(session, SMALL, {"money_unit": "million"})
+
+    assert recalled(session, [HEADS, ("สร้างถนน", "แขวง", 12)]) == Recalled(offered={"money_unit@new": "million"})
+
+
+def test_a_unit_that_the_file_confirms_needs_no_answer(session):
+    imported(session, SMALL, {"money_unit": "million"})
+    rows = [*SMALL, ("รวมเป็นเงิน 6,500,000 บาท",)]
+
+    read = interpret(open_file(workbook(*rows)), {})
+    assert (recalled(session, rows), read.questions, read.outcome.baht) == (Recalled(), [], 6_500_000)
+
+
+@pytest.mark.parametrize(
+    "rows",
+    [LARGE, [("หน่วย : พันบาท",), *SMALL], [HEADS, ("สร้างถนน", "แขวง", 2_500)]],
+    ids=["baht", "stated", "thousands"],
+)
+def test_a_unit_is_not_applied_against_the_file(session, rows):
+    imported(session, SMALL, {"money_unit": "million"})
+
+    assert recalled(session, rows) == Recalled()
+
+
+def test_the_year_of_a_column_is_applied_to_the_same_headings(session):
+    rows = [("งานที่จะทำ", "ก้อนแรก"), ("สร้างฝาย", 500_000)]
+    imported(session, rows, {"column:A": "name", "column:B": "year:2028"})
+
+    assert recalled(session, rows) == Recalled({"column:A@new": "name", "column:B@new": "year:2028"})
+
+
+def test_choices_about_one_file_are_not_stored(session):
+    choices = {"row:3": "note", "range": "A1:C3", "period": "2028", "mismatch": "accept"}
+    imported(session, [*LARGE, ("รวม", None, 99_000)], choices)
+
+    assert session.scalars(select(RememberedChoice)).all() == []
+
+
+def test_choices_can_be_replaced_and_forgotten(session):
+    imported(session, LARGE, {"column:B": "unit"})
+    imported(session, LARGE, {"column:B": "place"})
+    assert recalled(session, LARGE).applied == {"column:B@new": "place"}
+
+    opened = open_file(workbook(*LARGE))
+    forget(session, "TH-52", "projects", opened, interpret(opened, {}))
+    assert recalled(session, LARGE) == Recalled()
+
+
+def test_a_column_that_breaks_a_matching_total_is_only_offered(session):
+    rows = [("โครงการ", "ยอดเดิม", "งบประมาณ (บาท)"), ("สร้างฝาย", 100_000, 300_000), ("ขุดสระ", 200_000, 400_000)]
+    imported(session, rows, {"column:B": "total"})
+
+    assert recalled(session, rows).applied == {"column:B@new": "total"}
+    assert recalled(session, [*rows, ("รวม", None, 700_000)]) == Recalled(offered={"column:B@new": "total"})
+
+
+@pytest.mark.parametrize("field", ["unit", "year:2029"])
+def test_columns_from_before_the_upgrade_apply_to_any_layout(session, field):
+    migration = import_module("migrations.versions.20261231_0951_remembered_choices")
+    with Operations.context(MigrationContext.configure(session.connection())):
+        migration.downgrade()
+        values = f"'TH-52', 'projects', 'เจ้าเรื่อง', '{field}', '2026-12-01 00:00:00'"
+        session.execute(text(f"INSERT INTO web_list_column VALUES ({values})"))
+        migration.upgrade()
+        session.execute(text("ALTER TABLE import_remembered_choice ADD import_id INTEGER"))
+
+    assert recalled(session, LARGE) == Recalled({"column:B@new": field})
+
+
+def test_the_year_of_a_column_is_only_offered_once_the_other_years_have_moved(session):
+    rows = [("โครงการ", "ปี 2571", "ก้อนถัดไป"), ("สร้างฝาย", 500_000, 600_000)]
+    imported(session, rows, {"column:C": "year:2029"})
+    later = [("โครงการ", "ปี 2572", "ก้อนถัดไป"), rows[1]]
+
+    assert recalled(session, rows) == Recalled({"column:C@new": "year:2029"})
+    assert recalled(session, later) == Recalled(offered={"column:C@new": "year:2029"})
+
+
+def test_header_rows_are_found_by_their_text_and_can_be_forgotten(session):
+    rows = [("แบบ", "กอง"), ("งานที่จะทำ", "ก้อนแรก"), ("ย่อ", "เต็ม"), ("สร้างฝาย", 500_000)]
+    imported(session, rows, {"header_rows": "2-3", "column:A": "name", "column:B": "total"})
+
+    expected = {"header_rows@new": "3-4", "column:A@new": "name", "column:B@new": "total"}
+    assert recalled(session, [("บัญชีใหม่",), *rows]) == Recalled(expected)
+    assert recalled(session, LARGE) == Recalled()
+    assert recalled(session, [*LARGE, *rows]).applied == {}, "it would drop the table above"
+
+    opened = open_file(workbook(*rows))
+    forget(session, "TH-52", "projects", opened, interpret(opened, {}))
+    assert recalled(session, rows) == Recalled()
+
+
+def recalled_with(session, read, choices, first, second=None):
+    old, new = (open_file(workbook(*rows, sheet="S")) for rows in (first, second or first))
+    remember(session, "TH-52", "list", old, read(old, choices=choices).interpretation, now=NOW)
+    return recall(session, "TH-52", "list", new, lambda given: read(new, choices=given).interpretation)
+
+
+def test_a_date_order_is_applied_unless_the_file_shows_another(session):
+    rows, choices = [("วันที่", "ความคิดเห็น"), ("3/4/2026", "ขอฝาย")], {"date_order:A@S": "mdy"}
+
+    assert recalled_with(session, read_opinions, choices, rows) == Recalled(choices)
+    assert recalled_with(session, read_opinions, choices, rows, [*rows, ("25/4/2026", "ขอถนน")]) == Recalled()
+
+
+def test_a_record_start_is_applied_unless_it_breaks_a_count(session):
+    rows = [("ที่", *HEADS), (1, *LARGE[1]), (None, "ปลูกป่า"), (2, *LARGE[2])]
+    unnumbered = [row[1:] for row in rows]
+    imported(session, unnumbered, {"record_start": "amount"})
+    imported(session, rows, {"record_start": "row"})
+
+    assert recalled(session, unnumbered) == Recalled({"record_start@new": "amount"})
+    assert recalled(session, [*rows, (None, "รวม 2 โครงการ")]) == Recalled()
+
+
+def test_an_area_and_a_decimal_mark_are_only_offered(session):
+    rows = [("ตัวชี้วัด", "หน่วยนับ", "ปี 2566"), ("รายได้", "บาท", "4,25"), ("หนี้", "บาท", "2,525")]
+    read = partial(read_indicators, province="TH-52")
+
+    found = recalled_with(session, read, {"area": "TH", "decimal_mark": "comma"}, rows)
+    assert (found.applied, set(found.offered.values())) == ({}, {"TH", "comma"})

@@ -1,0 +1,1 @@
+"""These unit tests cover notifications and email."""

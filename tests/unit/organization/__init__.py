@@ -1,0 +1,1 @@
+"""These unit tests cover roles, people and staff lists."""

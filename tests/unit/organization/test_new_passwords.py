@@ -1,0 +1,41 @@
+"""Passwords that others guess first are refused, in words; those that people can remember are taken."""
+
+from __future__ import annotations
+
+import pytest
+from flask import Flask
+from flask_babel import Babel
+
+from web.organization.accounts.authentication.password_form import problems_of
+
+OWN = frozenset({"กานดา", "kanda"})
+
+
+def problems(new: str) -> list[str]:
+    app = Flask(__name__)
+    Babel(app, default_locale="en")
+    with app.test_request_context():
+        return [str(problem.message) for problem in problems_of(new, new, own=OWN)]
+
+
+@pytest.mark.parametrize(
+    "new",
+    [
+        "123456789012", "098765432109", "aaaaaaaaaaaa", "qwertyuiop12", "QWERTY123456", "abcdefghijkl", "12ab12ab12ab",
+        "ฟหกดเ้่าสวง1", "กขฃคฅฆงจฉชซฌ", "password1234", "111122223333",
+    ],
+)  # fmt: skip
+def test_rows_and_repetitions_are_refused(new: str) -> None:
+    (told,) = problems(new)
+    assert "a sequence or repetition" in told
+
+
+@pytest.mark.parametrize("new", ["กานดา มาทำงานเช้า", "Kanda-at-work-2569"])
+def test_the_own_name_is_refused(new: str) -> None:
+    (told,) = problems(new)
+    assert "your name or address" in told
+
+
+@pytest.mark.parametrize("new", ["ข้าวเหนียว น้ำพริกอ่อง", "correct horse battery", "ฝนตกที่ลำปาง 2569", "t7Kq-9vXz-2mPw"])
+def test_words_that_can_be_remembered_are_taken(new: str) -> None:
+    assert problems(new) == []

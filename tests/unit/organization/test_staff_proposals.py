@@ -1,0 +1,127 @@
+"""What a list of staff would do to the register: what is new, known, doubtful, and whatever is answered."""
+
+from __future__ import annotations
+
+import datetime as dt
+from itertools import permutations
+
+from hypothesis import given, settings
+from hypothesis import strategies as st
+
+from tests.support.organization.staff_lists import (
+    GOVERNOR,
+    NOW,
+    OCTOBER,
+    holds,
+    line,
+    proposed,
+    register,
+    states,
+)
+from tests.support.speedups.turns import rounds
+from workflows.organization.roles import UnitKind, role_of, split_group
+from workflows.organization.staff_import.preview import State
+from workflows.organization.staff_import.proposed_term import Change
+from workflows.organization.staff_import.reasons import Reason
+from workflows.organization.staff_import.register_snapshot import KnownPerson
+
+DAYS = st.sampled_from([None, dt.date(2024, 10, 1), dt.date(2026, 9, 30), dt.date(2027, 9, 30), dt.date(2027, 10, 1)])
+LINES = st.builds(
+    lambda name, job, unit, email, start, end: line(name, job, unit, email=email, start=start, end=end),
+    st.sampled_from(["นายก้อง สมมติ", "นางสาวบุญ สมมติ", "นางบุญ ใจสมมติ", "ก้อง สมมติ", ""]),
+    st.sampled_from(["ผู้ว่าราชการจังหวัด", "นักวิชาการเกษตร", "รักษาราชการแทนนายอำเภอ", "เกษตรจังหวัดลำปาง", None]),
+    st.sampled_from(["จังหวัดลำปาง", "สนง.เกษตร", "กลุ่มงานยุทธศาสตร์ฯ", "หน่วยเฉพาะกิจ", "อบต.บ้านแลง อ.งาว", "จ.ลำพูน", None]),
+    st.sampled_from([None, "kong@lp.example", "boon@lp.example"]),
+    DAYS,
+    DAYS,
+)
+
+
+def test_people_and_offices_that_nobody_knows_are_new():
+    found = proposed(
+        line("นายก้อง สมมติ"), line("นางบุญ สมมติ", unit="สสจ.ลำปาง"), line("นางดี สมมติ", unit="สำนักงานสาธารณสุขจังหวัด")
+    )
+
+    assert states(found) == [State.NEW] * 3
+    assert [(office.kind, office.name) for office in found.offices] == [(UnitKind.AGENCY, "สำนักงานสาธารณสุขจังหวัดลำปาง")]
+    assert len(found.people) == 3
+
+
+def test_what_the_register_says_already_changes_nothing():
+    known = register([KnownPerson("p1", "นาย ก้อง  สมมติ", "Kong@lp.example")], [holds(1, "p1")])
+
+    found = proposed(line("นายก้อง สมมติ", email="kong@lp.example"), line("ก้อง สมมติ"), known=known)
+
+    assert states(found) == [State.KNOWN] * 2
+    assert not found.does_anything
+    assert not found.gone
+
+
+def test_what_cannot_be_taken_says_why():
+    found = proposed(
+        line(""),
+        line("นายก้อง สมมติ", unit="สำนักงานเกษตรจังหวัดลำพูน"),
+        line("นายก้อง สมมติ", unit=None),
+        line("นายก้อง สมมติ", "รักษาราชการแทนผู้ว่าราชการจังหวัด", "จังหวัด"),
+        line("นายกล้า สมมติ", end=dt.date(2020, 1, 1)),
+        line("นางบุญ สมมติ", start=None, end=dt.date(2020, 1, 1)),
+        line("นางดี สมมติ", "รองผู้ว่าราชการจังหวัด", "จังหวัด"),
+        line("นายกฤต สมมติ"),
+        may=lambda position: not position.startswith("deputy_governor"),
+        left_out={7},
+    )
+
+    assert [found.whys[number].reason for number in range(8)] == [
+        Reason.NO_NAME, Reason.ELSEWHERE, Reason.NO_OFFICE, Reason.ACTING, Reason.PERIOD, Reason.OVER, Reason.NOT_YOURS,
+        Reason.LEFT_OUT,
+    ]  # fmt: skip
+
+
+def test_the_mark_tells_whether_it_is_still_what_somebody_has_seen():
+    one, other = line("นายก้อง สมมติ"), line("นายกล้า สมมติ")
+
+    assert proposed(one).mark == proposed(one).mark
+    assert proposed(one).mark != proposed(one, other).mark
+    assert proposed(one, other).mark != proposed(one, other, left_out={1}).mark
+
+
+def written(found, known):
+    """Return when who would hold what after taking a list."""
+    ends = {
+        **{one.gives_up.id: one.start for one in found.terms if one.gives_up},
+        **{one.known.id: one.end for one in found.terms if one.known and Change.ENDS in one.changes},
+        **found.ended,
+    }
+    held = [(one.position, one.person, one.start, ends.get(one.id, one.end)) for one in known.terms]
+    return held + [
+        (term.position, term.who.person.id if term.who.person else term.who, start, term.end)
+        for term in found.terms
+        if (start := term.written_from(NOW)) is not None
+    ]
+
+
+@settings(max_examples=rounds(100, 300), deadline=None)
+@given(st.lists(LINES, max_size=6), st.data())
+def test_every_line_is_taken_or_says_why_whatever_is_answered(lines, data):
+    known = register(
+        [KnownPerson("p1", "นายก้อง สมมติ", "kong@lp.example"), KnownPerson("p2", "นางสาวบุญ สมมติ")],
+        [
+            holds(1, "p1", GOVERNOR, was_ended=True, end=NOW), holds(2, "p2", end=OCTOBER, was_ended=True),
+            holds(3, "p2", GOVERNOR, start=NOW), holds(4, "p2", start=OCTOBER, title="เกษตรจังหวัด"),
+            holds(5, "p1", was_ended=True, end=OCTOBER),
+        ],
+    )  # fmt: skip
+    answers = {}
+    for _round in range(3):
+        found = proposed(*lines, known=known, answers=answers)
+        taken = {number for term in found.terms for number in term.lines}
+
+        assert {number for number, state in found.states.items() if state not in {State.BACK, State.SKIPPED}} == taken
+        assert taken.isdisjoint(found.skipped)
+        assert taken.isdisjoint(found.whys)
+        assert taken | found.whys.keys() | found.skipped.keys() == set(range(len(lines)))
+        for (position, who, start, end), other in permutations(written(found, known), 2):
+            alone = role_of(split_group(position)[0]).sole
+            if position == other[0] and (alone or who == other[1]) and end != start and other[2] != other[3]:
+                assert (end is not None and end <= other[2]) or (other[3] is not None and other[3] <= start)
+        answers |= {one.key: data.draw(st.sampled_from(one.options)) for one in found.questions}

@@ -1,0 +1,22 @@
+"""The manual says who may act for whom as the table does."""
+
+from __future__ import annotations
+
+import re
+from pathlib import Path
+
+from workflows.organization.positions.substitute_rules import SUBSTITUTES, Substitutes
+from workflows.organization.roles import ROLES
+
+MANUAL = Path(__file__).parents[3] / "docs/organization/acting.md"
+
+
+def test_the_manual_has_the_table_of_those_who_may_act_for_others() -> None:
+    section = MANUAL.read_text(encoding="utf-8").split("## Who may act for whom")[1].split("\n## ")[0]
+    told = {}
+    for line in section.splitlines():
+        roles, *able = ([*re.findall(r"`([a-z_]+)`", cell)] for cell in line.strip("|").split("|"))
+        if line.startswith("| `"):
+            told |= dict.fromkeys(roles, Substitutes(*map(tuple, able)))
+
+    assert told == {role: SUBSTITUTES.get(role, Substitutes()) for role in ROLES}

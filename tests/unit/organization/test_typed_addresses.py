@@ -1,0 +1,19 @@
+"""What stands on a slip of paper leads to the pages as somebody types it."""
+
+from __future__ import annotations
+
+import pytest
+
+from web.organization.accounts.credentials.one_time_links import address_to_type
+
+
+@pytest.mark.parametrize(
+    ("site", "typed"),
+    [
+        ("https://plans.example.go.th", "plans.example.go.th/begin"),
+        ("https://plans.example.go.th:8162", "https://plans.example.go.th:8162/begin"),
+        ("http://10.0.0.5:8000/", "http://10.0.0.5:8000/begin"),
+    ],
+)
+def test_https_is_left_out_only_where_browsers_find_the_way(site: str, typed: str) -> None:
+    assert address_to_type(site) == typed

@@ -1,0 +1,1 @@
+"""These unit tests cover plan content, documents and their readers."""

@@ -1,0 +1,79 @@
+"""Files that are read for a comparison give the changes and sums that whole ones give."""
+
+from __future__ import annotations
+
+import random
+from dataclasses import fields, is_dataclass, replace
+from types import SimpleNamespace
+
+import pytest
+
+from web.benchmarks.workloads import content_plans as plans
+from workflows.plans.content.diff.comparison import asked_for, changes_between
+from workflows.plans.content.diff.file_comparison import side_by_side
+from workflows.plans.content.objects import kinds, rows, values
+from workflows.plans.content.objects.codec import dumps, plain
+from workflows.plans.content.objects.kinds import Activity, Indicator, Project
+from workflows.plans.content.objects.rows import cut_up, from_file, item_in
+from workflows.plans.content.objects.tree import Content, Item
+from workflows.plans.content.objects.values import Kind
+from workflows.plans.content.projects.budget_totals import unread_amounts
+
+
+def as_file(items) -> bytes:
+    written = (
+        SimpleNamespace(
+            uid=one.uid, kind=one.body.kind, parent=one.parent, body=dumps(plain(one.body)), derived_from=None
+        )
+        for one in Content(plans.FRAME, items).within(None)
+    )
+    return rows.as_file(plans.FRAME, written)
+
+
+def test_a_file_is_cut_only_where_an_object_begins() -> None:
+    odd = '{"body":,"kind":"],"objects":\\'
+    items = [Item(uid=odd, body=Project(name=odd)), Item(uid="a", parent=odd, body=Activity())]
+    frame, cuts = cut_up(as_file(items))
+
+    assert (frame, [item_in(one.entry()) for one in cuts.values()]) == (plans.FRAME, items)
+    assert [one[:3] for one in cuts.values()] == [(odd, "project", None), ("a", "activity", odd)]
+    assert cut_up(as_file([])) == (plans.FRAME, {})
+    records = [one for one in (*vars(kinds).values(), *vars(values).values()) if is_dataclass(one)]
+    assert "body" not in {field.name for one in records for field in fields(one)}
+
+
+def told(old: Content, new: Content) -> list[tuple[object, ...]]:
+    def said(content: Content, uid: str) -> object:
+        parts = content.within(uid) if uid in content.items else []
+        return asked_for(content, uid), parts, [content.linked(link) for one in parts for link in one.body.links]
+
+    return [(one, said(old, one.item.uid), said(new, one.item.uid)) for one in changes_between(old, new)]
+
+
+@pytest.mark.parametrize("seed", range(8))
+def test_leaving_out_what_is_the_same_changes_nothing(seed: int) -> None:
+    dice, items = random.Random(seed), list(plans.objects(20, chapters=3))
+    items += [Item(uid=f"i{at}", parent=plans.uid(Kind.ACTIVITY, at), body=Indicator()) for at in range(0, 60, 4)]
+    unreadable = Activity(typed=(values.Typed(field="money.2028", text="ราว ๆ"),))
+    items += [Item(uid=f"u{at}", parent=plans.uid(Kind.PROJECT, at), body=unreadable) for at in range(0, 20, 3)]
+    sides = [
+        [
+            replace(one, body=replace(one.body, name="อื่น")) if dice.random() < 0.03 else one
+            for one in items
+            if dice.random() > 0.02
+        ]
+        for _side in range(2)
+    ]
+    sides[1].sort(key=lambda one: one.uid == plans.uid(Kind.ACTIVITY, 3 * seed))  # it is the last of its project now
+    sides[1].sort(key=lambda one: one.uid == plans.uid(Kind.SECTION, 0))
+    elsewhere = {plans.uid(Kind.GUIDELINE, seed): plans.uid(Kind.ISSUE, (seed + 1) % 5)}
+    sides[1] = [replace(one, parent=elsewhere.get(one.uid, one.parent)) for one in sides[1]]
+    files = [as_file(one) for one in sides]
+    whole = [from_file(one) for one in files]
+
+    found = side_by_side(*files, known=whole[1] if seed % 2 else None)
+
+    assert told(found.old, found.new) == told(*whole) != []
+    assert list(found.years) == [one.money() for one in whole]
+    assert [unread_amounts(found.old), unread_amounts(found.new)] == [unread_amounts(one) for one in whole]
+    assert len(found.new.items) < len(whole[1].items)

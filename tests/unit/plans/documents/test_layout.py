@@ -1,0 +1,119 @@
+"""One layout governs all three files, and one with a fault names its line."""
+
+from __future__ import annotations
+
+import io
+import zipfile
+
+import pytest
+from lxml import etree
+from openpyxl import load_workbook
+
+from tests.unit.plans.content.plans import plan
+from tests.unit.plans.documents.test_forms import DRAFT, FILE, as_file, texts
+from workflows.plans.content.objects import kinds
+from workflows.plans.content.objects.tree import Item
+from workflows.plans.content.objects.values import Kind, Link
+from workflows.plans.documents.errors import NotPrinted, Trouble
+from workflows.plans.documents.forms import Format, filled, printed
+from workflows.plans.documents.print_data import Manuscript
+from workflows.plans.documents.rendering.layout import fields_by_section, layout_of
+from workflows.plans.documents.rendering.style import Style, shipped_layout, shipped_source
+
+NEXT_YEAR = """[หน้าประเด็น]
+แบบ = แบบ {จ}.2
+กระดาษ = แนวตั้ง
+ตาราง = โครงการ
+ท้าย = ลงชื่อ <ผู้ว่า> & #x
+[โครงการ]
+คอลัมน์ = โครงการ | 3 | {ชื่อ}
+คอลัมน์ = เงิน > ปี {ปี} | 1 | {งบรายปี}
+คอลัมน์ = ที่ตั้ง | 2 | {พื้นที่}
+รวม = รวม
+[หน้าโครงการ]
+แบบ = แบบ {จ}.2-1
+กระดาษ = แนวนอน
+หัวตาราง = ข้อ | ความ
+แถว = 1. รหัส | {รหัส}
+"""
+
+
+def test_the_form_of_another_year_is_followed_by_all_three_files() -> None:
+    head, place = ["โครงการ", "เงิน", "ที่ตั้ง", "ปี ๒๕๗๑", "ปี ๒๕๗๒"], "อำเภอแจ้ห่ม จังหวัดลำปาง"
+    rows, note = ["ปลูกข้าวอินทรีย์", "๑,๐๐๐,๐๐๐.๕๐", "-", place, "รวม", "๑,๐๐๐,๐๐๐.๕๐", "-"], "ลงชื่อ <ผู้ว่า> & #x"
+    asks = f'\n#assert.eq(forms.sheets.at(0).tables.at(0).head.flatten().map(it => it.text).join(), "{"".join(head)}")'
+    style = Style(layout=NEXT_YEAR, source=shipped_source() + asks)
+
+    made = {form: printed(form, as_file(plan()), DRAFT, style) for form in Format}
+
+    with zipfile.ZipFile(io.BytesIO(made[Format.DOCX])) as file:
+        word = etree.fromstring(file.read("word/document.xml"))
+    assert [*word.itertext()] == ["แบบ จ.๒", *head, *rows, note, "แบบ จ.๒-๑", "ข้อ", "ความ", "๑. รหัส", "emenscr A1"]
+    assert [len(one.attrib) for one in word.iter("{*}pgSz")] == [2, 3], "upright, then wide"
+    (page,) = load_workbook(io.BytesIO(made[Format.XLSX]))
+    said = [one for row in page.values for one in row if one]
+    assert (said[1:10], said[13]) == ([*head, rows[0], 1_000_000.5, "-", place], note)
+    assert page.page_setup.orientation == "portrait"
+
+
+def test_projects_are_numbered_as_their_groups_print_them() -> None:
+    issue, programme = Link(kind=Kind.ISSUE, uid="issue"), Link(kind=Kind.PROGRAMME, uid="programme")
+    later = Item(uid="later", body=kinds.Project(name="ฝาย", links=(issue, programme)))
+
+    _whole, sheet = filled(as_file(plan(later)), DRAFT, Style()).summary
+
+    assert [row[:2] for row in texts(sheet.tables[1].rows)[:-1]] == [
+        ["แผนงานที่ ๑ แผนงานเกษตรปลอดภัย", "-"],
+        ["๑", "ฝาย"],
+        ["แผนงานอื่น", "๑,๐๐๐,๐๐๐.๕๐"],
+        ["โครงการสำคัญ: ชุดโครงการข้าว", "๑,๐๐๐,๐๐๐.๕๐"],
+        ["๒", "ปลูกข้าวอินทรีย์"],
+    ]
+
+
+def test_every_field_that_a_table_offers_can_be_printed() -> None:
+    known, layout = fields_by_section(), shipped_layout()
+    for table in ("[ตัวชี้วัด]", "[ประเด็น]", "[โครงการ]"):
+        every = " ".join(f"{{{one}}}" for one in (*known[""], *known[table]) if one != "ปี")
+        layout += f"{table}\nคอลัมน์ = {{ปี}} | 1 | {every}\n"
+
+    indicators, projects = filled(FILE, DRAFT, Style(layout=layout)).summary[1].tables
+
+    assert ("สศก." in indicators.rows[0][-1].text, "emenscr A1" in projects.rows[1][-1].text) == (True, True)
+
+
+@pytest.mark.parametrize(
+    ("right", "wrong", "trouble", "line"),
+    [
+        ("[หน้าประเด็น]", "", Trouble.WORD, 2),
+        ("[โครงการ]", "[โครงกาน]", Trouble.WORD, 6),
+        ("รวม =", "ผลรวม =", Trouble.WORD, 10),
+        ("แนวตั้ง", "A3", Trouble.WORD, 3),
+        ("{รหัส}", "{ชื่อ.__class__}", Trouble.WORD, 15),
+        ("{รหัส}", "{ค่าฐาน}", Trouble.WORD, 15),
+        ("{รหัส}", "{รหัส", Trouble.SHAPE, 15),
+        ("#x", "\x00", Trouble.SHAPE, 5),
+        ("| 3 |", "| 0 |", Trouble.SHAPE, 7),
+        ("| 3 |", "|", Trouble.SHAPE, 7),
+        ("ปี {ปี}", "ปี", Trouble.SHAPE, 8),
+        ("{ชื่อ}", "{งบรวม}", Trouble.LACKS, 7),
+        ("แถว", "#", Trouble.LACKS, 11),
+        ("ท้าย = ลงชื่อ <ผู้ว่า> & #x", "ตาราง = ตัวชี้วัด", Trouble.LACKS, 16),
+        ("ท้าย", "แบบ", Trouble.TOO_OFTEN, 5),
+        ("{รหัส}", "{รหัส}" * 400, Trouble.TOO_OFTEN, 15),
+    ],
+    ids=range(16),
+)
+def test_a_fault_names_its_line(right: str, wrong: str, trouble: Trouble, line: int) -> None:
+    with pytest.raises(NotPrinted, match=f"line {line} of its layout") as refused:
+        layout_of(NEXT_YEAR.replace(right, wrong))
+
+    assert refused.value.trouble == trouble
+
+
+def test_the_last_good_version_stays_in_force() -> None:
+    styles, heard = [Style(version="2", layout="\n[ผิด]"), Style(version="1", layout=NEXT_YEAR), Style()], []
+
+    _word, used = Manuscript(FILE, "province", DRAFT, styles).print(Format.DOCX, lambda *said: heard.append(said))
+
+    assert (used.version, [(version, error.line) for version, error in heard]) == ("1", [("2", 2)])

@@ -1,0 +1,1 @@
+"""These unit tests cover process diagrams, their editors and their deployment rules."""

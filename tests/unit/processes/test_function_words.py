@@ -1,0 +1,21 @@
+"""The help at expressions has words for each function that the engine runs, and for no other."""
+
+from __future__ import annotations
+
+from flask import Flask
+from flask_babel import Babel
+
+from engine import FEEL_FUNCTIONS
+from web.processes.editor import function_help
+
+
+def test_each_function_of_the_engine_is_explained_by_the_names_of_its_parameters() -> None:
+    app = Flask(__name__)
+    Babel(app)
+    with app.test_request_context():
+        told = {function["name"]: function for function in function_help.told_functions()}
+
+    assert told.keys() == FEEL_FUNCTIONS.keys()
+    assert told["is defined"]["params"] == [{"name": "value"}]
+    assert [given["name"] for given in told["add working days"]["params"]] == ["date", "n", "unit"]
+    assert all(function["info"] for function in told.values())

@@ -1,0 +1,39 @@
+"""Every rule that a draft can break has a button that opens the field or mends it; none is for a rule that is gone."""
+
+from __future__ import annotations
+
+from engine import Problem
+from engine.decisions import DECISION_RULES
+from web.processes.editor.quick_fixes import REMEDIES, with_remedies
+from web.processes.text.findings import rules, told_all
+
+ELSEWHERE = {"file_missing"}  # only the command line names files that are not there
+
+
+def test_every_rule_of_the_catalogue_has_a_remedy() -> None:
+    of_decisions = {rule.code for rule in DECISION_RULES}  # their files are edited beside the diagram
+
+    assert set(REMEDIES) == set(rules()) - of_decisions - ELSEWHERE
+
+
+def test_a_finding_names_the_field_of_the_expression_and_the_line_that_it_is_about() -> None:
+    said = {"place": "assignee", "text": "x", "reason": "", "position": "1"}
+    found = with_remedies(
+        told_all(
+            [
+                Problem("feel_syntax", "", "", element_id="x", file="a.bpmn", facts=said),
+                Problem(
+                    "feel_syntax", "", "", element_id="x", file="a.bpmn", facts={**said, "place": "input mapping to a"}
+                ),
+                Problem("start_with_incoming", "", "", element_id="s", file="a.bpmn", facts={"flow": "a_s"}),
+                Problem("decision_syntax", "", "", element_id="d", file="a.dmn"),
+            ]
+        )
+    )
+
+    assert [(one["button"]["act"], one["button"]["of"], one["button"]["at"]) for one in found] == [  # type: ignore[index]
+        ("field", ("assignmentDefinitionAssignee",), "x"),
+        ("mapping", ("input", "a", "source"), "x"),
+        ("draw", ("past",), "a_s"),
+        ("files", (), "d"),
+    ]

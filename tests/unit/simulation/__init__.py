@@ -1,0 +1,1 @@
+"""These unit tests cover test runs of processes."""

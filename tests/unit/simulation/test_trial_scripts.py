@@ -1,0 +1,35 @@
+"""What was done in a trial is stored without loss, and cut where somebody goes back."""
+
+from __future__ import annotations
+
+import datetime as dt
+from decimal import Decimal
+
+from workflows.simulation.test_runs.script import Answer, Date, LastDay, Message, Script, read_script, written
+
+BEGINS = dt.datetime(2026, 4, 10, 1, 30, tzinfo=dt.UTC)
+SCRIPT = Script(
+    begins=BEGINS,
+    variables={"unit": "TH-52", "$odd": 1, "meeting": dt.date(2026, 5, 1)},
+    moves=(
+        Answer(element_id="draft", values={"budget": Decimal("1.50"), "rows": [{"name": "ก"}]}, outcome="approve"),
+        Message(name="answered", key="TH-52", values={"review": {"final": True}}),
+        Date(until=BEGINS + dt.timedelta(days=3)),
+        LastDay(element_id="draft", place=1),
+        Answer(element_id="draft", place=2),
+    ),
+)
+
+
+def test_a_stored_script_is_the_same_script() -> None:
+    found = read_script(written(SCRIPT))
+
+    assert found == SCRIPT
+    assert repr(found) == repr(SCRIPT), "1.50 is not 1.5, and a date is no text"
+    assert written(found) == written(SCRIPT)
+
+
+def test_whoever_goes_back_keeps_the_moves_before() -> None:
+    assert SCRIPT.upto(2).moves == SCRIPT.moves[:2]
+    assert SCRIPT.upto(-1).moves == ()
+    assert SCRIPT.upto(2).then(*SCRIPT.moves[2:]) == SCRIPT

@@ -1,1 +1,0 @@
-"""The domain's rules without a database."""

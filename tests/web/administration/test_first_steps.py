@@ -1,0 +1,138 @@
+"""Whoever begins an installation is led from an empty register to the first cycle."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from lxml import html
+
+from engine import SYSTEM
+from tests.support.clock import ManualClock
+from tests.support.product import MORNING, Product
+from tests.support.web import Browser
+from web import create_app
+from web.core.config.settings import Settings
+from web.core.display.people_directory import OrganizationDirectory
+from web.organization.accounts import service
+from web.organization.accounts.credentials.password_hashing import hash_password
+from workflows import install
+from workflows.organization.positions.appointments import appoint, register_person
+from workflows.organization.roles import UnitKind
+from workflows.organization.structure.offices import add_office, close_office
+from workflows.plans.schedule.cycles import NewCycle, create_cycle
+from workflows.plans.states import CycleKind
+
+PASSWORD = "ดอกฝ้าย ลำปาง 2569"
+
+
+@pytest.fixture
+def empty(tmp_path: Path) -> Iterator[tuple[install.ProcessEngine, Browser]]:
+    engine = install.open_engine("sqlite://", clock=ManualClock(MORNING), migrate=True)
+    with engine.unit_of_work() as uow:
+        hire(uow, "นายเริ่ม ก่อนใคร", "system_admin@TH", login="first")
+    settings = Settings(database_url="sqlite://", data_dir=tmp_path, secret_key="k" * 40)
+    browser = Browser(create_app(settings, engine=engine, people=OrganizationDirectory()).test_client())
+    browser.post("/sign-in", {"login": "first", "password": PASSWORD})
+    yield engine, browser
+    engine.close()
+
+
+def hire(uow, name: str, position: str, *, login: str = "") -> None:
+    person = register_person(uow.session, name)
+    appoint(uow.session, person.id, position, start=uow.now, actor=uow.actor, now=uow.now)
+    if login:
+        service.create_account(
+            uow.session, person_id=person.id, login=login, password_hash=hash_password(PASSWORD), now=uow.now
+        )
+
+
+def next_step(browser: Browser) -> str:
+    return browser.get("/first-steps").text.split("ขั้นต่อไป")[0].rpartition("<h2")[2]
+
+
+def test_the_steps_follow_what_is_there(empty) -> None:
+    engine, browser = empty
+    assert browser.get("/").location == "/first-steps"
+    assert "รายชื่อบุคลากร" in next_step(browser)
+
+    with engine.unit_of_work() as uow:
+        hire(uow, "นางสาวแผน ดีงาม", "province_strategy@TH-52")
+    assert "บัญชีผู้ใช้" in next_step(browser)
+    assert "ยังไม่มีบัญชีผู้ใช้ 1 คน" in browser.get("/first-steps").text
+    assert "เสร็จแล้ว" not in browser.get("/first-steps").text, "one colleague is not the staff of a province"
+    invite = browser.get("/users/invite").text
+    assert 'value="paper"' in invite
+    assert 'name="shared"' not in invite, "no letter leaves without a mail server"
+    with engine.unit_of_work() as uow:
+        add_office(uow.session, "TH-52", kind=UnitKind.AGENCY, name_th="สำนักงานเกษตรจังหวัดลำปาง")
+    assert "เสร็จแล้ว" in browser.get("/first-steps").text
+
+    with engine.unit_of_work() as uow:
+        hire(uow, "นายร่าง แผนงาน", "province_strategy@TH-52", login="plan")
+    assert "รอบการจัดทำแผน" in next_step(browser)
+
+    with engine.unit_of_work() as uow:
+        units = install.units_for_cycle(uow.session, ["TH-52"], uow.now)
+        new = NewCycle(fiscal_year=2571, kind=CycleKind.NEW_PLAN, plan_from=2571, plan_to=2575, units=units)
+        create_cycle(uow.session, new, actor=uow.actor, now=uow.now)
+    page = browser.get("/first-steps").text
+    assert "ขั้นต่อไป" not in page
+    assert "ยังไม่มีบัญชีผู้ใช้ 1 คน" in page
+    assert "ครบทุกขั้นตอน" not in page
+    assert browser.get("/").location == "/tasks"
+
+
+def test_a_chosen_province_leads_to_its_list_of_people(empty) -> None:
+    _engine, browser = empty
+
+    assert browser.get("/first-steps?province=TH-52").location == "/people/import/TH-52"
+    assert browser.get("/first-steps?province=TH-99").status_code == 200
+
+
+def test_missing_offices_are_added_where_the_page_leads(empty) -> None:
+    engine, browser = empty
+
+    def leads_to() -> str:
+        (link,) = html.fromstring(browser.get("/first-steps").text).xpath("//a[contains(., 'หน่วยงานและเพิ่ม')]/@href")
+        return str(link)
+
+    assert leads_to() == "/offices/TH"
+    assert browser.get("/offices/TH").status_code == 200
+    with engine.unit_of_work() as uow:
+        add_office(uow.session, "TH-51", kind=UnitKind.AGENCY, name_th="สำนักงานเกษตรจังหวัดลำพูน")
+    assert leads_to() == "/offices/TH-51"
+    assert "/offices/TH-51/new" in browser.get("/offices/TH-51").text
+    with engine.unit_of_work() as uow:
+        add_office(uow.session, "TH-52", kind=UnitKind.AGENCY, name_th="สำนักงานเกษตรจังหวัดลำปาง")
+    assert leads_to() == "/offices/TH"
+
+
+def test_offices_that_come_after_the_plan_was_opened_are_asked_too(product: Product) -> None:
+    key = f"{product.open_cycle(['TH-52'])}/TH-52"
+    with product.engine.unit_of_work(SYSTEM) as uow:
+        late = add_office(uow.session, "TH-52", kind=UnitKind.LOCAL, name_th="เทศบาลเมืองทดสอบ").code
+        close_office(uow.session, "TH-52-PAO", reason="ยุบรวม", actor=uow.actor, now=uow.now)
+
+    product.act(key, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
+
+    asked = {task.candidate_groups[0] for task in product.engine.tasks(business_key=key, element_id="return_data")}
+    assert f"local_government@{late}" in asked
+    assert "local_government@TH-52-PAO" not in asked
+    page = product.browser("demo-th52-planner").get(f"/plans/{key}?tab=tasks").text
+    assert "เทศบาลเมืองทดสอบ" in page
+
+
+def test_who_opens_a_cycle_hears_which_provinces_would_ask_nobody(empty) -> None:
+    engine, browser = empty
+    cycle = {
+        "v:fiscal_year": "2571", "v:kind": "new_plan", "v:criteria": "announced", "v:plan_from": "2571",
+        "v:plan_to": "2575", "v:cabinet_verb": "approve", "v:notice_days": "3", "unit": ["TH-52", "TH-51"],
+    }  # fmt: skip
+    with engine.unit_of_work() as uow:
+        add_office(uow.session, "TH-51", kind=UnitKind.AGENCY, name_th="สำนักงานเกษตรจังหวัดลำพูน")
+
+    page = html.fromstring(browser.post("/cycles/new", cycle).text)
+
+    assert page.xpath("//div[contains(@class, 'notice-due')]//a/@href") == ["/offices/TH-52"]

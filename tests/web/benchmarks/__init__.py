@@ -1,0 +1,1 @@
+"""These tests cover the workloads and costs that the benchmarks measure."""

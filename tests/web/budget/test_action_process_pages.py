@@ -1,0 +1,78 @@
+"""Opening an action plan, and the pages that it shares with development plans."""
+
+from __future__ import annotations
+
+from contextlib import closing
+
+import pytest
+from lxml import html
+
+from tests.support.budget.action_plans import ActionOffice
+from tests.support.plans.bodies import fields_of
+from workflows.plans.content.annual.requests import basis_of
+from workflows.plans.content.storage.cache import content_of
+from workflows.plans.models import Decision, Document, Edition
+
+NEW = "/action-plans/new"
+
+
+@pytest.fixture
+def office(database_url, tmp_path):
+    with closing(ActionOffice(database_url, tmp_path, opened=False)) as opened:
+        yield opened
+
+
+def test_one_form_opens_the_plan_and_keeps_refused_input(office):
+    planner = office.browser("planner")
+    form = fields_of(planner.get(NEW), NEW)
+    refused = planner.post(NEW, form | {"v:envelope_TH55": "ยังไม่ทราบ"})
+    assert (refused.status_code, fields_of(refused, NEW)["v:envelope_TH55"]) == (422, "ยังไม่ทราบ")
+    opened = planner.post(NEW, form | {"v:envelope_TH55": "๒๕๐,๐๐๐,๐๐๐.๐๑"})
+    assert (opened.location, office.open()) == ("/plans/FY2571-ACT/TH-55", ["call"])
+    assert "กรอบวงเงินชั่วคราว 250,000,000.01 บาท" in planner.get(opened.location).text
+    assert planner.post(NEW, form).status_code == 422
+    planner.post(f"/action-plans/{office.rows(Document)[0].id}/envelope", {"v:envelope": "260 ล้านบาท", "v:final": "on"})
+    assert "กรอบวงเงิน 260,000,000 บาท" in planner.get(opened.location).text
+
+
+def test_the_nation_opens_several_units_with_their_envelopes(office):
+    office.serve("TH")
+    admin = office.browser("admin")
+    form = fields_of(admin.get(NEW), NEW) | {"unit": ["TH-55", "NU2"], "v:envelope_NU2": "400,000,000"}
+    assert "จัดลำดับโครงการ" in admin.get(admin.post(NEW, form).location).text
+    documents = office.rows(Document)
+    with office.engine.reading() as read:
+        envelopes = {one.unit: basis_of(content_of(read.session, one)).envelope for one in documents}
+    assert envelopes == {"NU2": 400_000_000_00, "TH-55": None}
+
+
+def test_a_resolution_is_refused_when_the_list_changed_after_its_page_was_opened(office):
+    office.open_action_plan()
+    office.play_to("committee_resolution")
+    secretary, task = office.browser("secretary"), f"/tasks/{office.task('committee_resolution').id}"
+    answers = {"v:meeting_no": "3/2569", "v:outcome": "approve"}
+    answers |= {"v:meeting_date:day": "24", "v:meeting_date:month": "11", "v:meeting_date:year": "2569"}
+
+    def resolve(page):
+        answer = secretary.post(f"{task}/complete", fields_of(page) | answers)
+        return secretary.post(f"{task}/complete", fields_of(answer)) if answer.status_code == 200 else answer
+
+    stale = secretary.get(task)
+    office.add_project("ถนน")
+    assert (resolve(stale).status_code, office.rows(Decision)) == (409, [])
+    shown = office.rows(Edition)[0].hash
+    assert resolve(secretary.get(task)).status_code == 303
+    assert [one.edition_hash for one in office.rows(Decision)] == [shown]
+
+
+@pytest.mark.parametrize(
+    ("step", "person"), [("propose", "agency"), ("sign_submission", "governor"), ("end", "planner")]
+)
+def test_the_overview_links_only_to_pages_that_open(office, step, person):
+    office.open_action_plan()
+    office.play_to(step)
+    browser = office.browser(person)
+    (main,) = html.fromstring(browser.get(f"/plans/{office.key}").text).xpath("//main")
+    assert "รับฟังความคิดเห็น" not in main.text_content()
+    links = {link.partition("#")[0] for link in main.xpath(".//a/@href") if link.startswith("/")}
+    assert {link: status for link in links if (status := browser.get(link).status_code) >= 400} == {}

@@ -1,0 +1,143 @@
+"""A lone province imports its budget files, compares them and matches their lines."""
+
+from contextlib import closing
+from io import BytesIO
+
+import pytest
+from lxml import html
+
+from tests.support.budget.action_plans import ActionOffice
+from tests.support.budget.budget_files import ACT, BILL
+from tests.support.budget.ledger import MILLION, funded_year
+from tests.support.imports.list_files import workbook
+from workflows.budget.ledger.balances import position_of
+from workflows.budget.ledger.funds import Move, move, reserve
+from workflows.budget.ledger.lines import Portion
+from workflows.budget.ledger.shares import confirm_shares
+from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from workflows.budget.ledger.states import StatementKind
+
+MATCHING, BUNDLE = "/budget/1/matching", "/budget/1/lines/2"
+
+
+@pytest.fixture
+def office(database_url, tmp_path):
+    with closing(ActionOffice(database_url, tmp_path, opened=False)) as made:
+        with made.engine.unit_of_work() as uow:
+            funded_year(uow, made.unit, 2570, act=False)
+        yield made
+
+
+def position(office):
+    with office.engine.reading() as read:
+        return position_of(read.session, 1)
+
+
+def submit(browser, url, ending, **values):
+    form = next(one for one in html.fromstring(browser.get(url).text).forms if (one.action or "").endswith(ending))
+    return browser.post(form.action, dict(form.form_values()) | values)
+
+
+def upload(browser, stage, rows):
+    return browser.post("/budget/1/import", {"stage": stage, "file": (BytesIO(workbook(*rows)), f"{stage}.xlsx")})
+
+
+def imported(browser, stage, rows):
+    url = upload(browser, stage, rows).location
+    assert submit(browser, url, url.replace("imports", "import")).status_code == 303
+    return url
+
+
+def test_confirmed_shares_follow_the_lines_from_bill_to_act(office):
+    planner = office.browser("planner")
+    imported(planner, "bill", BILL)
+    assert position(office).unassigned.bill == 12 * MILLION
+    submit(planner, MATCHING, "matching")
+    submit(planner, BUNDLE, BUNDLE, action="save")
+    assert position(office).unassigned.bill == 0
+
+    act = imported(planner, "act", ACT)
+    changes = html.fromstring(planner.get("/budget/1/comparison").text).xpath("//@data-change")
+    assert changes == ["cut", "new", "unchanged"]
+    assert [position(office).activities[key].act for key in (1, 2, 3)] == [6 * MILLION, 2 * MILLION, 3 * MILLION]
+    for _click in range(2):
+        planner.post("/budget/1/lines/3/project", {"name": "ซื้อรถพยาบาล"})
+    assert (position(office).unassigned.act, len(position(office).projects)) == (0, 5)
+
+    assert "บันทึกไว้แล้ว" in planner.get(imported(planner, "act", ACT)).text
+    corrected = imported(planner, "act", BILL)
+    assert planner.post(f"{act}/undo", {}).status_code == 409
+    submit(planner, f"{corrected}/undo", "undo")
+    assert position(office).total.act == 12_500_000_25
+    with office.engine.unit_of_work() as uow:
+        reserve(uow, 1, "change:1", {1: MILLION})
+    refused = planner.post(f"{act}/undo", {})
+    assert (refused.status_code, position(office).total.act) == (409, 12_500_000_25)
+    assert not html.fromstring(refused.text).xpath("//main//form")
+
+
+def test_bad_input_is_explained_and_kept(office):
+    planner = office.browser("planner")
+    assert "ไม่มีข้อมูลของ" in upload(planner, "act", [("จังหวัดลำปาง",), *BILL]).text
+    assert upload(planner, "", BILL).status_code == 422
+    imported(planner, "bill", BILL)
+    for typed in ("หก", "-5", "1000.005", "8,000,000.01"):
+        answer = submit(planner, BUNDLE, BUNDLE, action="save", **{"share-1": typed})
+        assert html.fromstring(answer.text).xpath("//input[@aria-invalid]/@value") == [typed]
+    unnamed = submit(planner, BUNDLE, "project", name=" ")
+    assert html.fromstring(unnamed.text).xpath("//input[@aria-invalid]/@name") == ["name"]
+    assert 'value="2,000,000"' in submit(planner, BUNDLE, BUNDLE, q="เซรามิก").text
+    assert position(office).unassigned.bill == 12 * MILLION
+
+    submit(planner, BUNDLE, BUNDLE, action="save")
+    assert submit(planner, BUNDLE, BUNDLE, action="save", version="0", **{"share-1": "5"}).status_code == 409
+    planner.post(MATCHING, {"match": "2:3"})
+    assert position(office).activities[1].bill == 6 * MILLION
+
+    url = upload(planner, "act", ACT).location
+    answer = planner.post(f"/budget/1{url.replace('imports', 'import')}", {"v:reference": "นร 0716/9"})
+    assert (answer.status_code, position(office).total.act) == (422, None)
+    assert "นร 0716/9" in answer.text
+    assert office.browser("governor").get(url).status_code == 403
+
+
+@pytest.mark.parametrize("reflects", [True, False])
+def test_an_allotment_counts_a_transfer_once(office, reflects):
+    planner = office.browser("planner")
+    imported(planner, "allotment", BILL)
+    submit(planner, MATCHING, "matching")
+    submit(planner, BUNDLE, BUNDLE, action="save")
+    with office.engine.unit_of_work() as uow:
+        move(uow, 1, [Move(3, None, MILLION * 3 // 2, "release"), Move(None, 1, MILLION)])
+    url = upload(planner, "allotment", ACT).location  # the weir's line is one million lower
+    unticked = {} if reflects else {"v:includes_transfers": []}
+    assert submit(planner, url, url.replace("imports", "import"), **unticked).status_code == 303
+    with office.engine.unit_of_work() as uow:
+        line = next(one.line for one in position_of(uow.session, 1).lines["allotment"] if one.remainder)
+        confirm_shares(uow, 1, {line.id: {1: MILLION, 4: line.amount - MILLION}})
+    halves = [position(office).of(key).budget * 2 // MILLION for key in (1, 3, None)]
+    assert halves == ([14, 5, 1] if reflects else [16, 3, 1])
+    form = html.fromstring(planner.get("/budget/1/statements/new?correct=1").text)
+    assert bool(form.xpath("//*[@name='v:includes_transfers'][@checked]")) == reflects
+
+
+def spending_line(office, line):
+    with office.engine.unit_of_work() as uow:
+        record_statement(uow, 1, NewStatement(StatementKind.SPENDING, uow.now.date(), [line]))
+    return "/budget/1/lines/1"
+
+
+def test_a_reversal_can_be_matched(office):
+    url, planner = spending_line(office, NewLine("ปรับยอด", -500_00, paid=-500_00)), office.browser("planner")
+    assert planner.get(url).status_code == 200
+    assert submit(planner, url, url, action="save", **{"share-1": "-500.01"}).status_code == 422
+    submit(planner, url, url, action="save", **{"share-1": "-500"})
+    assert position(office).activities[1].paid == -500_00
+
+
+def test_saving_shares_keeps_the_spending_of_each_activity(office):
+    shares = {1: Portion(600_00, 10_00, 100_00), 2: Portion(400_00, 0, 50_00), 3: Portion(0, 0, 5_00)}
+    url = spending_line(office, NewLine("ฝาย", 1000_00, committed=10_00, paid=155_00, shares=shares))
+    assert submit(office.browser("planner"), url, url, action="save", **{"share-1": "550"}).status_code == 303
+    found = position(office).activities
+    assert [(found[key].committed, found[key].paid) for key in shares] == [one[1:] for one in shares.values()]

@@ -1,0 +1,93 @@
+"""The ledger's pages, as a lone province uses them."""
+
+import csv
+from contextlib import closing
+
+import pytest
+from lxml import html
+
+from tests.support.budget.action_plans import ActionOffice
+from tests.support.budget.ledger import MILLION, PROJECTS, funded_year
+from workflows.budget.ledger.balances import position_of
+
+ENTRY = "/budget/1/statements/new"
+
+
+@pytest.fixture
+def office(database_url, tmp_path):
+    with closing(ActionOffice(database_url, tmp_path, opened=False)) as made:
+        yield made
+
+
+def planner_with_year(office, **options):
+    with office.engine.unit_of_work() as uow:
+        funded_year(uow, office.unit, 2570, owner="TH-55-A1", **options)
+    return office.browser("planner")
+
+
+def total(office):
+    with office.engine.reading() as read:
+        return position_of(read.session, 1).total
+
+
+def named(values):
+    return {key if key == "revision" else f"v:{key}": value for key, value in values.items()}
+
+
+def send(browser, *amounts, day=20, url=ENTRY, **values):
+    """Fill in the entry form, with the amounts in its first rows."""
+    (form,) = html.fromstring(browser.get(url).text).xpath("//main//form")
+    typed = dict(zip(form.xpath(".//td/input/@name"), amounts, strict=False))
+    date = {"as_of:day": day, "as_of:month": 10, "as_of:year": 2568}
+    return browser.post(form.action, dict(form.form_values()) | typed | named(date | values))
+
+
+def test_the_entry_leads_each_reader_to_what_they_may_see(office):
+    agency = office.browser("agency")
+    assert "ยังไม่มีข้อมูลปีงบประมาณ" in agency.get("/budget").text
+    planner = planner_with_year(office)
+    assert (planner.get("/budget").location, agency.get("/budget").location) == ("/budget/1", "/budget/1/projects")
+    assert "12,000,000" in planner.get("/budget?year=2570").text
+    assert "12,000,000" not in agency.get("/budget?year=2570").text
+    for path in ("projects", "projects.csv", "projects/1"):
+        page = agency.get(f"/budget/1/{path}").text
+        assert PROJECTS["road"][0] in page
+        assert PROJECTS["water"][0] not in page
+    assert {agency.get(f"/budget/1{path}").status_code for path in ("", "/projects/2", "/statements/1")} == {404}
+
+
+def test_letters_add_up_and_can_be_corrected_or_withdrawn(office):
+    planner = planner_with_year(office)
+    assert send(planner, "1,000.29", "๕๐๐", reference="1").status_code == 303
+    assert send(planner, "1,000.29", reference="1").status_code == 422
+    assert send(planner, "", "-100", reference="2", day=2).status_code == 303
+    assert total(office).allotted == 1400_29
+    assert send(planner, "900", url=f"{ENTRY}?correct=1", revision="1").status_code == 409
+    send(planner, "900", url=f"{ENTRY}?correct=1")
+    last = send(planner, reference="3", in_full="1").location
+    assert total(office).allotted == 12 * MILLION
+    planner.post(f"{last}/withdraw", {"reason": "ผิดปี"})
+    assert total(office).allotted == 1300_00
+    assert "ผิดปี" in planner.get(last).text
+    send(planner, "13,000,000", reference="4")
+    assert "data-excess" in planner.get("/budget/1").text
+
+
+def test_bad_amounts_are_marked_and_kept(office):
+    planner = planner_with_year(office, act=False)
+    answer = send(planner, "12x", "-5", "1.234", "7", reference="1", stated_total="มาก")
+    assert html.fromstring(answer.text).xpath("//input[@aria-invalid]/@value") == ["มาก", "12x", "-5", "1.234"]
+    assert "รวมได้ 7 บาท" in send(planner, "7", reference="1", stated_total="8").text
+    assert total(office).allotted is None
+    send(planner, "7.05", reference="1")
+    rows = list(csv.DictReader(planner.get("/budget/1/projects.csv").text.splitlines()))
+    assert rows[0]["จัดสรรแล้ว (บาท)"] == "7.05"
+
+
+def test_a_corrected_owner_reads_the_project(office):
+    planner, url = planner_with_year(office), "/budget/1/projects/2"
+    details = {"owner": "TH-55-A1", "district": "5502", "gfmis": "0070", "revision": "1"}
+    assert planner.post(url, named(details)).status_code == 303
+    assert planner.post(url, named(details | {"gfmis": "1"})).status_code == 409
+    assert "แม่จริม" in office.browser("agency").get(url).text
+    assert "gfmis 0070" in planner.get("/budget/1/history").text

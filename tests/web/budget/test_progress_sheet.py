@@ -1,0 +1,199 @@
+"""A lone province registers its running year from a sheet, and keeps importing that sheet."""
+
+import datetime as dt
+from contextlib import closing
+
+import pytest
+from lxml import html
+
+from tests.support.budget.action_plans import ActionOffice
+from tests.support.budget.ledger import PROJECTS, funded_year
+from tests.support.budget.progress_files import FAIR, FIRST, WEIR, fair, imported, sheet, submit, upload, weir
+from tests.support.budget.proposals import register_plan
+from tests.support.budget.spending import import_report
+from tests.support.imports.list_files import workbook
+from workflows.budget.ledger.owners import is_own_office
+from workflows.budget.monitoring.progress_sheet.matching import Targets
+from workflows.budget.monitoring.releases.queries import released_years
+from workflows.budget.monitoring.reports.status import statuses_of
+from workflows.organization.roles import UnitKind
+from workflows.organization.structure.offices import add_office
+
+
+@pytest.fixture
+def office(database_url, tmp_path):
+    with closing(ActionOffice(database_url, tmp_path, opened=False)) as made:
+        made.client = made.browser("planner")
+        yield made
+
+
+def money(office, name="paid"):
+    """Return the baht of each project, and then of the year."""
+    with office.engine.reading() as read:
+        found = Targets(read.session, 1)
+        positions = [*(found.position.projects[one.id] for one in found.projects), found.position.total]
+        return [getattr(one, name) and getattr(one, name) / 100 for one in positions]
+
+
+def projects(office, *names):
+    with office.engine.reading() as read:
+        return [tuple(getattr(one, name) for name in names) for one in Targets(read.session, 1).projects]
+
+
+def tasks(office):
+    office.engine.run_due()
+    return {one.element_id for one in office.engine.tasks(process_id="follow-up-year")}
+
+
+def progress(office):
+    with office.engine.reading() as read:
+        return [(one.percent, str(one.expected_end)) for one in statuses_of(read.session, [1], dt.date.max).values()]
+
+
+def test_one_upload_registers_the_year_and_can_be_undone(office):
+    assert "/budget/register" in office.client.get("/budget").text
+    file = workbook(*FIRST)
+    first, opened = imported(office, file), tasks(office)
+    assert office.browser("agency").get(first).status_code == 404
+    assert projects(office, "owner", "district") == [("TH-55-A1", ""), ("", "5505")]
+    assert [money(office, name)[-1] for name in ("budget", "committed", "paid")] == [2_500_000, 1_850_000, 500_000]
+    assert progress(office) == [(25, "2026-09-30"), (40, "2026-08-31")]
+    assert "ไม่มีตัวเลขที่ใหม่กว่า" in office.client.get(imported(office, file)).text
+
+    second = imported(office, sheet(2, weir(900_000)))
+    assert office.client.post(f"{first}/undo", {}).status_code == 409
+    for url, paid in ((second, [400_000, 100_000, 500_000]), (first, [None])):
+        submit(office, f"{url}/undo")
+        assert money(office) == paid
+    assert not progress(office)
+    assert tasks(office) == set()
+    assert not any("/budget/1" in office.client.get(url).text for url in ("/budget", "/monitoring"))
+    imported(office, FIRST)
+    assert tasks(office) == opened != set()
+    assert money(office) == [400_000, 100_000, 500_000]
+
+
+def test_the_summary_bar_leaves_budget_without_spending_data_empty(office):
+    imported(office, sheet(1, weir(), fair()[:4]))
+    page = html.fromstring(office.client.get("/monitoring", follow_redirects=True).text)
+    widths = [page.xpath(f"//rect[@class='is-{name}']/@width") for name in ("paid", "committed", "uncommitted")]
+    assert widths == [["16.0%"], ["76.0%"], ["80.0%"]]
+
+
+def test_undoing_the_registration_withdraws_the_public_release(office):
+    url = imported(office, FIRST)
+    (previewed,) = html.fromstring(office.client.get("/budget/1/public").text).xpath("//*[@name='previewed']/@value")
+    assert office.client.post("/budget/1/public", {"previewed": previewed}).status_code == 303
+    assert submit(office, f"{url}/undo") == 303
+    with office.engine.reading() as read:
+        assert released_years(read.session, "TH-55") == []
+
+
+def test_each_project_keeps_its_newest_figures(office):
+    imported(office, FIRST)
+    imported(office, sheet(3, weir(900_000, name="ฝายน้ำพาง")))
+    assert money(office) == [900_000, 100_000, 1_000_000]
+    with office.engine.reading() as read:
+        position = Targets(read.session, 1).position
+        assert [str(position.spending_date([key])) for key in (1, 2)] == ["2026-06-30", "2025-12-31"]
+    assert "31 ธ.ค." in office.client.get("/budget/1/projects/2").text
+    imported(office, sheet(2, weir(600_000), fair(200_000)))
+    assert money(office) == [900_000, 200_000, 1_100_000]
+
+
+def test_unusual_figures_and_other_budgets_need_consent(office):
+    imported(office, FIRST)
+    url = upload(office, sheet(2, weir(budget=20_000_000), fair(510_000)))
+    assert html.fromstring(office.client.get(url).text).xpath("//@data-doubt") == ["budget_jump", "overspent"]
+    assert [submit(office, url), submit(office, url, "confirmed")] == [422, 303]
+    assert money(office, "budget") == [2_000_000, 500_000, 2_500_000]
+    imported(office, sheet(3, weir(budget=1_900_000), ["N-03", "ขุดสระ", None, 70_000]), "budgets", choice="new")
+    assert money(office, "budget") == [1_900_000, 500_000, 70_000, 2_470_000]
+
+
+def test_rows_are_assigned_once_and_survive_the_prefilled_sheet(office):
+    with office.engine.unit_of_work() as uow:
+        funded_year(uow, office.unit, 2569)
+    head = ["โครงการ", "เบิกจ่าย (บาท)"]
+    imported(office, [head, ["งานน้ำ", 50_000], [PROJECTS["road"][0], 1_000_000.01]], choice="P2")
+    imported(office, [head, ["งานน้ำ", 70_000], ["ค่าเช่ารถ", 30_000]])
+    assert "ค่าเช่ารถ" in office.client.get("/budget/1/matching?kind=spending").text
+    expected = [1_000_000.01, 70_000, None, None, 1_100_000.01]
+    assert money(office) == expected
+    imported(office, office.client.get("/budget/1/sheet.xlsx").data)
+    assert money(office) == expected
+
+
+def test_a_plain_list_is_tied_to_the_development_plan(office):
+    register_plan(office)
+    rows = [
+        ["ลำดับความสำคัญ", "โครงการ", "ปี 2571", "ปี 2572", "Y1/Y2", "Flagship"],
+        [1, f"โครงการ{WEIR}", 2_000_000, 300_000, "Y1", "✓"],
+        [2, FAIR, 500_000, None, "Y2"],
+        [3, "ขุดสระ", None, 80_000],
+    ]
+    imported(office, rows, year=2571)
+    assert projects(office, "uid", "issue_uid", "owner")[0] == ("weir", "issue", "TH-55-A1")
+    assert projects(office, "rank", "flagship") == [(1, True), (2, False)]
+    assert (money(office, "budget"), money(office, "standby")) == ([2_000_000, 0, 2_000_000], [0, 500_000, 500_000])
+
+
+def test_a_list_without_ranks_explains_y2_and_is_ranked_in_its_order(office):
+    head = ["ลำดับ", "ชื่อโครงการ", "งบประมาณ (บาท)", "ผลการพิจารณา", "รหัสโครงการ", "Flagship"]
+    title = ["บัญชีโครงการ ปีงบประมาณ พ.ศ. 2569"]
+    url = upload(office, [title, head, [1, WEIR, 2_000_000, "Y1", "N-01", "✓"], [2, FAIR, 500_000, "Y2", "N-02"]])
+    page = html.fromstring(office.client.get(url).text)
+    labels = page.xpath("string(//thead)")
+    assert "รหัสโครงการ" in labels
+    assert "ไม่นำเข้า" not in labels
+    assert "500,000" in page.xpath("string(//*[@data-unfunded])")
+    assert office.client.get(f"{url}?sheet_edit=1").status_code == 200
+    assert submit(office, url) == 303
+    assert projects(office, "rank") == [(1,), (2,)]
+
+
+def test_an_office_that_is_added_later_gets_its_projects(office):
+    imported(office, [["โครงการ", "หน่วยงาน", "งบประมาณ", "เบิกจ่าย"], [WEIR, "สนง.ประมงจังหวัด", 900_000, 0]])
+    office.engine.run_due()
+    with office.engine.unit_of_work() as uow:
+        code = add_office(uow.session, "TH-55", kind=UnitKind.AGENCY, name_th="สำนักงานประมงจังหวัดน่าน").code
+    office.engine.run_due()
+    assert projects(office, "owner") == [(code,)]
+
+
+def test_the_provincial_office_needs_no_registration():
+    names = ["สำนักงานจังหวัดน่าน", "สนง.จังหวัด", "สำนักงานจังหวัดแพร่", "สำนักงานประมงจังหวัด", ""]
+    assert [one for one in names if is_own_office(one, "TH-55")] == names[:2]
+
+
+def test_a_project_without_figures_is_not_uncommitted(office):
+    head = ["โครงการ", "งบประมาณ", "PO", "เบิกจ่าย"]
+    imported(office, [head, [WEIR, 900_000, 300_000, 500_000], [FAIR, 700_000]])
+    assert (money(office, "uncommitted"), money(office, "unreported")[-1]) == ([100_000, None, 100_000], 700_000)
+    for url in ("/budget/1/projects", "/budget/1/spending", "/budget/1/evaluation"):
+        page = office.client.get(url, follow_redirects=True).text
+        assert (">100,000<" in page, ">800,000<" in page) == (True, False)
+    imported(office, [head, ["ชื่อที่จับคู่ไม่ได้", 700_000, 0, 200_000]])
+    assert (money(office, "uncommitted")[-1], money(office, "unreported")[-1]) == (600_000, 0)
+
+
+def test_a_cluster_runs_its_year_with_the_offices_of_its_provinces(database_url, tmp_path):
+    with closing(ActionOffice(database_url, tmp_path, "NU2", opened=False)) as office:
+        office.client = office.browser("planner")
+        head = ["โครงการ", "หน่วยงาน", "งบประมาณ", "PO", "เบิกจ่าย"]
+        rows = [[name, f"สำนักงานเกษตรจังหวัด{at}", 900_000, 0, 500_000] for name, at in ((WEIR, "น่าน"), (FAIR, "แพร่"))]
+        imported(office, [head, *rows])
+        import_report(office.client)
+        assert "evaluate" in tasks(office)
+        assert projects(office, "owner") == [("TH-55-A1",), ("",)]
+        assert "18 กลุ่มจังหวัด" in office.client.get("/budget/1/summary").text
+        for tab in ("projects", "progress", "spending", "indicators", "evaluation"):
+            assert office.client.get(f"/budget/1/{tab}", follow_redirects=True).status_code == 200
+        page = office.browser("agency").get("/budget/1/progress").text
+        assert (WEIR in page, FAIR in page) == (True, False)
+
+
+def test_the_preview_explains_extra_payment_rows(office):
+    head = ["โครงการ", "งบประมาณ", "เบิกจ่าย", "สต.", "ไตรมาส", "เดือน"]
+    file = workbook(head, ["ฝาย", 900_000, 200_000, 50, "แรก", "ก่อน"], [None, None, 300_000, 25])
+    assert "แถว 3 มีเพียงยอดเบิกจ่าย" in office.client.get(upload(office, file)).text

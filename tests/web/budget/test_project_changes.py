@@ -1,0 +1,135 @@
+"""The form and the pages of project changes."""
+
+from contextlib import closing
+
+import pytest
+from lxml import html
+
+from tests.support.budget.ledger import MILLION
+from tests.support.budget.project_changes import CUT, ChangeOffice
+from tests.support.budget.summary import record_spending
+from tests.support.plans.data_requests import found
+from workflows.budget.project_changes.models import ProjectChange
+from workflows.budget.project_changes.proposals import Edit
+from workflows.budget.project_changes.values import Step
+from workflows.core.calendar import day_of
+from workflows.notifications.models import Notification
+
+
+@pytest.fixture
+def office(sqlite_url, tmp_path):
+    with closing(ChangeOffice(sqlite_url, tmp_path)) as opened:
+        yield opened
+
+
+def form_url(office):
+    return f"/budget/{office.year_id}/changes/new?project={office.year.projects['road']}"
+
+
+def submit(browser, page, **typed):
+    (form,) = html.fromstring(page.text).xpath("//form[contains(@action, '/changes/new')][.//*[@name='seen']]")
+    values = {name: value or "" for name, value in form.form_values() if name != "csrf_token"}
+    return browser.post(form.action, values | {f"v:{key}": value for key, value in typed.items()})
+
+
+def test_the_route_and_funds_are_shown_before_one_change_is_sent(office):
+    planner = office.browser("planner")
+    form = planner.get(form_url(office))
+    assert found(form, "//select[@name='v:target']/option/@value")[1:3] == ["y2:market", "y2:craft"]
+    preview = submit(planner, form, budget_0="4,999,999.99", target="y2:market", reason="ราคาลดลง")
+    assert found(preview, "//*[@data-moved or @data-free]") == ["1,000,000.01", "+0.01"]
+    assert (len(found(preview, "//*[@data-route]/li")), office.money("reserved")) == (3, {})
+    sent = submit(planner, preview)
+    submit(planner, preview)
+    assert office.money("reserved") == {"paving": MILLION + 1}
+    assert found(planner.get(sent.location), "//main//@data-state") == ["pending"]
+    agency = office.browser("agency")
+    for url in (sent.location, f"/budget/{office.year_id}/changes", form_url(office)):
+        assert "เส้นทางท่องเที่ยว" in (text := agency.get(url).text)
+        assert "ตลาดชุมชน" not in text
+
+
+def test_bad_input_is_marked_at_its_field_and_kept(office):
+    planner = office.browser("planner")
+    form = planner.get(form_url(office))
+    for field, typed in (
+        ("budget_0", {"budget_0": "-1"}),
+        ("budget_0", {"budget_0": "1000.005"}),
+        ("budget_1", {"budget_1": "2000000.01"}),
+        ("amount", {"target": "y2:market"}),
+        ("target", {"amount": "5"}),
+        ("new_name", {"target": "new", "amount": "5"}),
+        ("brief_name", {"brief_name": " "}),
+        ("added_budget", {"added_name": "ป้าย"}),
+        ("skip_reason", {"budget_0": "0", "target": "y2:craft"}),
+    ):
+        page = submit(planner, form, reason="เหตุผลที่พิมพ์", **typed)
+        assert (page.status_code, found(page, "//*[@aria-invalid]/@name")) == (422, [f"v:{field}"])
+        assert found(page, "//textarea[@name='v:reason']") == ["เหตุผลที่พิมพ์"]
+    assert submit(planner, form, reason="ไม่ได้แก้").status_code == 422
+
+
+def test_an_old_form_does_not_silently_revert_a_change(office):
+    planner = office.browser("planner")
+    form = planner.get(form_url(office))
+    office.approve(office.send(CUT))
+    assert submit(planner, form, brief_place="บ้านดู่", reason="ย้ายพื้นที่").status_code == 422
+
+
+def test_a_returned_request_is_sent_again_without_retyping(office):
+    name = "=1+1 {{x}} <b>"
+    road = Edit("road", {"output": "ถนน\n2 กม."}, {"paving": 101}, {"lights": name}, [("ป้าย", 5)])
+    first = office.send(road, Edit(texts={"name": name, "owner": "TH-55-A1"}, added=[(name, 7)]), by="agency")
+    office.decide(first, "return")
+    agency = office.browser("agency")
+    (url,) = found(agency.get(f"/tasks/{office.task_of(first).id}"), "//a[contains(@href, 'again=')]/@href")
+    assert submit(agency, submit(agency, agency.get(url))).status_code == 303
+    second = office.rows(ProjectChange)[1]
+    assert (second.proposal, office.task_of(first)) == (first.proposal, None)
+    office.approve(second)
+    assert any(name in label for label in found(agency.get(form_url(office)), "//label"))
+
+
+def test_the_requester_is_notified_of_each_outcome(office):
+    office.withdraw(office.send(CUT, by="agency"), by="agency")
+    rejected = office.send(CUT, by="agency")
+    office.decide(rejected)
+    office.decide(rejected, "reject")
+    office.approve(office.send(CUT, by="agency"))
+    assert len(office.rows(Notification, Notification.kind == "own_matter")) == 2
+    page = office.browser("agency").get("/notifications").text
+    assert "ของท่านได้รับอนุมัติและมีผลแล้ว" in page
+    assert "ของท่านไม่ได้รับความเห็นชอบ" in page
+
+
+def test_the_form_dates_the_spending_or_says_that_there_is_none(office):
+    planner = office.browser("planner")
+    assert "ยังไม่มีข้อมูลเบิกจ่าย" in planner.get(form_url(office)).text
+    with office.engine.unit_of_work() as uow:
+        record_spending(uow, office.year)
+    assert "ข้อมูลเบิกจ่าย ณ วันที่" in planner.get(form_url(office)).text
+
+
+def test_both_confirmations_show_the_amount(office):
+    change = office.send(CUT)
+    office.approve(change, until=Step.COMMITTEE)
+    number = office.submit(office.on_paper(office.task_of(change)))
+    assert "1,000,000" in office.browser("secretary").get(f"/confirmations/{number}").text
+    office.confirm(number)
+    planner, today = office.browser("planner"), day_of(office.clock.now())
+    page = planner.get(f"/tasks/{office.task_of(change).id}")
+    (form,) = html.fromstring(page.text).xpath("//form[contains(@action, '/complete')]")
+    names = form.xpath(".//*[contains(@name, 'document_date')][not(@type='hidden')]/@name")
+    typed = dict(zip(names, (today.day, today.month, today.year + 543), strict=False)) | {"v:document_number": "55"}
+    page = planner.post(form.action, dict(form.form_values()) | typed)
+    assert "data-confirmation" in page.text
+    assert "(บาท): 1,000,000" in page.text
+
+
+def test_the_order_form_shows_the_whole_condition_of_the_committee(office):
+    change, condition = office.send(CUT), "ให้รายงานผลทุกเดือน " * 15 + "และลงนามภายในมีนาคม"
+    office.approve(change, until=Step.COMMITTEE)
+    office.answer(office.task_of(change), "secretary", comment=condition)
+    office.approve(change, until=Step.TRANSFER)
+    page = office.browser("planner").get(f"/tasks/{office.task_of(change).id}")
+    assert condition in "".join(found(page, "//*[@data-condition][not(ancestor::details)]"))

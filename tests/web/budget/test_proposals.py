@@ -1,0 +1,246 @@
+"""Offices and planners propose an action plan's projects."""
+
+from __future__ import annotations
+
+import io
+import zipfile
+from contextlib import closing
+
+import pytest
+from lxml import html
+from openpyxl import Workbook
+
+from tests.acceptance.story import A_PDF
+from tests.support.budget.action_plans import ENVELOPE, ActionOffice
+from tests.support.budget.proposals import FARMING, WEIR, register_plan
+from web.plans.attachments.images import send_archive
+from workflows.budget.action_plans.proposals.copy_projects import pick
+from workflows.budget.action_plans.proposals.editing import Edit, edit_requests, withdraw
+from workflows.budget.action_plans.ranking.commands import move
+from workflows.plans.content import commands
+from workflows.plans.content.annual.requests import Funder, basis_of, funder_of, requested_amount
+from workflows.plans.content.checks.findings import Gap, findings_of
+from workflows.plans.content.errors import StructureReadOnly
+from workflows.plans.content.history.undo import undo
+from workflows.plans.content.models import ContentChange
+from workflows.plans.content.objects.codec import to_json
+from workflows.plans.content.objects.kinds import Issue, Project
+from workflows.plans.content.queries import edition_content, working_copy
+
+
+@pytest.fixture
+def bare(database_url, tmp_path):
+    with closing(ActionOffice(database_url, tmp_path, opened=False)) as office:
+        yield office
+
+
+@pytest.fixture
+def office(bare):
+    register_plan(bare)
+    bare.open_action_plan()
+    bare.play_to("propose")
+    return bare
+
+
+def url(office, path="proposals"):
+    return f"/action-plans/{office.document_id}/{path}"
+
+
+def do(office, command, *arguments, by="planner", **options):
+    with office.engine.unit_of_work(office.actor(by)) as uow:
+        return command(uow, office.key, *arguments, **options)
+
+
+def request(office, uid="weir"):
+    return do(office, working_copy).items[uid].body.request
+
+
+def found(response, path):
+    return html.fromstring(response.text).xpath(path)
+
+
+def form_of(browser, address, which="@id='request'"):
+    return dict(found(browser.get(address), f"//form[{which}]")[0].form_values())
+
+
+def import_list(office, browser, *rows):
+    book, file = Workbook(), io.BytesIO()
+    for row in rows:
+        book.active.append(row)
+    book.save(file)
+    address = browser.post(f"/plans/{office.key}/import", {"file": (io.BytesIO(file.getvalue()), "a.xlsx")}).location
+    preview = browser.get(address)
+    (seen,) = found(preview, "//input[@name='seen']/@value")
+    assert browser.post(address, {"seen": seen, "act": "all"}, follow_redirects=True).status_code == 200
+    return preview
+
+
+@pytest.mark.parametrize(
+    ("source", "province", "cluster"),
+    [
+        ("", Funder.OWN, Funder.OWN),
+        ("งบพัฒนาจังหวัด", Funder.OWN, Funder.OTHER),
+        ("งบกลุ่ม จังหวัด", Funder.OTHER, Funder.OWN),
+        ("จังหวัด/กลุ่มจังหวัด", Funder.OWN, Funder.OWN),
+        ("องค์การบริหารส่วนจังหวัด", Funder.OTHER, Funder.OTHER),
+        ("งบ Function", Funder.MINISTRY, Funder.MINISTRY),
+    ],
+)
+def test_budget_sources_are_classified_for_the_unit(source, province, cluster):
+    assert (funder_of(source, "province"), funder_of(source, "cluster")) == (province, cluster)
+
+
+def test_a_development_plans_project_keeps_its_bytes():
+    assert to_json(Project(name="a")) == b'{"name":"a"}'
+
+
+def test_picking_copies_one_year_once_and_the_structure_is_read_only(office):
+    assert [do(office, pick, ["weir", "canal"]) for _twice in range(2)] == [2, 0]
+    content = do(office, working_copy)
+    weir = content.items["weir"].body
+
+    assert content.items.keys() == {"annual-basis", "issue", "water", "weir", "build", "canal", "dig"}
+    assert content.of_projects(requested_amount) == {"weir": 2_000_000_25, "canal": 9_000_000_00}
+    assert (weir.reason, weir.codes[0].value, weir.links[0].uid, weir.parties) == ("ขาดน้ำ", "71-1", "water", (FARMING,))
+    assert request(office, "canal").ministry == "กรมชลประทาน"
+    assert {one.code for one in findings_of(content)} == {Gap.BRIEF_INCOMPLETE, Gap.NO_PLACE, Gap.NO_OFFICE}
+    with pytest.raises(StructureReadOnly):
+        do(office, commands.change, "issue", Issue(name="อื่น"), revision=1)
+    planner = office.browser("planner")
+    for path in ("projects", "findings", "export", "content", "content/issue", "content/annual-basis"):
+        assert planner.get(f"/plans/{office.key}/{path}", follow_redirects=True).status_code == 200, path
+
+
+def test_an_office_changes_only_its_own_proposals_and_only_while_asked(office):
+    agency = office.browser("agency")
+    assert found(agency.get(url(office, "pick")), "//@data-candidate") == ["weir", "canal"]
+    assert agency.post(url(office, "pick"), {"uid": ["weir", "road"]}).status_code == 403
+    assert agency.post(url(office, "pick"), {"uid": "weir"}).status_code == 303
+    do(office, pick, ["road"])
+    page = url(office, "proposals/weir")
+    form = form_of(agency, page)
+
+    assert found(agency.get(url(office)), "//@data-proposal") == ["weir"]
+    assert agency.get(url(office, "proposals/road")).status_code == 404
+    assert agency.post(url(office), {"uid": "road", "change": "withdraw"}).status_code == 403
+    assert agency.post(page, form | {"administration": "1"}).status_code == 403
+    for link in {link for one in (page, url(office)) for link in found(agency.get(one), "//main//a/@href")}:
+        assert link.startswith("#") or agency.get(link, follow_redirects=True).status_code == 200, link
+    office.play_to("rank")
+    assert agency.get(page).status_code == 200
+    assert agency.post(page, form | {"part": "1"}).status_code == 403
+
+
+def test_other_editors_stale_forms_and_undo_keep_the_rest_of_a_request(office):
+    do(office, pick, ["weir", "road"])
+    agency, page = office.browser("agency"), url(office, "proposals/weir")
+    form, brief = form_of(agency, page), form_of(agency, page, "@data-part")
+    do(office, edit_requests, ["weir"], Edit({"flagship": True}))
+    agency.post(page, form | {"part": "1", "works": "construction"})
+    entry = office.rows(ContentChange)[-1].id
+    do(office, move, "weir", 2)
+    before = request(office)
+    agency.post(f"/plans/{office.key}/projects/weir", brief | {"output": "ฝาย 1 แห่ง"})
+    import_list(office, agency, ("ชื่อโครงการ", "พื้นที่ดำเนินการ", "งบประมาณ (บาท)"), (WEIR, "อ.ปัว", 2_500_000.25))
+    (grid,) = found(agency.get(f"/plans/{office.key}/projects"), "//form[@data-project-grid]")
+    agency.post(grid.action, dict(grid.form_values()) | {grid.xpath(".//td/input/@name")[0]: "5,000,000"})
+    assert do(office, working_copy).money("weir") == {2028: 5_000_000_00}
+    weir = do(office, working_copy).items["weir"].body
+
+    assert (before.part, before.flagship, before.facts.works) == (1, True, "construction")
+    assert (weir.request, weir.output, len(weir.places)) == (before, "ฝาย 1 แห่ง", 1)
+    assert do(office, undo, entry, entry, by="agency") is True
+    assert (request(office).part, request(office).flagship, request(office).order) == (2, True, before.order)
+    assert office.browser("planner").get(f"/plans/{office.key}/content/changes").status_code == 200
+
+
+def test_evidence_is_validated_kept_from_other_offices_and_sealed(office):
+    do(office, pick, ["road"])
+    planner, page = office.browser("planner"), url(office, "proposals/road")
+    form = form_of(planner, page) | {"works": "other", "note.": "หนังสือ <b>ยินยอม"}
+    for wrong in (
+        {"file.": (io.BytesIO(b"text"), "a.pdf")},
+        {"ministry": "ก" * 201},
+        {"ministry": "ก", "administration": "1"},
+    ):
+        refused = planner.post(page, form | wrong)
+        assert (refused.status_code, found(refused, "//*[@name='note.']/@value")) == (422, [form["note."]])
+    for _twice in range(2):
+        planner.post(page, form | {"file.": (io.BytesIO(A_PDF), "แบบ.pdf")})
+    (evidence,) = request(office, "road").evidence
+    file = url(office, f"evidence/{evidence.sha256}")
+
+    assert office.browser("agency").get(file).status_code == 404
+    office.play_to("sign_submission")
+    planner.post(page, form_of(planner, page) | {"remove": found(planner.get(page), "//*[@name='remove']/@value")})
+    assert request(office, "road").evidence == ()
+    with office.browser("governor").get(file) as response:
+        assert response.data == A_PDF
+    sealed = do(office, edition_content, 1)
+    with office.app.test_request_context(), send_archive(sealed.file, "a.zip") as response:
+        archive = zipfile.ZipFile(io.BytesIO(b"".join(response.response)))
+    assert archive.read(f"evidence/{evidence.sha256}.pdf") == A_PDF
+    assert (basis_of(sealed.content).source_edition, basis_of(sealed.content).envelope) == (1, ENVELOPE)
+
+
+@pytest.mark.parametrize(
+    "money", [{"งบประมาณ (บาท)": 800_000}, {"พ.ศ. 2571": 800_000, "พ.ศ. 2572": 100_000, "รวม": 900_000}]
+)
+def test_a_list_is_imported_without_a_development_plan_and_linked_later(bare, money):
+    bare.open_action_plan()
+    planner = bare.browser("planner")
+    import_list(bare, planner, ("ชื่อโครงการ", "หน่วยงาน", *money), (WEIR, FARMING.name, *money.values()))
+    register_plan(bare)
+    assert found(planner.get(url(bare)), "//*[@data-namesakes]")
+    do(bare, pick, ["weir"])
+    content = do(bare, working_copy)
+    (project,) = content.every(Project)
+
+    assert content.money() == {2028: 800_000_00}
+    assert (project.body.reason, project.body.request.from_plan, project.body.stated_total) == ("ขาดน้ำ", True, None)
+
+
+def test_an_import_leaves_out_other_years_and_flags_issues_only_with_a_development_plan(bare):
+    bare.open_action_plan()
+    planner = bare.browser("planner")
+    budgets = {WEIR: "ปี 2571: 800,000 บาท; ปี 2572: 100,000 บาท", "ซ่อมถนน": "ปี 2574: 500,000 บาท", "ขุดสระ": "70,000 บาท"}
+    rows = [(name, "การค้าชายแดน", budget) for name, budget in budgets.items()]
+    preview = import_list(bare, planner, ("ชื่อโครงการ", "ประเด็นการพัฒนา", "งบประมาณ"), *rows)
+
+    def unmatched():
+        return [one.field for one in findings_of(do(bare, working_copy)) if one.code is Gap.UNMATCHED]
+
+    assert found(preview, "//*[@data-other-years]/text()") == ["ระบบไม่นำเข้าแถวของปีงบประมาณอื่น: 3"]
+    assert "เฉพาะปีงบประมาณ พ.ศ. 2571 รวม 870,000 บาท โดยนับรวมจำนวนเงินที่ไม่ระบุปี" in preview.text
+    assert [one.body.name for one in do(bare, working_copy).every(Project)] == [WEIR, "ขุดสระ"]
+    assert unmatched() == []
+    register_plan(bare)
+    planner.post(url(bare, "source"))
+    assert unmatched() == ["issue", "issue"]
+
+
+def test_a_planner_changes_many_restores_withdrawn_ones_and_adopts_a_newer_edition(office):
+    planner, both = office.browser("planner"), ["weir", "road"]
+    do(office, pick, both)
+    refused = planner.post(url(office), {"uid": both, "change": "ministry"})
+    assert (refused.status_code, found(refused, "//*[@name='uid'][@checked]/@value")) == (422, both)
+    planner.post(url(office), {"uid": both, "change": "ministry", "text": "กระทรวงคมนาคม"})
+    first = office.rows(ContentChange)[-1].id + 1
+    do(office, withdraw, both)
+    assert not do(office, working_copy).every(Project)
+    do(office, undo, first, first + 99)
+    register_plan(office, "เกษตรยั่งยืน", basis_of(do(office, working_copy)).source_plan)
+    assert do(office, working_copy).items["issue"].body.name == "เกษตรมูลค่าสูง"
+    planner.post(url(office, "source"))
+
+    assert do(office, working_copy).items["issue"].body.name == "เกษตรยั่งยืน"
+    assert {request(office, uid).ministry for uid in both} == {"กระทรวงคมนาคม"}
+
+
+def test_a_project_proposed_twice_is_marked_on_both_pages(office):
+    do(office, pick, ["weir"])
+    again = do(office, commands.add, Project(name=WEIR)).item.uid
+    planner = office.browser("planner")
+
+    assert found(planner.get(url(office)), "//tr[.//@data-alike]/@data-proposal") == ["weir", again]
+    assert all(found(planner.get(url(office, f"proposals/{uid}")), "//@data-alike") for uid in ("weir", again))

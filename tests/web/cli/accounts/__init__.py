@@ -1,0 +1,1 @@
+"""These tests cover the commands for accounts and people."""

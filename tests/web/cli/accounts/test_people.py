@@ -1,0 +1,114 @@
+"""`saanphaen people import`: a list of staff taken into the register, tried before, and found again."""
+
+from __future__ import annotations
+
+import json
+from pathlib import Path
+
+import pytest
+
+from tests.support.command import Command
+from tests.support.imports import list_files
+from tests.web.organization.staffing.test_staff_list_pages import CLERK, DRIVER, GOOD, HEAD, UNCLEAR, workbook
+
+
+@pytest.fixture
+def staff(tmp_path: Path) -> Path:
+    file = tmp_path / "staff.xlsx"
+    file.write_bytes(workbook(*GOOD))
+    return file
+
+
+def test_a_list_is_tried_taken_and_found_again(prepared: Command, staff: Path) -> None:
+    tried = prepared("people", "import", str(staff), "--dry-run")
+    done = prepared("people", "import", str(staff), "--json")
+    again = prepared("people", "import", str(staff), "--json")
+
+    assert "Nothing has been changed." in tried.stdout
+    assert (tried.exit_code, done.exit_code, again.exit_code) == (0, 0, 0)
+    said = json.loads(done.stdout)
+    assert (said["province"], said["done"]) == ("TH-55", True)
+    assert [line["state"] for line in said["lines"]] == ["new", "new"]
+    assert said["offices"] == [{"name": "สำนักงานเกษตรจังหวัดน่าน", "kind": "agency"}]
+    assert [line["state"] for line in json.loads(again.stdout)["lines"]] == ["known", "known"]
+
+
+def test_what_is_not_taken_is_told_and_written(prepared: Command, tmp_path: Path) -> None:
+    file, returned = tmp_path / "staff.xlsx", tmp_path / "returned.xlsx"
+    file.write_bytes(workbook(*GOOD, UNCLEAR))
+
+    answer = prepared("people", "import", str(file), "--province", "TH-55", "--returned", str(returned))
+
+    assert answer.exit_code == 1
+    assert "sheet “Sheet”, row 4: not imported: นายกล้า สมมติ: Which office is “หน่วยเฉพาะกิจ”?" in answer.stdout
+    assert returned.stat().st_size
+
+
+def test_a_formula_without_its_value_is_told(prepared: Command, staff: Path) -> None:
+    staff.write_bytes(list_files.workbook(list_files.HEADS, GOOD[0], (*GOOD[1][:-1], "=TODAY()")))
+
+    answer = prepared("people", "import", str(staff), "--dry-run")
+
+    assert "saved without their values and read as empty" in answer.stderr
+
+
+def test_a_list_is_not_taken_into_another_province(prepared: Command, staff: Path) -> None:
+    prepared("people", "import", str(staff))
+
+    answer = prepared("people", "import", str(staff), "--province", "TH-52")
+
+    assert answer.exit_code == 1
+    assert "it seems to be about TH-55" in answer.stderr
+
+
+def test_what_cannot_be_used_is_said_in_one_line(prepared: Command, tmp_path: Path) -> None:
+    nowhere, empty = tmp_path / "nowhere.xlsx", tmp_path / "empty.xlsx"
+    nowhere.write_bytes(workbook((1, "นายก้อง สมมติ", "นักวิชาการ", "สำนักงานเกษตรจังหวัด", None, None, None)))
+    empty.write_bytes(b"")
+
+    assert prepared("people", "import", str(nowhere)).exit_code == 2
+    assert prepared("people", "import", str(nowhere), "--province", "TH-10").exit_code == 2
+    assert prepared("people", "import", str(empty), "--province", "TH-55").exit_code == 1
+
+
+def test_flags_choose_planners_and_a_secretary_from_the_register(prepared: Command, staff: Path) -> None:
+    staff.write_bytes(workbook(*GOOD, DRIVER, CLERK, HEAD))
+    first = prepared("people", "import", str(staff), "--json", "--planner", CLERK[1], "--leave-out", "kong@nan.example")
+    staff.write_bytes(workbook(DRIVER, CLERK))
+    unknown = [prepared("people", "import", str(staff), flag, "ไม่มี ชื่อนี้") for flag in ("--planner", "--secretary")]
+    second, third = (prepared("people", "import", str(staff), "--json", "--secretary", HEAD[1]) for _run in range(2))
+
+    said = json.loads(first.stdout)
+    assert [line["state"] for line in said["lines"]] == ["back", "new", "skipped", "new", "new"]
+    assert [one["role"] for one in said["vacant"]] == ["province_committee"]
+    assert [(one.exit_code, "matches 0" in one.stderr) for one in unknown] == [(2, True)] * 2
+    assert json.loads(second.stdout)["appointed"] == [{"name": HEAD[1], "position": "province_committee@TH-55"}]
+    assert (second.exit_code, json.loads(third.stdout)["vacant"], json.loads(third.stdout)["appointed"]) == (0, [], [])
+
+
+def test_vacancies_are_printed_and_at_a_terminal_asked(prepared: Command, staff: Path, monkeypatch) -> None:
+    staff.write_bytes(workbook(DRIVER, CLERK, HEAD))
+    monkeypatch.setattr("web.cli.importing.people_choices.at_terminal", lambda: True)
+
+    tried = prepared("people", "import", str(staff), "--dry-run")
+    done = prepared("people", "import", str(staff), input="2\n1\n")
+
+    assert (tried.exit_code, "(--planner NAME)" in tried.stdout, "(--secretary NAME)" in tried.stdout) == (
+        1,
+        True,
+        True,
+    )
+    assert (done.exit_code, f"new: {CLERK[1]}" in done.stdout) == (0, True)
+    assert f"+ เลขานุการ ก.บ.จ. จังหวัดน่าน: {HEAD[1]}" in done.stdout
+
+
+def test_the_planner_flag_settles_an_unclear_title_at_the_provincial_office(prepared: Command, staff: Path) -> None:
+    job = ("นักวิเคราะห์นโยบายและแผนชำนาญการ", "สำนักงานจังหวัดน่าน", None, None, None)
+    staff.write_bytes(workbook((1, "นางสาวแผน สมมติ", *job), (2, "นายอื่น สมมติ", *job)))
+
+    def imported(name):
+        lines = json.loads(prepared("people", "import", str(staff), "--json", "--planner", name).stdout)["lines"]
+        return [(line["state"], line["role"]) for line in lines]
+
+    assert imported("แผน สมมติ") == [("new", "province_strategy"), ("back", None)]
+    assert imported("อื่น สมมติ") == [("known", "province_strategy"), ("new", "province_strategy")]

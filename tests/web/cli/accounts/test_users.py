@@ -1,0 +1,146 @@
+"""`saanphaen users`: accounts and their passwords."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+from sqlalchemy import select
+
+from engine import SYSTEM
+from tests.support.command import Command
+from web.organization.accounts import service
+from web.organization.accounts.credentials.password_hashing import is_password
+from web.organization.accounts.models import AccountAct, SecondFactor
+from workflows.install import open_engine
+from workflows.organization.positions.appointments import leave
+from workflows.simulation.replay.people import people
+
+PASSWORD = "ดอกฝ้าย ลำปาง 2569"
+
+
+@pytest.fixture
+def staffed(prepared: Command) -> Command:
+    """The same with the people of the demo in the organisation."""
+    from workflows.simulation.replay.people import seed
+
+    engine = open_engine(prepared.url)
+    with engine.unit_of_work() as uow:
+        seed(uow.session, uow.now)
+    engine.close()
+    return prepared
+
+
+def account(command: Command, login: str):
+    engine = open_engine(command.url)
+    with engine.reading() as read:
+        found = service.any_account(read.session, login=login)
+        assert found is not None
+        read.session.expunge(found)
+    engine.close()
+    return found
+
+
+def test_a_person_gets_an_account_a_password_and_loses_both(staffed: Command) -> None:
+    person = next(iter(people()))
+
+    added = staffed("users", "add", "Somsri", "--person", person, "--password-stdin", input=f"{PASSWORD}\n")
+    assert (added.exit_code, added.stdout) == (
+        0,
+        "somsri may sign in.\nThe first sign-in asks for another password.\n",
+    )
+    assert is_password(account(staffed, "somsri").password_hash, PASSWORD)
+    assert account(staffed, "somsri").must_choose
+    assert re.search(rf"somsri +{person}", staffed("users", "list").stdout)
+
+    other = "กาดกองต้า ลำปาง 1"
+    changed = staffed("users", "set-password", "somsri", input=f"{other}\n{other}\n")
+    assert changed.exit_code == 0
+    assert other not in changed.output
+    assert is_password(account(staffed, "somsri").password_hash, other)
+
+    assert staffed("users", "disable", "somsri").exit_code == 0
+    assert account(staffed, "somsri").disabled_at is not None
+    assert "disabled" in staffed("users", "list").stdout
+    assert staffed("users", "enable", "somsri").exit_code == 0
+    assert account(staffed, "somsri").disabled_at is None
+
+
+def test_who_has_left_is_listed_so_and_is_given_no_account(staffed: Command) -> None:
+    first, second = list(people())[:2]
+    staffed("users", "add", "somsri", "--person", first, "--password-stdin", input=f"{PASSWORD}\n")
+    engine = open_engine(staffed.url)
+    with engine.unit_of_work() as uow:
+        for person in (first, second):
+            leave(uow.session, person, at=uow.now, reason="ลาออก", actor=SYSTEM)
+    engine.close()
+
+    refused = [
+        staffed("users", "enable", "somsri"),
+        staffed("users", "add", "x", "--person", second, "--password-stdin", input=f"{PASSWORD}\n"),
+    ]
+
+    assert re.search(r"somsri .* left \d{4}-\d\d-\d\d", staffed("users", "list").stdout)
+    assert [(answer.exit_code, "has left" in answer.stderr) for answer in refused] == [(1, True)] * 2
+
+
+@pytest.mark.parametrize(
+    ("arguments", "told"),
+    [
+        (("users", "add", "x", "--person", "nobody", "--password-stdin"), "'nobody' is none"),
+        (("users", "set-password", "nobody", "--password-stdin"), "there is none with the name 'nobody'"),
+        (("users", "disable", "nobody"), "there is none with the name 'nobody'"),
+        (("users", "enable", "nobody"), "there is none with the name 'nobody'"),
+    ],
+)
+def test_who_is_not_there_is_refused(staffed: Command, arguments: tuple[str, ...], told: str) -> None:
+    answer = staffed(*arguments, input=f"{PASSWORD}\n")
+
+    assert answer.exit_code == 1
+    assert told in answer.stderr
+
+
+def test_a_short_password_and_a_second_account_are_refused(staffed: Command) -> None:
+    first, second = list(people())[:2]
+    add = ("users", "add", "--password-stdin")
+
+    short = staffed(*add, "one", "--person", first, input="short\n")
+    assert (short.exit_code, "at least 12" in short.stderr) == (1, True)
+    assert staffed(*add, "one", "--person", first, input=f"{PASSWORD}\n").exit_code == 0
+    assert "is there already" in staffed(*add, "one", "--person", second, input=f"{PASSWORD}\n").stderr
+    assert "is there already" in staffed(*add, "two", "--person", first, input=f"{PASSWORD}\n").stderr
+
+
+def test_an_installation_without_an_administrator_gets_one_back(staffed: Command) -> None:
+    planner = "demo-th52-planner"
+    staffed("users", "add", "somsri", "--person", planner, "--password-stdin", input=f"{PASSWORD}\n")
+    staffed("users", "disable", "somsri")
+
+    made = staffed("users", "make-administrator", "somsri")
+    again = staffed("users", "make-administrator", "somsri")
+    last = staffed("users", "disable", "somsri")
+
+    assert (made.exit_code, again.exit_code, made.stdout) == (0, 0, "somsri is an administrator.\n")
+    assert "ผู้ดูแลระบบ" in next(line for line in staffed("users", "list").stdout.splitlines() if "somsri" in line)
+    assert last.exit_code == 1
+    assert "this would end the last one" in last.stderr
+
+
+def test_what_the_operator_does_with_an_account_stays_on_record(staffed: Command, monkeypatch) -> None:
+    monkeypatch.setattr("os.getlogin", lambda: "somsak")
+    staffed("users", "add", "gov", "--person", "demo-th52-governor", "--password-stdin", input=PASSWORD)
+    number, engine = account(staffed, "gov").id, open_engine(staffed.url)
+    with engine.unit_of_work() as uow:
+        uow.session.add(SecondFactor(account_id=number, sealed="x", last_step=0, enabled_at=uow.now))
+
+    staffed("users", "set-password", "gov", "--password-stdin", "--reason", "ลืม", input=PASSWORD)
+    staffed("users", "reset-totp", "gov", "--reason", "เครื่องหาย")
+    for verb in ("disable", "disable", "make-administrator"):
+        staffed("users", verb, "gov")
+
+    with engine.reading() as read:
+        acts = read.session.scalars(select(AccountAct).order_by(AccountAct.id)).all()
+        assert {(one.person_id, one.operator) for one in acts} == {("demo-th52-governor", "somsak")}
+        assert [one.kind for one in acts] == ["made", "password", "second_step", "closed", "administrator", "opened"]
+        assert [one.reason for one in acts if one.reason] == ["ลืม", "เครื่องหาย"]
+    engine.close()

@@ -1,0 +1,1 @@
+"""These tests cover the commands that set up and maintain an installation."""

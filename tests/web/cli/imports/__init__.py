@@ -1,0 +1,1 @@
+"""These tests cover the commands that read and import tables."""

@@ -1,0 +1,1 @@
+"""These tests cover the commands that run the web server and the demo."""

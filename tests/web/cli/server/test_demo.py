@@ -1,0 +1,276 @@
+"""`saanphaen demo` as a process of its own: it fills, serves, is refused, and ends with all its parts."""
+
+from __future__ import annotations
+
+import http.client
+import os
+import re
+import shutil
+import signal
+import socket
+import subprocess
+import sys
+import time
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import closing, contextmanager
+from pathlib import Path
+
+import pytest
+from sqlalchemy import select
+
+from tests.support.engine.bpmn import process
+from tests.support.engine.host_program import run_host
+from tests.support.environment.packed import contents, contents_of_sdist, install, sdist, wheel_of_a_git_url
+from tests.support.speedups.turns import IN_FULL
+from web.core.config.settings_file import without_installation
+from workflows.install import open_engine
+from workflows.plans.documents.models import Printing
+
+# The first one waits for a build and an installation, on a machine that is busy.
+pytestmark = [pytest.mark.timeout(900), pytest.mark.usefixtures("warm_starts")]
+PATIENCE = 120.0
+OURS = (sys.executable, "-m", "web.cli")
+# As on the days when that year has not ended; tests/acceptance/simulation/test_demo.py loads it too.
+WITHOUT_LAST_YEAR = """
+import datetime as dt, types
+from web.cli import main
+from workflows import demo
+demo.last_year = lambda: [types.SimpleNamespace(at=dt.datetime(9000, 1, 1, tzinfo=dt.UTC))]
+main()
+"""
+
+
+class Demo:
+    """A running demo with what it has written."""
+
+    def __init__(self, folder: Path, *arguments: str, program: Sequence[str | Path], **environment: str) -> None:
+        clean = without_installation(os.environ)
+        self.log = folder / "demo.log"
+        with self.log.open("wb") as log:
+            self.process = subprocess.Popen(
+                [*program, "demo", "--port", "0", *arguments],
+                env={**clean, "SAANPHAEN_DATA_DIR": str(folder), "PYTHONUNBUFFERED": "1", **environment},
+                cwd=folder,
+                stdout=log,
+                stderr=subprocess.STDOUT,
+            )
+
+    @property
+    def output(self) -> str:
+        return self.log.read_text("utf-8")
+
+    def port(self) -> int:
+        """Wait until it says that it is ready."""
+        deadline, seen = time.monotonic() + PATIENCE, set()
+        while time.monotonic() < deadline:
+            if (lines := set(self.output.splitlines())) != seen:  # it reports progress
+                deadline, seen = time.monotonic() + PATIENCE, lines
+            found = re.search(r"ready: http://127\.0\.0\.1:(\d+)", self.output)
+            if found:
+                return int(found[1])
+            assert self.process.poll() is None, self.output
+            time.sleep(0.05)
+        raise AssertionError(self.output)
+
+    def ends(self) -> int:
+        """Wait for its end and return its status."""
+        return self.process.wait(PATIENCE)
+
+
+@contextmanager
+def running(folder: Path, *arguments: str, program: Sequence[str | Path] = OURS, **environment: str) -> Iterator[Demo]:
+    demo = Demo(folder, *arguments, program=program, **environment)
+    try:
+        yield demo
+    finally:
+        if demo.process.poll() is None:
+            demo.process.terminate()
+            demo.process.wait(PATIENCE)
+
+
+def sign_in_page(port: int) -> str:
+    asking = http.client.HTTPConnection("127.0.0.1", port, timeout=30)
+    asking.request("GET", "/sign-in")
+    answer = asking.getresponse()
+    text = answer.read().decode("utf-8")
+    asking.close()
+    assert answer.status == 200
+    return text
+
+
+def is_free(port: int) -> bool:
+    with socket.socket() as probe:
+        probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        try:
+            probe.bind(("127.0.0.1", port))
+        except OSError:
+            return False
+    return True
+
+
+def wait_for(happens: Callable[[], bool], within: float = PATIENCE) -> None:
+    deadline = time.monotonic() + within
+    while not happens():
+        assert time.monotonic() < deadline
+        time.sleep(0.02)
+
+
+def workers(folder: Path) -> int:
+    """Count the workers that have told of themselves."""
+    engine = open_engine(f"sqlite:///{folder / 'demo.db'}")
+    with engine.reading() as read:
+        count: int = read.session.connection().exec_driver_sql("SELECT count(*) FROM web_worker").scalar_one()
+    engine.close()
+    return count
+
+
+@pytest.fixture(scope="module")
+def wheel(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """What pip makes of a git URL."""
+    return wheel_of_a_git_url(tmp_path_factory.mktemp("packed"))
+
+
+@pytest.fixture(scope="module")
+def installed(wheel: Path) -> Path:
+    """The command as people have it who know no checkout: in an environment of its own."""
+    return install(wheel, wheel.parent / "environment")
+
+
+@pytest.fixture(scope="module")
+def filled(installed: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
+    """The folder of a demo that was started once, as it was installed; before that, a start was interrupted."""
+    folder = tmp_path_factory.mktemp("demo")
+    with running(folder) as interrupted:
+        wait_for((folder / "demo.db.loading").exists)
+        interrupted.process.kill()
+        interrupted.ends()
+    assert not (folder / "demo.db").exists()
+
+    old_clock = folder / "demo-state" / "clock-offset"  # left by an earlier demo database
+    old_clock.parent.mkdir()
+    old_clock.write_text("86400")
+    program = [installed] if IN_FULL else [installed.with_name("python"), "-c", WITHOUT_LAST_YEAR]
+    with running(folder, program=program) as demo:
+        port = demo.port()
+        assert re.findall(r"Loading demo data: (\d+) %", demo.output) == [str(n) for n in range(0, 101, 10)]
+        assert not old_clock.exists()
+        page = sign_in_page(port)
+        assert "Watch a deadline escalate" in page
+        assert "ผู้ว่าราชการจังหวัดลำปาง" in page
+        assert "สำนักงานจังหวัด" in page
+        wait_for(lambda: workers(folder) == 1)
+        for asked in (signal.SIGINT, signal.SIGTERM):  # one that it did not heed would end it with another status
+            demo.process.send_signal(asked)
+        started = time.monotonic()
+        assert demo.ends() == 0
+    assert time.monotonic() - started < 30
+    assert is_free(port)
+    assert sorted(path.name for path in folder.glob("demo.db*")) == ["demo.db"]
+    assert workers(folder) == 0  # it has said good-bye
+    with closing(open_engine(f"sqlite:///{folder / 'demo.db'}")) as engine, engine.reading() as read:
+        assert set(read.session.scalars(select(Printing.state))) == {"ready"}
+    return folder
+
+
+@pytest.fixture
+def folder(filled: Path, tmp_path: Path) -> Path:
+    shutil.copytree(filled, tmp_path / "demo")
+    return tmp_path / "demo"
+
+
+def test_a_git_url_and_an_sdist_bring_front_end_and_thai(wheel: Path, tmp_path: Path) -> None:
+    """What is tried with the one holds for the other: an sdist has all that is installed, so that nobody needs Node."""
+    installed, packed = contents(wheel), contents_of_sdist(sdist(tmp_path))
+
+    assert {"saanphaen/__init__.py", "saanphaen-stubs/__init__.pyi"} <= installed.keys()
+    installed = {
+        re.sub("^saanphaen/", "engine/standalone/", name): checksum
+        for name, checksum in installed.items()
+        if not name.startswith("saanphaen-stubs/")  # generated by the build
+    }
+    assert {name.partition("/")[0] for name in installed} == {"engine", "workflows", "web", "saanphaen_migrations"}
+    assert {(name.removeprefix("saanphaen_"), checksum) for name, checksum in installed.items()} <= packed.items()
+    assert "web/static/dist/.sources" in packed  # by which the build knows that it is done
+    assert "web/static/dist/manifest.json" in installed
+    assert "web/templates/api/reference.html" in installed
+    assert "web/translations/th/LC_MESSAGES/messages.mo" in installed
+    assert not [name for name in packed if "node_modules" in name]
+
+
+def test_a_host_with_the_same_module_names_embeds_the_wheel(installed: Path, tmp_path: Path) -> None:
+    run_host(installed.with_name("python"), tmp_path, "before")
+
+
+def test_an_installed_product_begins_an_installation(installed: Path, tmp_path: Path) -> None:
+    said = subprocess.run(
+        [installed, "--settings", tmp_path / "environment", "init", "--yes", "--admin-name", "นายสมมติ ใจดี"],
+        env=without_installation(os.environ), cwd=tmp_path, check=True, capture_output=True, text=True,
+    ).stdout  # fmt: skip
+
+    assert re.search(r"/begin#\S+", said)
+    assert (tmp_path / "data" / "saanphaen.db").is_file()
+
+
+def test_a_restart_loads_nothing_keeps_what_was_changed_and_its_parts_end_even_when_it_is_killed(folder: Path) -> None:
+    url = f"sqlite:///{folder / 'demo.db'}"
+    engine = open_engine(url)
+    with engine.reading() as read:
+        shipped = read.deployments.latest("cluster-plan")
+        files = read.deployments.files(shipped.id)
+    changed = files["cluster-plan.bpmn"].replace('name="ยกร่างแผน"'.encode(), 'name="ยกร่างแผนฉบับแรก"'.encode())
+    assert changed != files["cluster-plan.bpmn"]
+    engine.deploy(files | {"cluster-plan.bpmn": changed})
+    engine.close()
+    written = (folder / "demo.db").stat().st_size
+
+    with running(folder) as demo:
+        port = demo.port()
+        assert (folder / "demo.db").stat().st_size == written  # what a worker writes stands in the log beside it
+        demo.process.kill()
+        demo.ends()
+        wait_for(lambda: is_free(port), within=30)
+
+    engine = open_engine(url)
+    with engine.reading() as read:
+        assert read.deployments.latest("cluster-plan").version == shipped.version + 1
+    engine.close()
+
+
+def test_a_database_that_it_did_not_make_is_refused_untouched(sqlite_url: str, tmp_path: Path) -> None:
+    engine = open_engine(sqlite_url)
+    engine.deploy(process("real").start().script("do", "= 1", "x").end().file())
+    engine.start("real")
+    engine.close()
+
+    with running(tmp_path, SAANPHAEN_DATABASE_URL=sqlite_url) as demo:
+        assert demo.ends() == 1
+
+    assert "the demo made" in demo.output
+    assert "Traceback" not in demo.output
+    engine = open_engine(sqlite_url)
+    assert len(engine.instances()) == 1
+    engine.close()
+
+
+def test_fresh_throws_away_only_what_the_demo_made(folder: Path, sqlite_url: str, tmp_path: Path) -> None:
+    open_engine(sqlite_url).close()
+
+    with running(tmp_path, "--fresh", SAANPHAEN_DATABASE_URL=sqlite_url) as refused:
+        assert refused.ends() == 1
+    assert Path(sqlite_url.removeprefix("sqlite:///")).exists()
+
+    with running(folder, "--fresh") as demo:
+        wait_for((folder / "demo.db.loading").exists)
+        assert not (folder / "demo.db").exists()
+        demo.process.kill()
+
+
+def test_a_port_that_is_taken_is_said_before_anything_is_loaded(tmp_path: Path) -> None:
+    with socket.socket() as taken:
+        taken.bind(("127.0.0.1", 0))
+        taken.listen()
+        with running(tmp_path, "--port", str(taken.getsockname()[1])) as demo:
+            assert demo.ends() == 1
+
+    assert "to be free" in demo.output
+    assert not list(tmp_path.glob("*.db*"))

@@ -1,0 +1,44 @@
+"""A web process and a worker do their daily work without the heavy packages that only some acts need."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+
+from web.benchmarks.application.clients import complete
+from web.benchmarks.application.http import product_side
+from web.benchmarks.application.memory import worker_holds
+from web.benchmarks.workloads import installation
+
+HEAVY = {
+    "alembic",
+    "cryptography",
+    "docx",
+    "geothai",
+    "holidays",
+    "icalendar",
+    "openpyxl",
+    "prometheus_client",
+    "pygments",
+    "segno",
+    "workflows.simulation.replay",
+}
+
+
+@pytest.mark.slow
+def test_heavy_packages_wait_for_their_first_use(
+    sqlite_url: str, monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str]
+) -> None:
+    monkeypatch.setenv("PYTHONPROFILEIMPORTTIME", "1")  # each process names what it imports
+
+    with product_side(sqlite_url, installation.province_codes()[:1], 1, processes=1) as served:
+        (planner,) = served.steps[0]()
+        for page in ("/", f"/tasks/{planner.tasks[0]}", "/cycles", "/deadlines", "/account"):
+            planner.browser.read_token(page)
+        complete(planner.browser, planner.tasks[0])
+    worker_holds(sqlite_url)
+
+    imported = set(re.findall(r"^import time:.*\| +(\S+)$", capfd.readouterr().err, re.MULTILINE))
+    assert {"waitress", "apscheduler"} <= imported
+    assert imported & HEAVY == set()

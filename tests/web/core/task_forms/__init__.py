@@ -1,0 +1,1 @@
+"""These tests cover task forms and their fields, through the Flask test client."""

@@ -1,0 +1,61 @@
+"""No refusal that a person can cause from a page is told by the general sentence."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from importlib import import_module
+from pathlib import Path
+
+import pytest
+
+import web
+from engine import EngineError
+from web.core.error_pages.error_handlers import status_of
+from web.core.error_pages.error_messages import ERROR_MESSAGES as RULES
+from web.core.error_pages.field_errors import refusal_of
+from workflows.core.errors import DomainError
+
+ROOT = Path(web.__file__).parents[1]
+FACTS = {"days": 3, "first": "2026-11-27", "ending_body": "cabinet"}
+NOT_FROM_A_PAGE = {"not_fresh", "scene_impossible", "demo_refused", "job_not_locked", "unknown_scope"}
+NO_REFUSAL = {"database_unavailable", "state_unreadable"}  # they have pages of their own
+TOLD_BY_ITS_VIEW = {"change_refused"}  # by the fact `why`
+SAID_BY_STATUS = {"not_authorized", "limit_exceeded"}
+"""Their status is their rule, as it is of all that is not found."""
+SOMEBODY_WAS_FASTER = {
+    "agendas_changed", "changed_meanwhile", "concurrent_update", "conflict", "enclosure_rule_changed", "list_changed",
+    "role_renamed", "shown_changed", "state_conflict", "substitutes_changed",
+}  # fmt: skip
+
+
+def kinds_of(base: type[DomainError | EngineError]) -> Iterator[type[DomainError | EngineError]]:
+    for kind in base.__subclasses__():
+        if not kind.__module__.startswith("tests."):
+            yield from (kind, *kinds_of(kind))
+
+
+def refusals() -> dict[str, DomainError | EngineError]:
+    """Return one of each code, also of files that nothing has imported yet."""
+    for file in (one for package in ("engine", "workflows", "web") for one in (ROOT / package).rglob("*.py")):
+        if re.search(r'^    code(: \S+)? = "', file.read_text(encoding="utf-8"), re.MULTILINE):
+            import_module(".".join(file.relative_to(ROOT).with_suffix("").parts).removesuffix(".__init__"))
+    found = {kind.code: kind.__new__(kind) for kind in (*kinds_of(DomainError), *kinds_of(EngineError))}
+    for one in found.values():
+        one.facts = dict(FACTS)
+    return found
+
+
+@pytest.mark.usefixtures("english")
+def test_each_code_has_its_rule_or_is_named_here_with_why_it_needs_none() -> None:
+    found = refusals()
+    told = {code: refusal_of(one, status_of(one)) for code, one in found.items() if status_of(one) != 404}
+    general = {refusal_of(Exception(), status).words for status in (403, 409, 413, 422)}
+
+    without = {code for code, refusal in told.items() if refusal.words in general}
+
+    assert without == NOT_FROM_A_PAGE | NO_REFUSAL | TOLD_BY_ITS_VIEW | SAID_BY_STATUS | SOMEBODY_WAS_FASTER
+    assert all(told[code].is_outdated for code in SOMEBODY_WAS_FASTER)
+    assert set(RULES) <= set(found)
+    assert told["role_name_taken"].words == "Another role has this name. Give another one."
+    assert told["task_already_claimed"].words.startswith("Someone else has claimed this task.")

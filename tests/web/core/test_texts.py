@@ -1,0 +1,35 @@
+"""Texts and addresses of templates are looked up once, and are right for every language and place all the same."""
+
+from __future__ import annotations
+
+from flask import Flask, render_template_string, url_for
+from flask_babel import force_locale
+
+from tests.support.web import Office
+from web.core.http.url_cache import with_query
+
+SHOWN = '{{ _("Search tasks") }}|{{ _("done %(when)s", when=when) }}|{{ url_for("tasks.inbox") }}'
+
+
+def _shown(app: Flask, language: str, under: str = "") -> str:
+    with app.test_request_context("/", environ_overrides={"SCRIPT_NAME": under}), force_locale(language):
+        return render_template_string(SHOWN, when="<b>")
+
+
+def test_each_language_has_its_own_words_and_variables_are_escaped(office: Office) -> None:
+    app = office.app
+    first, again = ([_shown(app, language) for language in ("th", "en")] for _ in range(2))
+
+    assert first == again
+    assert first[1] == "Search tasks|done &lt;b&gt;|/tasks"
+    assert first[0].startswith("ค้นหา")
+    assert "&lt;b&gt;" in first[0]
+
+
+def test_addresses_follow_the_place_under_which_the_site_is_reached(office: Office) -> None:
+    shown = [_shown(office.app, "en", under).rpartition("|")[2] for under in ("", "/plan", "")]
+
+    assert shown == ["/tasks", "/plan/tasks", "/tasks"]
+    with office.app.test_request_context("/", environ_overrides={"SCRIPT_NAME": "/plan"}):
+        for query in ({"q": "ก &=#+%/:~", "due": None, "seen": 0}, {"q": None}):
+            assert with_query("tasks.inbox", **query) == url_for("tasks.inbox", **query)

@@ -1,0 +1,266 @@
+"""Subscriptions from the pasted address to the imported value, against the stand-in on loopback."""
+
+import datetime as dt
+from contextlib import contextmanager
+from functools import partial
+
+import pytest
+from lxml import html
+from sqlalchemy import delete, select, update
+
+from engine import NotAuthorized
+from tests.support.product import Product
+from tests.support.servers.ckan import LOOPBACK, PUBLISHER, Response, ckan_site, error
+from web.data.subscriptions.labels import failure_text
+from web.data.subscriptions.transport import CheckedTransport
+from workflows.data.imports.applying import apply_import
+from workflows.data.imports.reading import DataOptions, DataReader
+from workflows.data.models import Batch, Measure, Value
+from workflows.data.subscriptions import commands, fetching
+from workflows.data.subscriptions.errors import Failure, SubscriptionNotFound
+from workflows.data.subscriptions.job import SubscriptionRefresher
+from workflows.data.subscriptions.models import SubscribedTable, Subscription
+from workflows.imports import store
+from workflows.imports.models import StoredImport
+from workflows.imports.reading import read_table
+from workflows.notifications.models import Notification
+
+PAGE = "/data/subscriptions"
+HEADER = "จังหวัด,ปี,จำนวน,หน่วย\n"
+FIRST = HEADER + "ลำปาง,2564,120,แห่ง\nลำปาง,2565,130,แห่ง\n"
+SECOND = FIRST + "ลำปาง,2566,140,แห่ง\n"
+
+
+class Scenario:
+    """Lampang's planner, the worker and a CKAN site."""
+
+    def __init__(self, product, site):
+        self.product, self.engine, self.site = product, product.engine, site
+        self.actor = product.holder("province_strategy@TH-52").actor
+        self.worker = SubscriptionRefresher(self.engine, CheckedTransport(LOOPBACK))
+
+    def publish(self, *contents, title="จำนวนโรงแรม"):
+        """Every call replaces the resources, as publishers who delete and upload do."""
+        files = [self.site.resource(f"ปี {2565 + number}.csv", one) for number, one in enumerate(contents)]
+        return self.site.publish("hotels", *files, title=title)
+
+    def subscribe(self, *contents):
+        with self.engine.unit_of_work(self.actor) as uow:
+            (self.id,) = commands.subscribe(uow, "TH-52", self.publish(*contents), {"id-hotels": ""})
+        self.wait()
+
+    def do(self, command, *arguments, **options):
+        with self.engine.unit_of_work(self.actor) as uow:
+            command(uow, self.id, *arguments, **options)
+
+    def wait(self, **time):
+        self.product.clock.advance(**time)
+        self.worker.queue_due(self.product.clock.now())
+        return self.worker.run_due()
+
+    def all(self, column, **where):
+        with self.engine.reading() as read:
+            return sorted(read.session.scalars(select(column).filter_by(**where)))
+
+    def execute(self, statement):
+        with self.engine.unit_of_work() as uow:
+            uow.session.execute(statement)
+
+    def previews(self):
+        return self.all(StoredImport.id, state="preview")
+
+    def notices(self, **where):
+        return self.all(Notification.id, kind="data_subscription", **where)
+
+    def accept(self, choices=None):
+        (import_id,) = self.previews()
+        with self.engine.unit_of_work(self.actor) as uow:
+            stored = uow.session.get_one(StoredImport, import_id)
+            if choices:
+                reader = DataReader("TH-52", DataOptions.of(store.options_of(stored)))
+                parsed = read_table(uow.session, reader, store.source_of(stored), choices)
+                store.replace_reading(stored, parsed, revision=stored.revision, now=uow.now)
+            apply_import(uow, stored)
+        self.wait()
+
+
+@pytest.fixture
+def s(database_url, tmp_path):
+    product = Product(database_url, tmp_path, ckan_hosts=LOOPBACK)
+    with ckan_site("/data") as site:
+        yield Scenario(product, site)
+    product.close()
+
+
+def test_values_wait_for_the_owner_and_keep_their_source(s):
+    s.subscribe(FIRST)
+    assert (s.all(Value.number), len(s.notices(person_id=s.actor.id))) == ([], 1)
+
+    s.accept()
+
+    assert (s.all(Value.number), s.notices(read_at=None)) == ([120, 130], [])
+    origin = {"source": PUBLISHER, "published_on": dt.date(2024, 3, 30), "channel": "subscription"}
+    assert s.all(Batch.url, **origin) == [f"{s.site.url}/dataset/hotels"]
+    s.publish(SECOND, title="ชื่อใหม่")
+    assert (s.wait(days=6), s.wait(days=1)) == (0, 1)
+    s.accept()
+    assert (s.all(Value.number), s.all(Measure.name)) == ([120, 130, 140], ["จำนวนโรงแรม"])
+
+
+@pytest.mark.parametrize("decision", ["none", "accept", "decline", "undo"])
+def test_the_same_figures_notify_nobody_again(s, decision):
+    s.subscribe(FIRST)
+    if decision in {"accept", "undo"}:
+        s.accept()
+    if decision == "undo":
+        browser, url = s.product.browser(s.actor.id), f"/imports/{s.all(StoredImport.id)[0]}/undo"
+        (form,) = html.fromstring(browser.get(url).text).xpath("//main//form")
+        browser.post(url, dict(form.form_values()))
+        assert s.all(StoredImport.state) == ["undone"]
+    if decision == "decline":
+        s.do(commands.decline, *s.previews())
+    before = s.previews(), s.notices()
+
+    for content in (FIRST, (HEADER + "ลำปาง,2565,130.0,แห่ง\r\nลำปาง,2564,120,แห่ง\r\n").encode("cp874")):
+        s.publish(content)
+        assert s.wait(days=7) == 1
+        assert (s.previews(), s.notices()) == before
+
+    s.publish(SECOND)
+    s.wait(days=7)
+    assert (len(s.previews()), len(s.notices()), len(s.notices(read_at=None))) == (1, 2, 1)
+
+
+def test_an_unreadable_new_figure_is_shown(s):
+    s.subscribe(FIRST)
+    s.accept()
+    s.publish(FIRST + "ลำปาง,2566,1.4.0,แห่ง\n")
+    s.wait(days=7)
+
+    assert len(s.previews()) == 1
+
+
+def test_answers_outlive_the_import_but_not_for_a_period_or_other_columns(s):
+    s.subscribe("รายการ,จำนวน,หน่วย\nโรงแรม,120,แห่ง\nรีสอร์ต,30,แห่ง\n")
+    s.accept({"area": "TH-52", "period": "2022"})
+    s.execute(delete(StoredImport))
+    s.wait(days=31)
+    assert s.previews() == []
+
+    s.publish("รายการ,จำนวน,หน่วย\nโรงแรม,125,แห่ง\nรีสอร์ต,31,แห่ง\n")
+    s.wait(days=7)
+    assert s.all(StoredImport.choices) == [store.dump({"area": "TH-52"})]
+
+    s.publish(FIRST)
+    s.wait(days=7)
+    assert s.all(StoredImport.choices) == ["{}"]
+
+
+def test_an_expired_preview_is_offered_again_to_the_office_if_the_owner_has_left(s):
+    s.subscribe(FIRST)
+    s.execute(delete(StoredImport))
+    s.execute(update(Subscription).values(owner_id="gone"))
+    s.wait(days=31)
+
+    assert (len(s.previews()), len(s.notices(person_id=s.actor.id))) == (1, 2)
+
+
+def test_a_copy_and_a_broken_file_do_not_block_the_table(s):
+    s.subscribe(FIRST, FIRST, b"%PDF-1.4\n")
+    assert (len(s.previews()), s.all(Subscription.failure)) == (1, ["unreadable"])
+    (broken,) = s.all(SubscribedTable.id, failure="unreadable")
+
+    for command, failure in ((commands.ignore_table, ""), (commands.offer_again, "unreadable")):
+        s.do(command, broken)
+        s.wait()
+        assert s.all(Subscription.failure) == [failure]
+
+
+def test_a_temporary_failure_is_retried_and_reported_once(s):
+    s.site.overrides["package_show"] = Response(429, headers={"Retry-After": "7200"})
+    s.subscribe(FIRST)
+    assert (s.wait(hours=1), s.wait(hours=1), s.notices()) == (0, 1, [])
+    assert (s.wait(hours=6), s.wait(days=7), len(s.notices())) == (1, 1, 1)
+
+    s.site.overrides.clear()
+    s.wait(days=7)
+
+    assert (len(s.previews()), s.all(Subscription.failure)) == (1, [""])
+
+
+def test_a_crash_is_reported_and_keeps_the_schedule(s, monkeypatch):
+    monkeypatch.setattr(fetching, "read_file", None)
+    s.subscribe(FIRST)
+
+    assert (s.all(Subscription.failure), len(s.notices()), s.wait(days=7)) == (["internal"], 1, 1)
+
+
+def test_no_transaction_is_open_during_a_request(s, monkeypatch):
+    monkeypatch.setattr("workflows.core.jobs.queue.HEARTBEAT", 3600)
+    browser, steps, open_counts = s.product.browser(s.actor.id), [], []
+    s.site.before_request = lambda: open_counts.append(sum(steps))
+
+    @contextmanager
+    def counted(begin, *arguments, **options):
+        steps.append(1)
+        with begin(*arguments, **options) as transaction:
+            yield transaction
+        steps.append(-1)
+
+    for name in ("reading", "unit_of_work"):
+        monkeypatch.setattr(s.engine, name, partial(counted, getattr(s.engine, name)))
+    browser.post(PAGE, {"address": s.site.url})
+    s.subscribe(FIRST, SECOND)
+
+    assert steps
+    assert open_counts == [0] * 4
+
+
+def test_unsubscribing_during_a_refresh_leaves_nothing(s):
+    s.site.before_request = lambda: len(s.site.requests) == 2 and s.do(commands.unsubscribe)
+    s.subscribe(FIRST)
+
+    assert (s.all(Subscription.id), s.previews(), s.notices()) == ([], [], [])
+
+
+def test_another_province_can_do_nothing(s):
+    s.subscribe(FIRST)
+    s.actor = s.product.holder("province_strategy@TH-51").actor
+
+    with pytest.raises(NotAuthorized):
+        s.subscribe(FIRST)
+    for command in (commands.refresh_now, commands.unsubscribe):
+        with pytest.raises(SubscriptionNotFound):
+            s.do(command)
+    assert s.product.browser(s.actor.id).get(f"{PAGE}/progress?subscription={s.id}").status_code == 404
+
+
+def test_the_pages_keep_input_and_show_causes(s):
+    browser, address = s.product.browser(s.actor.id), s.publish(FIRST, title="<i>โรงแรม")
+    missing = browser.post(PAGE, {"address": f"{address}-old"})
+    assert (missing.status_code, f"{address}-old" in missing.text) == (422, True)
+    for query, status in (("ไม่มี", 200), ("(", 422)):
+        found = browser.post(PAGE, {"address": s.site.url, "q": query, "dataset": "id-hotels"})
+        ticked = html.fromstring(found.text).xpath("//input[@name='dataset'][@checked]/@value")
+        assert (found.status_code, ticked) == (status, ["id-hotels"])
+        s.site.overrides["package_search"] = error(409, "Search Error")
+    for _click in range(2):
+        assert browser.post(PAGE, {"address": address, "dataset": "id-hotels", "subscribe": "1"}).status_code == 303
+    assert s.wait() == 1
+
+    url = browser.get(f"/notifications/{s.notices()[0]}").location
+    assert "<h1>&lt;i&gt;โรงแรม" in browser.get(url).text
+    assert browser.post(url, {"interval_days": "2", "owner": s.actor.id}).status_code == 422
+    browser.post(url, {"interval_days": "0", "owner": s.actor.id})
+    assert s.all(Subscription.next_at) == [None]
+    s.site.overrides["package_show"] = error(403, "Authorization Error")
+    browser.post(url, {})
+    s.wait()
+    assert "HTTP 403" in browser.get(url).text
+    browser.post(url, {"unsubscribe": "1"})
+    assert (browser.get(url).status_code, s.previews()) == (404, [])
+
+
+def test_every_failure_has_its_own_message(shared_product):
+    with shared_product.app.test_request_context():
+        assert len({failure_text(one, "empty") for one in Failure}) == len(Failure)

@@ -1,0 +1,219 @@
+"""An owner releases a measure, the public reads it in every format, and the owner withdraws it."""
+
+import csv
+import io
+import json
+from dataclasses import replace
+from decimal import Decimal
+
+import pytest
+from lxml import etree, html
+
+from engine import NotAuthorized
+from tests.support.data.catalogue import NAME, SOURCE, Catalogue, record_values
+from tests.support.plans.data_requests import found
+from tests.support.product import Product
+from tests.web.plans.test_plan_pages import PLANNER
+from web.public.data import dcat
+from workflows.data.errors import MeasureNotFound
+from workflows.data.models import Measure
+from workflows.data.observations import Origin
+from workflows.data.releases import commands, preview
+from workflows.data.states import Channel
+from workflows.imports.readers.values.name_titles import split_title
+from workflows.organization.models import Person
+
+EMAIL = "data@example.org"
+FORM, PAGE, CATALOGUE = "/data/measures/1/release", "/p/data/1", "/p/data/catalog.rdf"
+FORMATS = (PAGE, f"{PAGE}.csv", f"{PAGE}.json")
+
+
+@pytest.fixture
+def product(database_url, tmp_path):
+    product = Product(database_url, tmp_path)
+    yield product
+    product.close()
+
+
+def record(product, values, **fields):
+    product.clock.advance(seconds=1)
+    with product.engine.unit_of_work() as uow:
+        return record_values(uow.session, values, now=uow.now, **fields).measure_id
+
+
+def release(product, measure_id=1, office=None, **terms):
+    with product.engine.unit_of_work(*([product.holder(office).actor] if office else [])) as uow:
+        defaults = preview.default_terms(uow.session, uow.session.get(Measure, measure_id))
+        return commands.release(uow, measure_id, replace(defaults, contact_email=EMAIL, **terms)).id
+
+
+def fields_of(answer):
+    form = next(one for one in html.fromstring(answer.text).forms if "/release" in one.action)
+    return dict(form.form_values()) | {"seen": form.xpath("string(.//button[@name='seen']/@value)")}
+
+
+def previewed(owner, email=EMAIL):
+    return owner.post(FORM, fields_of(owner.get(FORM)) | {"v:contact_email": email})
+
+
+def fetch(product, url, **headers):
+    return product.app.test_client().get(url, headers=headers, buffered=True)
+
+
+def rows(product, *columns):
+    table = csv.DictReader(io.StringIO(fetch(product, f"{PAGE}.csv").data.decode("utf-8-sig")))
+    return [tuple(row[name] for name in columns) for row in table]
+
+
+def test_only_what_the_owner_previewed_is_public_until_it_is_withdrawn(product):
+    record(product, {"2020": 0, "2021": None, "2022": 1200})
+    record(product, {"2023": 1300}, status="provisional")
+    owner = product.browser(PLANNER)
+    shown = previewed(owner)
+    assert html.fromstring(shown.text).xpath("//*[@data-value]/text()") == ["0", "ไม่มีข้อมูล", "1,200"]
+    assert {fetch(product, url).status_code for url in FORMATS} == {404}
+
+    assert [owner.post(FORM, fields_of(shown)).status_code for _click in range(2)] == [303, 303]
+    record(product, {"2022": 1250, "2024": 1400})
+    assert 'data-released="behind"' in owner.get(FORM).text
+    outdated = owner.post(FORM, fields_of(shown))
+    assert (outdated.status_code, EMAIL in outdated.text) == (409, True)
+    assert rows(product, "value", "status") == [("0", "final"), ("", "no_data"), ("1200", "final")]
+    assert all(text in fetch(product, PAGE).text for text in ("1,200", SOURCE, "CC BY 4.0"))
+    assert "/p/data?unit=TH-52" in html.fromstring(fetch(product, "/p/TH-52").text).xpath("//main//@href")
+    assert [NAME in fetch(product, f"/p/data?{it}").text for it in ("q=เที่ยว", "q=%25", "unit=TH-51")] == [True, False, False]  # fmt: skip
+
+    release(product, provisional=True)
+    assert rows(product, "value", "status")[2:4] == [("1250", "final"), ("1300", "provisional")]
+    owner.post("/data/measures/1/withdraw", {"reason": "ตัวเลขคลาดเคลื่อน"})
+    assert {fetch(product, url).status_code for url in FORMATS} == {404}
+    assert NAME not in fetch(product, "/p/data").text + fetch(product, CATALOGUE).text
+    log = product.browser(product.holder("auditor@TH").actor.id).get("/audit/open-data").text
+    assert (log.count(f"{NAME} · "), "ตัวเลขคลาดเคลื่อน" in log) == (3, True)
+
+
+def test_files_are_exact_safe_and_cacheable_and_keep_their_urls(product):
+    number = "-123456789012.123456"
+    record(product, {"2022": number, "2023": None}, unit="บาท", dimensions={"value": "=1+1"}, fiscal=True)
+    release(product)
+    assert fetch(product, f"{PAGE}.csv").data.startswith(b"\xef\xbb\xbf")
+    assert rows(product, "value", "dimension_value", "period_kind", "year_be")[0] == (number, "'=1+1", "fiscal_year", "2565")  # fmt: skip
+    data = json.loads(fetch(product, f"{PAGE}.json").data, parse_float=Decimal)
+    assert [one["value"] for one in data["values"]] == [Decimal(number), None]
+    etags = {url: {"If-None-Match": fetch(product, url).headers["ETag"]} for url in (*FORMATS, CATALOGUE)}
+    assert {fetch(product, url, **etag).status_code for url, etag in etags.items()} == {304}
+
+    with product.engine.unit_of_work() as uow:
+        Catalogue(uow.session).edit(name="ดุลการค้า")
+    release(product)
+    assert all("ดุลการค้า" in fetch(product, url, **etag).text for url, etag in etags.items())
+    assert {fetch(product, url).status_code for url in (f"{PAGE}?series=9", f"/p/data/{10**30}.csv")} == {404}
+
+
+@pytest.mark.parametrize("status", ["final", "provisional"])
+def test_a_small_district_does_not_follow_from_the_province(product, status):
+    record(product, {"2022": 3}, area="5201", status=status)
+    for area, number in {"5202": 777, "5203": 900, "TH-52": 1680}.items():
+        record(product, {"2022": number}, area=area)
+    release(product)
+    assert [row for row in rows(product, "area", "value") if row[1]] == [("TH-52", "1680"), ("5203", "900")]
+    assert "777" not in html.fromstring(fetch(product, f"{PAGE}?series=2").text).text_content()
+    release(product, hide_small=False)
+    assert ("777",) in rows(product, "value")
+
+
+def test_every_format_marks_invented_data_and_names_no_staff(product):
+    with product.engine.reading() as read:
+        name = split_title(read.session.get(Person, PLANNER).name)[1].removesuffix(" (สมมติ)")
+    origin = Origin(Channel.IMPORT, f"สำรวจ {name}", "https://example.org/?key=secret", "secret.xlsx", invented=True)
+    record(product, {"2021": 10, "2022": 20}, origin=origin, dimensions={"กลุ่ม": "เด็กชายวัยเรียน"})
+    release(product, office="province_strategy@TH-52", notes=f"สอบถาม {name}")
+    for url in (*FORMATS, CATALOGUE, "/p/data"):
+        text = fetch(product, url).text
+        assert "ข้อมูลสมมติ" in text
+        assert not [word for word in (name, PLANNER, "secret") if word in text]
+    assert rows(product, "กลุ่ม", "invented")[0] == ("เด็กชายวัยเรียน", "true")
+
+
+def test_the_catalogue_is_paged_and_has_the_required_fields(product, monkeypatch):
+    monkeypatch.setattr(dcat, "PAGE_SIZE", 2)
+    names = ["น้ำ <b> & ดิน", "ป่า", "ฝน"]
+    for name in names:
+        release(product, record(product, {"2022-01": 10}, name=name), notes="ก\x0bข")
+    url, found = f"{CATALOGUE}?unit=TH-52", []
+    while url:
+        page = etree.fromstring(fetch(product, url).data)
+        found.append([one.text for one in page.iterfind(".//dcat:Dataset/dct:title", page.nsmap)])
+        url = page.findtext(".//hydra:nextPage", namespaces=page.nsmap)
+    assert found == [names[:2], names[2:]]
+    required = {etree.QName(one).localname: one.text for one in page.iterfind(".//gdc:*", page.nsmap) if one.text}
+    assert (len(required), required["update_frequency_unit"], required["geo_coverage"]) == (13, "เดือน", "จังหวัด")
+    files = page.xpath("//dcat:downloadURL/@rdf:resource", namespaces=page.nsmap)
+    assert [fetch(product, one).mimetype for one in files] == ["text/csv", "application/json"]
+
+
+def test_refusals_name_their_cause_and_keep_the_form(product, monkeypatch):
+    record(product, {"2021": 2, "2022": 3})
+    owner = product.browser(PLANNER)
+    for email, cause in (("nobody", "โปรดกรอกอีเมล"), (EMAIL, "ไม่มีตัวเลขที่เผยแพร่ได้")):
+        refused = previewed(owner, email)
+        assert (refused.status_code, cause in refused.text, fields_of(refused)["v:contact_email"]) == (422, True, email)
+    monkeypatch.setattr(preview, "MOST_VALUES", 1)
+    assert "200,000" in previewed(owner).text
+    for office, error in (("governor@TH-52", NotAuthorized), ("province_strategy@TH-51", MeasureNotFound)):
+        with pytest.raises(error):
+            release(product, office=office)
+
+
+def test_the_form_asks_for_a_missing_source_and_remembers_the_contact(product):
+    record(product, {"2022": 10}, source="")
+    release(product, record(product, {"2022": 10}, name="ป่า"))
+    owner = product.browser(PLANNER)
+    fields = fields_of(owner.get(FORM))
+    assert owner.post(FORM, fields).status_code == 422
+    owner.post(FORM, fields_of(owner.post(FORM, fields | {"v:default_source": "กรมป่าไม้"})))
+    assert rows(product, "source") == [("กรมป่าไม้",)]
+
+
+def test_the_breakdown_is_sorted_by_size_and_the_legend_names_hidden_values(product):
+    for group, number in {"ก": 90, "ข": 1000, "ค": 200}.items():
+        record(product, {"2021": 2, "2022": number}, dimensions={"กลุ่ม": group})
+    release(product)
+
+    page = fetch(product, PAGE)
+    assert found(page, "//*[contains(@class, 'chart-bars')]//td") == ["1,000", "200", "90"]
+    assert found(page, "//*[@class='chart-legend']/li") == found(page, "//*[contains(@class, 'chart-line')]//td")[:1]
+
+
+def test_measures_are_named_and_released_together_or_not_at_all(product):
+    for name in ("HH", "income", "={{{left_out}}"):
+        record(product, {"2022": 3, "2023": 900}, name=name, unit="")
+    record(product, {"2023": 900}, name="ของภูเก็ต", catalogue="TH-83")
+    owner, url = product.browser(PLANNER), "/data/releases?measures=1,2,3,4"
+    assert "ของภูเก็ต" not in owner.get(url).text
+    form = fields_of(owner.get(url)) | {"v:contact_email": EMAIL}
+    del form["v:use_3"]
+    assert ">income: " in owner.post(url, form).text
+    assert owner.post(url, form).status_code == 422
+    form |= {"v:name_1": "จำนวนครัวเรือน", "v:unit_1": "ครัวเรือน", "v:name_2": "จำนวนครัวเรือน", "v:unit_2": "ครัวเรือน"}
+    assert owner.post(url, form).status_code == 422
+    form |= {"v:name_2": "รายได้", "v:unit_2": "ล้านบาท"}
+    outdated = fields_of(owner.post(url, form))
+    record(product, {"2024": 950}, name="income", unit="")
+    assert (owner.post(url, outdated).status_code, fetch(product, PAGE).status_code) == (409, 404)
+
+    confirmed = fields_of(owner.post(url, form))
+    assert [owner.post(url, confirmed).status_code for _click in range(2)] == [303, 303]
+    assert [fetch(product, f"/p/data/{one}").status_code for one in range(1, 5)] == [200, 200, 404, 404]
+    with product.engine.unit_of_work() as uow:
+        about = commands.find_release(uow.session, 1).description
+    assert {about.name, about.terms.notes, about.terms.tags[0]} == {"จำนวนครัวเรือน"}
+    assert (about.unit, about.hidden) == ("ครัวเรือน", 1)
+
+
+def test_measures_beyond_one_form_follow_in_the_next(product):
+    ids = [record(product, {"2023": 900}, name=f"ข้อมูล {at}") for at in range(41)]
+    owner, url = product.browser(PLANNER), f"/data/releases?measures={','.join(map(str, ids))}"
+    shown = owner.post(url, fields_of(owner.get(url)) | {"v:contact_email": EMAIL})
+    following = owner.get(owner.post(url, fields_of(shown)).location)
+    assert [key for key in fields_of(following) if key.startswith("v:use_")] == ["v:use_41"]

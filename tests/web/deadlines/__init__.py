@@ -1,0 +1,1 @@
+"""These tests cover due dates, escalation, holidays and process analytics, through the Flask test client."""

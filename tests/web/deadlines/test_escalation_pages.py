@@ -1,0 +1,114 @@
+"""Pages of ladders, clocks, positions and absences: what is typed there happens, and what cannot be is said beside it."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+
+from tests.support.product import NESDC, Product
+from workflows.core.calendar import day_of
+from workflows.organization.roles import ADMIN
+
+HEAD, STRATEGY, GOVERNOR = "province_office_head@TH-52", "province_strategy@TH-52", "governor@TH-52"
+
+
+@pytest.fixture(scope="module")
+def product(shared_product: Product) -> Product:
+    product = shared_product
+    product.open_cycle(["TH-52"])
+    return product
+
+
+def day(name: str, number: int, month: int = 3, year: int = 2569) -> dict[str, str]:
+    return {f"v:{name}:day": str(number), f"v:{name}:month": str(month), f"v:{name}:year": str(year)}
+
+
+def test_a_ladder_is_changed_on_its_page_and_the_dry_run_follows(product: Product) -> None:
+    admin = product.browser(product.holder(ADMIN).actor.id)
+    row = {"v:rungs:row": "n0", "v:rungs:n0:days": "0", "v:rungs:n0:tells": "role:governor"}
+
+    refused = admin.post("/ladders/default", {**row, "v:title": "บันได", "v:rungs:n0:tells": "", "v:reason": "ทดลอง"})
+    saved = admin.post("/ladders/default", {**row, "v:title": "บันไดใหม่", "v:reason": "ทดลอง"})
+    page = admin.get("/ladders/default").text
+    (due,) = (task.due_at for task in product.engine.tasks(limit=50) if STRATEGY in task.candidate_groups)
+    assert due is not None
+    ahead = admin.get(f"/ladders/ahead?day={day_of(due)}&unit=NORTH").text
+
+    assert refused.status_code == 422
+    assert "ขั้นที่ 1 ไม่ได้แจ้งใคร" in refused.text
+    assert saved.status_code == 303
+    assert "ทดลอง" in page
+    assert product.holder(GOVERNOR).name in ahead
+
+
+def test_an_order_extends_a_due_date_on_the_page_of_the_clock(product: Product) -> None:
+    desk, planner = product.browser(product.holder(NESDC).actor.id), product.browser(product.holder(STRATEGY).actor.id)
+    (task,) = (task for task in product.engine.tasks(limit=50) if STRATEGY in task.candidate_groups)
+    order = {
+        "v:act": "extend",
+        "v:number": "ที่ นร 1100/ว 9",
+        "v:authority": "ก.น.บ.",
+        "v:reason": "อุทกภัย",
+        **day("dated", 1),
+    }
+
+    without_date = desk.post(f"/clocks/{task.id}", order)
+    forbidden = planner.post(f"/clocks/{task.id}", {**order, **day("due", 31)})
+    saved = desk.post(f"/clocks/{task.id}", {**order, **day("due", 31)})
+    seen = planner.get(f"/clocks/{task.id}").text
+
+    assert (without_date.status_code, forbidden.status_code, saved.status_code) == (422, 403, 303)
+    assert "ที่ นร 1100/ว 9" in without_date.text, "what was typed is kept"
+    assert "ที่ นร 1100/ว 9" in seen
+    assert "31 มีนาคม 2569" in seen
+
+
+def test_what_an_order_pauses_is_on_no_board_and_its_task_leads_to_the_clock(product: Product) -> None:
+    desk, planner = product.browser(product.holder(NESDC).actor.id), product.browser(product.holder(STRATEGY).actor.id)
+    (task,) = (task for task in product.engine.tasks(limit=50) if STRATEGY in task.candidate_groups)
+    order = {"v:number": "ลป 2/2569", "v:authority": "ก.น.บ.", "v:reason": "อุทกภัย", **day("dated", 1)}
+
+    desk.post(f"/clocks/{task.id}", {**order, "v:act": "pause"})
+    paused = planner.get(f"/tasks/{task.id}").text, planner.get("/deadlines?show=all").text
+    desk.post(f"/clocks/{task.id}", {**order, "v:act": "resume"})
+    running = planner.get(f"/tasks/{task.id}").text, planner.get("/deadlines?show=all").text
+
+    assert [f'href="/clocks/{task.id}"' in text for text in (paused[0], running[0])] == [True, False]
+    assert [task.name in text for text in (paused[1], running[1])] == [False, True]
+
+
+def test_a_head_lets_somebody_act_and_ends_it(product: Product) -> None:
+    head, planner = product.browser(product.holder(HEAD).actor.id), product.holder(STRATEGY).actor.id
+    address = f"/positions/{HEAD}"
+    order = {"act": "order", "v:person": planner, "v:kind": "on_behalf", "v:number": "ลป 1/2569", **day("dated", 1)}
+
+    refused = head.post(address, {**order, "v:number": "", **day("start", 2)})
+    saved = head.post(address, {**order, **day("start", 2)})
+    listed = head.get("/positions").text
+    number = head.get(address).text.split('name="which" value="order:')[1].split('"')[0]
+    ended = head.post(address, {"act": "end", "which": f"order:{number}", "v:reason": "กลับมาแล้ว"})
+
+    assert (refused.status_code, saved.status_code, ended.status_code) == (422, 303, 303)
+    assert "ลป 1/2569" in listed
+    assert "ลป 1/2569" not in head.get("/positions").text
+    assert head.post("/positions/governor@TH-52", {**order, **day("start", 2)}).status_code == 403
+
+
+def test_who_is_away_names_a_colleague_and_comes_back(product: Product) -> None:
+    planner, head = product.browser(product.holder(STRATEGY).actor.id), product.holder(HEAD)
+    typed = {"v:substitute": head.actor.id, "v:reason": "ลาพักผ่อน", **day("start", 2), **day("end", 6)}
+
+    gone = planner.post("/away", typed)
+    again = planner.post("/away", typed)
+    page = planner.get("/away").text
+    (task,) = (task for task in product.engine.tasks(limit=50) if STRATEGY in task.candidate_groups)
+    product.engine.claim(task.id, head.actor.id)
+    shown = planner.get(f"/tasks/{task.id}").text
+    product.engine.release(task.id, head.actor.id)
+    back = planner.post("/away/1/end", {})
+
+    assert (gone.status_code, again.status_code, back.status_code) == (303, 422, 303)
+    assert head.name in page
+    assert re.search(r"แทน[^<]+\(ลาพักผ่อน\) · 2 มี.ค. 69[^<]* – 6 มี.ค. 69<", shown)
+    assert planner.post("/away/1/end", {}).status_code == 409

@@ -1,0 +1,300 @@
+"""The pages of days off: looked up by everybody, changed by administrators, who first see which due dates move."""
+
+from __future__ import annotations
+
+import datetime as dt
+import io
+import re
+
+import lxml.html
+import pytest
+from openpyxl import Workbook
+
+from engine import Task
+from tests.support.engine.bpmn import process
+from tests.support.product import Product
+from tests.support.web import Browser
+from workflows.core.calendar import BANGKOK, Change, day_of, moment_of
+from workflows.deadlines.recalculation import announce
+from workflows.plans.commands import reissue_due
+
+FORM = b'{"type":"default","id":"f","components":[{"type":"textfield","key":"a","label":"A"}]}'
+ADMIN, PLANNER = "demo-th-system-admin", "demo-th52-planner"
+LAMPHUN = "FY2571-NEW/TH-51"
+
+
+def as_(product: Product, person: str) -> Browser:
+    browser = Browser(product.app.test_client())
+    assert browser.post("/demo/switch", {"person": person, "capacity": ""}).status_code == 303
+    return browser
+
+
+def ask(product: Product) -> Task:
+    """Begin something that is due in ten working days."""
+    groups = "province_strategy@TH-52"
+    letter = process("ask").start().user_task("answer", groups=groups, due="working-days:10", form="f").end()
+    product.engine.deploy({**letter.file(), "f.form": FORM})
+    run = product.engine.start("ask", {"unit": "TH-52"}, "letter 1")
+    return product.engine.tasks(instance_id=run.id)[0]
+
+
+def a_day(product: Product, after: int = 2, **changed: str) -> dict[str, str]:
+    """Fill in the form of a day off on a coming weekday."""
+    day = day_of(product.clock.now()) + dt.timedelta(days=after)
+    while day.weekday() > 4:
+        day += dt.timedelta(days=1)
+    parts = {"day": str(day.day), "month": str(day.month), "year": str(day.year + 543)}
+    typed = {f"v:date:{name}": value for name, value in parts.items()}
+    return typed | {"v:name": "วันหยุดพิเศษทดสอบ", "v:kind": "special", "v:area": "TH", "v:source": "มติ ครม."} | changed
+
+
+def hours(product: Product, area: str) -> dict[str, str]:
+    """Fill in the form of working hours: from today on it is closed, and over, at 15:30."""
+    begins = product.clock.now()
+    parts = {"day": str(begins.day), "month": str(begins.month), "year": str(begins.year + 543)}
+    return {f"v:valid_from:{name}": value for name, value in parts.items()} | {
+        "v:area": area, "v:opens:time": "08:00", "v:closes:time": "15:30", "v:due_at": "business",
+        "v:note": "คำสั่งจังหวัด",
+    }  # fmt: skip
+
+
+def seen(page: str) -> str:
+    """Return what the form remembers of what was looked at."""
+    found = re.search(r'name="seen" value="(\d+)"', page)
+    assert found, page
+    return found[1]
+
+
+def due(product: Product, task: Task) -> dt.date:
+    moment = product.engine.task(task.id).due_at
+    assert moment is not None
+    return day_of(moment)
+
+
+def test_everybody_looks_days_off_up_and_only_administrators_change_them(drafting: Product) -> None:
+    planner, admin = (as_(drafting, person).get("/holidays?year=2570&area=TH-52") for person in (PLANNER, ADMIN))
+
+    for page in (planner, admin):
+        assert "วันอังคารที่ 13 เมษายน 2570" in page.text
+        assert "ยังไม่ประกาศ" in page.text
+    assert "/holidays/new" in admin.text
+    assert "/holidays/new" not in planner.text
+
+
+def test_a_day_off_is_looked_at_then_announced_and_due_dates_follow(drafting: Product) -> None:
+    task = ask(drafting)
+    before = due(drafting, task)
+    browser = as_(drafting, ADMIN)
+
+    shown = browser.post("/holidays/new", a_day(drafting))
+    untouched = due(drafting, task)
+    done = browser.post("/holidays/new", a_day(drafting, act="confirm", seen=seen(shown.text)))
+
+    assert shown.status_code == 200
+    assert "วันครบกำหนดของงานที่ค้างอยู่จะเปลี่ยน" in shown.text
+    assert untouched == before
+    assert done.status_code == 303
+    assert due(drafting, task) > before
+    assert "วันครบกำหนดเปลี่ยนแล้ว" in browser.get(done.location).text
+    assert "วันหยุดพิเศษทดสอบ" in as_(drafting, PLANNER).get("/notifications").text
+
+
+def test_who_has_looked_at_another_calendar_looks_again(drafting: Product) -> None:
+    browser = as_(drafting, ADMIN)
+    first = seen(browser.post("/holidays/new", a_day(drafting)).text)
+    browser.post("/holidays/new", a_day(drafting, 9, act="confirm", seen=first))
+
+    late = browser.post("/holidays/new", a_day(drafting, act="confirm", seen=first))
+
+    assert late.status_code == 409
+    assert "ปฏิทินมีการแก้ไขระหว่างที่ท่านดูอยู่" in late.text
+
+
+@pytest.mark.parametrize(
+    ("changed", "words"),
+    [({"v:date:day": "32"}, "32"), ({"v:name": ""}, "v:name"), ({"v:date:year": "3500"}, "3500")],
+)
+def test_what_is_wrong_is_said_and_what_was_typed_stays(drafting: Product, changed: dict[str, str], words: str) -> None:
+    answer = as_(drafting, ADMIN).post("/holidays/new", a_day(drafting) | changed)
+
+    assert answer.status_code == 422
+    assert words in answer.text
+    assert "มติ ครม." in answer.text
+
+
+def test_an_office_has_working_hours_of_its_own(drafting: Product) -> None:
+    groups = "agency@TH-52-AGRI"
+    letter = process("ask").start().user_task("answer", groups=groups, due="working-days:10", form="f").end()
+    drafting.engine.deploy({**letter.file(), "f.form": FORM})
+    for unit in ("TH-52-AGRI", "TH-52"):
+        drafting.engine.start("ask", {"unit": unit}, unit)
+    typed = {**hours(drafting, "TH-52-AGRI"), "of": "TH-52"}
+    browser = as_(drafting, ADMIN)
+
+    shown = browser.post("/holidays/hours", typed)
+    done = browser.post("/holidays/hours", typed | {"act": "confirm", "seen": seen(shown.text)})
+
+    times = {
+        task.business_key: f"{task.due_at.astimezone(BANGKOK):%H:%M}"
+        for task in drafting.engine.tasks(limit=50)
+        if task.process_id == "ask" and task.due_at is not None
+    }
+    assert done.status_code == 303
+    assert times == {"TH-52-AGRI": "15:30", "TH-52": "23:59"}
+    assert "สำนักงานเกษตรและสหกรณ์จังหวัดลำปาง" in browser.get("/holidays/hours").text
+
+
+def test_a_step_of_the_cycle_is_due_when_the_offices_of_its_province_close(drafting: Product) -> None:
+    admin, typed = as_(drafting, ADMIN), hours(drafting, "TH-51")
+    look = admin.post("/holidays/hours", typed)
+    admin.post("/holidays/hours", typed | {"act": "confirm", "seen": seen(look.text)})
+    drafting.act(LAMPHUN, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
+    task = drafting.task(LAMPHUN, "close_collection")
+    planner = drafting.browser(drafting.holder("province_strategy@TH-51").actor.id)
+
+    shown = planner.get(f"/tasks/{task.id}/due").text
+    with drafting.engine.unit_of_work(drafting.holder("nesdc@TH").actor) as uow:
+        another = dt.date(2026, 3, 31)
+        reissue_due(uow, "FY2571-NEW", step="data_returns", due=another, reason="น้ำท่วม", order_ref="ว 9")
+
+    assert "วันจันทร์ที่ 23 มีนาคม 2569 เวลา 15:30 น." in shown
+    assert drafting.engine.task(task.id).due_at == moment_of(another, dt.time(15, 30))
+    assert "วันอังคารที่ 31 มีนาคม 2569 เวลา 15:30 น." in planner.get(f"/tasks/{task.id}/due").text
+
+
+def test_a_day_off_is_withdrawn_with_a_reason(drafting: Product) -> None:
+    browser = as_(drafting, ADMIN)
+    page = browser.get("/holidays?year=2570").text
+    address = re.findall(r"/holidays/\d+/withdraw", page)[0]
+    look = browser.get(address).text
+
+    silent = browser.post(address, {"act": "confirm", "seen": seen(look), "v:note": ""})
+    done = browser.post(address, {"act": "confirm", "seen": seen(look), "v:note": "ยกเลิกตามมติ"})
+
+    assert (silent.status_code, done.status_code) == (422, 303)
+    assert address not in browser.get("/holidays?year=2570").text
+    assert "ยกเลิกตามมติ" in browser.get("/holidays/changes").text
+
+
+def ticked(page: str) -> list[str]:
+    return re.findall(r'name="take" value="([^"]+)"[^>]* checked', page)
+
+
+def test_a_file_is_shown_line_by_line_mended_and_taken(drafting: Product) -> None:
+    browser = as_(drafting, ADMIN)
+    content = "วันที่;ชื่อวันหยุด\n3 มี.ค. 2570;วันหยุดพิเศษ\nไม่ทราบ;วันหยุดอื่น\n".encode("cp874")
+
+    shown = browser.post("/holidays/import", {"file": (io.BytesIO(content), "a.csv")})
+    mended = {"text": content.decode("cp874").replace("ไม่ทราบ", "4/3/2570"), "act": "confirm", "seen": seen(shown.text)}
+    keys = ["2027-03-03|TH|วันหยุดพิเศษ", "2027-03-04|TH|วันหยุดอื่น"]
+    again = browser.post("/holidays/import", mended | {"shown": keys[0], "take": keys[0]})
+    unticked = browser.post("/holidays/import", mended | {"shown": "\r\n".join(keys), "act": "preview"})
+    done = browser.post("/holidays/import", mended | {"shown": "\r\n".join(keys), "take": keys})
+
+    assert "อ่านวันที่ไม่ได้" in shown.text
+    assert (ticked(again.text), ticked(unticked.text)) == (keys, [])  # the mended day is shown before it is kept
+    assert "ไม่ทราบ;วันหยุดอื่น" in shown.text
+    assert done.status_code == 303
+    assert "วันหยุดอื่น" in browser.get("/holidays?year=2570").text
+    assert 'href="/holidays/announced"' in browser.get(done.location).text
+    with drafting.engine.unit_of_work() as uow:
+        announce(uow, Change(announced_until=dt.date(2027, 12, 31)), note="มติ ครม.")
+    assert 'href="/holidays/announced"' not in browser.get(done.location).text
+
+
+def test_a_workbook_is_read_as_the_table_that_it_shows(drafting: Product) -> None:
+    book, file = Workbook(), io.BytesIO()
+    assert book.active is not None
+    for row in (["วันที่", "ชื่อวันหยุด"], [dt.date(2027, 3, 8), "วันหยุดจังหวัด"], ["9 มี.ค. 2570", "วันหยุดภาค"]):
+        book.active.append(row)
+    book.save(file)
+
+    shown = as_(drafting, ADMIN).post("/holidays/import", {"file": (io.BytesIO(file.getvalue()), "a.xlsx")}).text
+
+    assert "วันจันทร์ที่ 8 มีนาคม 2570" in shown
+    assert "วันอังคารที่ 9 มีนาคม 2570" in shown
+
+
+@pytest.mark.parametrize("content", [b"", b"\x00\x01", b"PK\x03\x04"])
+def test_a_file_of_another_kind_is_refused_in_words(drafting: Product, content: bytes) -> None:
+    answer = as_(drafting, ADMIN).post("/holidays/import", {"file": (io.BytesIO(content), "a.csv")})
+
+    assert answer.status_code == 422
+    assert "อ่านวันหยุดจากไฟล์นี้ไม่ได้" in answer.text
+
+
+def test_a_file_that_only_has_to_be_saved_anew_says_so(drafting: Product) -> None:
+    old = b'<Workbook xmlns="urn:schemas-microsoft-com:office:spreadsheet">'
+
+    answer = as_(drafting, ADMIN).post("/holidays/import", {"file": (io.BytesIO(old), "วันหยุด.xls")})
+
+    assert answer.status_code == 422
+    assert "“วันหยุด.xls” เป็นไฟล์รูปแบบเก่า" in answer.text
+    assert "บันทึกเป็น .xlsx" in answer.text
+
+
+def test_days_off_on_several_sheets_are_named_with_them(drafting: Product) -> None:
+    book, file = Workbook(), io.BytesIO()
+    for year, page in ((2570, book.active), (2571, book.create_sheet("2571"))):
+        assert page is not None
+        page.title = str(year)
+        page.append(["วันที่", "ชื่อวันหยุด"])
+        page.append([f"8 มี.ค. {year}", "วันหยุดจังหวัด"])
+    book["2571"].append(["=A2+1", "วันถัดไป"])
+    book.create_sheet("ร่าง").append(["9 มี.ค. 2570", "ยังไม่ประกาศ"])
+    book["ร่าง"].sheet_state = "hidden"
+    book.save(file)
+
+    shown = as_(drafting, ADMIN).post("/holidays/import", {"file": (io.BytesIO(file.getvalue()), "a.xlsx")}).text
+
+    _heading, hidden, formula = lxml.html.fromstring(shown).xpath("//*[@data-unread-parts]//p//text()")
+    assert "ประเทศ" in lxml.html.fromstring(shown).xpath("string(//*[@data-assumed])")
+    assert ("“ร่าง”" in hidden, "A3" in formula, "ยังไม่ประกาศ" in shown) == (True, True, False)
+    assert "2570 · 2<" in shown
+    assert "2571 · 2<" in shown
+
+
+def test_a_year_is_handed_out_as_a_file(drafting: Product) -> None:
+    browser = as_(drafting, PLANNER)
+
+    table, calendar = (browser.get(f"/holidays/file?year=2570&as={kind}") for kind in ("csv", "ics"))
+
+    assert table.data.startswith(b"\xef\xbb\xbfdate,name")
+    assert calendar.text.startswith("BEGIN:VCALENDAR")
+
+
+def test_a_due_date_tells_its_sum(drafting: Product) -> None:
+    task = ask(drafting)
+
+    page = as_(drafting, PLANNER).get(f"/tasks/{task.id}/due")
+
+    assert "10 วันทำการ นับแต่วันถัดจาก" in page.text
+    assert "ไม่นับ" in page.text
+    assert "วันเสาร์" in page.text
+
+
+def test_each_row_of_the_inbox_leads_to_the_sum_of_its_due_date(drafting: Product) -> None:
+    task = ask(drafting)
+    browser = as_(drafting, PLANNER)
+
+    page = browser.get("/tasks?tab=takeable")
+
+    (sum_,) = lxml.html.fromstring(page.text).xpath(f'//li[@data-task-row="{task.id}"]//details')
+    (link,) = sum_.xpath(".//a/@href")
+    assert sum_.get("hx-get") == link
+    assert "วันทำการ" in sum_.find("summary").text_content()
+    assert "10 วันทำการ นับแต่วันถัดจาก" not in page.text  # it is fetched when it is opened
+    assert "10 วันทำการ นับแต่วันถัดจาก" in browser.get(link).text
+
+
+def test_a_file_whose_area_is_changed_is_shown_again_with_its_days_ticked(drafting: Product) -> None:
+    browser = as_(drafting, ADMIN)
+    text = "วันที่;ชื่อวันหยุด\n3 มี.ค. 2570;งานประจำปี\n13 เม.ย. 2570;ปี๋ใหม่เมือง\n"
+    shown = browser.post("/holidays/import", {"text": text}).text
+    sent = {"text": text, "take": "2027-03-03|TH|งานประจำปี", "area": "TH-55"}
+
+    again = browser.post("/holidays/import", sent | {"act": "confirm", "seen": seen(shown)})
+
+    assert again.status_code == 200
+    assert ticked(again.text) == ["2027-03-03|TH-55|งานประจำปี"]
+    assert "วันสงกรานต์" in again.text  # the nation has that day off already

@@ -1,0 +1,297 @@
+"""Every kind of table is uploaded, corrected and imported in the same way, on a page and by command."""
+
+import io
+import json
+import re
+import shlex
+from contextlib import closing
+from functools import partial
+
+import pytest
+from lxml import html
+from sqlalchemy import func, select, update
+from werkzeug.datastructures import MultiDict
+
+from tests.support.command import Command
+from tests.support.imports.import_cases import ADMIN, CASES, SECOND
+from tests.support.imports.list_files import workbook
+from tests.support.imports.undo import dependencies
+from tests.support.participation.opinions import open_hearing, uid_of
+from tests.support.plans.writing import added, content_of
+from tests.web.plans.projects.test_projects_of_offices import AGRI, DUE
+from tests.web.plans.test_plan_pages import LAMPANG, PLANNER
+from web.administration.privacy.exports import export
+from web.administration.privacy.person import find_subject
+from web.administration.privacy.tables import table
+from workflows.imports.models import StoredImport
+from workflows.imports.readers.formats.format_detection import open_file
+from workflows.organization.models import Holding
+from workflows.organization.positions.appointments import Appointment, appoint_all
+from workflows.organization.positions.endings import bring_to_end
+from workflows.plans.content.assignments.assign_parts import offices_to_ask
+from workflows.plans.content.objects.kinds import ProjectSet
+
+every_kind = pytest.mark.parametrize("case", CASES.values(), ids=CASES)
+
+
+@pytest.fixture
+def product(sqlite_url, tmp_path):
+    with closing(open_hearing(sqlite_url, tmp_path)) as opened:
+        yield opened
+
+
+def count(product, name):
+    with product.engine.reading() as read:
+        return read.session.scalar(select(func.count()).select_from(table(name)))
+
+
+def states(product):
+    with product.engine.reading() as read:
+        return read.session.scalars(select(StoredImport.state).order_by(StoredImport.id)).all()
+
+
+def upload(browser, case, file):
+    answer = browser.post(case.url, {"file": (io.BytesIO(file), "list.xlsx")})
+    return browser.get(answer.location) if answer.location else answer
+
+
+def import_form(page, case):
+    assert page.status_code == 200
+    forms = html.fromstring(page.text).forms
+    return next((one for one in forms if one.method == "POST" and one.action.startswith(case.url)), None)
+
+
+def send(browser, case, page):
+    form = import_form(page, case)
+    return browser.client.post(form.action, data=MultiDict([*form.form_values(), ("act", case.act)]))
+
+
+def correct(browser, choices, **fields):
+    answer = browser.post(
+        "/imports/1/choices", {f"choice:{key}@รายชื่อ": value for key, value in choices.items()} | fields
+    )
+    assert answer.status_code == 303
+    return browser.get(answer.location)
+
+
+@every_kind
+def test_a_clean_file_is_imported_from_its_preview_once(product, case):
+    browser, before = product.browser(case.person), count(product, case.table)
+    first, second_tab = (upload(browser, case, case.file()) for _tab in range(2))
+
+    done = send(browser, case, first)
+    after = count(product, case.table)
+    assert after >= before + 3
+    assert send(browser, case, first).location == done.location
+    send(browser, case, second_tab)
+    send(browser, case, upload(browser, case, case.file()))
+
+    assert count(product, case.table) == after
+    assert browser.get("/imports/1").status_code == 200
+    assert open_file(browser.get("/imports/1/rejected").data).sheets
+    assert browser.get(case.url).text.count(">list.xlsx<") == 3
+    with product.engine.reading() as read:
+        stored = read.session.get_one(StoredImport, 1)
+        assert (stored.state, stored.source, stored.interpretation) == ("applied", None, None)
+
+
+@every_kind
+def test_a_question_blocks_the_import_until_it_is_answered(product, case):
+    browser, before = product.browser(case.person), count(product, case.table)
+    assert import_form(upload(browser, case, case.doubtful()), case) is None
+
+    browser.post(case.url if case.act == "confirm" else f"{case.url}/1", {"act": case.act, "import_id": "1"})
+    assert (states(product), count(product, case.table)) == (["preview"], before)
+
+    send(browser, case, correct(browser, {"mismatch": "accept"}))
+    assert states(product) == ["applied"]
+
+
+@every_kind
+def test_a_correction_outdates_the_page_in_another_tab(product, case):
+    browser = product.browser(case.person)
+    old = upload(browser, case, case.file())
+    new = correct(browser, {"column:A": "ignore"})
+
+    send(browser, case, old)
+    correct(browser, {"column:B": "ignore"}, revision="0")
+    assert states(product) == ["preview"]
+    send(browser, case, new)
+    assert states(product) == ["applied"]
+
+
+@pytest.mark.parametrize("kind", ["projects", "staff", "opinions"])
+def test_unknown_headings_are_corrected_in_the_preview_and_remembered(product, kind):
+    case = CASES[kind]
+    browser = product.browser(case.person)
+    page = upload(browser, case, case.file(recognised=False))
+    assert ("data-unrecognised" in page.text) == (kind != "staff")  # Titles reveal a column of names.
+
+    columns = {f"column:{letter}": field for letter, field in zip("BCD", case.columns.values(), strict=False)}
+    send(browser, case, correct(browser, columns))
+
+    assert states(product) == ["applied"]
+    assert count(product, "import_remembered_choice") == len(columns)
+
+
+def statuses(browser, number=1):
+    url = f"/imports/{number}"
+    pages = [browser.get(url + end) for end in ("", "/rejected", "/undo")]
+    forms = [browser.post(url + end, {}) for end in ("/choices", "/undo")]
+    return {one.status_code for one in (*pages, *forms)}
+
+
+def assign_set(product, uid, position=AGRI):
+    answer = product.browser(PLANNER).post(f"{LAMPANG}/project-sets/assign?set={uid}", DUE | {"v:position": position})
+    assert answer.status_code == 303
+
+
+@every_kind
+def test_the_shared_routes_have_the_permissions_of_the_kind(product, case):
+    browser = product.browser(case.person)
+    send(browser, case, upload(browser, case, case.file()))
+    upload(browser, case, case.file())
+    assert statuses(browser, 2**70) == {404}
+
+    for position in (AGRI, "province_strategy@TH-51"):
+        other = product.browser(product.holder(position).actor.id)
+        assert statuses(other) | statuses(other, 2) <= {403, 404}
+
+    with product.engine.unit_of_work() as uow:
+        for term in uow.session.scalars(select(Holding).filter_by(person_id=case.person)).all():
+            bring_to_end(term, uow.now, "ย้าย", uow.actor, now=uow.now)
+        appoint_all(uow.session, [Appointment(case.person, AGRI, uow.now)], actor=uow.actor, now=uow.now)
+    browser = product.browser(case.person)
+    assert statuses(browser) | statuses(browser, 2) <= {403, 404}
+    assert states(product) == ["applied", "preview"]
+
+
+def test_the_writer_of_an_office_reaches_only_their_own_imports(product):
+    with product.engine.reading() as read:
+        others = offices_to_ask(read.session, "TH-52", read.now).keys() - {AGRI}
+    case, positions = CASES["projects"], (AGRI, min(others))
+    for position in positions:
+        assign_set(product, added(product, ProjectSet(name=position)), position)
+    own, other = (product.browser(product.holder(position).actor.id) for position in positions)
+    send(own, case, upload(own, case, case.file()))
+    upload(product.browser(PLANNER), case, case.file())
+
+    assert statuses(other) == statuses(own, 2) == {404}
+    own.post("/imports/1/undo", {})
+    assert states(product) == ["undone", "preview"]
+
+
+def test_an_assigned_item_prevents_the_undo(product):
+    case, browser = CASES["projects"], product.browser(PLANNER)
+    send(browser, case, upload(browser, case, workbook(("ชุดโครงการ", *case.columns), ("ชุดน้ำ", *case.rows[0]))))
+    assign_set(product, uid_of(product, "ชุดน้ำ"))
+
+    assert ("assigned", "ชุดน้ำ") in dependencies(product.engine, 1)
+
+
+@every_kind
+def test_an_unrecognised_table_beside_a_hidden_sheet_opens_and_its_text_stays_text(product, case):
+    text, browser = '"><b id=typed>{{7}}%(x)s', product.browser(case.person)
+    file = workbook(("กก", text), (text, "ขข"), sheet=text, more={f"ซ่อน{text}": [("x",)]}, hidden_sheets=[f"ซ่อน{text}"])
+    page = html.fromstring(upload(browser, case, file).text)
+
+    assert f"ซ่อน{text}" in page.xpath("string(//main)")
+    assert text in page.xpath("//*[@id='sheet']//td/text()")
+    assert not page.xpath("//*[@id='typed']")
+
+
+def test_a_command_applies_the_years_that_the_office_has_mapped(product, sqlite_url, tmp_path):
+    case, browser = CASES["projects"], product.browser(PLANNER)
+    upload(browser, case, case.file(recognised=False))
+    send(browser, case, correct(browser, {"column:B": "name", "column:C": "year:2028"}))
+    (file := tmp_path / "next.xlsx").write_bytes(case.file((4, "ซ่อมถนน", 800_000), recognised=False))
+
+    assert Command(sqlite_url, tmp_path)(*case.command, str(file)).exit_code == 0
+    assert content_of(product).money(uid_of(product, "ซ่อมถนน")) == {2028: 80_000_000}
+
+
+def test_privacy_reports_list_imports_as_staff_lists_and_content_lists(product, sqlite_url, tmp_path):
+    for case in CASES.values():
+        upload(product.browser(case.person), case, case.file())
+    with product.engine.unit_of_work() as uow:
+        admin, planner = (
+            json.loads("".join(export(uow.session, find_subject(uow.session, one), uow.now, texts=True)))["tables"]
+            for one in (ADMIN, PLANNER)
+        )
+        uow.session.execute(update(StoredImport).values(changed_at=uow.now.replace(year=2000)))
+    assert [(row["province"], row["taken_at"]) for row in admin["web_staff_list"]["rows"]] == [("TH-52", None)]
+    projects, opinions = planner["web_content_list"]["rows"]
+    assert projects["document_id"] == opinions["document_id"] == int(projects["scope"])
+
+    report = Command(sqlite_url, tmp_path)("privacy", "sweep").stdout
+    assert re.findall(r"web_(\w+)_list\W+(\d+)", report) == [("content", "3"), ("staff", "1")]
+
+
+@pytest.mark.parametrize("kind", ["staff", "holidays"])
+def test_a_correction_outdates_a_request_that_waits_for_approval(product, kind):
+    product.for_two()
+    case, first, second = CASES[kind], product.browser(ADMIN), product.browser(SECOND)
+    page = upload(first, case, case.file())
+    old = send(first, case, page).location
+    assert send(first, case, page).location == old
+    seen = html.fromstring(second.get(old).text).xpath("//*[@name='seen']/@value")[0]
+
+    new = send(first, case, correct(first, {"column:A": "ignore"})).location
+    second.post(f"{old}/approved", {"seen": seen})
+    assert states(product) == ["preview"]
+
+    second.post(f"{new}/approved", {"seen": html.fromstring(second.get(new).text).xpath("//*[@name='seen']/@value")[0]})
+    assert states(product) == ["applied"]
+
+
+@every_kind
+def test_a_command_prints_the_option_that_answers_its_question(product, case, sqlite_url, tmp_path):
+    (file := tmp_path / "list.xlsx").write_bytes(case.doubtful())
+    run, before = partial(Command(sqlite_url, tmp_path), *case.command, str(file)), count(product, case.table)
+
+    refused, dry_run = run(), run("--dry-run")
+    assert (refused.exit_code, states(product), count(product, case.table)) == (1, [], before)
+    option = re.search(r"--choose \S+", refused.stderr)[0]
+    assert option in dry_run.stderr
+
+    assert [run(*shlex.split(option)).exit_code for _run in range(2)] == [0, 0]
+    assert (states(product), count(product, case.table) > before) == (["applied"], True)
+    assert product.browser(case.person).get("/imports/1").status_code == 200
+
+
+@every_kind
+def test_the_sheet_offers_the_columns_of_its_kind_and_an_unchanged_form_chooses_nothing(product, case):
+    browser = product.browser(case.person)
+    (link,) = html.fromstring(upload(browser, case, case.file()).text).xpath("//a[contains(@href, 'sheet_edit')]/@href")
+    page = browser.get(link)
+    form = html.fromstring(page.text).get_element_by_id("sheet")
+
+    assert import_form(page, case) is None, "an import would ignore unsaved corrections"
+    assert "data-line" not in page.text, "paging through the sheet does not compare the rows again"
+    assert set(case.columns.values()) <= set(form.inputs["choice:column:A@รายชื่อ"].value_options)
+    assert [label for label in form.xpath(".//option/text()") if label.isascii()] == []
+    assert 'value="reset"' not in browser.get(browser.post(form.action, dict(form.form_values())).location).text
+
+
+@every_kind
+def test_a_repeated_file_is_recognised_and_a_longer_version_is_undone_first(product, case):
+    browser, file = product.browser(case.person), case._replace(rows=case.rows[:2]).file()
+    for version in (file, case.file()):
+        page = upload(browser, case, version)
+        assert "data-identical" not in page.text
+        send(browser, case, page)
+    assert "data-identical" in upload(browser, case, file).text
+
+    assert [browser.post(f"/imports/{number}/undo", {}).status_code for number in (1, 2, 1)] == [409, 303, 303]
+    assert "data-identical" not in browser.get("/imports/3").text
+
+
+def test_recent_files_are_paged(product):
+    case = CASES["projects"]
+    browser = product.browser(case.person)
+    for _file in range(11):
+        upload(browser, case, case.file())
+
+    first = browser.get(case.url)
+    second = browser.get(html.fromstring(first.text).xpath("//a[@rel='next']/@href")[0])
+    assert [page.text.count(">list.xlsx<") for page in (first, second)] == [10, 1]

@@ -1,0 +1,134 @@
+"""Four eyes need somebody who knows that they are asked: notices of proposals, and where work is looked for."""
+
+from __future__ import annotations
+
+import re
+import shutil
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+
+from engine import Actor
+from tests.support.engine.bpmn import process
+from tests.support.processes.with_law import files_of
+from tests.support.product import Product
+from tests.support.web import Browser
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import page
+from workflows.organization.positions.capacities import holders_of_any
+from workflows.organization.roles import ADMIN
+
+PLANNER = "province_strategy@TH-52"
+SMALL = process("small", "งานย่อย").start().user_task("work", groups=PLANNER, form="decide").end()
+FILES = files_of(SMALL)
+
+
+@pytest.fixture
+def product(sqlite_template: Path, tmp_path: Path) -> Iterator[Product]:
+    """The product with its two administrators."""
+    shutil.copyfile(sqlite_template, tmp_path / "test.db")
+    product = Product(f"sqlite:///{tmp_path / 'test.db'}", tmp_path)
+    yield product
+    product.close()
+
+
+@pytest.fixture
+def administrators(product: Product) -> tuple[str, str]:
+    """Who proposes, and who approves."""
+    with product.engine.reading() as read:
+        first, second = sorted({holder.person for holder in holders_of_any(read.session, [ADMIN], read.now)})
+    return first, second
+
+
+def propose(product: Product, author: str) -> int:
+    """Propose a new process; returns its draft."""
+    with product.engine.unit_of_work(Actor(author, ADMIN, frozenset({ADMIN}))) as uow:
+        return uow.proposals.submit(FILES, note="เพิ่มงานย่อย").id
+
+
+def told(product: Product, person: str) -> list[tuple[MessageKind, bool]]:
+    """Return what a person was told of processes, the newest first, and whether they have read it."""
+    with product.engine.reading() as read:
+        return [(one.kind, one.read_at is not None) for one in page(read.session, person) if "draft" in one.facts]
+
+
+def act(browser: Browser, draft: int, name: str, note: str = "") -> None:
+    found = re.search(r'name="revision" value="(\d+)"', browser.get(f"/processes/drafts/{draft}").text)
+    assert found is not None
+    answer = browser.post(f"/processes/drafts/{draft}/{name}", {"revision": found[1], "note": note})
+    assert answer.status_code == 303
+
+
+def test_whoever_may_approve_is_told_and_finds_it_where_they_look_for_work(
+    product: Product, administrators: tuple[str, str]
+) -> None:
+    author, other = administrators
+
+    draft = propose(product, author)
+
+    assert told(product, author) == []
+    assert told(product, other) == [(MessageKind.PROPOSAL_WAITS, False)]
+    browser = product.browser(other, ADMIN)
+    listed = browser.get("/notifications").text
+    assert "การแก้ไขกระบวนการ “งานย่อย” รอท่านพิจารณาอนุมัติ: เพิ่มงานย่อย" in listed
+    link = re.search(r'href="(/notifications/\d+)"', listed)
+    assert link is not None
+    assert browser.get(link[1]).location == f"/processes/drafts/{draft}"
+    assert f'href="/processes/drafts/{draft}"' in browser.get("/tasks").text
+    assert f'href="/processes/drafts/{draft}"' not in product.browser(author, ADMIN).get("/tasks").text
+    planner = product.holder(PLANNER).actor.id
+    assert told(product, planner) == []
+    assert "งานย่อย" not in product.browser(planner).get("/tasks").text
+
+
+@pytest.mark.parametrize(
+    ("name", "words"),
+    [
+        ("approve", "ที่ท่านเสนอได้รับอนุมัติและมีผลใช้แล้ว (ดีแล้ว)"),
+        ("give_back", "ที่ท่านเสนอถูกส่งกลับให้แก้ไข (ดีแล้ว)"),
+    ],
+)
+def test_the_author_is_told_what_became_of_it_with_the_note(
+    product: Product, administrators: tuple[str, str], name: str, words: str
+) -> None:
+    author, other = administrators
+    draft = propose(product, author)
+
+    act(product.browser(other, ADMIN), draft, name, "ดีแล้ว")
+
+    assert told(product, author) == [(MessageKind.PROPOSAL_DECIDED, False)]
+    assert words in product.browser(author, ADMIN).get("/notifications").text
+    assert told(product, other) == [(MessageKind.PROPOSAL_WAITS, True)]  # nobody is asked any more
+
+
+def test_what_is_taken_back_and_proposed_again_is_told_again(product: Product, administrators: tuple[str, str]) -> None:
+    author, other = administrators
+    draft = propose(product, author)
+    browser = product.browser(author, ADMIN)
+
+    act(browser, draft, "withdraw")
+    assert told(product, other) == [(MessageKind.PROPOSAL_WAITS, True)]
+    with product.engine.unit_of_work(Actor(author, ADMIN, frozenset({ADMIN}))) as uow:
+        uow.proposals.propose(draft, revision=uow.drafts.get(draft).revision, note="อีกครั้ง")
+
+    assert told(product, other) == [(MessageKind.PROPOSAL_WAITS, False), (MessageKind.PROPOSAL_WAITS, True)]
+
+
+def test_the_author_is_told_of_a_comment_and_who_asked_of_its_answer(
+    product: Product, administrators: tuple[str, str]
+) -> None:
+    draft = f"/processes/drafts/{propose(product, administrators[0])}"
+    author, second = (product.browser(one, ADMIN) for one in administrators)
+
+    second.post(f"{draft}/comments", {"step": "work", "text": "ทำไมต้องมี"})
+    asked = [told(product, one).count((MessageKind.DRAFT_COMMENT, False)) for one in administrators]
+    assert re.search("“งานย่อย” รอคำตอบ: ทำไมต้องมี", author.get("/notifications").text)
+    (comment,) = re.findall(r'name="comment" value="(\d+)"', author.get(draft).text)
+    author.post(f"{draft}/comments", {"comment": comment, "text": "ตามระเบียบ"})
+
+    assert (asked, [told(product, one).count((MessageKind.DRAFT_COMMENT, False)) for one in administrators]) == (
+        [1, 0],
+        [0, 1],
+    )
+    assert "มีคำตอบแล้ว: ตามระเบียบ" in second.get("/notifications").text

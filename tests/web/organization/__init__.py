@@ -1,0 +1,1 @@
+"""These tests cover units, people, accounts and approvals, through the Flask test client."""

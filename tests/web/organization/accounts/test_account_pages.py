@@ -1,0 +1,132 @@
+"""What an administrator finds on the page of an account: its letters, the person, and where rights are given."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+from lxml import html
+
+from engine import SYSTEM
+from tests.support.organization.staffed import PLANNERS, Staffed, code_in, set_password
+from tests.support.servers.post_office import PostOffice
+from tests.support.web import PASSWORD
+from workflows.core.calendar import day_of, moment_of
+from workflows.organization.positions.appointments import appoint, register_person
+
+ADMINISTRATORS = "/positions/system_admin@TH"
+
+
+@pytest.fixture
+def staffed(sqlite_url: str, tmp_path: Path, mail_server: PostOffice) -> Iterator[Staffed]:
+    opened = Staffed(sqlite_url, tmp_path, mail_server)
+    opened.employ("kanda", "นางสาวกานดา ใจดี", email="kanda@lampang.go.th")
+    yield opened
+    opened.engine.close()
+
+
+def test_the_page_of_an_account_tells_what_became_of_its_letters(staffed: Staffed) -> None:
+    admin = staffed.admin()
+    admin.post("/users/invite", {"who": "ticked", "way": "paper", "person": "kanda"})
+    page = admin.get("/users?person=kanda", follow_redirects=True).text
+    assert "ยังไม่เคยส่งอีเมลที่มีลิงก์" in page
+
+    admin.post("/users/invite", {"who": "ticked", "way": "mail", "person": "kanda", "show": "invited"})
+    assert "รอส่ง" in letters(admin.get("/users?person=kanda", follow_redirects=True).text)
+    staffed.deliver()
+
+    page = admin.get("/users?person=kanda", follow_redirects=True).text
+    assert "24 พ.ย. 69" in letters(page)
+    assert "kanda@lampang.go.th" in letters(page)
+    assert "ส่งแล้ว" in letters(page)
+    assert "อีเมลขยะ" in page
+
+
+def letters(page: str) -> str:
+    """Return the list of letters as it is read."""
+    (shown,) = html.fromstring(page).xpath("//section[@aria-labelledby='password-title']//ul")
+    return str(shown.text_content())
+
+
+def test_person_and_account_lead_to_each_other_and_to_where_rights_are_given(staffed: Staffed) -> None:
+    admin = staffed.admin()
+    assert admin.get("/users?person=kanda").location == "/users/invite?person=kanda"
+    admin.post("/users/invite", {"who": "ticked", "way": "paper", "person": "kanda"})
+    account = staffed.account("kanda")
+    assert account is not None
+    appoint = f"{ADMINISTRATORS}?appoint=kanda"
+
+    assert {"/users?person=kanda", appoint} <= set(html.fromstring(admin.get("/people/kanda").text).xpath("//a/@href"))
+    assert admin.get("/users?person=kanda").location == f"/users/{account.id}"
+    for listed in ("/users", "/users/invite?show=invited"):
+        assert f"/users/{account.id}" in html.fromstring(admin.get(listed).text).xpath("//table//a/@href")
+    page = html.fromstring(admin.get(f"/users/{account.id}").text)
+    assert {"/people/kanda", appoint} <= set(page.xpath("//a/@href"))
+    assert f"{ADMINISTRATORS}?appoint=1" in html.fromstring(admin.get("/rights").text).xpath("//a/@href")
+
+    (form,) = html.fromstring(admin.get(appoint).text).xpath("//details[@open]//form")
+    assert form.fields["act"] == "appoint"
+    assert form.fields["v:person"] == "kanda"
+    assert not html.fromstring(admin.get(f"{ADMINISTRATORS}?appoint=nobody").text).xpath("//input[@value='nobody']")
+
+
+def test_a_new_colleague_is_made_administrator_where_the_page_offers_it(staffed: Staffed) -> None:
+    admin = staffed.admin()
+    (add,) = html.fromstring(admin.get(f"{ADMINISTRATORS}?appoint=1").text).xpath("//a[contains(@href, 'people/new')]")
+    (form,) = html.fromstring(admin.get(add.get("href")).text).xpath("//form[contains(@action, 'people/new')]")
+    assert form.fields["v:position"] == "system_admin@TH"
+    typed = dict(form.form_values()) | {"v:name": "นายสมมติ ดูแลดี", "v:email": "it@lampang.go.th"}
+
+    assert admin.post(form.action, typed).status_code == 303
+
+    page = html.fromstring(admin.get(ADMINISTRATORS).text)
+    (person,) = page.xpath("//a[text()='นายสมมติ ดูแลดี']/@href")
+    assert not html.fromstring(admin.get(person).text).xpath("//a[contains(@href, 'appoint=')]")  # is one already
+
+
+def test_an_invitation_names_its_sender_and_the_first_day(
+    sqlite_url: str, tmp_path: Path, mail_server: PostOffice
+) -> None:
+    staffed = Staffed(sqlite_url, tmp_path, mail_server, help_contact="กลุ่มงานข้อมูล โทร. 054 123 456")
+    with staffed.engine.unit_of_work(SYSTEM) as uow:
+        appoint(uow.session, "admin", PLANNERS, start=uow.now, actor=uow.actor, now=uow.now)
+        for person, days in (("now", 0), ("later", 38)):
+            register_person(uow.session, "นายสมมติ มาใหม่", email=f"{person}@lampang.go.th", person_id=person)
+            start = moment_of(day_of(uow.now) + dt.timedelta(days=days), dt.time.min)
+            appoint(
+                uow.session, person, "governor@TH-52" if days else PLANNERS, start=start, actor=uow.actor, now=start
+            )
+    form = {"who": "ticked", "way": "mail", "person": ["now", "later"]}
+    staffed.admin().post("/users/invite", form)
+
+    sent = {str(letter["to"]).partition("@")[0]: letter for letter in staffed.deliver()}
+    texts = {to: letter.get_body(("plain",)).get_content() for to, letter in sent.items()}  # type: ignore[union-attr]
+
+    for text in texts.values():
+        assert "ผู้ส่ง: นางวนิดา ดูแลดี · " in text
+        assert "จังหวัดลำปาง" in text.partition("ผู้ส่ง: ")[2].partition("\n")[0]
+        assert "สอบถาม: กลุ่มงานข้อมูล โทร. 054 123 456" in text
+    assert "เริ่มใช้งานได้ทันที" in texts["now"]
+    assert "เริ่มใช้งานได้ทันที" not in texts["later"]
+    assert "1 มกราคม 2570 ในตำแหน่งผู้ว่าราชการจังหวัดลำปาง" in texts["later"]
+    browser = staffed.visitor()
+    assert set_password(browser, code_in(sent["later"])) == 303
+    page = browser.get("/tasks").text
+    assert "1 มกราคม 2570 ในตำแหน่งผู้ว่าราชการจังหวัดลำปาง" in page
+    assert "ไม่มีตำแหน่งในวันนี้" not in page
+    staffed.engine.close()
+
+
+def test_a_slip_names_what_goes_on_working_and_a_changed_address_what_works_now(staffed: Staffed) -> None:
+    admin = staffed.admin()
+    slip = admin.post("/users/invite", {"who": "ticked", "way": "paper", "person": "kanda"}).text
+    code, login = html.fromstring(slip).xpath("//dd[contains(@class, 'slip-code')]/text()")
+    assert set_password(staffed.visitor(), code) == 303
+
+    form = {"act": "correct", "v:name": "นางสาวกานดา ใจดี", "v:email": ""}
+    page = admin.post("/people/kanda", form, follow_redirects=True).text
+
+    assert f"เข้าสู่ระบบด้วยชื่อ {login}" in page
+    assert staffed.visitor().post("/sign-in", {"login": login, "password": PASSWORD}).status_code == 303

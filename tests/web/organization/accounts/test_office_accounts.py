@@ -1,0 +1,391 @@
+"""Signing in with the account of one's office, against a provider on loopback that keeps to OpenID Connect."""
+
+from __future__ import annotations
+
+import dataclasses
+import shutil
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+import pytest
+import requests
+from joserfc.jwk import ECKey
+from werkzeug.test import TestResponse
+
+from engine import SYSTEM
+from tests.support.organization.staffed import SITE, Staffed
+from tests.support.servers.provider import OpenIdProvider, open_provider
+from tests.support.web import PASSWORD, Browser
+from web.cli.doctor import providers as doctor
+from web.cli.doctor.findings import Status
+from web.core.config.settings import Settings
+from web.organization.accounts import identities, service
+from web.organization.accounts.authentication.provider_status import REMEMBERED
+from web.organization.accounts.credentials import one_time_links, two_factor
+from web.organization.accounts.credentials.one_time_links import Purpose
+from web.organization.accounts.credentials.password_hashing import hash_password
+from web.organization.accounts.invites.invitees import count_invitees
+from web.organization.accounts.service import create_account
+from workflows.organization.models import Person
+
+EMAIL = "somchai@lampang.go.th"
+
+
+class Site(Staffed):
+    """The installation with a provider; its settings can be changed while it runs."""
+
+    provider: OpenIdProvider
+
+    def configure(self, provider: dict[str, Any] | None = None, **changes: Any) -> None:
+        named = self.provider.as_setting(**(provider or {}))
+        parts = self.app.extensions["saanphaen"]
+        settings: Settings = dataclasses.replace(
+            self.settings, site_url=SITE, **{"sign_in_providers": (named,), **changes}
+        )
+        self.app.extensions["saanphaen"] = dataclasses.replace(parts, settings=settings)
+
+    def open_account(self, person: str = "somchai", password: str | None = PASSWORD) -> int:
+        hashed = hash_password(password) if password else None
+        with self.engine.unit_of_work(SYSTEM) as uow:
+            return create_account(uow.session, person_id=person, login=person, password_hash=hashed, now=uow.now).id
+
+    def invitation(self, account: int) -> str:
+        with self.engine.unit_of_work(SYSTEM) as uow:
+            return one_time_links.new_link(uow.session, account_id=account, purpose=Purpose.INVITATION, now=uow.now)
+
+    def tie(self, account: int) -> None:
+        """Let the person of the provider open an account."""
+        visitor = identities.Visitor(issuer=self.provider.issuer, subject=self.provider.person["sub"])
+        with self.engine.unit_of_work(SYSTEM) as uow:
+            identities.tie(
+                uow.session, uow.session.get_one(service.Account, account), visitor, self.settings, now=uow.now
+            )
+
+
+@pytest.fixture(scope="module")
+def prepared(sqlite_template: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
+    path = tmp_path_factory.mktemp("office") / "prepared.db"
+    shutil.copyfile(sqlite_template, path)
+    staffed = Staffed(f"sqlite:///{path}", path.parent)
+    staffed.employ("somchai", "นายสมมติ ใจดี", email=EMAIL)
+    staffed.engine.close()
+    return path
+
+
+@pytest.fixture
+def site(prepared: Path, tmp_path: Path) -> Iterator[Site]:
+    path = tmp_path / "site.db"
+    shutil.copyfile(prepared, path)
+    site = Site(f"sqlite:///{path}", tmp_path, prepared=True)
+    with open_provider() as provider:
+        site.provider = provider
+        site.configure()
+        yield site
+    site.engine.close()
+
+
+def at_provider(answer: TestResponse) -> str:
+    """Go where a page leads, and return where the provider leads back to."""
+    assert answer.status_code == 200, answer.text
+    back = requests.get(answer.headers["Refresh"].partition("url=")[2], allow_redirects=False, timeout=10)
+    return back.headers["Location"].removeprefix(SITE)
+
+
+def come(browser: Browser, **form: str) -> TestResponse:
+    """Sign in with the account of the office."""
+    return browser.get(at_provider(browser.post("/sign-in/with/office", form)))
+
+
+def waiting(site: Site) -> int:
+    """Count who is invited and has not come yet."""
+    with site.engine.reading() as read:
+        return count_invitees(read.session, now=read.now, invited=True)
+
+
+def is_in(browser: Browser) -> bool:
+    return browser.get("/tasks").status_code == 200
+
+
+def test_who_is_not_known_yet_ties_the_account_once_while_signed_in(site: Site) -> None:
+    site.open_account()
+    unknown, browser = site.visitor(), site.visitor()
+
+    answer = come(unknown)
+    assert answer.status_code == 403
+    assert EMAIL in answer.text
+    assert not is_in(unknown)
+
+    browser.post("/sign-in", {"login": "somchai", "password": PASSWORD})
+    tied = browser.get(at_provider(browser.post("/account/office-accounts/tie/office")))
+    assert tied.location == "/account/office-accounts"
+    assert EMAIL in browser.get(tied.location).text
+
+    assert come(unknown, next="/plans").location == "/plans"
+    assert is_in(unknown)
+    left = unknown.post("/sign-out")
+    assert not is_in(unknown)
+    assert "/sign-in/out-of/office" in unknown.get(left.location).text
+    out = unknown.get("/sign-in/out-of/office").location
+    assert out.startswith(f"{site.provider.issuer}/logout?")
+    assert "client_id=saanphaen" in out
+
+
+def test_an_invitation_ties_the_account_once(site: Site) -> None:
+    code = site.invitation(site.open_account(password=None))
+    browser = site.visitor()
+    assert "/sign-in/with/office" in browser.post("/begin", {"code": code}).text
+
+    assert waiting(site) == 1
+    assert come(browser, code=code).status_code == 303
+    assert is_in(browser)
+    assert waiting(site) == 0
+
+    again = site.visitor()
+    assert again.post("/sign-in/with/office", {"code": code}).location == "/begin"
+    assert come(again).status_code == 303
+    site.provider.person["sub"] = "somebody else"
+    assert come(site.visitor()).status_code == 403
+
+
+def test_an_account_of_the_office_opens_one_account_and_no_invitation_is_lost_by_trying(site: Site) -> None:
+    site.tie(site.open_account())
+    code = site.invitation(site.open_account("admins-deputy", password=None))
+
+    assert come(site.visitor(), code=code).status_code == 409
+
+    site.provider.person["sub"] = "the deputy"
+    assert come(site.visitor(), code=code).status_code == 303
+
+
+@pytest.mark.parametrize(
+    ("setting", "claims", "status"),
+    [
+        ({}, {}, 403),
+        ({"match_email": True}, {}, 303),
+        ({"match_email": True}, {"email": EMAIL.upper()}, 303),
+        ({"match_email": True}, {"email_verified": False}, 403),
+        ({"match_email": True}, {"email": "nobody@lampang.go.th", "name": "นายสมมติ ใจดี"}, 403),
+    ],
+)
+def test_an_address_counts_where_it_is_verified_and_allowed_and_a_name_never(
+    site: Site, setting: dict[str, Any], claims: dict[str, Any], status: int
+) -> None:
+    site.configure(setting)
+    site.provider.person |= claims
+
+    assert come(site.visitor()).status_code == status
+
+
+def test_an_address_that_was_passed_on_opens_nothing_of_its_former_holder(site: Site) -> None:
+    site.configure({"match_email": True})
+    assert come(site.visitor()).status_code == 303
+
+    site.provider.person["sub"] = "the successor"
+
+    assert come(site.visitor()).status_code == 403
+
+
+@pytest.mark.parametrize(
+    "changes",
+    [
+        {"nonce": "of another sign-in"},
+        {"aud": "another site"},
+        {"iss": "https://another.example.go.th"},
+        {"exp": 1_700_000_000},
+        {"sub": None},
+        "signed by somebody else",
+    ],
+    ids=str,
+)
+def test_a_token_that_is_not_right_opens_nothing(site: Site, changes: dict[str, Any] | str) -> None:
+    site.tie(site.open_account())
+    if isinstance(changes, str):
+        site.provider.signs_with = ECKey.generate_key("P-256", {"kid": "1"})
+    else:
+        site.provider.changes = changes
+    browser = site.visitor()
+
+    assert come(browser).status_code == 422
+    assert not is_in(browser)
+
+
+def test_an_answer_to_another_browser_opens_nothing(site: Site) -> None:
+    site.tie(site.open_account())
+    browser, other = site.visitor(), site.visitor()
+    back = at_provider(browser.post("/sign-in/with/office"))
+
+    assert other.get(back).status_code == 422
+    assert browser.get(back).status_code == 303
+    assert other.get(back).status_code == 422
+
+
+@pytest.mark.parametrize("how", ["disabled", "left"])
+def test_who_has_left_is_not_let_in(site: Site, how: str) -> None:
+    account = site.open_account()
+    site.tie(account)
+    with site.engine.unit_of_work(SYSTEM) as uow:
+        if how == "disabled":
+            service.disable_account(uow.session, uow.session.get_one(service.Account, account), now=uow.now)
+        else:
+            uow.session.get_one(Person, "somchai").left_at = uow.now
+    browser = site.visitor()
+
+    assert come(browser).status_code == 403
+    assert not is_in(browser)
+
+
+@pytest.mark.parametrize(
+    ("trust", "claims", "asked"),
+    [
+        ("here", {"amr": ["pwd", "mfa"]}, True),
+        ("provider", {}, False),
+        (("mfa",), {"amr": ["pwd", "mfa"]}, False),
+        (("mfa",), {"amr": ["pwd"]}, True),
+        (("gold",), {"acr": "gold"}, False),
+    ],
+)
+def test_the_second_step_is_asked_for_here_unless_the_provider_is_trusted_with_it(
+    site: Site, trust: str | tuple[str, ...], claims: dict[str, Any], asked: bool
+) -> None:
+    account = site.open_account()
+    site.tie(account)
+    with site.engine.unit_of_work(SYSTEM) as uow:
+        two_factor.enable(uow.session, account, "sealed", step=0, now=uow.now)
+    site.configure({"second_factor": trust})
+    site.provider.person |= claims
+    browser = site.visitor()
+
+    assert come(browser).location.startswith("/sign-in/code") is asked
+    assert is_in(browser) is not asked
+
+
+def test_a_provider_that_is_down_or_refuses_is_told_in_words(site: Site) -> None:
+    site.provider.is_down = True
+    answer = site.visitor().post("/sign-in/with/office", {"next": "/plans"})
+    assert answer.status_code == 503
+    assert "บัญชีจังหวัดลำปาง" in answer.text
+    assert 'value="/plans"' in answer.text
+
+    assert "รหัสผ่านของระบบนี้" in answer.text
+    site.configure(emergency_account="admin")
+    assert "โปรดติดต่อ: นางวนิดา ดูแลดี" in site.visitor().post("/sign-in/with/office").text
+
+    site.provider.is_down = False
+    site.clock.advance(seconds=REMEMBERED.seconds)
+    site.provider.refuses = "access_denied"
+    assert come(site.visitor()).status_code == 422
+
+
+def test_nobody_is_sent_to_a_provider_that_went_down_after_a_good_sign_in(site: Site) -> None:
+    """The browser would show its own error page, which knows no way back."""
+    site.tie(site.open_account())
+    browser = site.visitor()
+    assert come(browser).status_code == 303
+    left = browser.post("/sign-out").location
+
+    site.provider.server.shutdown()
+    site.provider.server.server_close()
+    site.clock.advance(seconds=REMEMBERED.seconds)
+
+    answer = browser.post("/sign-in/with/office")
+    assert answer.status_code == 503
+    assert "Refresh" not in answer.headers
+    assert 'name="password"' in answer.text
+    assert "/sign-in/out-of/office" in browser.get(left).text
+    assert browser.get("/sign-in/out-of/office").location == "/sign-in"
+
+
+def test_without_passwords_only_the_emergency_account_has_one(site: Site) -> None:
+    account = site.open_account()
+    site.tie(account)
+    site.configure(emergency_account="admin")
+    browser = site.visitor()
+
+    assert browser.post("/sign-in", {"login": "somchai", "password": PASSWORD}).status_code == 422
+    code = site.invitation(account)
+    browser.post("/begin", {"code": code, "new_password": PASSWORD[::-1], "again": PASSWORD[::-1]})
+    assert browser.post("/sign-in", {"login": "somchai", "password": PASSWORD[::-1]}).status_code == 422
+    assert come(browser).status_code == 303
+    assert "/forgotten" not in browser.get("/account/password").text
+    assert site.admin().get("/users").status_code == 200
+
+
+def test_what_protects_the_account_is_confirmed_with_the_provider(site: Site) -> None:
+    site.tie(site.open_account(password=None))
+    browser = site.visitor()
+    come(browser)
+    site.clock.advance(minutes=11)
+    assert "/account/confirm/office" in browser.post("/sessions/end", {"which": "others"}).text
+
+    site.provider.changes = {"auth_time": 1_700_000_000}  # it has not asked anew
+    browser.get(at_provider(browser.post("/account/confirm/office")))
+    assert "/account/confirm/office" in browser.post("/sessions/end", {"which": "others"}).text
+
+    site.provider.changes = {}
+    browser.get(at_provider(browser.post("/account/confirm/office")))
+    assert site.provider.asked["prompt"] == "login"
+    assert "ยังไม่ได้ดำเนินการ" in browser.get("/sessions").text
+    assert browser.post("/sessions/end", {"which": "others"}).location == "/sessions"
+
+
+def test_an_account_is_taken_off_by_its_owner_unless_it_is_the_last_way_in_and_by_administrators(site: Site) -> None:
+    account = site.open_account(password=None)
+    site.tie(account)
+    browser = site.visitor()
+    come(browser)
+    with site.engine.reading() as read:
+        (identity,) = identities.of_account(read.session, account)
+        number = str(identity.id)
+
+    browser.post("/account/office-accounts/take-off", {"identity": number})
+    assert is_in(browser)
+    assert come(site.visitor()).status_code == 303
+
+    admin = site.admin()
+    assert EMAIL in admin.get(f"/users/{account}").text
+    admin.post(f"/users/{account}/office-accounts/take-off", {"identity": number})
+    assert not is_in(browser)
+    assert come(site.visitor()).status_code == 403
+
+
+def test_the_doctor_reads_the_discovery_document_and_tries_the_emergency_account(site: Site) -> None:
+    site.configure(emergency_account="admin")
+    settings = site.app.extensions["saanphaen"].settings
+
+    (finding,) = doctor.look(settings)
+    assert (finding.status, finding.facts["back"]) == (Status.GOOD, f"{SITE}/sign-in/back/office")
+    with site.engine.reading() as read:
+        assert doctor.emergency_account(read.session, settings).status is Status.GOOD
+        nobody = dataclasses.replace(settings, emergency_account="nobody")
+        assert doctor.emergency_account(read.session, nobody).status is Status.FAILING
+
+    site.provider.is_down = True
+    elsewhere = dataclasses.replace(settings.sign_in_providers[0], issuer=f"{site.provider.issuer}/")
+    (finding,) = doctor.look(dataclasses.replace(settings, sign_in_providers=(elsewhere,)))
+    assert finding.status is Status.FAILING
+
+    site.provider.is_down = False
+    (finding,) = doctor.look(dataclasses.replace(settings, sign_in_providers=(elsewhere,)))
+    assert finding.status is Status.FAILING  # it calls itself otherwise, so that no token of it would count
+    assert site.provider.issuer in str(finding.message)
+
+
+def test_without_passwords_no_page_promises_one_or_misses_it(site: Site) -> None:
+    site.open_account(password=None)
+    admin = site.admin()
+    site.configure(emergency_account="admin", smtp_url="smtp://127.0.0.1:1", mail_from="plans@lampang.go.th")
+
+    users, steps = admin.get("/users").text, admin.get("/first-steps").text
+
+    assert ("ยังไม่เคยเข้าสู่ระบบ" in users, "ยังไม่มีรหัสผ่าน" in users) == (True, False)
+    assert ("เข้าสู่ระบบด้วยบัญชีของหน่วยงาน" in steps, "ตั้งรหัสผ่าน" in steps) == (True, False)
+
+
+def test_who_is_told_names_alone_hears_how_to_reach_them(site: Site) -> None:
+    before = site.visitor().get("/forgotten").text
+    site.configure(help_contact="โทร. 054 000 000")
+
+    after = site.visitor().get("/forgotten").text
+
+    assert ["หากไม่ทราบช่องทางติดต่อ" in page for page in (before, after)] == [True, False]

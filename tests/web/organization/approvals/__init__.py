@@ -1,0 +1,1 @@
+"""These tests cover two-person approval, through the Flask test client."""

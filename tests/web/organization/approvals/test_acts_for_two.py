@@ -1,0 +1,280 @@
+"""What changes rules or rights takes two administrators: one sends it as always, the other lets it be done."""
+
+from __future__ import annotations
+
+import datetime as dt
+import html
+import re
+
+from sqlalchemy import select
+
+from engine import Actor
+from tests.support.organization.change_forms import differences
+from tests.support.product import Product
+from tests.support.web import Browser
+from tests.web.organization.approvals.conftest import FIRST, SECOND
+from tests.web.organization.staffing.test_staff_list_pages import names
+from tests.web.plans.test_plan_pages import words
+from workflows.core.calendar.queries import holidays_of
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import page
+from workflows.notifications.template_commands import ChangeMessageText
+from workflows.organization.approvals.change_queries import find_changes
+from workflows.organization.approvals.changes import submit
+from workflows.organization.models import Holding, Person
+from workflows.organization.people_search import Among, Others, find_choosable
+from workflows.organization.positions.capacities import holders_of
+from workflows.plans.editions.required_files import SendingStep, rules_of
+from workflows.plans.states import FileRole
+
+TODAY = dt.date(2026, 3, 11)
+NEW_YEAR = dt.date(2026, 12, 30)
+AGENCY, PLANNER = "agency@TH-52-AGRI", "demo-th52-planner"
+ALONE, WAITS = "ท่านกำลังดำเนินการคนเดียว", "ยังไม่มีการเปลี่ยนแปลง"
+
+
+def text_of(product: Product) -> str:
+    with product.engine.reading() as read:
+        found = read.session.connection().exec_driver_sql("SELECT body FROM note_wording").scalars().all()
+    return "|".join(found)
+
+
+def send_text(browser: Browser, body: str) -> str:
+    form = {"subject": "แจ้งงาน", "body": body, "seen": "0", "reason": "ตามหนังสือเวียน", "act": "save"}
+    return browser.post("/message-texts/edit?name=message&language=th", form).location
+
+
+def test_a_text_is_another_one_when_the_second_administrator_has_approved_it(
+    two: Product, first: Browser, second: Browser
+) -> None:
+    asked = send_text(first, "เรียน {{person}}")
+
+    assert re.fullmatch(r"/approvals/\d+", asked)
+    assert text_of(two) == ""
+    assert first.post(f"{asked}/approved").status_code == 403, "nobody approves their own"
+    assert asked in second.get("/tasks").text, "it stands on top of the other one's work"
+    page = words(second.get(asked).text)
+    assert "เรียน {{person}}" in page
+    assert "ตามหนังสือเวียน" in page
+    assert second.post(f"{asked}/approved").location == asked
+    assert text_of(two) == "เรียน {{person}}"
+    assert "ดำเนินการแล้ว" in words(first.get(asked).text)
+    assert second.post(f"{asked}/approved").status_code == 303
+    assert text_of(two) == "เรียน {{person}}", "it is done once"
+
+
+def ask_for(browser: Browser, demand: str) -> int:
+    """Ask for the plan book at the draft of a province as a page says that was opened before anything was changed."""
+    name = "ask:provincial-plan/draft:plan"
+    return browser.post("/enclosures", {name: demand, f"was:{name}": "required", "reason": "ตามมติ"}).status_code
+
+
+def test_which_files_a_step_asks_for_is_changed_by_two_and_not_over_the_change_of_another(
+    two: Product, first: Browser, second: Browser
+) -> None:
+    def plan_book() -> str:
+        with two.engine.reading() as read:
+            return rules_of(read.session, SendingStep("provincial-plan", "draft"))[FileRole.PLAN].demand
+
+    assert ask_for(first, "free") == 303
+    assert plan_book() == "required"
+    with two.engine.reading() as read:
+        (asked,) = find_changes(read.session, waiting=True)
+    assert [row[1] for row in differences(second.get(f"/approvals/{asked.id}").text)] == ["ต้องมี"]
+    ask_for(first, "reason")
+    second.post(f"/approvals/{asked.id}/approved")
+    assert plan_book() == "free"
+
+    assert ask_for(first, "reason") == 409, "by now it is refused at once"
+    with two.engine.reading() as read:
+        (asked,) = find_changes(read.session, waiting=True)
+    second.post(f"/approvals/{asked.id}/approved")
+    assert plan_book() == "free", "whoever asked saw another rule"
+    assert "จึงอนุมัติไม่ได้ มีผู้" in words(first.get(f"/approvals/{asked.id}").text)
+    assert "ใช้ไม่ได้แล้ว" in words(second.get(f"/approvals/{asked.id}").text)
+
+
+def test_approvals_are_found_by_words_and_names_a_page_at_a_time(two: Product, first: Browser) -> None:
+    with two.engine.unit_of_work(Actor(FIRST, "system_admin@TH")) as uow:
+        for number in range(60):
+            says = f"ข้อความที่ {number:02} {'งานด่วน' if number % 2 else 'งานปกติ'}"
+            submit(uow, ChangeMessageText("message", "th", "x", says, 0, "x"), summarize=lambda _rows, says=says: says)
+
+    def listed(page: str) -> list[str]:
+        return re.findall(r"ข้อความที่ (\d\d)", page)
+
+    page = first.get("/approvals?all=1").text
+    seen = listed(page)
+    while further := re.search(r'rel="next" href="([^"]+)"', page):
+        page = first.get(html.unescape(further[1])).text
+        seen += listed(page)
+    assert seen == [f"{number:02}" for number in reversed(range(60))]
+    with two.engine.reading() as read:
+        name = find_choosable(read.session, FIRST, Among(others=Others.EVERYBODY), read.now).name.split()[-1]
+    page = first.post("/approvals", {"all": "1", "text": f"งานด่วน {name}"}).text
+    before = re.search(r'name="before" value="(\d+)"', page)
+    assert before
+    rest = first.post("/approvals", {"all": "1", "text": f"งานด่วน {name}", "before": before[1]}).text
+    assert [*listed(page), *listed(rest)] == [f"{number:02}" for number in reversed(range(60)) if number % 2]
+    assert not listed(first.post("/approvals", {"all": "1", "text": "100%"}).text)
+
+
+def day(name: str, when: dt.date) -> dict[str, str]:
+    return {f"v:{name}:day": str(when.day), f"v:{name}:month": str(when.month), f"v:{name}:year": str(when.year + 543)}
+
+
+def day_off(browser: Browser, area: str) -> str:
+    form = {"v:name": "วันหยุดพิเศษ", "v:kind": "special", "v:area": area, "v:note": "มติ ครม.", **day("date", NEW_YEAR)}
+    shown = browser.post("/holidays/new", form)
+    seen = re.search(r'name="seen" value="(\d+)"', shown.text)
+    assert seen, words(shown.text)
+    return browser.post("/holidays/new", {**form, "act": "confirm", "seen": seen[1]}).location
+
+
+def days_off(product: Product) -> set[str]:
+    with product.engine.reading() as read:
+        return {one.area for one in holidays_of(read.session, NEW_YEAR, NEW_YEAR)}
+
+
+def test_a_day_off_of_one_province_takes_one_and_that_of_the_country_two(
+    two: Product, first: Browser, second: Browser
+) -> None:
+    assert day_off(first, "TH-52").startswith("/holidays/changes/")
+    asked = day_off(first, "TH")
+
+    assert days_off(two) == {"TH-52"}
+    second.post(f"{asked}/approved")
+    assert days_off(two) == {"TH-52", "TH"}
+
+
+def test_what_has_changed_since_is_not_done_and_whoever_asked_hears_of_it(
+    two: Product, first: Browser, second: Browser
+) -> None:
+    asked = day_off(first, "TH")
+    day_off(first, "TH-52")
+
+    second.post(f"{asked}/approved")
+
+    assert days_off(two) == {"TH-52"}
+    assert "ใช้ไม่ได้แล้ว" in words(second.get(asked).text)
+    assert "ยังไม่ได้ดำเนินการ" in words(first.get("/notifications").text)
+
+
+def appoint(browser: Browser, person: str, position: str) -> str:
+    form = {"act": "appoint", "v:person": person, **day("start", TODAY)}
+    return browser.post(f"/positions/{position}", form).location
+
+
+def test_an_administrator_is_appointed_by_two_and_nobody_approves_their_own(
+    two: Product, first: Browser, second: Browser
+) -> None:
+    asked = appoint(first, "demo-th52-planner", "system_admin@TH")
+
+    def admins() -> set[str]:
+        with two.engine.reading() as read:
+            return {one.person for one in holders_of(read.session, "system_admin@TH", read.now)}
+
+    assert admins() == {FIRST, SECOND}
+    assert first.post(f"{asked}/approved").status_code == 403
+    assert second.post(f"{asked}/refused", {"note": ""}).status_code == 422
+    second.post(f"{asked}/approved")
+    assert admins() == {FIRST, SECOND, "demo-th52-planner"}
+    again = appoint(first, "demo-th51-planner", "system_admin@TH")
+    second.post(f"{again}/refused", {"note": "ไม่จำเป็น"})
+    assert admins() == {FIRST, SECOND, "demo-th52-planner"}
+    assert "ไม่จำเป็น" in words(first.get(again).text)
+
+
+def waiting(product: Product) -> list[int]:
+    with product.engine.reading() as read:
+        return [one.id for one in find_changes(read.session, waiting=True)]
+
+
+def held(product: Product, person: str) -> dict[str, int]:
+    with product.engine.reading() as read:
+        lasting = select(Holding).where(Holding.person_id == person, Holding.valid_to.is_(None))
+        return {one.position: one.id for one in read.session.scalars(lasting)}
+
+
+def test_a_head_appoints_alone_in_the_own_unit_and_with_an_administrator_outside(two: Product, second: Browser) -> None:
+    governor, page = two.browser("demo-th52-governor"), f"/positions/{AGENCY}"
+
+    assert appoint(governor, PLANNER, "province_committee@TH-52") == "/positions/province_committee@TH-52"
+    assert "province_committee@TH-52" in held(two, PLANNER)
+    assert appoint(governor, PLANNER, AGENCY) == page
+
+    shown = governor.get(page).text
+    assert (WAITS in shown, ALONE in shown, AGENCY in held(two, PLANNER)) == (True, False, False)
+    (number,) = waiting(two)
+    second.post(f"/approvals/{number}/approved")
+    with two.engine.reading() as read:
+        asker, approver = (read.session.get_one(Person, one).name for one in ("demo-th52-governor", SECOND))
+    assert re.search(f"{re.escape(asker)}.{{1,60}}{re.escape(approver)}", words(governor.get(page).text))
+    governor.post(page, {"act": "end", "which": f"holding:{held(two, PLANNER)[AGENCY]}", "v:reason": "ย้าย"})
+    assert AGENCY in held(two, PLANNER), "an end there waits, too"
+    second.post(f"/approvals/{waiting(two)[0]}/approved")
+    assert AGENCY not in held(two, PLANNER)
+
+
+def test_every_form_of_a_head_that_appoints_outside_waits_and_does_no_more_than_the_head_may(
+    two: Product, second: Browser
+) -> None:
+    head, page, before = two.browser("demo-th52-head"), f"/positions/{AGENCY}", names(two, AGENCY)
+    with two.engine.reading() as read:
+        (leaving,) = (one.person for one in holders_of(read.session, AGENCY, read.now))
+    stranger, start = "demo-th51-planner", {**day("start", TODAY), "v:reason": "ย้าย"}
+    follows = re.search(
+        r'name="after" value="(\d+)"', head.get(f"{page}/successor?after={held(two, leaving)[AGENCY]}").text
+    )
+    assert follows
+    moves = {"act": "move", "v:holding": str(held(two, PLANNER)["province_strategy@TH-52"]), "v:position": AGENCY}
+    ways = [
+        ("/offices/TH-52-AGRI/people/new", {"v:person": stranger, "v:present": "leaves"}, "/offices/TH-52-AGRI"),
+        (f"{page}/successor", {"v:name": "นายใหม่ สมมติ", "after": follows[1]}, page),
+        (f"/people/{PLANNER}", moves, f"/people/{PLANNER}"),
+    ]
+
+    for address, form, lands in ways:
+        assert head.post(address, form | start).location == lands
+        assert WAITS in head.get(lands).text
+
+    assert (names(two, AGENCY), len(waiting(two))) == (before, len(ways))
+    for number in waiting(two):
+        second.post(f"/approvals/{number}/approved")
+    assert "นายใหม่ สมมติ" in names(two, AGENCY)
+    assert (set(held(two, leaving)), set(held(two, PLANNER))) == (set(), {AGENCY})
+    assert set(held(two, stranger)) == {AGENCY, "province_strategy@TH-51"}, "that one is not the head's to end"
+
+
+def test_whoever_holds_a_position_hears_of_every_order_that_lets_another_act_in_it(
+    two: Product, first: Browser, second: Browser
+) -> None:
+    form = {"act": "order", "v:person": "demo-th52-planner", "v:kind": "on_behalf", "v:number": "ลป 0017/9"}
+    form |= {**day("dated", TODAY), **day("start", TODAY)}
+    asked = first.post("/positions/province_office_head@TH-52", form).location
+    second.post(f"{asked}/approved")
+
+    with two.engine.reading() as read:
+        told = [one for one in page(read.session, "demo-th52-head") if one.kind is MessageKind.ACTED_FOR]
+    assert [one.facts["name"] for one in told] == ["ลป 0017/9"]
+
+
+def test_until_there_is_a_second_one_the_only_administrator_suffices_and_that_is_kept(
+    two: Product, first: Browser
+) -> None:
+    with two.engine.unit_of_work() as uow:
+        for holding in uow.session.scalars(select(Holding).where(Holding.person_id == SECOND)):
+            holding.valid_to = uow.now
+
+    assert appoint(first, "demo-th52-planner", "province_committee@TH-52") == "/positions/province_committee@TH-52"
+    kept = words(first.get("/approvals?all=1").text)
+    assert "พิมพ์ใจ" in kept
+    governor = two.browser("demo-th52-governor")
+    outside = [f"/positions/{AGENCY}", f"/positions/{AGENCY}/successor", "/offices/TH-52-AGRI/people/new"]
+    inside = ["/positions/province_committee@TH-52", "/offices/TH-52/people/new"]
+    assert [page for page in outside + inside if ALONE in governor.get(page).text] == outside
+    appoint(governor, PLANNER, AGENCY)
+    assert AGENCY in held(two, PLANNER)
+    with two.engine.reading() as read:
+        newest = find_changes(read.session, waiting=False)[0]
+    assert (newest.asked_by, newest.was_alone) == ("demo-th52-governor", True)

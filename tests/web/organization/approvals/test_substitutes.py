@@ -1,0 +1,66 @@
+"""Administrators say who may act for whom, from a day on: two of them, and an order that begins then follows it."""
+
+from __future__ import annotations
+
+import datetime as dt
+import re
+
+from tests.support.organization.change_forms import differences
+from tests.support.product import Product
+from tests.support.web import Browser
+from tests.web.organization.approvals.conftest import FIRST, SECOND
+from tests.web.organization.approvals.test_acts_for_two import TODAY, day
+from tests.web.plans.test_plan_pages import words
+
+AGENCY = "agency@TH-52-PCD"
+NEXT_WEEK = TODAY + dt.timedelta(days=7)
+COMMITTEE = "demo-th52-committee"
+
+
+def change(browser: Browser, role: str, start: dt.date, seen: int = 0, **may: str) -> str:
+    page = browser.get(f"/substitutes/{role}").text
+    chosen = dict(re.findall(r'<select[^>]*name="(v:\w+)".*?value="(\w+)" selected', page, re.DOTALL))
+    chosen |= {f"v:{other}": how for other, how in may.items()}
+    form = {**chosen, **day("start", start), "v:reason": "ตามหนังสือเวียน", "seen": str(seen)}
+    return browser.post(f"/substitutes/{role}", form).location
+
+
+def delegate(two: Product, start: dt.date) -> int:
+    """Let the planner act on behalf of the governor, as the governor writes it."""
+    form = {"act": "order", "v:person": "demo-th52-planner", "v:kind": "on_behalf", "v:number": "ลป 0017/9"}
+    form |= {**day("dated", TODAY), **day("start", start)}
+    return two.browser("demo-th52-governor").post("/positions/governor@TH-52", form).status_code
+
+
+def test_two_administrators_change_who_may_act_for_whom_from_a_day_on(two: Product) -> None:
+    first, second = two.browser(FIRST), two.browser(SECOND)
+    assert delegate(two, NEXT_WEEK) == 422
+
+    asked = change(first, "governor", NEXT_WEEK, province_strategy="office")
+    _item, before, after = differences(second.get(asked).text)[0]
+    assert ("กลุ่มงานยุทธศาสตร์" in before, "กลุ่มงานยุทธศาสตร์" in after) == (False, True)
+    assert "รองผู้ว่าราชการจังหวัด" in before
+    assert delegate(two, NEXT_WEEK) == 422
+    second.post(f"{asked}/approved")
+
+    assert delegate(two, TODAY) == 422, "it begins next week"
+    assert delegate(two, NEXT_WEEK) == 303
+    page = words(two.browser("demo-th-auditor").get("/substitutes/governor").text)
+    assert "ตามหนังสือเวียน" in page, "auditors read the rule with its reason"
+
+
+def test_a_rule_that_was_changed_meanwhile_is_shown_and_what_was_chosen_stays(two: Product) -> None:
+    first, second = two.browser(FIRST), two.browser(SECOND)
+    asked, again = (change(first, "governor", start, province_strategy="above") for start in (TODAY, NEXT_WEEK))
+    second.post(f"{asked}/approved")
+    second.post(f"{again}/approved")
+
+    assert "ใช้ไม่ได้แล้ว" in words(second.get(again).text), "it was asked for by the rule of before"
+
+
+def test_the_rights_of_an_auditor_pass_to_nobody_whoever_changes_the_table(two: Product) -> None:
+    admin = two.browser(FIRST)
+
+    assert "<select" not in admin.get("/substitutes/auditor").text
+    assert 'name="v:auditor"' not in admin.get("/substitutes/governor").text
+    assert admin.get("/substitutes/nobody").status_code == 404

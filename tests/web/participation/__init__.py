@@ -1,0 +1,1 @@
+"""These tests cover consultations, surveys, committees and partnerships, through the Flask test client."""

@@ -1,0 +1,1 @@
+"""These tests cover collecting and answering opinions, through the Flask test client."""

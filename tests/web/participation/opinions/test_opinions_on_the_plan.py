@@ -1,0 +1,38 @@
+"""The pages of a plan and its tasks count a register and lead to it; they list only what the meeting said."""
+
+from contextlib import closing
+
+from lxml import html
+
+from tests.support.participation.opinions import at_work, grouped, open_hearing, said
+from tests.support.plans.drafting import LAMPANG
+from tests.support.plans.writing import WRITERS
+from workflows.participation.opinions.answers import agency_tasks
+from workflows.simulation.replay.people import agency_of
+
+AGENCY, DESK = agency_of("TH-52"), f"/plans/{LAMPANG}/opinions/1"
+
+
+def test_partners_page_through_the_meeting_and_tasks_lead_to_the_register(tmp_path):
+    with closing(open_hearing(f"sqlite:///{tmp_path}/round.db", tmp_path)) as product:
+        planner, clerk = (product.browser(product.holder(one).actor.id) for one in (WRITERS, AGENCY))
+        spoken = {"channel": "meeting", "sector": "civil", "speaker": "นายอินทร์ ดอยงาม"}
+        ids = said(product, *(f"ข้อ {number} ของนายอินทร์" for number in range(103)), **spoken)
+        grouped(product, "ที่ประชุม", ids, "declined", "ยังเป็นร่างคำตอบ")
+        weir = grouped(product, "ฝาย", said(product, "จากเว็บของชาวบ้าน"))
+        said(product, "ขายยา", state="held")
+
+        first = clerk.get(f"/plans/{LAMPANG}?tab=consultations").text
+        second = clerk.get(html.fromstring(first).xpath("//a[@rel='next']/@href")[0]).text
+        assert [len(html.fromstring(one).xpath("//*[@class='opinion-rows']/li")) for one in (first, second)] == [100, 3]
+        assert "105" in html.fromstring(first).xpath("string(//h4)"), "the held opinion counts too"
+        assert [one for one in ("อินทร์", "ร่างคำตอบ", "จากเว็บของชาวบ้าน", "ขายยา", DESK) if one in first + second] == []
+        assert f'href="{DESK}"' in planner.get(f"/plans/{LAMPANG}?tab=consultations").text
+
+        with at_work(product) as (uow, round_):
+            agency_tasks.give(uow, round_, weir, position=AGENCY, due=product.day(3))
+        product.act(LAMPANG, "hold_meeting", {"held_on": product.day(), "summary": "สรุป"})
+        (asked,) = product.engine.tasks(process_id="opinion-answers")
+        for browser, task, count in ((clerk, asked, 1), (planner, product.task(LAMPANG, "answer"), 3)):
+            steps = html.fromstring(browser.get(f"/tasks/{task.id}").text).xpath("//*[@data-register-step]/a/@href")
+            assert [browser.get(one).status_code for one in steps] == [200] * count

@@ -1,0 +1,223 @@
+"""Replies from Google Forms and from paper."""
+
+import io
+from zipfile import ZipFile
+
+import pytest
+from openpyxl import Workbook, load_workbook
+
+from tests.support.participation.surveys import HEADINGS, PROBLEMS, csv_file, form_rows, results_of, submit
+from workflows.imports.models import StoredImport
+from workflows.participation.surveys.imports.mapping import convert, infer_question, suggest_uses
+from workflows.participation.surveys.imports.reading import read_replies
+from workflows.participation.surveys.models import Reply, Survey, WrittenAnswer
+
+SURVEYS = "/participation/TH-55/surveys"
+
+
+def workbook(rows, *merged):
+    book, file = Workbook(), io.BytesIO()
+    for row in rows:
+        book.active.append(row)
+    for cells in merged:
+        book.active.merge_cells(cells)
+    book.save(file)
+    return file.getvalue()
+
+
+def zipped(rows):
+    with ZipFile(file := io.BytesIO(), "w") as archive:
+        archive.writestr("แบบสำรวจ.csv", csv_file(rows))
+    return file.getvalue()
+
+
+def converted(content):
+    file = read_replies(content)
+    return convert(file, "TH-55", [], suggest_uses(file, "TH-55", []))
+
+
+def upload(planner, content, survey=""):
+    return planner.post(f"{SURVEYS}/import", {"file": (io.BytesIO(content), "น่าน (การตอบกลับ).csv"), "survey": survey})
+
+
+def imported(planner, content, survey="", **changes):
+    url = upload(planner, content, survey).location
+    assert submit(planner, url, **changes).status_code == 303
+    return url
+
+
+@pytest.mark.parametrize(
+    ("save", "separator", "stamp"),
+    [
+        (zipped, ";", lambda at: f"{at:%Y/%m/%d %I:%M:%S} {'หลังเที่ยง' if at.hour > 11 else 'ก่อนเที่ยง'} GMT+7"),
+        (csv_file, ";", lambda at: f"{at:%Y/%m/%d %I:%M:%S %p} GMT+7"),
+        (csv_file, ", ", lambda at: f"{at.month}/{at.day}/{at.year} {at.hour}:{at:%M}"),
+        (workbook, ", ", lambda at: at),
+    ],
+)
+def test_every_export_of_a_form_gives_the_same_replies(save, separator, stamp):
+    assert converted(save(form_rows(60, separator, stamp))) == converted(csv_file(form_rows(60)))
+
+
+@pytest.mark.parametrize(
+    ("heading", "cells", "kind", "options"),
+    [
+        ("ปัญหา", ["น้ำ, ไฟ", "ถนน, ไฟ", "น้ำ, ไฟ, ถนน, ไฟ"], "multiple", {"น้ำ, ไฟ", "ถนน, ไฟ"}),
+        ("อาชีพ", ["ค้าขาย, บริการ", "ทำนา"] * 2, "single", {"ค้าขาย, บริการ", "ทำนา"}),
+        ("จำนวนสมาชิก", ["2", "3"] * 2, "single", {"2", "3"}),
+        ("พอใจ", ["5 = มากที่สุด", "น้อย (2)", "ไม่ทราบ"], "rating", {"น้อยที่สุด", "น้อย", "ปานกลาง", "มาก", "มากที่สุด"}),
+        ("คะแนน", ["4", "5"] * 20 + ["#REF!"], "rating", set("12345")),
+        ("พอใจ", list("3459") * 2, "rating", set("12345")),
+        ("มีน้ำใช้", list("0101"), "single", {"0", "1"}),
+        ("อยากได้อะไร", [f"ถนนสาย {number}" for number in range(40)], "text", set()),
+    ],
+)
+def test_a_question_is_inferred_from_its_answers(heading, cells, kind, options):
+    found = infer_question(heading, cells)
+    assert (found[0], set(found[1])) == (kind, options)
+
+
+def test_a_typed_table_may_have_a_title_merged_headings_and_a_total():
+    rows = [["ผลสำรวจ"], ["ที่", "ความพอใจ"], [None, *"กขคง"], [1, 5, 4, 3, 2], [2, 1, 2, 3, 4], ["รวม", 6, 6, 6, 6]]
+    result = converted(workbook(rows, "A1:E1", "B2:E2"))
+    assert [one.text for one in result.questions] == [f"ความพอใจ [{item}]" for item in "กขคง"]
+    assert [one.answers[1].options for one in result.replies] == [(5,), (1,)]
+
+
+def typed(text, *merged):
+    return workbook([[cell or None for cell in row.split("|")] for row in text.split("¶")], *merged)
+
+
+@pytest.mark.parametrize(
+    "layout",
+    [
+        ("ที่|อำเภอ|ปัญหา||พอใจ¶||น้ำ|ถนน¶1|ปัว|✓|/|5¶2||✓||4", "C1:D1", "B3:B4"),
+        ('ที่|อำเภอ|ปัญหา||พอใจ¶||น้ำ|ถนน¶1|ปัว|1|1|5¶2|"|1|0|4¶||2|1|9',),
+        ("วันที่|1 ต.ค. 69¶ที่|ปัญหา|พอใจ¶อำเภอปัว¶1|น้ำ,ถนน|5¶2|น้ำ|4¶Mean||4.5¶แปลผล||มาก",),
+        ("ที่|อำเภอ|ปัญหา|พอใจ|คะแนนรวม¶1|ปัว|น้ำ, ถนน|5|5¶2|ปัว|น้ำ|4|4",),
+        ("ID|เวลาเริ่มต้น|อำเภอ|ปัญหา|พอใจ¶1|1/2/26 9:00|ปัว|น้ำ;ถนน;|5¶2|1/2/26 9:05|ปัว|น้ำ;|4",),
+    ],
+    ids=["ticks", "ones and sums", "heading rows", "total column", "Microsoft Forms"],
+)
+def test_every_layout_gives_the_same_replies(layout):
+    result = converted(typed(*layout))
+    assert [(one.text, one.options) for one in result.questions] == [("ปัญหา", ("น้ำ", "ถนน")), ("พอใจ", tuple("12345"))]
+    replies = [(one.district, one.answers[1].options, one.answers[2].options) for one in result.replies]
+    assert replies == [("5505", (1, 2), (5,)), ("5505", (1,), (4,))]
+
+
+def test_a_lone_column_of_ticks_also_counts_those_who_did_not_tick():
+    assert read_replies(typed("ที่|น้ำ|พอใจ¶1|✓|5¶2||4¶3")).columns[0].cells == ["เลือก", "ไม่เลือก", ""]
+
+
+def test_paper_forms_with_swapped_numbers_are_different_replies():
+    first, second = (read_replies(csv_file([["ถนน", "น้ำ"], row])).keys for row in ([4, 5], [5, 4]))
+    assert first != second
+
+
+def test_typed_numbers_are_neither_masked_nor_read_as_decimals():
+    every = "1 2 3 4 5 6 7 8 9 10 11"
+    assert [one.cells for one in read_replies(csv_file([["ถนน", "น้ำ"], [every, "4.0"]])).columns] == [[every], ["4"]]
+
+
+def test_a_file_creates_a_survey_and_a_longer_export_adds_only_new_rows(office, planner):
+    rows = form_rows(60)
+    first = upload(planner, csv_file(rows[:41])).location
+    with office.engine.reading() as read:
+        content = read.session.get(StoredImport, 1).content
+    assert not any(one in content for one in ("example.com", "สมปอง", "0812300", "0899876543"))
+    assert ", ".join(HEADINGS[1:4]) in planner.get(first).text
+    submit(planner, first)
+    rows[1][-1] = "แก้คำผิดแล้ว"
+    second = imported(planner, workbook(rows))
+
+    assert [one.title for one in office.rows(Survey)] == ["น่าน"]
+    results = results_of(office)
+    problems, _road, _signal, overall, _text = results.questions
+    assert [one.kind for one in results.questions] == ["multiple", "rating", "rating", "rating", "text"]
+    expected = {one: sum(one in row[6] for row in rows) for one in PROBLEMS} | {"อื่น ๆ": 1}
+    assert {problems.label(one): count for one, count in results.total(problems).counts.items()} == expected
+    assert float(results.total(overall).average) == round(sum(row[9] for row in rows[1:]) / 60, 2)
+    assert [list(one) for one in results.breakdown(overall)] == [["5501", "5505", "5507"], ["business", "citizen"]]
+
+    assert planner.post(f"{first}/undo").status_code >= 400
+    assert planner.get(f"{second}/undo").status_code == 200
+    planner.post(f"{second}/undo")
+    assert results_of(office).replies == 40
+    planner.post(f"{first}/undo")
+    assert office.rows(Survey) == office.rows(WrittenAnswer) == []
+
+
+def test_paper_replies_are_typed_as_numbers(office, planner):
+    planner.post(SURVEYS)
+    (headings,) = load_workbook(io.BytesIO(planner.get("/surveys/1/form.xlsx").data)).active.values
+    file = workbook([headings, *[[None, "1 3,๑๐ ลิง", "ช้างป่า", "การท่องเที่ยว", 5, None, None, 2, 1]] * 2])
+    imported(planner, file, "1", invited="1")
+    imported(planner, file, "1")
+    stored = [(one.choices, one.district, one.sector, one.invited) for one in office.rows(Reply)]
+    assert stored == [("1 1.0 1.1 1.3 1.10 2 2.0 3 3.2 4 4.5", "5502", "citizen", True)] * 2
+    imported(planner, file, "1", with_known="1")
+    assert results_of(office, invited=True).replies == 4
+
+
+def test_the_preview_can_be_corrected(office, planner):
+    assert "ไม่พบคำตอบ" in upload(planner, csv_file(form_rows(0))).text
+    url = upload(planner, csv_file(form_rows(40))).location
+    assert submit(planner, url, **{"use-1": "district"}).status_code == 422
+    submit(planner, url, check="1", **{"use-3": "", "options-2": "ขยะ\nลิงบุกสวน, ช้างป่า"})
+    assert office.rows(Survey) == []
+    submit(planner, url)
+    imported(planner, csv_file(form_rows(45)))
+    results = results_of(office)
+    assert (len(results.questions), results.total(results.questions[0]).counts[2]) == (4, 1)
+
+
+def chosen(result, index=0):
+    question = result.questions[index]
+    return [{question.label(number) for number in one.answers[question.key].options} for one in result.replies]
+
+
+@pytest.mark.parametrize(("first", "second", "third"), [("1", "", "1"), ("TRUE", "", "TRUE"), ("✓", "-", "๑"), "✓x✓"])
+def test_ticks_without_a_shared_heading_count_those_who_did_not_tick(first, second, third):
+    content = typed(f"ที่|น้ำ|ถนน¶1|{first}|¶2|{second}|1¶3|{third}|¶4")
+    result, file = converted(content), read_replies(content)
+    assert chosen(result) == [{"เลือก"}, {"ไม่เลือก"}, {"เลือก"}]
+    assert chosen(result, 1) == [{"ไม่เลือก"}, {"เลือก"}, {"ไม่เลือก"}]
+    assert convert(file, "TH-55", result.questions, suggest_uses(file, "TH-55", result.questions)) == result
+
+
+def test_the_number_of_an_existing_option_is_not_a_tick():
+    questions = converted(typed("ที่|ปัญหา|พอใจ¶1|น้ำ|5¶2|น้ำ|4")).questions
+    file = read_replies(typed("ที่|ปัญหา|พอใจ¶1|1|¶2||1"))
+    result = convert(file, "TH-55", questions, suggest_uses(file, "TH-55", questions))
+    assert [{key: one.options for key, one in reply.answers.items()} for reply in result.replies] == [
+        {1: (1,)},
+        {2: (1,)},
+    ]
+
+
+@pytest.mark.parametrize("separator", ["\n", "\r\n", ",\n", "; \n\n"])
+@pytest.mark.parametrize("save", [csv_file, workbook])
+def test_line_breaks_separate_options(save, separator):
+    assert converted(save(form_rows(60, separator))) == converted(csv_file(form_rows(60)))
+
+
+@pytest.mark.parametrize("other", ["ค้าขาย\nรายย่อย", "ค้าขาย รายย่อย"])
+def test_a_wrapped_option_stays_whole(other):
+    result = converted(typed(f"ที่|อาชีพ¶1|ค้าขาย\nรายย่อย¶2|{other}¶3|ทำนา"))
+    assert chosen(result) == [{"ค้าขาย รายย่อย"}, {"ค้าขาย รายย่อย"}, {"ทำนา"}]
+
+
+def test_a_wrapped_phone_number_is_masked():
+    assert "6543" not in str(read_replies(typed("ที่|ข้อเสนอแนะ¶1|ขอถนน โทร 089 987\n6543")).columns)
+
+
+def test_the_preview_and_the_result_name_every_unread_sheet(planner):
+    book = load_workbook(io.BytesIO(workbook(form_rows(5))))
+    for title, state in (("รอบสอง", "visible"), ("รอบสาม", "hidden")):
+        copy = book.copy_worksheet(book.active)
+        copy.title, copy.sheet_state = title, state
+    book.save(file := io.BytesIO())
+    url = upload(planner, file.getvalue()).location
+    assert "รอบสอง, รอบสาม" in planner.get(url).text
+    assert "รอบสอง, รอบสาม" in planner.get(submit(planner, url).location).text

@@ -1,0 +1,164 @@
+"""A lone province runs a survey and uses its results."""
+
+import io
+
+import pytest
+from lxml import html
+from openpyxl import load_workbook
+
+from tests.support.files.pdf_text import bare, bare_text_of
+from tests.support.participation.stakeholders import fill_register
+from tests.support.participation.surveys import results_of, submit
+from web.administration.privacy.retention import sweep
+from web.core.composition import EXTENSION
+from workflows.participation.surveys.models import Reply, Survey, WrittenAnswer
+from workflows.participation.surveys.questions import Question, QuestionKind
+from workflows.participation.surveys.results import Tally
+from workflows.plans.content.objects.kinds import Need
+from workflows.plans.content.queries import working_copy
+from workflows.plans.editions.lifecycle import get_document
+from workflows.plans.editions.required_files import missing_at, signing_of
+from workflows.plans.models import PlanFile
+from workflows.simulation.replay.participation.surveys import add_survey
+
+PUBLIC, ROADS = "/p/survey/1", "ถนนและการเดินทาง"
+
+
+@pytest.fixture
+def citizen(office, planner):
+    client = office.app.test_client()
+    url = planner.post("/participation/TH-55/surveys").location
+    assert client.get(PUBLIC).status_code == 404
+    assert submit(planner, url).status_code == 303
+    return client
+
+
+def filled_form(citizen):
+    return dict(html.fromstring(citizen.get(PUBLIC).text).forms[0].form_values()) | {"q1": ROADS}
+
+
+def test_a_reply_counts_once_and_its_text_is_masked_and_expires(office, citizen):
+    assert PUBLIC in citizen.get("/p/TH-55").text
+    form = filled_form(citizen) | {"q6-text": "ซ่อมถนน โทร 0812345678"}
+    for invalid in ({"q2": "no option"}, {"q2": ROADS, "q2-text": "ช้าง"}, {"q1-text": "ก" * 2001}):
+        refused = citizen.post(PUBLIC, data=form | invalid)
+        assert (refused.status_code, "ซ่อมถนน โทร" in refused.text) == (422, True)
+    assert submit(citizen, PUBLIC).status_code == 422
+    for _tap in range(2):
+        assert "Set-Cookie" not in citizen.post(PUBLIC, data=form).headers
+    assert [one.text for one in office.rows(WrittenAnswer)] == ["ซ่อมถนน โทร [ไม่แสดงหมายเลข]"]
+    office.clock.advance(days=5 * 366)
+    sweep(office.engine, office.settings, office.store)
+    assert (office.rows(WrittenAnswer), results_of(office).replies) == ([], 1)
+
+
+def test_closing_leaves_time_to_finish_a_form(office, planner, citizen):
+    early, late = filled_form(citizen), filled_form(citizen)
+    submit(planner, "/surveys/1", close="1")
+    assert "<form" not in citizen.get(PUBLIC).text
+    assert citizen.post(PUBLIC, data=early).status_code == 303
+    office.clock.advance(hours=1)
+    assert citizen.post(PUBLIC, data=late).status_code == 409
+    assert results_of(office).replies == 1
+
+
+def test_a_flood_is_held_until_staff_decide(office, planner, citizen):
+    form = filled_form(citizen)
+    for number in range(32):
+        citizen.post(PUBLIC, data=form | {"q6-text": str(number)})
+    citizen.post(PUBLIC, data={"q1": ROADS})
+    assert results_of(office).replies == 30
+    submit(planner, "/surveys/1", "//form[@data-held]")
+    submit(planner, "/surveys/1", "//form[@data-held]", delete="1")
+    assert results_of(office).replies == len(office.rows(Reply)) == 32
+
+
+def test_a_personal_link_takes_one_reply_and_can_end(office, planner, citizen):
+    with office.engine.unit_of_work() as uow:
+        fill_register(uow, office.unit, 3)
+    submit(planner, "/surveys/1/invitees")
+    page = html.fromstring(planner.get("/surveys/1/invitees").text)
+    first, second, third, _fourth = links = page.xpath("//td[@data-link]/text()")
+    assert [row[2] for row in load_workbook(io.BytesIO(planner.get("/surveys/1/links.xlsx").data)).active.values][
+        1:
+    ] == links
+    assert first[-32:] in bare_text_of(planner.get("/surveys/1/slips.pdf").data)
+    for _tap in range(2):
+        assert "data-sent" in citizen.post(first, data={"q1": ROADS}, follow_redirects=True).text
+    planner.post("/surveys/1/invitees", {"revoke": page.xpath("//button[@name='revoke']/@value")[1]})
+    assert citizen.post(second, data={"q1": ROADS}).status_code == 404
+    assert citizen.get(third).headers["Referrer-Policy"] == "no-referrer"
+    submit(planner, "/surveys/1", close="1")
+    office.clock.advance(hours=1)
+    assert (citizen.get(third).status_code, citizen.post(third, data={"q1": ROADS}).status_code) == (404, 409)
+    assert (results_of(office).replies, results_of(office, invited=True).replies) == (0, 1)
+
+
+def test_edits_keep_the_meaning_of_existing_answers(office, planner, citizen):
+    url = "/surveys/1/questions"
+    submit(planner, f"{url}/0", text="<b>เพศ</b> #x", options="ชาย\nหญิง", position="1")
+    submit(planner, f"{url}/5", remove="1")
+    submit(citizen, PUBLIC, q7="หญิง")
+    for change in ({"options": "หญิง\nชาย"}, {"options": "ชาย\nอื่น\nหญิง"}, {"kind": "text"}, {"remove": "1"}):
+        assert submit(planner, f"{url}/7", **change).status_code == 422
+    assert submit(planner, f"{url}/7", options="ผู้ชาย\nผู้หญิง\nไม่ระบุ").status_code == 303
+    assert submit(planner, url, revision="1").status_code == 409
+    assert submit(planner, url, smallest_group="1").status_code == planner.post("/surveys/1/delete").status_code == 422
+    assert [one.key for one in office.rows(Survey)[0].questions] == [7, 1, 2, 3, 4, 6]
+    assert "<b>" not in citizen.get(PUBLIC).text
+    assert bare("<b>เพศ</b> #x") in bare_text_of(planner.get("/surveys/1/form.pdf").data)
+    assert bare(PUBLIC) in bare_text_of(planner.get("/surveys/1/poster.pdf").data)
+
+
+def test_small_groups_stay_out_of_pages_exports_and_needs(office, planner, citizen):
+    for district in ["5501"] * 6 + ["5505"] * 5:
+        submit(citizen, PUBLIC, q1=ROADS, district=district)
+    submit(citizen, PUBLIC, q1="การรักษาพยาบาล", district="5507", **{"q6-text": "คนเดียว"})
+    book, url = load_workbook(io.BytesIO(planner.get("/surveys/1/results.xlsx").data)), "/surveys/1/results/1"
+    rows = [row[2:6] for row in book.worksheets[0].values if row[4] == ROADS]
+    assert rows == [("ทั้งหมด", 12, ROADS, 11), ("เมืองน่าน", 6, ROADS, 6), ("กลุ่มที่เหลือและไม่ระบุ", 6, ROADS, 5)]
+    assert book.worksheets[2].max_row == 1
+    assert "ปัว" not in planner.get(url).text
+    assert "คนเดียว" not in planner.get("/surveys/1/results/6").text
+    assert submit(planner, url, district="5507").status_code == 404
+    for _click in range(2):
+        assert planner.get(submit(planner, url, district="5501").location).status_code == 200
+    with office.engine.unit_of_work(office.actor("planner")) as uow:
+        (need,) = working_copy(uow, office.key).every(Need)
+    assert (need.body.source, need.body.place.area) == ("survey", "5501")
+    assert f"ผู้ตอบทั่วไป อ.เมืองน่าน 6 คน เลือก “{ROADS}” ร้อยละ 100.0" in need.body.name
+
+
+def test_the_survey_task_is_filled_in_without_adding_the_audiences(office, planner):
+    office.start_after("analysis")
+    url = f"/tasks/{office.task('survey').id}"
+    assert "/participation/TH-55/surveys" in planner.get(url).text
+    add_survey(office.engine, office.unit, 80)
+    page = html.fromstring(planner.get(url).text)
+    assert page.xpath("//input[@name='v:respondents']/@value") == ["80"]
+    summary = page.xpath("//textarea[@name='v:summary']")[0].text
+    assert all(one in summary for one in ("ผู้ตอบทั่วไป 80 คน", "ผู้ได้รับเชิญ 10 คน", "คะแนนเฉลี่ย"))
+
+
+def test_the_survey_task_counts_every_survey_and_attaches_their_report(office, planner):
+    office.start_after("analysis")
+    for replies in (80, 16):
+        add_survey(office.engine, office.unit, replies)
+    url = f"/tasks/{office.task('survey').id}"
+    form = dict(html.fromstring(planner.get(url).text).xpath("//form[@data-draft]")[0].form_values())
+    assert form["v:respondents"] == "96"
+    assert planner.post(f"{url}/complete", form).status_code == 303
+    (report,) = [one for one in office.rows(PlanFile) if one.role == "survey"]
+    with office.app.extensions[EXTENSION].files.open(report.sha256) as file:
+        printed = bare_text_of(file.read())
+    for heading in ("80 คน", "16 คน"):
+        assert (heading in form["v:summary"], bare(heading) in printed) == (True, True)
+    assert bare("มีผู้ตอบน้อย") in printed, "two invited replies are too few to show"
+    with office.engine.reading() as read:
+        plan = get_document(read.session, office.key)
+        assert "survey" not in missing_at(read.session, signing_of(plan), plan, None)
+
+
+def test_an_average_is_rounded_half_up():
+    rating = Question(key=1, text="พอใจ", kind=QuestionKind.RATING, options=tuple("1234"))
+    assert str(Tally(rating, 40, {0: 0, 1: 0, 2: 0, 3: 39, 4: 1}).average) == "3.03"

@@ -1,0 +1,209 @@
+"""The forms and the printed documents of committee meetings."""
+
+import io
+import zipfile
+from contextlib import closing
+
+import pytest
+from lxml import html
+from pypdf import PdfReader
+
+from engine import SYSTEM
+from tests.support.files.letters import said_in
+from tests.support.files.pdf_text import bare
+from tests.support.participation.committees import Sitting, make_packs, office_with_matters, text_of
+from tests.support.plans.paper_records import ADOPTED, LoneOffice
+from tests.support.plans.rich_chapter import paragraph
+from workflows.budget.evaluation.commands import save_judgement
+from workflows.budget.evaluation.figures import OVERALL
+from workflows.budget.evaluation.scopes import Scope
+from workflows.core.jobs.queue import Progress
+from workflows.organization.positions.appointments import appoint
+from workflows.participation.committees import agenda, meetings
+from workflows.participation.committees.models import AgendaSection, Seat
+from workflows.participation.committees.quorum_and_votes import Votes
+from workflows.participation.committees.resolutions import Attendance, record_attendance
+from workflows.participation.documents.meetings.pack import Enclosure, Section, join
+from workflows.plans.commands import attach_file
+from workflows.plans.content import commands
+from workflows.plans.content.objects import kinds
+from workflows.plans.documents.official_letters.letterheads import TEXTS, change_letterhead
+from workflows.plans.documents.reports.model import Report
+from workflows.plans.documents.reports.printing import print_report
+from workflows.plans.editions.lifecycle import get_document
+from workflows.plans.states import FileRole
+from workflows.simulation.replay.participation.partnerships import propose
+
+
+@pytest.fixture
+def office(sqlite_url, tmp_path):
+    with closing(office_with_matters(sqlite_url, tmp_path)) as opened:
+        yield opened
+
+
+def fields(response):
+    return dict(html.fromstring(response.text).xpath("//main//form")[0].form_values())
+
+
+def test_the_pack_holds_the_documents_of_every_item(office):
+    office.upload("annex.pdf", FileRole.ATTACHMENT)
+    office.upload("signatures.pdf", FileRole.ATTENDANCE)
+    sitting = Sitting(office)
+    make_packs(office)
+    pack = office.browser("governor").get(f"/meetings/{sitting.id}/pack").data
+    reader, text = PdfReader(io.BytesIO(pack)), text_of(pack)
+    assert len(reader.outline) == 5
+    for expected in ("การเกษตร", "ถนนลาดยาง", "ตลาด", "annex.pdf"):
+        assert bare(expected) in text
+    assert "signatures.pdf" not in text
+    sitting.resolve("คำขอ")
+    assert office.browser("secretary").post(f"/meetings/{sitting.id}", {"act": "pack"}).status_code == 409
+
+
+def test_a_file_that_cannot_be_joined_is_named():
+    cover = Report(title="cover", day=ADOPTED, blocks=[])
+    pdf = print_report(Report(title="enclosed", day=ADOPTED, blocks=[]), "pdf")
+    files = [Enclosure("word", bytes), Enclosure("whole", lambda: pdf), Enclosure("cut", lambda: pdf[:500])]
+    body, omitted = join(print_report(cover, "pdf"), [Section("item", cover, files)], Progress())
+    assert omitted == ["word", "cut"]
+    assert ["enclosed" in page.extract_text() for page in PdfReader(io.BytesIO(body)).pages] == [False, False, True]
+    for number, page in enumerate(PdfReader(io.BytesIO(body)).pages, 1):
+        assert page.extract_text().endswith(f"{number} / 3")
+
+
+def test_a_refused_vote_keeps_its_input_and_the_minutes_record_the_corrected_one(office):
+    sitting, browser = Sitting(office), office.browser("secretary")
+    url = f"/meetings/{sitting.id}/items/{sitting.item('คำขอ').id}"
+    form = fields(browser.get(url)) | {"in_favour": "๓", "against": "2", "dissent": "ควรรอ <b>"}
+    sitting.do(record_attendance, Attendance([1, 2, 5], {3: "นางสาวมาลี ใจดี"}))
+    for more, status in (({}, 422), ({"v:comment": "ไม่จำเป็น"}, 409), ({}, 422), ({"against": "x"}, 422)):
+        refused = browser.post(url, form | more | {"v:outcome": "reject"})
+        assert refused.status_code == status
+        assert "ควรรอ &lt;b&gt;" in refused.text
+        form = form | more | {"seen": fields(refused)["seen"]}
+    assert browser.post(url, form | {"against": "1", "v:outcome": "reject"}).status_code == 303
+    sitting.do(meetings.close)
+    sitting.sign()
+    word = zipfile.ZipFile(io.BytesIO(browser.get(f"/meetings/{sitting.id}/minutes?format=docx").data))
+    text = bare(html.fromstring(word.read("word/document.xml")).text_content())
+    for expected in ("ไม่เห็นชอบ ด้วยคะแนน 3 ต่อ 1", "ควรรอ <b>", "มาลี", sitting.meeting.sha256[:20]):
+        assert bare(expected) in text
+
+
+def test_a_partnership_is_agreed_in_one_request(office):
+    propose(office.engine, office.unit, office.actor("planner"))
+    sitting, browser = Sitting(office), office.browser("secretary")
+    url = f"/meetings/{sitting.id}/items/{sitting.item('ความร่วมมือ:').id}"
+    assert browser.post(url, fields(browser.get(url)) | {"v:outcome": "approve"}).status_code == 303
+    assert "committee_decision" not in {one.element_id for one in office.engine.tasks(process_id="partnership")}
+
+
+def test_seats_come_from_a_list_and_the_register_and_survive_another_save(office):
+    browser, url = office.browser("planner"), "/participation/TH-55/meetings/seats"
+    for more in ({"seats": "ผู้ว่าราชการจังหวัด | นายสมชาย ดี\nปลัดจังหวัด"}, {}):
+        assert browser.post(url, fields(browser.get(url)) | more | {"office": "TH-55-A1"}).status_code == 303
+        assert [(one.title, one.holder) for one in office.rows(Seat)] == [
+            ("ผู้ว่าราชการจังหวัด", "นายสมชาย ดี"),
+            ("ปลัดจังหวัด", ""),
+            ("ผู้แทนสำนักงานเกษตรจังหวัดน่าน", ""),
+        ]
+
+
+def test_an_uploaded_plan_is_in_the_pack_and_is_agreed_in_one_request(sqlite_url, tmp_path):
+    with closing(LoneOffice(sqlite_url, tmp_path)) as office:
+        office.upload("plan.pdf")
+        office.start_after("consultation")
+        book = office.store.put(io.BytesIO(print_report(Report(title="Vision2575", day=ADOPTED, blocks=[]), "pdf")))
+        with office.engine.unit_of_work(office.actor("planner")) as uow:
+            edition = attach_file(uow, office.key, book, name="book.pdf", role=FileRole.PLAN, to_edition=True).edition
+        office.do("planner", "amend_draft", edition=edition)
+        sitting, browser = Sitting(office), office.browser("secretary")
+        make_packs(office)
+        assert "Vision2575" in text_of(browser.get(f"/meetings/{sitting.id}/pack").data)
+        url = f"/meetings/{sitting.id}/items/{sitting.item('ร่าง').id}"
+        assert browser.post(url, fields(browser.get(url)) | {"v:outcome": "approve"}).status_code == 303
+        assert office.task("sign_submission")
+
+
+def test_a_plan_written_in_the_system_is_in_the_pack_as_a_book(sqlite_url, tmp_path):
+    with closing(LoneOffice(sqlite_url, tmp_path)) as office:
+        office.upload("plan.pdf")
+        office.start_after("consultation")
+        with office.engine.unit_of_work(office.actor("planner")) as uow:
+            commands.add(uow, office.key, kinds.Section(name="บทนำ", blocks=(paragraph("Vision2575", "p"),)))
+            commands.add(uow, office.key, kinds.Project(name="Weir"))
+        office.do("planner", "amend_draft", edition=2)
+        sitting = Sitting(office)
+        make_packs(office)
+        text = text_of(office.browser("secretary").get(f"/meetings/{sitting.id}/pack").data)
+        assert "Vision2575" in text
+        assert "Weir" in text
+
+
+def test_the_notice_is_a_letter_on_the_letterhead(office):
+    with office.engine.unit_of_work(office.actor("planner")) as uow:
+        head = dict.fromkeys(TEXTS, "") | {"prefix": "นน 0017.2/", "address": "ถนนน่าน-พะเยา"}
+        change_letterhead(uow, get_document(uow.session, office.key), head, None)
+    sitting, browser = Sitting(office), office.browser("secretary")
+    url = f"/meetings/{sitting.id}/notice?format=docx"
+    notice = said_in(browser.get(url).data)
+    for expected in ("ที่ นน ๐๐๑๗.๒/ว", "ถนนน่าน-พะเยา", "วันอังคารที่ ๒๔ พฤศจิกายน ๒๕๖๙", "นายวิชัย คำปัน", "งานประจำปี"):
+        assert expected in notice
+    sitting.do(meetings.cancel, "เนื่องจากน้ำท่วม")
+    assert "ขอยกเลิกการประชุมดังกล่าว เนื่องจากน้ำท่วม" in said_in(browser.get(url).data)
+
+
+def test_returned_minutes_are_corrected_while_the_resolution_holds(office):
+    sitting, browser = Sitting(office), office.browser("secretary")
+    meeting = f"/meetings/{sitting.id}"
+    url = f"{meeting}/items/{sitting.item('คำขอ').id}"
+    assert "เป็น 5,000,000 บาท" in browser.get(url).text
+    sitting.resolve("คำขอ", votes=Votes(3, 1))
+    sitting.do(record_attendance, Attendance([1, 2, 5, 6], {}))
+    for ends, status in (("8:00", 422), ("25:00", 422), ("๑๒.๓๐ น.", 303)):
+        assert browser.post(meeting, {"act": "close", "ends": ends}).status_code == status
+    sitting.sign("return", comment="คะแนนผิด")
+    assert "รายงานส่งกลับให้แก้ไข" in browser.get(meeting).text
+    form = fields(browser.get(url))
+    for wrong in ({"in_favour": "1", "against": "3"}, {"recused": ["2", "3", "4"]}, {"recused": "4"}):
+        assert browser.post(url, form | wrong).status_code in {409, 422}
+    assert browser.post(url, form | {"recused": "2", "in_favour": "2"}).status_code == 303
+    assert browser.post(url, form).status_code == 409
+    assert browser.post(url, fields(browser.get(url)) | {"recused": "4"}).status_code == 303
+    assert sitting.item("คำขอ").resolution.quorum.voters == (1, 2, 3)
+    text = bare(said_in(browser.get(f"{meeting}/minutes?format=docx").data))
+    for expected in ("2 ต่อ 1", "เลิกประชุมเวลา 12.30", "4 เรื่องเพื่อพิจารณา", "เป็น 5,000,000 บาท", "ตามที่เสนอ"):
+        assert bare(expected) in text
+
+
+def test_a_planner_who_is_also_the_secretary_switches_to_resolve_and_to_sign(office):
+    made, _task = propose(office.engine, office.unit, office.actor("planner"))
+    with office.engine.unit_of_work() as uow:
+        appoint(uow.session, "planner", office.positions["secretary"], start=uow.now, actor=SYSTEM, now=uow.now)
+    sitting, browser = Sitting(office), office.browser("planner")
+    browser.post("/capacity", {"capacity": office.positions["planner"]})
+
+    def switch(url):
+        page = browser.get(url)
+        (position,) = html.fromstring(page.text).xpath("//*[@data-switch]//button/@value")
+        return browser.get(browser.post("/capacity", fields(page) | {"capacity": position}).location)
+
+    url, sign = f"/meetings/{sitting.id}/items/{sitting.item('ร่วมกับ').id}", f"/partnerships/{made}/signature"
+    browser.post(url, fields(switch(url)) | {"v:outcome": "approve", "v:comment": "ห้ามโฆษณา"})
+    assert html.fromstring(browser.get(sign).text).xpath("//main//button[@name='capacity']")
+    assert sign in switch(f"/partnerships/{made}").text
+    assert "ห้ามโฆษณา" in browser.get(sign).text
+
+
+def test_the_defaults_follow_what_an_item_is_ready_for(office):
+    browser, url = office.browser("secretary"), "/participation/TH-55/meetings/new"
+    ticked = "//input[@checked][starts-with(@value, 'evaluation:')]"
+    assert not html.fromstring(browser.get(url).text).xpath(ticked)
+    with office.engine.unit_of_work(office.actor("planner")) as uow:
+        save_judgement(uow, Scope(office.unit, 2568, 2568), OVERALL, "ดีขึ้น")
+    assert html.fromstring(browser.get(url).text).xpath(ticked)
+    sitting = Sitting(office)
+    sitting.do(agenda.add_free_item, "ปฏิทิน", "", AgendaSection.INFORMATION)
+    page = browser.get(f"/meetings/{sitting.id}/items/{sitting.item('ปฏิทิน').id}").text
+    assert "3.1 ปฏิทิน" in page
+    assert html.fromstring(page).xpath("//main//button[contains(@class, 'btn-primary')]/@value") == ["note"]

@@ -1,0 +1,295 @@
+"""Personal links, replies, the check-in and its way into the minutes."""
+
+from __future__ import annotations
+
+import io
+import sqlite3
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
+
+import pytest
+from lxml import html
+from pypdf import PdfReader
+
+from engine import NotAuthorized
+from tests.support.environment.captured_logs import capture_logs
+from tests.support.files.pdf_text import bare, bare_text_of
+from tests.support.participation.invitations import (
+    EMAIL,
+    MEETING,
+    THAI_KEYS,
+    invented_invitees,
+    links_of,
+    open_invitations,
+    planner,
+)
+from tests.support.participation.opinions import at_work
+from tests.support.participation.senders import post, rows
+from tests.support.plans.drafting import LAMPANG
+from tests.support.plans.writing import WRITERS
+from tests.support.servers.post_office import post_office
+from web.administration.privacy.retention import sweep
+from web.core.composition import EXTENSION
+from web.core.outbound.smtp import MailUnavailable
+from web.participation.invitations.worker import InvitationMailer
+from workflows.core.calendar import day_of
+from workflows.participation.invitations import check_in, replies
+from workflows.participation.invitations.issuing import issue_links
+from workflows.participation.invitations.links import find_link, scanned_code
+from workflows.participation.invitations.models import InviteeContact, Participation, WalkIn
+from workflows.participation.invitations.report import Figures, by_sector, total_of
+from workflows.participation.opinions.rounds import Round
+from workflows.plans.consultation import consultations
+from workflows.plans.editions.lifecycle import get_document
+from workflows.plans.models import Opinion
+
+NAMES = [one["name"] for one in invented_invitees(6)]
+DOOR, WISH, CODE = f"{MEETING}/door", "ขอให้เพิ่มฝาย <b>ชะลอน้ำ</b>", "00000012345678901234567890123456"
+
+
+@pytest.fixture
+def product(database_url, tmp_path):
+    with closing(open_invitations(database_url, tmp_path)) as opened:
+        yield opened
+
+
+def visit(product, link):
+    return product.app.test_client().get(link)
+
+
+def scan(desk, typed):
+    return html.fromstring(desk.post(DOOR, {"scan_token": typed}).text).xpath("string(//@data-result)")
+
+
+def present(product):
+    return {key: how for key, how in rows(product, Participation.invitation_id, Participation.presence) if how}
+
+
+def record_minutes(product):
+    product.clock.advance(days=10)
+    minutes = {"held_on": product.day(), "attendance": [{"id": 2, "status": "attended"}], "opinions": []}
+    task, actor = product.task(LAMPANG, "hold_meeting").id, product.holder(WRITERS).actor
+    product.engine.claim(task, actor)
+    product.engine.complete(task, {**minutes, "summary": "สรุป"}, actor)
+
+
+def text_of(answer):
+    return [page.extract_text() for page in PdfReader(io.BytesIO(answer.data)).pages]
+
+
+@pytest.mark.parametrize("keys", ["1234567890", "๑๒๓๔๕๖๗๘๙๐", "ๅ/-ภถุึคตจ", "ๅ/_ภถุึคตจ", "+๑๒๓๔ู฿๕๖๗"])
+def test_a_scanned_code_is_read_in_each_keyboard_layout(keys):
+    assert scanned_code(f"https://x.go.th/p/i/{CODE}\r\n".translate(str.maketrans("1234567890", keys))) == CODE
+    assert scanned_code(NAMES[0] * 2) is None
+
+
+def test_a_link_opens_one_invitation_and_stays_out_of_logs_caches_and_the_database(sqlite_url, tmp_path):
+    with closing(open_invitations(sqlite_url, tmp_path)) as product, capture_logs() as logged:
+        link = links_of(product)[0]
+        page = visit(product, link)
+        assert [name for name in NAMES if name in page.text] == NAMES[:1]
+        assert (page.headers["Cache-Control"], page.headers["Referrer-Policy"]) == ("no-store", "no-referrer")
+        assert visit(product, link.replace("/00000001", "/00000002")).status_code == 404
+        assert post(product, link, {"reply": "maybe"}).status_code == 422
+        assert scan(planner(product), link) == "arrived"
+        with product.engine.reading() as read:
+            assert find_link(read.session, link[-32:], "another key", purpose="consultation") is None
+            assert find_link(read.session, link[-32:], product.app.secret_key, purpose="survey") is None
+    with closing(sqlite3.connect(sqlite_url.removeprefix("sqlite:///"))) as database:
+        assert logged
+        assert link[-24:] not in f"{logged}{list(database.iterdump())}"
+
+
+def test_an_invitee_replies_and_comments_but_cannot_check_in(product, monkeypatch):
+    link, sent = links_of(product)[1], {"reply": "represented", "representative": "นางสมมติ", "text": WISH}
+    replied = html.fromstring(post(product, link, sent).text)
+    assert (replied.forms[0].fields["text"], rows(product, Opinion.text)) == (WISH, [])
+    assert replied.xpath("//*[@data-unsent-comment]")
+    assert ("represented",) in rows(product, Participation.reply)
+    for _ in range(2):
+        assert post(product, link, sent | {"presence": "attended", "comment": "1"}).status_code == 303
+    assert rows(product, Opinion.way, Opinion.speaker, Opinion.text) == [("invited", NAMES[1], WISH)]
+    assert "&lt;b&gt;" in visit(product, link).text
+    post(product, DOOR, {"scan_token": link})
+    with pytest.raises(NotAuthorized), at_work(product, "governor@TH-52") as (uow, round_):
+        check_in.mark(uow, round_, 2, "attended")
+    assert present(product) == {}
+
+    monkeypatch.setattr(replies, "MAX_COMMENTS", 1)
+    refused = post(product, link, {"comment": "1", "text": "ขอถนนอีกสาย"})
+    assert (refused.status_code, "ขอถนนอีกสาย" in refused.text) == (422, True)
+    post(product, link, {"reply": "coming", "representative": "นางสมมติ"})
+    assert "นางสมมติ" not in visit(product, link).text
+
+
+def test_links_are_revoked_replaced_and_expire(product):
+    desk, old = planner(product), links_of(product)[0]
+    desk.post(f"{MEETING}/1/revoke")
+    assert (visit(product, old).status_code, scan(desk, old)) == (404, "revoked")
+    assert post(product, old, {"text": WISH, "comment": "1"}).status_code == 404
+    desk.post(f"{MEETING}/1/reissue")
+    new = links_of(product)[0]
+    assert (visit(product, old).status_code, scan(desk, old), present(product)) == (404, "unknown", {})
+    product.clock.advance(days=24)
+    assert visit(product, new).status_code == 200
+    product.clock.advance(days=1)
+    assert (visit(product, new).status_code, scan(planner(product), new)) == (404, "arrived")
+
+
+def test_four_desks_scanning_at_once_count_one_arrival(product):
+    desks, typed = [planner(product) for _ in range(4)], links_of(product)[0].translate(THAI_KEYS)
+    desks[0].post(f"{MEETING}/1/reply", {"reply": "represented"})
+    with ThreadPoolExecutor(4) as pool:
+        assert sorted(pool.map(scan, desks, [typed] * 4)) == ["arrived", "repeated", "repeated", "repeated"]
+    assert present(product) == {1: "represented"}
+    desks[0].post(DOOR, {"invitation": "1", "presence": "absent"})
+    assert present(product) == {}
+
+
+def test_the_printed_list_adds_to_the_scans(product):
+    desk = planner(product)
+    ticks = dict(html.fromstring(desk.get(f"{MEETING}/list").text).xpath("//main//form")[-1].form_values())
+    scan(desk, links_of(product)[5])
+    for wrong in ("7", "3-1", "1 และ"):
+        assert desk.post(f"{MEETING}/list", ticks | {"numbers": wrong}).status_code == 422
+    desk.post(f"{MEETING}/list", ticks | {"numbers": "๑ – 2, 4", "presence-2": "represented"})
+    assert present(product) == {1: "attended", 2: "represented", 4: "attended", 6: "attended"}
+
+
+def test_a_walk_in_counts_once_even_if_invited_later(product):
+    desk, guest = planner(product), {"name": "ชมรมจักรยาน", "sector": "civil"}
+    for _ in range(2):
+        desk.post(f"{MEETING}/walk-ins", guest)
+    assert desk.post(f"{MEETING}/walk-ins", {"name": "อบต. สมมติ ๐๐๑"}).status_code == 422
+    assert rows(product, WalkIn.name) == [(guest["name"],)]
+    assert desk.post(MEETING, guest).location == f"{MEETING}/7"
+    desk.post(f"{MEETING}/walk-ins", {"name": links_of(product)[0]})  # scanned into the wrong field
+    assert (rows(product, WalkIn.name), present(product)) == ([], {1: "attended", 7: "attended"})
+
+
+def test_later_arrivals_reach_a_draft_of_the_minutes_and_a_stale_form_is_questioned(product):
+    product.clock.advance(days=10)
+    desk, task = planner(product), product.task(LAMPANG, "hold_meeting").id
+    product.engine.claim(task, product.holder(WRITERS).actor)
+
+    def form():
+        return html.fromstring(desk.get(f"/tasks/{task}").text).xpath("//form[@data-draft]")[0]
+
+    assert form().fields["v:attendance:s0:status"] is None
+    scan(desk, links_of(product)[0])
+    stale = dict(form().form_values()) | {"v:summary": "สรุป", "v:attendance:s2:status": "represented"}
+    assert desk.post(f"/tasks/{task}/draft", stale).status_code < 400
+    scan(desk, links_of(product)[1])
+    desk.post(f"{MEETING}/walk-ins", {"name": "ชมรมจักรยาน"})
+    fields = form().fields
+    statuses = [fields[f"v:attendance:s{row}:status"] for row in range(4)]
+    assert statuses == ["attended", "attended", "represented", "absent"]
+    assert (fields["v:summary"].strip(), fields["v:uninvited:n0:name"].strip()) == ("สรุป", "ชมรมจักรยาน")
+    asked = desk.post(f"/tasks/{task}/complete", stale | {"draft_version": fields["draft_version"]})
+    assert f"{NAMES[1]}, {NAMES[2]}, ชมรมจักรยาน" in asked.text
+
+
+def test_the_desk_expands_abbreviations_and_warns_before_the_day(product):
+    desk = planner(product)
+    names = {"รพ.ปัว": "โรงพยาบาลสมเด็จพระยุพราชปัว", "สถานีตำรวจ ปัว": "สภ.ปัว", "สสจ": "สำนักงานสาธารณสุขจังหวัดน่าน"}
+    for name in names.values():
+        desk.post(MEETING, {"name": name, "sector": "regional"})
+    for typed, name in names.items():
+        found = html.fromstring(desk.post(DOOR, {"scan_token": typed}).text)
+        assert found.xpath("//*[@data-result]//strong/text()") == [name]
+    assert all("data-early" in desk.get(url).text for url in (DOOR, f"{MEETING}/list"))
+    product.clock.advance(days=10)
+    assert "data-early" not in planner(product).get(DOOR).text
+
+
+def test_the_minutes_name_the_representatives_who_came_even_after_contacts_are_deleted(product):
+    links, parts = links_of(product), product.app.extensions[EXTENSION]
+    for link, name in zip(links, ("นางสมมติ มาแทน", "นายสมมติ ติดธุระ", ""), strict=False):
+        post(product, link, {"reply": "represented", "representative": name})
+    product.clock.advance(days=10)
+    desk, url = planner(product), f"/tasks/{product.task(LAMPANG, 'hold_meeting').id}"
+    desk.post(f"{MEETING}/list", {"numbers": "1, 3, 4"})
+    assert bare("มาแทน") in bare_text_of(desk.get(f"/plans/{LAMPANG}/letters/minutes.pdf").data), "also in the draft"
+    form = dict(html.fromstring(desk.get(url).text).xpath("//form[@data-draft]")[0].form_values())
+    day = day_of(product.clock.now())
+    form |= {
+        "v:held_on:day": day.day,
+        "v:held_on:month": day.month,
+        "v:held_on:year": day.year + 543,
+        "v:summary": "สรุป",
+    }
+    assert desk.post(f"{url}/complete", form).status_code == 303
+    product.clock.advance(days=46)
+    sweep(product.engine, parts.settings, parts.files)
+    pdf = planner(product).get(f"/plans/{LAMPANG}/letters/minutes.pdf").data
+    minutes = bare_text_of(pdf)
+    assert bare("นางสมมติ มาแทน แทน องค์การบริหารส่วนตำบลสมมติ") in minutes
+    assert (bare("(ผู้แทน)") in minutes, bare("ติดธุระ") in minutes) == (True, False)
+
+
+def test_the_minutes_close_the_meeting_and_personal_data_is_deleted_later(product):
+    link, parts = links_of(product)[0], product.app.extensions[EXTENSION]
+    planner(product).post(f"{MEETING}/walk-ins", {"name": "นายสมมติ"})
+    record_minutes(product)
+    assert planner(product).post(DOOR, {"scan_token": link}).status_code == 409
+    late = post(product, link, {"comment": "1", "text": "ขอถนนอีกสาย"})
+    assert (late.status_code, "ขอถนนอีกสาย" in late.text) == (409, True)
+    for days, left in ((1, 2), (45, 0)):
+        product.clock.advance(days=days)
+        sweep(product.engine, parts.settings, parts.files)
+        assert len(rows(product, InviteeContact.email) + rows(product, WalkIn.name)) == left
+
+
+def test_next_years_meeting_is_compared_with_this_one_and_refuses_its_codes(product):
+    link = links_of(product)[1]
+    post(product, link, {"reply": "coming", "text": WISH, "comment": "1"})
+    record_minutes(product)
+    key = f"{product.open_cycle(['TH-52'], fiscal_year=2576)}/TH-52"
+    with at_work(product) as (uow, round_):
+        assert total_of(by_sector(uow.session, round_).values()) == Figures(6, 1, 1, 1, 0, None)
+        document, session = get_document(uow.session, key), uow.session
+        run = str(document.process_instance_id)
+        held = consultations.open_consultation(session, document, edition=None, instance_id=run, now=uow.now)
+        meeting = {"date": product.day(9), "invitations": invented_invitees(1)}
+        consultations.invite(session, held, meeting, {}, known=[], now=uow.now)
+        issue_links(session, later := Round(held, document), uow.now)
+        assert by_sector(session, later) == {"local": Figures(1, came_last_year=0), "civil": Figures(came_last_year=1)}
+        assert check_in.scan(uow, later, link[-32:], product.app.secret_key) == ("unknown", None)
+    (enclosure,) = text_of(planner(product).get(f"{MEETING[:-1]}2/letters.pdf"))  # no letter was signed here
+    assert links_of(product, key)[0] in enclosure
+
+
+def test_each_working_link_has_one_page_of_the_letters(product):
+    desk = planner(product)
+    desk.post(f"{MEETING}/1/revoke")
+    for page, link in zip(text_of(desk.get(f"{MEETING}/letters.pdf")), links_of(product)[1:], strict=True):
+        assert link in page
+        assert page.count(f" 00{link[12]}") == 2, "the name is the addressee, and is beside the code"
+    assert "006" in text_of(desk.get(f"{MEETING}/sign-in-list"))[0]
+    assert NAMES[0] not in product.browser(product.holder("governor@TH-52").actor.id).get(MEETING).text
+
+
+def test_links_are_emailed_once_and_again_after_an_outage(database_url, tmp_path, monkeypatch):
+    def unavailable(_server):
+        raise MailUnavailable("down")
+
+    with post_office(tmp_path) as office:
+        mail = {"smtp_url": office.url, "mail_from": "plan@example.go.th", "site_url": "http://localhost"}
+        with closing(open_invitations(database_url, tmp_path, **mail)) as product:
+            desk, settings = planner(product), product.app.extensions[EXTENSION].settings
+            assert desk.post(f"{MEETING}/2/email", {"email": "ไม่มี"}).status_code == 422
+            for number in (2, 3):
+                desk.post(f"{MEETING}/{number}/email", {"email": f"{number}@example.org; b@example.org"})
+            desk.post(f"{MEETING}/3/revoke")
+            mailer = InvitationMailer(product.engine, settings, lambda: product.app)
+            with monkeypatch.context() as outage:
+                outage.setattr("web.participation.invitations.worker.connected", unavailable)
+                mailer.send_due()
+            for _ in range(2):
+                product.clock.advance(hours=2)
+                mailer(product.clock.now())
+                mailer.wait(60)
+            links = links_of(product)
+        assert not any("...." in one.get_content() for one in office.messages()), "the meeting has no time"
+        sent = sorted((one["To"], [link for link in links if link in one.get_content()]) for one in office.messages())
+    assert sent == [("2@example.org, b@example.org", [links[1]]), (EMAIL, [links[0]])]

@@ -1,0 +1,162 @@
+"""The forms of partnerships, and what the public sees and offers."""
+
+import io
+from contextlib import closing
+
+import pytest
+from lxml import html
+
+from tests.acceptance.story import A_PDF
+from tests.support.budget.ledger import funded_year
+from tests.support.budget.project_changes import ChangeOffice
+from tests.support.budget.proposals import register_plan
+from tests.support.participation.partnerships import PARTNER, deliver, pledge, proposed, recorded
+from web.administration.backups.stores import named_files
+from workflows.budget.monitoring.releases.commands import release_year
+from workflows.participation.partnerships.models import Commitment, Offer, Partnership, ProofFile
+from workflows.participation.partnerships.queries import unused_by_partnerships
+
+PUBLIC = "/p/TH-55/support/project/water"
+LIST = "/participation/TH-55/partnerships"
+OFFER = {"organisation": PARTNER, "text": "สมทบ <b>ค่าท่อ</b>", "amount": "๑๒,๐๐๐", "contact": "081-234-5678"}
+
+
+@pytest.fixture
+def office(database_url, tmp_path):
+    with closing(ChangeOffice(database_url, tmp_path, fiscal_year=2570)) as office:
+        with office.engine.unit_of_work() as uow:
+            release_year(uow, office.year_id)
+        yield office
+
+
+def fields(answer, **changes):
+    """Return the values of a page's form. A change names the end of a field's name."""
+    form = html.fromstring(answer.text).xpath("//main//form")[0]
+    for blank in form.xpath(".//template | .//noscript"):
+        blank.drop_tree()
+    values = {name: value for name, value in form.form_values() if name != "csrf_token"}
+    for end, value in changes.items():
+        (name,) = {name for name in form.xpath(".//@name") if f":{name}".endswith(f":{end}")}
+        values[name] = value
+    return values
+
+
+def dated(key):
+    return {f"{key}:day": "24", f"{key}:month": "11", f"{key}:year": "2569"}
+
+
+def link(answer, code):
+    return html.fromstring(answer.text).xpath(f"//a[@data-{code}]/@href")[0]
+
+
+def test_an_offer_becomes_a_signed_agreement_without_retyping(office):
+    visitor, planner = office.app.test_client(), office.browser("planner")
+    form = fields(visitor.get(PUBLIC), **OFFER)
+    refused = visitor.post(PUBLIC, data=form | {"amount": "50%", "contact": "โทรมา"})
+    assert (refused.status_code, refused.text.count("aria-invalid"), fields(refused)["text"]) == (422, 2, OFFER["text"])
+    assert [visitor.post(PUBLIC, data=form).status_code for _ in range(2)] == [303, 303]
+    (offer,) = office.rows(Offer)
+    review = planner.get(f"/tasks/{office.task_of(offer).id}")
+    assert OFFER["contact"] in review.text
+    assert offer.reference in review.text
+    assert f"{offer.reference}</strong>" in visitor.post(PUBLIC, data=form, follow_redirects=True).text
+    assert OFFER["text"] not in review.text
+    url = planner.post(f"{LIST}/new", fields(planner.get(link(review, "accept-offer")), **dated("due_on"))).location
+    assert (office.task_of(offer), office.rows(Offer)[0].state) == (None, "accepted")
+    assert [(one.amount, one.about) for one in office.rows(Commitment)] == [(12_000_00, "water")]
+
+    (made,) = office.rows(Partnership)
+    office.answer(office.task_of(made), "secretary")
+    sign = link(planner.get(f"/tasks/{office.task_of(made).id}"), "sign")
+    assert planner.post(sign, fields(planner.get(sign), **dated("day"))).status_code == 422
+    planner.post(sign, fields(planner.get(sign), **dated("day"), proof=(io.BytesIO(A_PDF), "mou.pdf")))
+    (file,) = office.rows(ProofFile)
+    with planner.get(f"{url}/files/{file.id}") as download:
+        assert download.data == A_PDF
+    with office.engine.reading() as read:
+        assert file.sha256 in named_files(read.session.connection())
+        assert unused_by_partnerships(read.session, frozenset({file.sha256, "other"})) == {"other"}
+
+
+def test_a_flood_and_an_offer_without_a_ticket_open_no_tasks(office):
+    visitor, planner = office.app.test_client(), office.browser("planner")
+    visitor.post(PUBLIC, data=OFFER)
+    form = fields(visitor.get(PUBLIC), **OFFER)
+    for number in range(7):
+        visitor.post(PUBLIC, data=form | {"text": f"ข้อเสนอ {number}"})
+    planner.post(f"{LIST}/offers", fields(planner.get(f"{LIST}/offers")))
+    assert sorted(one.state for one in office.rows(Offer)) == ["declined"] * 3 + ["waiting"] * 5
+    assert planner.get(f"{LIST}/offers?decided=1").text.count(PARTNER) == 3
+
+
+def test_the_public_sees_only_signed_public_commitments(office):
+    with office.engine.unit_of_work() as uow:
+        recorded(uow, "TH-55", pledge(uow, about="water", description="ค่าท่อ โทร 081-234-5678"))
+        recorded(uow, "TH-55", pledge(uow, about="water", description="secret"), is_public=False)
+        proposed(uow, "TH-55", pledge(uow, about="water", description="secret"))
+    visitor = office.app.test_client()
+    for url in (PUBLIC, "/p/TH-55/support", f"/p/TH-55/delivery/2570/projects/{office.year.projects['water']}"):
+        page = visitor.get(url).text
+        assert page.count("0 จาก 500,000") == 2
+        assert not any(text in page for text in ("secret", "234-5678"))
+    assert "/p/TH-55/support" in visitor.get("/p/TH-55").text
+    assert visitor.get("/p/TH-52/support/project/water").status_code == 404
+
+
+def test_a_project_of_the_approved_plan_takes_support_before_it_has_a_budget(office):
+    register_plan(office)
+    with office.engine.unit_of_work() as uow:
+        recorded(uow, "TH-55", pledge(uow, about="canal"))
+    visitor = office.app.test_client()
+    projects = html.fromstring(visitor.get("/p/TH-55").text).xpath("//a[contains(@href, '/projects')]/@href")[0]
+    assert PARTNER in visitor.get(link(visitor.get(projects), "supported")).text
+
+
+def test_an_edit_keeps_deliveries_and_shows_an_error_at_its_row(office):
+    with office.engine.unit_of_work() as uow:
+        made = recorded(uow, "TH-55", pledge(uow, about="road", owner="TH-55-A1"))
+        deliver(uow, made, 300_00)
+    planner, url = office.browser("planner"), f"/partnerships/{made.id}/edit"
+    for amount in ("200", "มาก", "-5", "9" * 30):
+        refused = planner.post(url, fields(planner.get(url), amount=amount, reason="พิมพ์ผิด"))
+        assert html.fromstring(refused.text).xpath("//input[@aria-invalid]/@value") == [amount]
+    assert planner.post(url, fields(refused, amount="300")).status_code == 303
+    (one,) = office.rows(Commitment)
+    assert (one.delivered, one.about, one.owner_code, bool(one.kept_on)) == (300_00, "road", "TH-55-A1", True)
+    assert office.rows(Partnership)[0].is_public
+
+
+def test_an_owner_records_help_in_kind_and_a_double_click_counts_once(office):
+    with office.engine.unit_of_work() as uow:
+        made = recorded(uow, "TH-55", pledge(uow, owner="TH-55-A1", in_kind=True, amount=0))
+    agency = office.browser("agency")
+    url = link(agency.get(f"/tasks/{office.task_of(made.commitments[0]).id}"), "deliver")
+    form = fields(agency.get(url), extent="part", reference="ใบส่งของ 1")
+    assert [agency.post(url, form).status_code for _ in range(2)] == [303, 422]
+    page = agency.get(agency.post(url, fields(agency.get(url), extent="all", reference="ใบส่งของ 2")).location).text
+    assert page.count("data-delivery") == 2
+    assert 'data-commitment="kept"' in page
+
+
+def test_a_delivery_form_survives_a_delivery_on_another_commitment(office):
+    with office.engine.unit_of_work() as uow:
+        made = recorded(uow, "TH-55", pledge(uow), pledge(uow, description="ต้นกล้า"))
+        deliver(uow, made, 200_000_00)
+    planner, url = office.browser("planner"), f"/partnerships/{made.id}/commitments/{made.commitments[0].id}"
+    refused = planner.post(url, fields(planner.get(url), amount="3,000,000", reference="ใบเสร็จ 2"))
+    assert refused.status_code == 422
+    with office.engine.unit_of_work() as uow:
+        deliver(uow, made, row=1)
+    assert planner.post(url, fields(refused, amount="300,000")).status_code == 303
+    assert office.rows(Commitment)[0].delivered == 500_000_00
+
+
+def test_a_year_shows_later_support_for_its_projects_unless_they_continue_then(office):
+    with office.engine.unit_of_work() as uow:
+        recorded(uow, "TH-55", pledge(uow, 320, about="water"), pledge(uow, 320, amount=700))
+    governor = office.browser("governor")
+    assert governor.get(f"{LIST}/commitments?year=2570").text.count("0 จาก 500,000") == 2
+    assert "0 จาก 500,007" in governor.get(f"{LIST}/commitments?year=2571").text
+    with office.engine.unit_of_work() as uow:
+        funded_year(uow, "TH-55", 2571)
+    assert PARTNER not in governor.get(f"{LIST}/commitments?year=2570").text

@@ -1,0 +1,1 @@
+"""These tests cover development plans, through the Flask test client."""

@@ -1,0 +1,1 @@
+"""These tests cover the inputs that provinces give to a cluster plan, through the Flask test client."""

@@ -1,0 +1,1 @@
+"""These tests cover planning cycles, through the Flask test client."""

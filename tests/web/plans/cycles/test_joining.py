@@ -1,0 +1,67 @@
+"""Units join a cycle that is under way, by its page."""
+
+from __future__ import annotations
+
+import datetime as dt
+
+from lxml import html
+
+from tests.support.pages.by_forms import Clerks, Page, words
+from tests.support.product import NESDC, Product
+from tests.web.plans.cycles.board import CYCLE, desk, rows
+from tests.web.plans.cycles.test_opening import new_cycle
+from workflows.core.form_values import as_day
+
+ADDRESS = f"/cycles/{CYCLE}/units"
+ERRORS = "//*[@data-error-summary]"
+
+
+def tick(page: Page, *ids: str) -> Page:
+    for name in ids:
+        page.get_element_by_id(name).checked = True
+    return page
+
+
+def due(product: Product, unit: str) -> dt.date:
+    return as_day(product.task(f"{CYCLE}/{unit}", "work_plan").due_at)
+
+
+def test_a_second_cycle_of_the_year_leads_to_joining_with_dates_from_today(product: Product) -> None:
+    before = due(product, "TH-52")
+    product.clock.advance(days=98)
+    clerks = Clerks(product)
+    again = new_cycle(**{"v:fiscal_year": "2571", "v:kind": "new_plan", "unit": ["TH-52", "TH-58"]})
+    (link,) = html.fromstring(desk(product).post("/cycles/new", again).text).xpath("//*[@data-running]//a/@href")
+
+    asked = clerks.read(NESDC, link)
+    assert asked.xpath("//input[@name='unit'][@checked]/@value") == ["TH-58"]
+    assert not asked.xpath("//input[@name='unit'][@value='TH-52' or @value='NU1']")
+    shown = clerks.send(NESDC, asked, "/units#will")
+    assert "แม่ฮ่องสอน" in words(shown, "//*[@id='will']")
+    assert product.open(f"{CYCLE}/TH-58") == []
+    board = clerks.send(NESDC, shown, "/units#will")
+    twice = clerks.send(NESDC, shown, "/units#will")
+
+    assert "TH-58" in rows(html.tostring(board, encoding="unicode"))
+    assert "อยู่ในรอบแล้ว" in words(twice, "//*[@id='messages']")
+    assert product.open(f"{CYCLE}/TH-58") == ["cluster_input", "work_plan"]
+    assert (due(product, "TH-58"), due(product, "TH-52")) == (product.day(7), before)
+
+
+def test_a_region_joins_by_one_tick_and_only_what_was_shown_is_added(product: Product) -> None:
+    clerks = Clerks(product)
+    assert "อย่างน้อย" in words(clerks.send(NESDC, clerks.read(NESDC, ADDRESS), "/units#will"), ERRORS)
+    past = {"วางแผนงาน": {"due": product.day(-1)}}
+    refused = clerks.send(NESDC, tick(clerks.read(NESDC, ADDRESS), "unit-TH-58"), "/units#will", past)
+    assert words(refused, ERRORS)
+
+    shown = clerks.send(NESDC, refused, "/units#will", {"วางแผนงาน": {"due": product.day(14)}})
+    more = clerks.send(NESDC, tick(shown, "area-NORTH"), "/units#will")
+    assert product.open(f"{CYCLE}/TH-58") == []
+    board = clerks.send(NESDC, more, "/units#will")
+
+    assert len(rows(html.tostring(board, encoding="unicode"))) == 17 + 4
+    assert due(product, "TH-57") == product.day(14)
+    own = clerks.read(NESDC, f"/cycles/{CYCLE}/calendar").xpath("//tr[starts-with(@id, 'due-work_plan-')]//summary")
+    assert [line.text for line in own] == ["17 หน่วยงานที่เข้ารอบภายหลัง"]
+    assert not clerks.read(NESDC, ADDRESS).xpath("//*[@id='area-NORTH']")

@@ -1,0 +1,1 @@
+"""These tests cover the review, decision and signature steps of a plan, through the Flask test client."""

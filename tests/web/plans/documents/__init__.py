@@ -1,0 +1,1 @@
+"""These tests cover the documents that are generated from a plan, through the Flask test client."""

@@ -1,0 +1,117 @@
+"""The forms from the working copy to the page that checks them, and new versions of them."""
+
+from __future__ import annotations
+
+import hashlib
+import io
+import zipfile
+from pathlib import Path
+from urllib.parse import quote
+
+from lxml import html
+from sqlalchemy import select
+
+from tests.support.command import Command
+from tests.support.plans.drafting import LAMPANG as PLAN
+from tests.support.product import Product
+from tests.unit.plans.documents.test_forms import FONT
+from tests.web.organization.approvals.conftest import SECOND
+from tests.web.organization.approvals.test_ways_round import approve
+from tests.web.plans.test_plan_files import files_of, send
+from tests.web.plans.test_plan_pages import LAMPANG, PLANNER
+from web.core.composition import EXTENSION
+from workflows.plans.content import commands
+from workflows.plans.content.objects.kinds import Project
+from workflows.plans.documents.form_versions import sample_of, styles_for
+from workflows.plans.documents.models import Template
+from workflows.plans.documents.rendering.style import shipped_layout, shipped_source
+from workflows.plans.editions.lifecycle import get_document
+from workflows.plans.models import Edition
+
+
+def test_forms_are_printed_of_a_draft_awaited_when_sealed_and_checked_by_anybody(
+    drafting: Product, tmp_path: Path
+) -> None:
+    planner, anybody = drafting.browser(PLANNER), drafting.app.test_client()
+    send(planner)
+    with drafting.engine.unit_of_work() as uow:
+        commands.add(uow, PLAN, Project(name="ฝายลับ"))
+    content = files_of(drafting)[1]
+    papers, check = f"{LAMPANG}/files/{content.id}/papers", f"/check/{content.sha256[:20]}"
+    assert f"{papers}/pdf" in planner.get(f"{LAMPANG}?tab=documents").text
+    with planner.get(f"{papers}/docx") as draft:
+        assert quote("ร่างฉบับที่ 1") in draft.headers["Content-Disposition"]
+    assert (anybody.get(check).status_code, planner.get(f"{papers}/odt").status_code) == (404, 404)
+
+    drafting.act(PLAN, "draft", {"edition": 1})
+    meeting = {"meeting_date": drafting.day(10), "place": "ศาลากลาง", "channel": "onsite", "invitations": []}
+    drafting.act(PLAN, "plan_meeting", meeting)
+    task = drafting.task(PLAN, "sign_invitation")
+    signer = drafting.holder(task.candidate_groups[0]).actor
+    waiting = html.fromstring(drafting.browser(signer.id, signer.capacity).get(f"/tasks/{task.id}").text)
+    assert set(waiting.xpath("//*[@data-papers='waiting']/@hx-get")) == {f"{papers}/progress"}
+    assert "บันทึกผลการพิจารณาได้เมื่อ" in waiting.text_content()
+    assert planner.get(f"{papers}/pdf").location == papers
+    assert planner.post(papers, {"act": "waive"}).status_code == 422
+
+    planner.post(papers, {})
+
+    assert "hx-get" not in planner.get(f"{papers}/progress").text
+    with planner.get(f"{papers}/pdf") as answer:
+        paper = answer.data
+    shown = anybody.get(check).text
+    assert (hashlib.sha256(paper).hexdigest() in shown, "ลำปาง" in shown, "ฝายลับ" in shown) == (True, True, False)
+    assert hashlib.sha256(paper).hexdigest() in planner.get(papers).text
+    with drafting.engine.reading() as read:
+        of_edition = read.session.get_one(Edition, content.edition_id).hash
+    thai = str.maketrans("0123456789", "๐๑๒๓๔๕๖๗๘๙")
+    for typed in (of_edition, content.sha256.upper(), check[7:].translate(thai), f" https://plans.example{check} "):
+        found = anybody.get("/check", query_string={"code": typed}, follow_redirects=True).text
+        assert html.fromstring(found).xpath("//*[@data-code or @data-holds]/text()") == [
+            check[7:],
+            "1 โครงการ รวม 0 บาท",
+        ]
+    unknown = ("/check", "/check/", "/check?code=%00ก", check[:-1], f"{check}{'0' * 44}", f"/check/{'_' * 20}")
+    assert [(one.status_code, 'name="code"' in one.text) for one in map(anybody.get, unknown)] == [(200, True)] * 2 + [(404, True)] * 4  # fmt: skip
+    command = Command(drafting.app.extensions[EXTENSION].settings.database_url, tmp_path)
+    command("content", "export", PLAN, "--format", "pdf", str(tmp_path / "out"))
+    assert (tmp_path / "out").read_bytes() == paper
+    for asked, form in (("docx", "docx"), ("form-xlsx", "xlsx"), ("form-pdf", "pdf")):
+        command("content", "export", PLAN, "--format", asked, str(tmp_path / form))
+        assert hashlib.sha256((tmp_path / form).read_bytes()).hexdigest() in shown
+    assert f"{papers}/form-pdf" in planner.get(f"{papers}/progress").text
+    with planner.get(f"{papers}/form-pdf") as alone:
+        assert (alone.data, alone.mimetype) == ((tmp_path / "pdf").read_bytes(), "application/pdf")
+        assert quote("แบบ จ.1 (ฉบับที่ 1).pdf") in alone.headers["Content-Disposition"]
+
+
+def test_a_version_is_tried_and_approved_first_and_prints_in_the_font_of_an_office(drafting: Product) -> None:
+    admin = drafting.browser(drafting.holder("system_admin@TH").actor.id)
+    font = FONT.read_bytes()
+    for encoding in ("ascii", "utf-16-be"):
+        font = font.replace("Sarabun".encode(encoding), "TH Test".encode(encoding))
+    for body, status in ((b"no font", 422), (font, 303)):
+        sent = {"file": (io.BytesIO(body), "a.ttf")}
+        assert admin.post("/forms/fonts", sent, content_type="multipart/form-data").status_code == status
+    form = {"unit": "TH-52", "from_year": "๒๕๗๑", "digits": "arabic", "money": "baht", "font": "TH Test"}
+    form |= {"note": "ใช้แบบอักษรของจังหวัด", "source": shipped_source()}
+    form["layout"] = shipped_layout() + "[หน้าโครงการ]\nแถว = 12. รหัส | {รหัส}"
+
+    refused = admin.post("/forms", form | {"layout": "[หน้าโครงการ]\r\nแถว = ก | {ผิด}"})
+    assert (refused.status_code, "รูปแบบบรรทัดที่ 2" in refused.text, refused.text.count("{ผิด}")) == (422, True, 2)
+    with zipfile.ZipFile(io.BytesIO(admin.post("/forms", form | {"sample": "docx"}).data)) as word:
+        assert ("12. รหัส" in word.read("word/document.xml").decode(), b"TH Test" in word.read("word/styles.xml")) == (
+            True,
+            True,
+        )
+    drafting.for_two()
+    assert admin.post("/forms", form).status_code == 303
+    asked = approve(drafting, drafting.browser(SECOND), "forms")
+    assert ("TH Test" in asked, "แถว = 12. รหัส" in asked) == (True, True)
+
+    with drafting.engine.reading() as read:
+        assert read.session.scalars(select(Template.source)).all() == [""]
+        own, _shipped = styles_for(read.session, get_document(read.session, PLAN))
+    assert own.layout == form["layout"]
+    assert b"Test" in sample_of(own, drafting.day(), sealed=True)
+    assert "TH Test" in admin.get("/forms").text

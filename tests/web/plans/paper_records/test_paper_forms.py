@@ -1,0 +1,223 @@
+"""The forms that record from paper keep what was typed and attached, and a second person sees all of it."""
+
+from __future__ import annotations
+
+import datetime as dt
+import io
+from contextlib import closing
+
+import pytest
+from lxml import html
+from sqlalchemy import update
+
+from tests.acceptance.story import A_PDF
+from tests.support.files.pdf_text import bare, bare_text_of
+from tests.support.pages.by_forms import words
+from tests.support.plans.paper_records import ADOPTED, AGENCY, LoneOffice, ago, decided
+from workflows.notifications.models import Notification
+from workflows.organization.approvals.models import ApprovalFile, ApprovalRequest
+from workflows.plans.content import commands
+from workflows.plans.content.objects.kinds import Project
+from workflows.plans.editions.files import unused_of
+from workflows.plans.models import Cycle, DataReturn, Decision, Opinion
+
+MARKUP = "<script>alert(1)</script>"
+LETTER = {"document_number": "นร 1112/ว 77", "document_date": ADOPTED}
+
+
+@pytest.fixture
+def nan(sqlite_url, tmp_path):
+    with closing(LoneOffice(sqlite_url, tmp_path)) as office:
+        yield office
+
+
+def read(browser, url):
+    answer = browser.get(url, follow_redirects=True)
+    assert answer.status_code == 200
+    return html.fromstring(answer.text)
+
+
+def form_of(office, browser, element):
+    return read(browser, f"/plans/{office.key}/from-paper/tasks/{office.task(element).id}")
+
+
+def send(browser, page, **changes):
+    """Send the page's form as it is filled in, with some changes. Bytes are a file."""
+    form = page.get_element_by_id("command-form")
+    data = dict(form.form_values())
+    for key, value in changes.items():
+        if isinstance(value, bytes):
+            data[key] = (io.BytesIO(value), "หนังสือ.pdf")
+        elif isinstance(value, dt.date):
+            data |= {f"v:{key}:day": value.day, f"v:{key}:month": value.month, f"v:{key}:year": value.year + 543}
+        else:
+            data[f"v:{key}"] = value
+    answer = browser.client.post(form.action, data=data, follow_redirects=True)
+    assert answer.status_code in {200, 422}
+    return html.fromstring(answer.text)
+
+
+def wrong_fields(page):
+    boxes = page.xpath("//*[contains(@class, 'has-error')]")
+    return [box.xpath(".//@name")[0].removeprefix("v:").split(":")[0] for box in boxes]
+
+
+def last_request(office):
+    return f"/confirmations/{office.rows(ApprovalRequest)[-1].id}"
+
+
+def test_each_mistake_is_shown_at_its_field_and_text_and_scan_are_kept(nan):
+    nan.start_after("submission")
+    nan.receive(decided("central_team", "approve", ago(9)), number="นร 1112/501")
+    planner = nan.browser("planner")
+
+    page = send(planner, form_of(nan, planner, "record_letter"), **LETTER, cabinet_observations=MARKUP)
+    assert wrong_fields(page) == ["scan"]
+    for changes, field in [
+        ({"scan": b"not a PDF"}, "scan"),
+        ({"scan": A_PDF}, "cabinet_outcome"),
+        ({"cabinet_outcome": "approve", "cabinet_date": ago(-1)}, "cabinet_date"),
+        ({"cabinet_date": ago(1), "document_number": "นร ๑๑๑๒/๕๐๑"}, "document_number"),
+        ({"cabinet_date": ago(10), "document_number": "นร 1112/502"}, "cabinet_date"),
+    ]:
+        page = send(planner, page, **changes)
+        assert wrong_fields(page) == [field]
+    assert "15 พฤศจิกายน 2569" in words(page, "//details[@open]//*[@class='field-error']")
+
+    page = send(planner, page, cabinet_date=ago(1))
+
+    assert MARKUP in words(page)
+    with planner.get(page.xpath("//a[contains(@href, '/files/')]/@href")[0]) as scan:
+        assert scan.data == A_PDF
+    with nan.engine.reading() as reading:
+        assert unused_of(reading.session, [nan.rows(ApprovalFile)[-1].sha256]) == frozenset()
+
+
+def test_a_returned_request_opens_filled_in_and_is_confirmed_from_the_inbox(nan):
+    nan.start_after("submission")
+    planner, secretary = nan.browser("planner"), nan.browser("secretary")
+    nan.submit(nan.decisions(decided("cabinet", "note", ago(2), observations="ข้อสังเกตเดิม")))
+    first = last_request(nan)
+
+    assert planner.post(f"{first}/confirm").status_code == 403
+    assert secretary.post(f"{first}/refuse").status_code == 422
+    assert secretary.post(f"{first}/refuse", {"note": "มติคืออนุมัติ"}).status_code == 303
+    told = nan.rows(Notification, Notification.person_id == "planner")[-1]
+    assert "มติคืออนุมัติ" in words(read(planner, "/notifications"))
+    assert read(planner, f"/tasks/{nan.task('record_letter').id}").xpath("//a[@data-from-paper]/@href") == [first]
+    again = read(planner, f"/notifications/{told.id}").xpath("//a[contains(@href, 'again=')]/@href")[0]
+    send(planner, read(planner, again), cabinet_outcome="approve")
+    (waiting,) = read(secretary, "/").xpath("//ul[@aria-labelledby='group-confirmations']//a/@href")
+    assert secretary.post(f"{waiting}/confirm").status_code == 303
+
+    decision = nan.rows(Decision)[-1]
+    assert (decision.outcome, decision.meeting_date, decision.remarks) == ("approve", ago(2), "ข้อสังเกตเดิม")
+    assert secretary.post(f"{waiting}/confirm").status_code == 409
+
+
+def test_the_task_for_a_letter_offers_only_the_letter_form(nan):
+    nan.start_after("submission")
+    nan.employ("clerk", AGENCY)
+
+    page = read(nan.browser("planner"), f"/tasks/{nan.task('record_letter').id}")
+
+    (url,) = page.xpath("//a[@data-from-paper]/@href")
+    assert not page.xpath("//form[contains(@action, '/complete')]")
+    assert [nan.browser(who).get(url).status_code for who in ("planner", "secretary", "admin", "clerk")] == [
+        200,
+        404,
+        404,
+        403,
+    ]
+
+
+def test_what_would_stop_a_wet_signature_is_told_before_anybody_is_asked(nan):
+    nan.start_after("committee")
+    secretary = nan.browser("secretary")
+    nan.browser("governor").post(f"/plans/{nan.key}/from-paper/wet-signatures", {"allowed": "1"})
+
+    page = send(secretary, form_of(nan, secretary, "sign_submission"), **LETTER, outcome="sign", scan=A_PDF)
+    assert wrong_fields(page) == ["comment"]
+    assert nan.rows(ApprovalRequest, ApprovalRequest.state == "waiting") == []
+
+    page = send(secretary, page, comment="ส่งแบบภายหลัง")
+    nan.browser("planner").post(f"{last_request(nan)}/confirm")
+
+    assert nan.open() == ["record_letter"]
+    for shown in (page, read(secretary, last_request(nan))):
+        facts = words(shown, "//dl")
+        assert all(fact in facts for fact in (nan.rows(Decision)[-1].edition_hash, "นร 1112/ว 77", "การลงนามลงนาม"))
+
+
+def test_an_agencys_data_and_opinion_are_recorded_in_the_agencys_own_forms(nan):
+    planner = nan.browser("planner")
+    nan.do("planner", "work_plan", note="แผนงาน", questions="พื้นที่ปลูกข้าว")
+    page = form_of(nan, planner, "return_data")
+    assert "พื้นที่ปลูกข้าว" in words(page)
+    send(planner, page, **LETTER, summary="สองแสนไร่", source="ทะเบียนเกษตรกร", scan=A_PDF)
+    assert nan.rows(DataReturn)[0].summary == "สองแสนไร่"
+
+    nan.employ("clerk", AGENCY)
+    nan.start_after("draft")
+    invited = [{"sector": "regional", "name": "สำนักงานเกษตรจังหวัดน่าน"}]
+    nan.do("planner", "plan_meeting", meeting_date=ago(-14), invitations=invited)
+    nan.sign_on_paper("sign_invitation")
+    page = form_of(nan, planner, "give_opinion")
+    field = page.xpath("//textarea[contains(@name, 'text') and not(contains(@name, '__row__'))]/@name")[0].removeprefix(
+        "v:"
+    )
+    opinion = {field: "ขอเพิ่มฝาย", field.replace("text", "on_what"): "ประเด็นที่ 1"}
+    send(planner, page, document_number="นน 0009/2", document_date=ADOPTED, scan=A_PDF, **opinion)
+
+    assert [(one.speaker, one.text) for one in nan.rows(Opinion)] == [("สำนักงานเกษตรจังหวัดน่าน", "ขอเพิ่มฝาย")]
+    assert "ขอเพิ่มฝาย" in words(read(planner, last_request(nan)))
+
+
+def test_a_resubmission_on_paper_has_a_clean_print_a_new_number_and_the_signers_warnings(nan):
+    nan.start_after("committee")
+    first = {"document_number": "นน 0017.2/1001", "document_date": ago(12)}
+    nan.do("governor", "sign_submission", "sign", comment="ส่งแบบภายหลัง", **first)
+    nan.receive(decided("central_team", "return", ago(10), reason="แก้ไข"))  # after the letter's date, before its entry
+    nan.do("planner", "correct", edition=nan.upload("corrected.pdf"), substance_changed=False)
+    secretary, letter = nan.browser("secretary"), f"/plans/{nan.key}/letters/submission.pdf"
+    draft = bare_text_of(secretary.get(letter).data)
+    nan.allow_wet_signatures()
+    printed = bare_text_of(secretary.get(letter).data)
+
+    answers = {**first, "document_date": ADOPTED, "outcome": "sign", "comment": "ส่งแบบภายหลัง"}
+    page = send(secretary, form_of(nan, secretary, "sign_submission"), scan=A_PDF, **answers)
+    assert wrong_fields(page) == ["document_number"]
+    send(secretary, page, document_number="นน 0017.2/1002")
+
+    assert len(printed) < len(draft), "the watermark is gone"
+    for shown in (page, read(nan.browser("admin"), last_request(nan))):
+        assert "ฉบับนี้ไม่ใช่ฉบับที่ ก.บ.จ. มีมติครั้งล่าสุด" in words(shown)
+        (code,) = shown.xpath("//dt[contains(., 'พิมพ์ในหนังสือ')]/following-sibling::dd[1]")
+        assert code.text_content() in printed
+
+
+@pytest.mark.parametrize(
+    ("number", "sender"), [("มท 0227.1/ว 5", "กระทรวงมหาดไทย"), ("นร 1112/ว 5", "สำนักงานสภาพัฒนาการเศรษฐกิจ")]
+)
+def test_the_submission_letter_names_the_sender_of_the_circular(nan, number, sender):
+    nan.start_after("committee")
+    with nan.engine.unit_of_work() as uow:
+        uow.session.execute(update(Cycle).values(circular_number=number))
+
+    letter = nan.browser("secretary").get(f"/plans/{nan.key}/letters/submission.pdf")
+
+    assert bare(f"อ้างถึง หนังสือ{sender}") in bare_text_of(letter.data)
+
+
+def test_a_book_from_before_adoption_is_reported_as_old_once_content_is_added(nan):
+    nan.start_after("submission")
+    nan.receive(decided("central_team", "return", reason="แก้ไข"))
+    planner, task = nan.browser("planner"), f"/tasks/{nan.task('correct').id}"
+    nan.engine.claim(nan.task("correct").id, nan.actor("planner"))
+    assert read(planner, task).xpath("//*[@data-old-book]") == []
+
+    with nan.engine.unit_of_work(nan.actor("planner")) as uow:
+        commands.add(uow, nan.key, Project(name="ฝายห้วยหลวง"))
+
+    (warning,) = read(planner, task).xpath("//*[@data-old-book]")
+    assert "ยังเป็นไฟล์เดิม" in warning.text_content()

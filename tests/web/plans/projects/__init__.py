@@ -1,0 +1,1 @@
+"""These tests cover the projects of a plan, through the Flask test client."""

@@ -1,0 +1,1 @@
+"""These tests cover registering the plan in force, through the Flask test client."""

@@ -1,0 +1,1 @@
+"""These tests cover writing, importing and comparing the content of a plan, through the Flask test client."""

@@ -1,0 +1,127 @@
+"""Tables, figures and footnotes on reading pages, in comparisons, and as the subject of comments."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from flask import get_template_attribute
+from lxml import html
+
+from tests.support.files.images import illustrated, stored
+from tests.support.participation.opinions import publish_draft
+from tests.support.participation.senders import rows, sent
+from tests.support.plans.drafting import LAMPANG
+from tests.support.plans.rich_chapter import MAP, frozen_blocks, numbered, rich_blocks
+from tests.support.plans.writing import DESK, WRITERS, content_of, form_in
+from tests.web.plans.projects.test_project_lists import said
+from tests.web.plans.writing.test_chapter_images import PUBLIC, browser_of, newest_file
+from workflows.core.richtext.blocks import Block, BlockKind, Run
+from workflows.core.richtext.grid import cell_of, table_of
+from workflows.core.richtext.walk import map_blocks, run_text
+from workflows.plans.content import commands
+from workflows.plans.models import Opinion
+
+CELL = "ตาราง “งบประมาณรายปี” · แถวที่ 3 (พัฒนาแหล่งน้ำ) · คอลัมน์ที่ 4 (งบประมาณ (บาท) 2571)"
+
+
+def values(page, path):
+    return html.fromstring(page.text).xpath(path)
+
+
+def rewrite(product, uid, blocks):
+    item = content_of(product).items[uid]
+    with product.engine.unit_of_work(product.holder(WRITERS).actor) as uow:
+        commands.change(uow, LAMPANG, uid, replace(item.body, blocks=tuple(blocks)), revision=item.revision)
+
+
+def revise(product, uid):
+    """Replace the image and cut the merged amount."""
+
+    def cut(block):
+        return replace(block, runs=(Run(text="4,500,000"),)) if run_text(block) == "5,000,000" else block
+
+    rewrite(product, uid, (map_blocks(one, cut) for one in rich_blocks(stored(product, "blue"))))
+
+
+def test_numbers_run_through_the_book_and_every_link_has_its_target(drafting):
+    illustrated(drafting)
+    illustrated(drafting)
+
+    page = browser_of(drafting).get(f"{newest_file(drafting)}/content?part=chapters")
+
+    assert said(page, "//figure[.//table]/figcaption") == ["ตารางที่ 1 งบประมาณรายปี", "ตารางที่ 2 งบประมาณรายปี"]
+    assert said(page, "//*[@role='doc-noteref']") == ["[1]", "[2]", "[3]", "[4]"]
+    assert said(page, "(//*[@class='rich'])[1]/ul/li/span") == ["๑.", "๑.๑", "(ก)", "–", "๒."]
+    assert values(page, "//td[.='5,000,000']/@colspan") == ["2", "2"]
+    ids, links = values(page, "//@id"), values(page, "//main//a/@href[starts-with(., '#')]")
+    assert [ids.count(link[1:]) for link in links] == [1] * 12
+
+
+def test_typed_text_stays_text_and_a_merged_header_keeps_its_rows(drafting):
+    text = '"><b>x</b>'
+    table = table_of([[cell_of(text, rowspan=2), "a"], ["b"]], header_rows=1)
+    blocks = [
+        Block(runs=(Run(text=text, link="javascript:x"), Run(footnote=text))),
+        Block(kind=BlockKind.IMAGE, image=replace(MAP, alt=text), caption=text, source=text),
+        Block(kind=BlockKind.TABLE, table=table, caption=text),
+        numbered(text, pattern=text),
+        frozen_blocks()[0],
+    ]
+
+    with drafting.app.test_request_context():
+        page = html.fromstring(get_template_attribute("macros/richtext.html", "rich_text")(blocks, LAMPANG))
+
+    assert page.xpath("//b | //a[starts-with(@href, 'java')]") == []
+    assert page.xpath("//img/@alt") == page.xpath("//tbody/tr/th[@rowspan=2]//text()") == [text]
+    assert "220,000" in page.find_class("chart")[0].text_content()
+
+
+def test_a_citizen_finds_a_table_by_a_cell_and_comments_on_it(drafting):
+    uid, _image = illustrated(drafting)
+    publish_draft(drafting)
+    citizen = drafting.app.test_client()
+
+    _table, figure = values(citizen.get(f"{PUBLIC}/draft"), "//details//a/@href")
+    assert citizen.get(*values(citizen.get(figure), "//figure//img/@src")).mimetype == "image/png"
+    (form,) = values(citizen.get(f"{PUBLIC}/draft?q=ฝายชะลอน้ำ"), "//*[@class='say'][.//table]//a[@class='btn']/@href")
+    sent(drafting, "ขอเพิ่มงบฝาย", address=form)
+
+    assert rows(drafting, Opinion.about, Opinion.on_what) == [(uid, "ตารางที่ 1 งบประมาณรายปี · ข้อมูลจังหวัด")]
+
+
+def test_comparison_and_history_name_the_changed_cell(drafting):
+    uid, _image = illustrated(drafting)
+    publish_draft(drafting)
+    revise(drafting, uid)
+    planner = browser_of(drafting)
+
+    page = planner.get(*values(planner.get(f"{newest_file(drafting)}/content/compare"), "//a[@data-on-demand]/@href"))
+
+    assert said(page, "//*[@class='redline']/p/span[1]") == [CELL]
+    assert said(page, "//*[@class='redline']//*[self::del or self::ins]") == ["5,000,000", "4,500,000"]
+    assert [planner.get(url).status_code for url in set(values(page, "//figure//img/@src"))] == [200, 200]
+    assert f"{CELL}: 4,500,000" in said(planner.get(f"{DESK}/changes"), "//*[@data-step]")[0]
+
+
+def test_a_comment_stays_with_its_cell_or_figure(drafting):
+    (uid, _image), planner = illustrated(drafting), browser_of(drafting)
+    address = f"{DESK}/comments?about={uid}"
+    page = planner.get(f"{address}&anchor=map")
+    form = form_in(page, "/comments") | {"text": "โปรดตรวจสอบ", "owner": values(page, "//*[@id='owner']/*/@value")[-1]}
+
+    planner.post(address, form)
+    planner.post(address, form | {"anchor": "budget", "row": "๓", "column": "5"})
+    refused = planner.post(address, form | {"anchor": "budget", "row": "9", "column": "1", "proof_from": address})
+
+    assert ("ไม่พบตาราง" in refused.text, said(refused, "//*[@id='text']")) == (True, ["โปรดตรวจสอบ"])
+    assert said(planner.get(address), "//*[@data-anchor]") == [CELL, "ภาพประกอบ “แผนที่จังหวัด”"]
+    rewrite(drafting, uid, rich_blocks(None))
+    assert said(planner.get(address), "//*[@data-anchor]") == [CELL, "ตาราง ภาพ หรือช่องนี้ถูกลบแล้ว"]
+
+
+def test_lines_with_tabs_are_read_as_a_table(drafting):
+    rewrite(drafting, illustrated(drafting)[0], [Block(id="p", runs=(Run(text="a\t<b>\n1\t2"),))])
+
+    page = browser_of(drafting).get(f"{newest_file(drafting)}/content?part=chapters")
+
+    assert values(page, "//*[@role='cell']/text()") == ["a ", "<b> ", "1 ", "2 "]

@@ -1,0 +1,224 @@
+"""A plan's text comes in from a document: previewed, twice without harm, and never over what somebody typed."""
+
+from __future__ import annotations
+
+import io
+import json
+from pathlib import Path
+
+import pytest
+from lxml import html
+
+from engine import TaskFilter
+from tests.support.command import Command
+from tests.support.files.word_files import BOLD, PICTURE, document, p, r, table
+from tests.support.imports.list_files import rewritten, workbook
+from tests.support.plans.drafting import LAMPANG as PLAN
+from tests.support.plans.word_chapter import map_png, thai_chapter
+from tests.support.plans.writing import DESK, added, chapter, content_of, form_in, typed
+from tests.support.product import Product
+from tests.web.plans.projects.test_project_lists import HEADS, said
+from tests.web.plans.projects.test_project_lists import upload as upload_list
+from tests.web.plans.projects.test_projects_of_offices import AGRI, DUE
+from tests.web.plans.test_plan_pages import LAMPANG, PLANNER
+from web.core.composition import EXTENSION
+from workflows.plans.content.imports.paragraphs import text_of
+from workflows.plans.content.new_plan.default_chapters import numbered
+from workflows.plans.documents import forms
+
+FORM = f"{LAMPANG}/import/text"
+
+
+def upload(browser, *body: str, file: bytes | None = None, **fields: str):
+    data = fields | {"file": (io.BytesIO(document(*body) if file is None else file), "แผน.docx")}
+    return browser.post(FORM, data, content_type="multipart/form-data")
+
+
+def take(browser, address: str, shown=None, **ticks: str):
+    action = address.partition("?")[0]
+    seen = form_in(shown or browser.get(address), action)
+    return browser.get(browser.post(action, seen | ticks).location)
+
+
+def outline(product: Product) -> dict[str, str]:
+    return {f"{number} {one.body.name}": one.uid for number, one in numbered(content_of(product))}
+
+
+def texts_of(product: Product, uid: str) -> list[str]:
+    return list(map(text_of, content_of(product).items[uid].body.blocks))
+
+
+def plan_text(rain: str = "ฝนตก ๑,๖๓๑ มม.") -> list[str]:
+    return [
+        p("หน้าปก"), p("บทที่ ๑ ข้อมูลเพื่อการพัฒนา", style=1), p("๑.๑ ประวัติ", style=2), p("เมืองเก่า ", r("&lt;b>", BOLD)),
+        p("๑.๒ สภาพทั่วไปของจังหวัดลำปาง", style=2), p("๑.๒.๑ ที่ตั้ง", style=3), p("ภาคเหนือ"), p("ตอนบน"), p(PICTURE), p(rain),
+        table(("อำเภอ", "ปี"), ("งาว", "1")), p("ภาคผนวก", style=1), p("รายชื่อ"),
+    ]  # fmt: skip
+
+
+def test_a_document_is_previewed_taken_and_taken_anew_around_what_was_typed(drafting: Product) -> None:
+    planner = drafting.browser(PLANNER)
+    planner.post(f"{DESK}/begin", {"from": "template"})
+    began = outline(drafting)
+    general = began["1.1 สภาพทั่วไปของจังหวัด"]
+    assert f'"{FORM}"' in planner.get(DESK).text
+    refused = upload(planner, file=b"%PDF-1.7")
+    assert (refused.status_code, "PDF" in said(refused, "//*[@data-error-summary]")[0]) == (422, True)
+
+    address = upload(planner, *plan_text()).location
+    shown = planner.get(address)
+    assert [one.rpartition(": ")[2] for one in said(shown, "//*[@data-chapter]/p[1]")] == [
+        "1 ข้อมูลเพื่อการพัฒนา", "1.1 ประวัติ", "1.2 สภาพทั่วไปของจังหวัด", "3 ภาคผนวก",
+    ]  # fmt: skip
+    assert [("หน้าปก" in one, "รูปภาพ" in one) for one in said(shown, "//*[@data-notices]//li")] == [(1, 0), (0, 1)]
+    assert (outline(drafting), said(shown, "//*[@data-added]//p")[0]) == (began, "เมืองเก่า <b>")
+
+    typed(planner, general, {"lines": "พิมพ์เอง"})
+    stale = take(planner, address, shown, skip="11")
+    assert "มีผู้แก้ไขแผน" in stale.text
+    assert said(stale, "//*[@checked]/../label/span") == [": ภาคผนวก"]
+    take(planner, address, skip="11")
+    lines = ["พิมพ์เอง", "๑.๒.๑ ที่ตั้ง", "ภาคเหนือ", "ตอนบน", "ฝนตก ๑,๖๓๑ มม.", "อำเภอ | ปี\nงาว | 1"]
+    assert texts_of(drafting, general) == lines
+    assert [name for name, uid in outline(drafting).items() if uid not in began.values()] == ["1.1 ประวัติ"]
+
+    own = form_in(planner.get(f"{DESK}/{general}"), general)["lines"]
+    typed(planner, general, {"lines": own.replace("ตอนบน", "ตอนบนสุด")})
+    address = upload(planner, *plan_text("ฝนน้อย")).location
+    shown = planner.get(address)
+    assert said(shown, "//*[@data-replaced]/p") == ["ฝนตก ๑,๖๓๑ มม."]
+    assert said(shown, "//*[@data-spared]/p") == ["พิมพ์เอง", "ตอนบนสุด"]
+    take(planner, address)
+    assert texts_of(drafting, general) == [*lines[:3], "ตอนบนสุด", "ฝนน้อย", *lines[5:]]
+
+    before, again = content_of(drafting).items, upload(planner, *plan_text("ฝนน้อย")).location
+    assert said(planner.get(again), "//*[@data-nothing]")
+    take(planner, again)
+    assert content_of(drafting).items == before
+    taken = take(planner, upload(planner, *plan_text("ฝนน้อย")).location, override="5")
+    assert texts_of(drafting, general) == [*lines[1:4], "ฝนน้อย", *lines[5:]]
+    assert said(taken, "//*[@data-replaced]/p") == ["พิมพ์เอง", "ตอนบนสุด"]
+
+    titles = ("บทที่หนึ่ง ข้อมูลเพื่อการพัฒนา", "(๒) ข้อมูลเชิงเปรียบเทียบ", "ก. บทวิเคราะห์", "2) ประเด็นการพัฒนา")
+    before = outline(drafting)
+    take(planner, upload(planner, *(one for title in titles for one in (p(title, style=1), p("เติม")))).location)
+    assert (outline(drafting), texts_of(drafting, began["2.1 บทวิเคราะห์"])) == (before, ["เติม"])
+
+    take(planner, upload(planner, p("ข้อมูลเพื่อการพัฒนา", style=1), p("ประชากร", style=2), p("เจ็ดแสนคน")).location)
+    assert "1.4 ประชากร" in outline(drafting), "behind what has text, before the two that are still empty"
+
+    listed = upload_list(planner, workbook(HEADS, ("ฝาย", "", "", 5000))).location
+    crossed = (listed.replace("/import/", "/import/text/"), again.replace("/text", ""))
+    assert [planner.get(one).status_code for one in crossed] == [404, 404]
+    assert said(planner.get(f"{LAMPANG}/import"), "//*[@aria-labelledby='lists']//a") == ["บัญชี.xlsx"]
+
+
+def test_an_office_brings_text_only_into_its_chapters(drafting: Product) -> None:
+    other, own = added(drafting, chapter("ข้อมูล", "ลับ")), added(drafting, chapter("เกษตร"))
+    planner, office = drafting.browser(PLANNER), drafting.browser(drafting.holder(AGRI).actor.id)
+    body = (p("ข้อมูล", style=1), p("ก"), p("เกษตร", style=2), p("ข"), p("ข้าว", style=3), p("ค"), p("ใหม่", style=1))
+    assert upload(office, *body).status_code == 403
+    planner.post(f"{DESK}/assign", DUE | {"uid": own})
+
+    address = upload(office, *body).location
+    assert "ลับ" not in said(office.get(address), "//main")[0]
+    assert len(said(take(office, address), "//*[@data-chapter='left']")) == 2
+
+    chapters = outline(drafting)
+    assert list(chapters) == ["1 ข้อมูล", "2 เกษตร", "2.1 ข้าว"]
+    assert [texts_of(drafting, uid) for uid in (other, own, chapters["2.1 ข้าว"])] == [["ลับ"], ["ข"], ["ค"]]
+    assert office.get(upload(planner, *body).location).status_code == 404
+
+    for stray in ((p("ท่องเที่ยว", style=1), p("ก")), (p("ก"),)):
+        assert "ทั้งหมดเข้าบท" in said(office.get(upload(office, *stray).location), "//*[@data-nothing]")[0]
+    assert "“นำเข้าข้อความจาก Word”" in said(upload_list(office, document(p("ก"))), "//main")[0]
+
+    assert f'"{FORM}?into={own}"' in office.get(f"{DESK}/{own}").text
+    body = (p("ไม่มีหัวข้อ"), p("เกษตร", style=1), p("ง"), p("ประมง", style=1), p("จ"))
+    shown = office.get(upload(office, *body, into=other).location)
+    assert [one.partition(" ")[2] for one in said(shown, "//*[@id='into']/*")[1:]] == ["2 เกษตร", "2.1 ข้าว"]
+    assert "ไม่มีหัวข้อ" in said(shown, "//*[@data-notices]")[0]
+    assert said(take(office, upload(office, *body).location, into=own), "//*[@id='take']"), "it is shown first"
+    take(office, upload(office, *body, into=own).location)
+    assert [texts_of(drafting, uid) for uid in (own, outline(drafting)["2.2 ประมง"])] == [["ไม่มีหัวข้อ", "ง"], ["จ"]]
+
+    with drafting.engine.reading() as read:
+        (task,) = read.tasks.find(TaskFilter(process_id="plan-part"))
+    planner.post(f"{DESK}/assign", DUE | {"uid": added(drafting, chapter("ป่าไม้"))})
+    tab = form_in(office.get(f"{DESK}/{own}"), own) | {"lines": "สาย"}
+    with drafting.engine.unit_of_work(drafting.holder(AGRI).actor) as uow:
+        uow.tasks.complete(task.id, {})
+    late = [office.post(f"{DESK}/{uid}", tab, headers={"Accept": "application/json"}) for uid in (own, other)]
+    assert [(one.status_code, "ส่งส่วนนี้แล้ว" in str(one.json)) for one in late] == [(403, True), (403, False)]
+    planner.post(f"{DESK}/present", {"uid": own})
+    assert "แก้ย่อหน้า" not in said(office.get(f"{DESK}/{own}"), "//*[@data-writers]")[0]
+
+
+def test_the_command_takes_a_document_once(drafting: Product, tmp_path: Path) -> None:
+    pasted, file = added(drafting, chapter("ก", "ข้อ ๑")), tmp_path / "plan"
+    file.write_bytes(document(p("ก", style=1), p("ข้อ 1"), p("ข"), p("ก", style=1), p("ข"), p("ข")))
+    run = Command(drafting.app.extensions[EXTENSION].settings.database_url, tmp_path)
+
+    def states(*more: str) -> list[str]:
+        told = json.loads(run("content", "import", str(file), "--plan", PLAN, "--json", *more).stdout)
+        return [one["state"] for one in told["chapters"]]
+
+    assert [states("--dry-run"), states(), states()] == [["changed", "new"]] * 2 + [["unchanged"] * 2]
+    assert texts_of(drafting, pasted) == ["ข้อ ๑", "ข"]
+    assert "ก → 2 ก: as in the plan" in run("content", "import", str(file), "--plan", PLAN, "--language", "en").stdout
+
+
+def test_the_book_comes_back_edited_after_the_plan_has_gone_on(
+    drafting: Product, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    uid, file = added(drafting, chapter("ข้อมูล", "ฝนดี", "ดินดี", "อำเภอ | ไร่", "งาว | 11")), tmp_path / "book.docx"
+    planner, run = (
+        drafting.browser(PLANNER),
+        Command(drafting.app.extensions[EXTENSION].settings.database_url, tmp_path),
+    )
+    monkeypatch.setattr(forms, "as_pdf_book", lambda book, *_more: (b"", [1] * len(book.entries)))
+    run("content", "export", PLAN, "--format", "book-docx", str(file))
+    for soil in ("ดินร่วน", "ดินทราย"):
+        typed(planner, uid, {"lines": f"ฝนดี\n{soil}\nอำเภอ | ไร่\nงาว | 11"})
+    edits = ((">ฝนดี<", ">ฝนแล้ง<"), (">11<", ">12<"), (" ข้อมูล<", " สภาพ<"))
+
+    address = upload(planner, file=rewritten(file.read_bytes(), *((a.encode(), b.encode()) for a, b in edits))).location
+
+    assert "“ข้อมูล”" in said(take(planner, address), "//*[@data-chapter='changed']")[0]
+    assert outline(drafting) == {"1 สภาพ": uid}
+    assert texts_of(drafting, uid) == ["ฝนแล้ง", "ดินทราย", "อำเภอ | ไร่", "งาว | 12"]
+
+
+def test_a_chapter_with_a_map_and_a_table_is_previewed_imported_once_and_undone(
+    drafting: Product, tmp_path: Path
+) -> None:
+    uid, planner = added(drafting, chapter("การบริหารจัดการน้ำ", "พิมพ์เอง")), drafting.browser(PLANNER)
+    run, file = Command(drafting.app.extensions[EXTENSION].settings.database_url, tmp_path), tmp_path / "a.docx"
+    file.write_bytes(thai_chapter())
+
+    address = upload(planner, file=thai_chapter()).location
+    shown = planner.get(address)
+    with planner.get(html.fromstring(shown.text).xpath("//*[@data-added]//img/@src")[0]) as image:
+        assert image.data == map_png()
+    assert said(shown, "//*[@data-added]//td[@colspan=2]") == ["5,000,000"]
+    take(planner, address)
+    imported = content_of(drafting).items[uid].body
+    assert {"image", "table", "section_break"} < {one.kind for one in imported.blocks}
+    assert said(planner.get(upload(planner, file=thai_chapter()).location), "//*[@data-nothing]")
+
+    run("imports", "undo", address.rpartition("/")[2])
+    assert texts_of(drafting, uid) == ["พิมพ์เอง"]
+    run("content", "import", str(file), "--plan", PLAN)
+    assert content_of(drafting).items[uid].body == imported
+
+
+def test_a_full_image_quota_keeps_the_text(drafting: Product, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr("workflows.plans.content.storage.images.MAX_UPLOADED_BYTES", 10)
+    uid, planner = added(drafting, chapter("การบริหารจัดการน้ำ")), drafting.browser(PLANNER)
+
+    address = upload(planner, file=thai_chapter()).location
+    assert "แผนนี้อัปโหลดรูปภาพครบขีดจำกัดแล้ว" in planner.get(address).text
+    take(planner, address)
+
+    assert {one.kind for one in content_of(drafting).items[uid].body.blocks} & {"image", "table"} == {"table"}
+    assert any("แผนที่ลุ่มน้ำของจังหวัด" in text for text in texts_of(drafting, uid))

@@ -1,0 +1,1 @@
+"""These tests cover process diagrams, running instances and tasks, through the Flask test client."""

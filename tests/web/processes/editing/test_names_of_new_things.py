@@ -1,0 +1,36 @@
+"""What is new in a draft is called what it is, until somebody names it."""
+
+from __future__ import annotations
+
+from tests.support.web import Office
+from web.processes.editor.building_blocks import STEPS
+from web.processes.editor.forms.document import FormDocument
+from web.processes.editor.forms.field_types import add_component
+
+
+def test_a_draft_says_of_which_version_it_is_one(office: Office) -> None:
+    with office.engine.reading() as read:
+        version = read.deployments.latest("plan")
+
+    admin = office.browser("admin")
+    first, second = (admin.post("/processes/drafts", {"definition": version.id}, follow_redirects=True) for _ in "12")
+
+    with office.engine.reading() as read:
+        assert [draft.title for draft in read.drafts.find()] == [
+            "จัดทำแผน (ร่างแก้ไขจากรุ่น 1 ชุดที่ 2)",
+            "จัดทำแผน (ร่างแก้ไขจากรุ่น 1)",
+        ]
+    assert "มีร่างของกระบวนการนี้ค้างอยู่" not in first.text
+    assert "มีร่างของกระบวนการนี้ค้างอยู่ คือ “จัดทำแผน (ร่างแก้ไขจากรุ่น 1)”" in second.text
+
+
+def test_a_field_without_a_label_is_called_by_its_kind(office: Office) -> None:
+    document = FormDocument(b'{"type": "default", "id": "new", "components": []}')
+
+    with office.app.test_request_context():
+        add_component(document, "datetime", "", "")
+        offered = [str(piece.label) for piece in STEPS.values()]
+
+    (field,) = document.root["components"]
+    assert (field["dateLabel"], field["key"]) == ("วันที่", "วันที่")
+    assert len(set(offered)) == len(offered), "no two kinds of steps are offered by the same words"

@@ -1,0 +1,1 @@
+"""These tests cover stuck instances, repairs and skipped steps, through the Flask test client."""

@@ -1,0 +1,149 @@
+"""Where the rule of the second person holds, a repair is asked for, approved, refused or withdrawn, and all of it kept."""
+
+from __future__ import annotations
+
+import re
+
+from sqlalchemy import text
+
+from engine import InstanceState, Task
+from tests.support.processes.repairs import WHY, ask_for_two, hidden, open_steps, put_right
+from tests.support.web import Browser, Office
+from workflows.organization.safeguards.two_person_rule import FOR_TWO
+
+
+def test_a_second_administrator_approves_and_the_history_names_both(
+    office: Office, admin: Browser, second: Browser, decided: Task
+) -> None:
+    run = decided.instance_id
+    ask_for_two(admin, "repair")
+
+    asked = put_right(admin, office, run, "repeat", to="draft", **{"time:draft": "keep"}).location
+    own = admin.get(asked).text
+    alone = admin.post(f"{asked}/approved", hidden(own))
+    assert open_steps(office, run) == ["decide"], "nothing is changed until another has approved it"
+    page = second.get(asked).text
+    done = second.post(f"{asked}/approved", hidden(page))
+
+    assert "อนุมัติและดำเนินการ</button>" not in own
+    assert alone.status_code == 403
+    assert WHY in page
+    assert "ผู้ดูแล ระบบ" in page
+    assert done.status_code == 303
+    assert open_steps(office, run) == ["draft"]
+    history = admin.get(f"/processes/runs/{run}").text
+    assert re.search(r"<dt>ผู้ขอ</dt>\s*<dd[^>]*>\s*<span[^>]*>ผู้ดูแล ระบบ</span>", history)
+    assert "วนิดา พรหมมา" in history
+    assert "อนุมัติและดำเนินการแล้ว" in admin.get("/processes/repairs?all=1").text
+
+
+def test_a_request_that_fits_no_longer_is_told_kept_and_can_be_made_anew(
+    office: Office, admin: Browser, second: Browser, decided: Task
+) -> None:
+    run = decided.instance_id
+    ask_for_two(admin, "repair")
+    asked = put_right(admin, office, run, "repeat", to="draft", **{"time:draft": "keep"}).location
+    seen = hidden(second.get(asked).text)
+    office.engine.claim(decided.id, "wichai")
+    office.engine.complete(decided.id, {}, "wichai")
+
+    page = second.get(second.post(f"{asked}/approved", seen).location).text
+
+    assert "เรื่องนี้สิ้นสุดแล้ว" in page
+    assert "ใช้ไม่ได้แล้ว" in page
+    again = re.search(r'href="(/processes/runs/\d+/repair\?again=\d+)"', page)
+    assert again is not None
+    anew = admin.get(again[1]).text
+    assert WHY in anew
+    assert re.search(r'value="draft" selected', anew)
+
+
+def test_who_approves_sees_what_would_happen_now(
+    office: Office, admin: Browser, second: Browser, decided: Task
+) -> None:
+    run = decided.instance_id
+    ask_for_two(admin, "repair")
+    asked = put_right(admin, office, run, "skip").location
+    seen = hidden(second.get(asked).text)
+    office.engine.claim(decided.id, "wichai")
+
+    late = second.post(f"{asked}/approved", seen)
+
+    assert late.status_code == 409
+    assert "เรื่องดำเนินการต่อไปแล้วตั้งแต่ท่านเปิดหน้านี้" in late.text
+    assert second.post(f"{asked}/approved", hidden(late.text)).status_code == 303
+    assert office.engine.instance(run).state is InstanceState.COMPLETED
+
+
+def test_refused_and_withdrawn_requests_are_kept(
+    office: Office, admin: Browser, second: Browser, decided: Task
+) -> None:
+    ask_for_two(admin, "repair")
+    first = put_right(admin, office, decided.instance_id, "skip").location
+    without_words = second.post(f"{first}/refused", {"note": " "})
+    second.post(f"{first}/refused", {"note": "ขั้นตอนนี้จำเป็นตามระเบียบ"})
+    other = put_right(admin, office, decided.instance_id, "skip").location
+    not_own = second.post(f"{other}/withdrawn")
+    admin.post(f"{other}/withdrawn")
+
+    assert (without_words.status_code, not_own.status_code) == (422, 403)
+    assert "ขั้นตอนนี้จำเป็นตามระเบียบ" in admin.get(first).text
+    every = admin.get("/processes/repairs?all=1").text
+    assert ">ไม่อนุมัติ</span>" in every
+    assert ">ถอนคำขอแล้ว</span>" in every
+    assert "ไม่มีคำขอที่รออนุมัติ" in admin.get("/processes/repairs").text
+
+
+def test_no_other_page_is_a_way_around_the_second_person(office: Office, admin: Browser, decided: Task) -> None:
+    ask_for_two(admin, *FOR_TWO)
+    run = decided.instance_id
+
+    ended = admin.post(f"/processes/runs/{run}/cancel", {"reason": WHY})
+
+    assert ended.location.startswith("/processes/repairs/")
+    assert office.engine.instance(run).state is InstanceState.ACTIVE
+
+
+def test_what_is_stuck_is_repaired_with_a_second_person_too(
+    office: Office, admin: Browser, second: Browser, stuck: tuple[str, int]
+) -> None:
+    run, case = stuck
+    ask_for_two(admin, "retry_incident")
+
+    again = admin.post(f"/operations/{case}/retry").location
+    typed = {"name": "budget", "kind": "number", "value": "5", "reason": WHY, "then": "retry"}
+    asked = admin.post(f"/operations/{case}/repair", typed).location
+
+    assert again == f"/processes/runs/{run}/repair?incident={case}"
+    assert office.engine.instance(run).variables["budget"] is None
+    second.post(f"{asked}/approved", hidden(second.get(asked).text))
+    assert office.engine.incidents(instance_id=run) == []
+    assert open_steps(office, run) == ["sign"]
+
+
+def test_the_rule_needs_a_reason_and_keeps_what_was_before(office: Office, admin: Browser) -> None:
+    refused = admin.post("/processes/repairs/rule", {"act": ["cancel"], "reason": ""})
+    ask_for_two(admin, "cancel")
+    ask_for_two(admin, "repair", "cancel")
+
+    assert refused.status_code == 422
+    assert 'value="cancel" checked' in refused.text
+    page = admin.get("/processes/repairs").text
+    assert page.count("ระเบียบของสำนักงาน") == 2
+    with office.engine.reading() as read:
+        assert read.session.execute(text("SELECT acts FROM org_second_person_rule ORDER BY id")).scalars().all() == [
+            "cancel",
+            "repair cancel",
+        ]
+
+
+def test_an_installation_with_one_administrator_says_so_in_the_history(sqlite_url: str) -> None:
+    office = Office(sqlite_url, single_administrator=True)
+    admin, run = office.browser("admin"), office.start().instance_id
+    ask_for_two(admin, "repair")
+
+    put_right(admin, office, run, "skip")
+
+    assert open_steps(office, run) == ["decide"]
+    assert "ดำเนินการคนเดียว ไม่มีผู้อนุมัติคนที่สอง" in admin.get(f"/processes/runs/{run}").text
+    office.close()

@@ -1,0 +1,121 @@
+"""A plan with a skipped review never reads as approved, before or after its announcement."""
+
+from __future__ import annotations
+
+import pytest
+from lxml import html
+
+from tests.support.plans.drafting import CYCLE, LAMPANG
+from tests.web.organization.approvals.test_authority_for_two import AUDITOR
+from tests.web.plans.test_plan_pages import words
+from tests.web.processes.repairs.test_left_out_pages import _to_invitation
+from tests.web.processes.repairs.test_skips_in_messages import skip
+from workflows.participation.documents.opinion_answers import STANDINGS, worded_for
+from workflows.participation.opinions.answers.report import Row
+from workflows.plans.review.national_review import intake_now
+from workflows.plans.schedule.cycles import get_cycle
+
+NATIONAL = ("screen", "regional_review", "policy_resolution", "cabinet_resolution")
+SKIPPED = "ข้ามขั้นตอนการพิจารณา"
+PUBLIC = f"/p/TH-52/{CYCLE}"
+
+
+def to_circular(product, skipped):
+    def step(key, element, values, outcome=None):
+        if element in skipped:
+            skip(product, key, element)
+        else:
+            product.act(key, element, values, outcome)
+
+    product.act(LAMPANG, "cluster_input", {"projects": "ถนน", "summary": "ประโยชน์ร่วม"})
+    _to_invitation(product)
+    product.act(LAMPANG, "sign_invitation", {"document_number": "ว 5", "document_date": product.day()}, "sign")
+    product.clock.advance(days=11)
+    meeting = {"meeting_no": "2/2569", "meeting_date": product.day()}
+    step(LAMPANG, "hold_meeting", {"held_on": product.day(), "summary": "ไม่มีข้อแก้ไข"})
+    step(LAMPANG, "committee_resolution", meeting, "approve")
+    step(
+        LAMPANG,
+        "sign_submission",
+        {"document_number": "ลป 6", "document_date": product.day(), "comment": "ส่งตามภายหลัง"},
+        "sign",
+    )
+    step(CYCLE, "screen", {}, "approve")
+    with product.engine.reading() as read:
+        intake = {row["plan_key"]: row["status"] for row in intake_now(read.session, get_cycle(read.session, CYCLE))}
+    assert intake[LAMPANG] == (SKIPPED if "screen" in skipped else "ผ่านการกลั่นกรอง")
+    product.act(CYCLE, "close_intake", {"comment": "ปิดรับ"})
+    for element in NATIONAL[1:]:
+        step(CYCLE, element, {**meeting, "outcomes": [{"plan_key": LAMPANG, "decision": "agree"}]})
+
+
+@pytest.mark.parametrize(
+    ("skipped", "stage", "station"),
+    [
+        (NATIONAL, "review", 5),
+        (("regional_review",), "review", 5),
+        (("committee_resolution",), "committee", 4),
+        (("sign_submission",), "submission", 4),
+        (("hold_meeting",), "consultation", 3),
+    ],
+)
+def test_the_status_says_that_a_review_was_skipped(drafting, skipped, stage, station):
+    to_circular(drafting, skipped)
+    planner, auditor = drafting.browser("demo-th52-planner"), drafting.browser(AUDITOR)
+
+    def check(status):
+        for path in (f"/plans/{LAMPANG}", "/plans", f"/cycles/{CYCLE}", f"/audit/plans/{LAMPANG}"):
+            assert status in words(auditor.get(path, follow_redirects=True).text), path
+
+    check(f"{SKIPPED} รอหนังสือแจ้ง")
+    drafting.act(CYCLE, "circulate", {"document_number": "ว 1", "document_date": drafting.day()})
+    check(f"{SKIPPED} รอประกาศใช้")
+    assert f"/plans/{LAMPANG}" not in auditor.get("/plans?state=approved", follow_redirects=True).text
+    assert "ได้รับความเห็นชอบ" not in words(planner.get(PUBLIC).text)
+    drafting.act(LAMPANG, "announce", {"announced_on": drafting.day()})
+    check(f"ประกาศใช้โดย{SKIPPED}")
+    for path, done, own in (
+        ("/plans", "announced", "skipped_published"),
+        (f"/cycles/{CYCLE}", "done", "review_skipped"),
+    ):
+        assert f"/plans/{LAMPANG}" not in auditor.get(f"{path}?state={done}").text
+        filtered = html.fromstring(auditor.get(f"{path}?state={own}").text)
+        assert filtered.xpath(f'//a[@href="/plans/{LAMPANG}"]')
+        assert SKIPPED in filtered.xpath('string(//select[@name="state"]/option[@selected])')
+        assert not filtered.find_class("chip-done")
+
+    page, public = (html.fromstring(planner.get(path).text) for path in (f"/plans/{LAMPANG}", PUBLIC))
+    assert "is-left_out" in page.get_element_by_id(f"stage-{stage}").classes
+    assert not page.xpath('//header//*[contains(@class, "chip-done")] | //p[@class="answer is-done"]')
+    stations = public.xpath('//ol[contains(@class, "stages")]/li')
+    assert [number for number, one in enumerate(stations, 1) if "is-done" not in one.classes] == [station]
+    assert "โดยข้ามขั้นตอน" in public.xpath("string(//h1)")
+    assert SKIPPED in planner.get(f"{PUBLIC}/projects").text
+    governor = drafting.browser(drafting.holder("governor@TH-52").actor.id)
+    assert SKIPPED in governor.get("/notifications").text
+
+
+def test_skipping_the_announcement_too_does_not_read_as_in_force(drafting):
+    to_circular(drafting, NATIONAL)
+    drafting.act(CYCLE, "circulate", {"document_number": "ว 1", "document_date": drafting.day()})
+    skip(drafting, LAMPANG, "announce")
+
+    page = html.fromstring(drafting.browser("demo-th52-planner").get(f"/plans/{LAMPANG}").text)
+    assert SKIPPED in page.find_class("answer")[0].text_content()
+    assert "มีผลใช้แล้ว" not in page.text_content()
+
+
+def test_a_plan_that_every_body_reviewed_reads_as_approved(drafting):
+    to_circular(drafting, ())
+    drafting.act(CYCLE, "circulate", {"document_number": "ว 1", "document_date": drafting.day()})
+    planner = drafting.browser("demo-th52-planner")
+
+    assert SKIPPED not in planner.get(f"/plans/{LAMPANG}?tab=documents").text
+    assert f"/plans/{LAMPANG}" in planner.get("/plans?state=approved", follow_redirects=True).text
+    assert "ได้รับความเห็นชอบ" in words(planner.get(PUBLIC).text)
+
+
+def test_the_report_of_opinions_does_not_call_such_a_plan_approved():
+    row = Row(1, 1, "accepted", "", "", "", "", (), has_skipped_review=True)
+
+    assert [text for text in STANDINGS.values() if "อนุมัติ" in worded_for(row, text)] == []

@@ -1,0 +1,168 @@
+"""A skip reads as one wherever its task is named, and no way around a decision is left unguarded or unsaid."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+from flask import get_template_attribute
+from lxml import html
+from sqlalchemy import select
+
+from engine import Actor, ObstacleCode, RepairAct, RepairPlan, RepairStep
+from tests.support.engine.bpmn import process
+from tests.support.plans.drafting import CYCLE, LAMPANG
+from tests.support.processes.repairs import WHY
+from tests.support.product import Product
+from tests.web.organization.approvals.test_authority_for_two import AUDITOR
+from tests.web.plans.test_plan_pages import upload, words
+from tests.web.processes.repairs.test_left_out_pages import BASIS, BOTH, FIRST, _skip, _stage, _to_invitation, _token
+from tests.web.processes.repairs.test_skips_in_messages import skip
+from web.core import composition
+from web.core.task_forms.process_variables import ValueKind
+from workflows.organization.models import ActingOrder
+from workflows.plans.consultation import consultations
+from workflows.plans.queries import CellState, board
+from workflows.plans.queries.review.dossiers import dossiers_of
+
+NOT_NEEDED, PLANNER, DEPUTY = "ไม่ต้องดำเนินการแล้ว", "demo-th52-planner", "demo-th52-deputy"
+FORM = b'{"id": "f", "type": "default", "components": [{"type": "textfield", "key": "note", "label": "Note"}]}'
+
+
+def signature(product: Product, task: str, reader: str) -> str:
+    page = html.fromstring(product.browser(reader).get(f"/tasks/{task}").text)
+    return " ".join(page.xpath('//*[@class="letter-sheet"]/p[last()]/text()'))
+
+
+def test_a_task_that_ends_with_its_consultation_is_called_skipped_on_every_page(
+    drafting: Product, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    run = _to_invitation(drafting)
+    task = drafting.task(LAMPANG, "sign_invitation")
+    _skip(drafting, run, "consult", basis=BASIS)
+
+    for reader, address in (
+        (FIRST, f"/processes/runs/{task.instance_id}"),
+        (AUDITOR, "/audit"),
+        ("demo-th52-governor", f"/tasks/{task.id}"),
+    ):
+        page = words(drafting.browser(reader).get(address).text)
+        assert f"{BOTH}: ลงนามหนังสือเชิญประชุม" in page, address
+        assert f"{NOT_NEEDED}: ลงนาม" not in page, address
+    assert NOT_NEEDED not in page
+    assert BOTH in words(drafting.browser("demo-th52-governor").get(f"/clocks/{task.id}").text)
+    assert signature(drafting, task.id, "demo-th52-governor") == f"ขอแสดงความนับถือ {BOTH}"
+
+    planner, depths, opened = drafting.browser(PLANNER), [], composition._opened
+    monkeypatch.setattr(
+        composition, "_opened", lambda: (depths.append(len(composition.g.get(composition._AT_HAND, []))), opened())[1]
+    )
+    assert BOTH in words(planner.get(f"/plans/{LAMPANG}?tab=all").text)
+    assert set(depths) == {0}, "no reading is opened within another"
+
+
+def test_a_consultation_that_is_skipped_between_two_tasks_does_not_read_as_done(
+    drafting: Product, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    run = _to_invitation(drafting)
+    monkeypatch.setattr(consultations, "invite", lambda *_all, **_named: 1 / 0)
+    drafting.act(LAMPANG, "sign_invitation", {}, "sign")
+    assert drafting.open(LAMPANG) == ["cluster_input"]
+
+    _skip(drafting, run, "consult", basis=BASIS)
+
+    assert BOTH in _stage(drafting, "consultation")
+    with drafting.engine.reading() as read:
+        rows = board(read.session, LAMPANG.partition("/")[0], now=read.now, working_days=lambda *_all: 0).rows
+    assert [cell.stage for row in rows for cell in row.cells if cell.state is CellState.LEFT_OUT] == ["consultation"]
+
+
+def test_a_consultation_that_is_skipped_before_it_began_stands_before_the_committee(
+    drafting: Product, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    run, planner = drafting.task(LAMPANG, "draft").instance_id, drafting.browser(PLANNER)
+    upload(planner)
+    assert "จะเริ่มเมื่อส่งร่างแผน" in words(planner.get(f"/plans/{LAMPANG}?tab=consultations").text)
+    monkeypatch.setattr(consultations, "open_consultation", lambda *_all, **_named: 1 / 0)
+    drafting.act(LAMPANG, "draft", {"edition": 1})
+
+    _skip(drafting, run, "consult", basis=BASIS)
+
+    assert BOTH in _stage(drafting, "consultation")
+    page = html.fromstring(planner.get(f"/tasks/{drafting.task(LAMPANG, 'committee_resolution').id}").text)
+    assert f"รับฟังความคิดเห็น: {BOTH}" in page.xpath('normalize-space(//dd[contains(., "ข้ามโดย")])')
+    tab = words(planner.get(f"/plans/{LAMPANG}?tab=consultations").text)
+    assert "ไม่ได้จัดการรับฟังความคิดเห็นต่อแผนนี้" in tab
+    assert "จะเริ่มเมื่อส่งร่างแผน" not in tab
+
+
+def test_the_letter_says_that_a_deputy_has_signed(drafting: Product) -> None:
+    _to_invitation(drafting)
+    task = drafting.task(LAMPANG, "sign_invitation").id
+    with drafting.engine.unit_of_work() as uow:
+        order = uow.session.scalars(select(ActingOrder).where(ActingOrder.position == "governor@TH-52")).first()
+        assert order is not None
+        order.kind, capacity = "in_place", f"governor@TH-52#{order.id}"
+
+    drafting.engine.complete(task, {"outcome": "sign"}, Actor(DEPUTY, capacity), outcome="sign")
+
+    assert "รักษาราชการแทน ผู้ว่าราชการจังหวัดลำปาง" in signature(drafting, task, "demo-th52-governor")
+
+
+@pytest.mark.parametrize("called", ["between", '="between"'])
+def test_a_call_is_guarded_like_the_decision_to_which_it_leads(drafting: Product, called: str) -> None:
+    engine = drafting.engine
+    signs = process("signs").start().user_task("sign", groups="governor@TH-52", form="f").end().xml()
+    marked = b'id="sign" xmlns:saanphaen="https://saanphaen.org/schema/1.0" saanphaen:requiredBy="law"'
+    engine.deploy({"signs.bpmn": signs.replace(b'id="sign"', marked), "f.form": FORM})
+    engine.deploy({"between.bpmn": process("between").start().call("inner", "signs").end().xml()})
+    outer = process("outer").start().call("ask", called).receive("after", message="on", key_='="k"').end()
+    engine.deploy({"outer.bpmn": outer.xml()})
+    run = engine.start("outer").id
+    token = _token(drafting, run, "ask")
+
+    for act, to in ((RepairAct.SKIP, ""), (RepairAct.DROP, ""), (RepairAct.MOVE, "after")):
+        verdict = engine.preview_repair(RepairPlan(run, (RepairStep(act, (token,), to),)))
+        assert [(one.code, one.element_id) for one in verdict.obstacles] == [(ObstacleCode.DECIDED_THERE, "ask")], act
+    _skip(drafting, run, "ask", basis=BASIS)
+    assert f"{WHY} ({BASIS})" in words(drafting.browser("demo-th52-governor").get("/notifications").text)
+
+
+def test_the_preview_says_when_a_corrected_value_changes_nothing(drafting: Product) -> None:
+    admin, run = drafting.browser(FIRST), drafting.task(LAMPANG, "draft").instance_id
+
+    def preview(name: str) -> str:
+        form = {"act": "set", "name": name, "kind": ValueKind.FEEL, "value": "false", "do": "preview"}
+        answer = admin.post(f"/processes/runs/{run}/repair", form)
+        assert answer.status_code == 200, words(answer.text)
+        return words(answer.text)
+
+    unread, written = preview("must_consult"), preview("input")
+    assert "ใช้ข้อมูล “must_consult” การแก้ไขนี้จึงไม่เปลี่ยนเส้นทางของเรื่อง" in unread
+    assert "ระบบจะบันทึกข้อมูลนี้ใหม่" in written
+    assert "ไม่เปลี่ยนเส้นทางของเรื่อง" not in written
+
+
+def test_a_skipped_signature_is_warned_of_and_never_reads_as_a_look_at_the_plan(drafting: Product) -> None:
+    run, admin = _to_invitation(drafting), drafting.browser(FIRST)
+    skip(drafting, LAMPANG, "sign_invitation", "hold_meeting", "committee_resolution")
+    address = f"/processes/runs/{run}/repair"
+    move = {"act": "move", "token": _token(drafting, run, "sign_submission"), "to": "await_outcome", "do": "preview"}
+    for answer in (admin.get(address), admin.post(address, move | {"times": "restart"})):
+        (order,) = html.fromstring(answer.text).xpath("//*[@data-lawful-way]//a/@href")
+    assert "ข้ามขั้นตอนนั้นได้เฉพาะเมื่อกฎหมายหรือระเบียบให้ทำได้" in words(answer.text)
+    assert html.fromstring(admin.get(order.partition("#")[0]).text).xpath('//details[@id="order"]/@open')
+
+    preview = _skip(drafting, run, "sign_submission", basis=BASIS)
+
+    assert "แผนฉบับที่ 1 จะส่งถึงส่วนกลางทันที โดยไม่มีการลงนาม" in preview
+    assert re.search(r"เอกสารที่ยังขาด[^:]*: [^:]*รายงานผลการสำรวจ", preview)
+    drafting.engine.work()
+    skip(drafting, CYCLE, "screen")
+    with drafting.engine.reading() as read:
+        (before_the_next,) = dossiers_of(read.session, {LAMPANG: 2}, "governor", {})
+    assert before_the_next.changes is not None
+    assert not before_the_next.changes.by_invitation
+    with drafting.app.test_request_context():
+        told = words(get_template_attribute("plans/_dossier.html", "whole")(before_the_next, {}))
+    assert f"เทียบกับฉบับที่ 1 ซึ่งไม่มีผู้ใดพิจารณา (ทีมบูรณาการกลาง: {BOTH})" in told

@@ -1,0 +1,1 @@
+"""These tests cover the inbox and the task page, through the Flask test client."""

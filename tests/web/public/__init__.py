@@ -1,0 +1,1 @@
+"""These tests cover the public site, through the Flask test client."""

@@ -1,0 +1,1 @@
+"""These tests cover the demo and test runs of processes, through the Flask test client."""

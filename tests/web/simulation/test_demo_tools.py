@@ -1,0 +1,186 @@
+"""The demo's clock and mailbox work, and a real installation has neither."""
+
+from __future__ import annotations
+
+import datetime as dt
+from contextlib import closing
+from dataclasses import replace
+
+import lxml.html
+import pytest
+from sqlalchemy import select, update
+
+from tests.support.simulation.demo import demo_app
+from tests.support.web import new_browser
+from web.cli.context import opened, read_settings
+from web.cli.demo_processes import StallDetector
+from web.cli.serve.application import make_application
+from web.core.config.settings import Settings, SettingsError
+from web.core.outbound.smtp import read_address, send
+from web.simulation.demo.people import PLANNER
+from web.simulation.demo.views import PAGE_SIZE
+from workflows.core.calendar import BANGKOK
+from workflows.deadlines.due_dates.models import Clock
+from workflows.notifications.models import Delivery
+from workflows.simulation.demo.build import DemoRefused
+from workflows.simulation.replay.people import office_holder
+
+
+@pytest.fixture
+def app(tmp_path_factory):
+    with demo_app(tmp_path_factory) as app:
+        yield app
+
+
+@pytest.fixture
+def parts(app):
+    return app.extensions["saanphaen"]
+
+
+@pytest.fixture
+def visitor(app):
+    browser = new_browser(app)
+    browser.post("/demo/switch", {"person": PLANNER, "language": "en"})
+    return browser
+
+
+def emails(browser, page=1):
+    return lxml.html.fromstring(browser.get(f"/demo/mailbox?page={page}").text).find_class("demo-email")
+
+
+def test_the_sample_import_asks_for_its_unit_of_money(app, parts):
+    browser = new_browser(app)
+    planner = office_holder(parts.engine, "province_strategy@TH-58", parts.engine.clock.now())
+    browser.post("/demo/switch", {"person": planner.actor.id, "language": "en"})
+
+    (question,) = lxml.html.fromstring(browser.get("/imports/1").text).find_class("sheet-question")
+
+    assert "3 projects and 12,500,000 baht" in question.text_content()
+
+
+def set_demo_environment(monkeypatch, url, folder):
+    for name, value in {"SETTINGS": "", "DEMO": "1", "DATABASE_URL": url, "DATA_DIR": str(folder)}.items():
+        monkeypatch.setenv(f"SAANPHAEN_{name}", value)
+
+
+@pytest.mark.parametrize("hours", [0, 34.5, 62], ids=["saturday-night", "monday-opening", "tuesday-noon"])
+def test_one_click_delivers_an_escalation_whose_link_opens_the_plan(app, parts, hours):
+    parts.engine.clock.advance(dt.timedelta(hours=hours))
+    browser = new_browser(app)
+
+    browser.post("/demo/clock", {"to": "escalation", "language": "en"})
+
+    shown = emails(browser)
+    assert "Escalated to a superior" in shown[0].text_content()
+    assert "1 working day" in shown[0].text_content()
+    with parts.engine.reading() as read:
+        assert len(set(read.session.scalars(select(Delivery.parcel).filter_by(state="sent")))) == len(shown)
+    assert browser.get("/tasks").status_code == 303, "rendering emails signs nobody in"
+    for email in [email for email in shown if email.find_class("chip-late")]:
+        link = {**dict(email.forms[0].fields), "next": email.xpath(".//button/@value")[0]}
+        assert browser.post("/demo/switch", link, follow_redirects=True).request.path.startswith("/plans/")
+
+
+def test_an_escalation_of_work_outside_a_plan_opens_the_late_work(app, parts):
+    with parts.engine.unit_of_work() as uow:
+        uow.session.execute(update(Clock).where(Clock.process_id != "committee-meeting").values(next_at=None))
+    browser = new_browser(app)
+    browser.post("/demo/clock", {"to": "escalation", "language": "en"})
+    email = emails(browser)[0]
+
+    link = {**dict(email.forms[0].fields), "next": email.xpath(".//button/@value")[0]}
+    page = browser.post("/demo/switch", link, follow_redirects=True)
+
+    assert page.request.path == "/deadlines"
+    assert "Issue the notice" in page.text
+
+
+def test_a_jump_keeps_the_visitor_signed_in_and_a_new_worker_has_the_same_time(visitor, parts, monkeypatch):
+    visitor.post("/demo/clock", {"to": "day"})
+
+    assert visitor.get("/tasks").status_code == 200
+    set_demo_environment(monkeypatch, parts.settings.database_url, parts.settings.data_dir)
+    with opened() as worker:
+        assert f"{worker.clock.now().astimezone(BANGKOK):%F %H}" == "2026-10-05 09"
+
+
+def test_without_a_deadline_to_escalate_the_page_says_so(visitor, parts):
+    with parts.engine.unit_of_work() as uow:
+        uow.session.execute(update(Clock).values(next_at=None))
+
+    assert "No deadline is about" in visitor.post("/demo/clock", {"to": "escalation"}, follow_redirects=True).text
+
+
+def test_the_last_chosen_language_follows_the_visitor(visitor):
+    for language in ("th", "en"):
+        visitor.post("/preferences/language", {"language": language})
+        for person in ("demo-th50-agency", PLANNER):
+            assert (
+                f'<html lang="{language}"'
+                in visitor.post("/demo/switch", {"person": person}, follow_redirects=True).text
+            )
+
+
+def test_a_configured_mail_server_is_still_used(sqlite_url, tmp_path, monkeypatch):
+    set_demo_environment(monkeypatch, sqlite_url, tmp_path)
+    monkeypatch.setenv("SAANPHAEN_SMTP_URL", "smtp://mail.invalid")
+    monkeypatch.setenv("SAANPHAEN_MAIL_FROM", "plans@mail.invalid")
+
+    assert read_settings().smtp_url == "smtp://mail.invalid"
+
+
+def test_the_mailbox_shows_emails_as_text_a_page_at_a_time(visitor, parts, monkeypatch):
+    set_demo_environment(monkeypatch, parts.settings.database_url, parts.settings.data_dir)
+    monkeypatch.setattr(
+        "web.core.outbound.smtp.connection._dial", lambda *_: pytest.fail("the demo opened a connection")
+    )
+    server, text = (
+        read_address(read_settings().smtp_url),
+        "<b>x</b> https://other.example/tasks http://127.0.0.1:9/p/TH-50",
+    )
+
+    for _ in range(PAGE_SIZE + 1):
+        send(server, sender="a@demo.example", receivers=["b@demo.example"], subject="<b>ก</b>", text=text)
+
+    (oldest,) = emails(visitor, page=2)
+    assert "<b>ก</b>" in oldest.text_content()
+    assert not oldest.xpath(".//b")
+    assert oldest.xpath(".//a/@href") == ["/p/TH-50"]
+
+
+def test_the_tools_refuse_bad_requests_and_other_machines(visitor):
+    elsewhere = {"environ_overrides": {"REMOTE_ADDR": "192.0.2.1"}}
+
+    assert visitor.post("/demo/clock", {"to": "yesterday"}).status_code == 400
+    assert visitor.client.post("/demo/clock", data={"to": "day"}).status_code == 400
+    assert visitor.post("/demo/clock", {"to": "day"}, **elsewhere).status_code == 404
+    assert visitor.get("/demo/mailbox", **elsewhere).status_code == 404
+    assert "/demo/" not in visitor.get("/sign-in", **elsewhere).text
+    assert [emails(visitor, page) for page in (1, "x", -1, 10**30)] == [[]] * 4
+
+
+def test_a_real_installation_has_no_demo_tools(sqlite_url, tmp_path, monkeypatch):
+    settings = Settings(database_url=sqlite_url, data_dir=tmp_path, secret_key="k" * 40)
+    app = make_application(settings)
+    with closing(app.extensions["saanphaen"].engine):
+        browser = new_browser(app)
+        assert "demo" not in app.blueprints
+        assert "/demo/" not in browser.get("/sign-in").text + browser.get("/sign-out").text
+        assert browser.get("/demo/mailbox").status_code == 404
+        assert browser.post("/demo/clock", {"to": "day"}).status_code == 404
+        assert browser.post("/demo/switch", {"person": PLANNER}).status_code == 404
+
+    with pytest.raises(SettingsError, match="SAANPHAEN_SMTP_URL: expected smtp"):
+        Settings.from_env({"SAANPHAEN_SMTP_URL": settings.with_demo_mailbox().smtp_url})
+    with pytest.raises(DemoRefused):
+        make_application(replace(settings, demo=True))
+    set_demo_environment(monkeypatch, sqlite_url, tmp_path)
+    with pytest.raises(DemoRefused), opened():  # as the worker and the other commands open it
+        pass
+
+
+def test_a_slow_start_is_awaited_and_a_hanging_one_is_not():
+    detector = StallDetector(0)
+
+    assert not any(detector.is_stalled(second, used=second / 50) for second in range(601))
+    assert detector.is_stalled(661, used=12.1)

@@ -1,0 +1,210 @@
+"""A draft tried out through the pages: tasks answered for all, the date moved, steps taken back, nothing touched."""
+
+from __future__ import annotations
+
+import json
+import re
+
+from sqlalchemy import func, select
+from werkzeug.test import TestResponse
+
+from engine import Base, ProcessEngine
+from tests.support.engine.bpmn import Builder, process
+from tests.support.product import Product
+from tests.support.web import DECIDE_FORM, PLANNERS, Browser, Office
+from workflows.simulation.test_runs.models import TrialRun
+
+BEGINNING = {
+    "v:day:day": "10",
+    "v:day:month": "4",
+    "v:day:year": "2569",
+    "v:unit": "TH-52",
+    "v:data:row": ["n0", "n1"],
+    "v:data:n0:name": "who",
+    "v:data:n0:kind": "text",
+    "v:data:n0:value": PLANNERS,
+    "v:data:n1:name": "due",
+    "v:data:n1:kind": "text",
+    "v:data:n1:value": "working-days:5",
+}
+
+
+class Trial:
+    """The trial of a draft in one browser."""
+
+    def __init__(self, browser: Browser, engine: ProcessEngine, process_id: str) -> None:
+        with engine.unit_of_work() as uow:
+            draft = uow.drafts.begin_from(uow.deployments.latest(process_id).id, title="ร่าง")
+        self.browser = browser
+        self.address = f"/processes/drafts/{draft.id}/try"
+
+    def page(self, query: str = "") -> str:
+        """Return the page as it stands."""
+        return self.browser.get(self.address + query, follow_redirects=True).text
+
+    def act(self, act: str = "", **typed: str) -> TestResponse:
+        """Send one of its forms, as the page of this moment does."""
+        mark = re.search(r'name="mark" value="(\w+)"', self.page(act if act.startswith("/system/") else ""))
+        data = {"mark": mark[1] if mark else "", **{name.replace("__", ":"): text for name, text in typed.items()}}
+        return self.browser.post(self.address + act, data, follow_redirects=True)
+
+
+def counted(engine: ProcessEngine) -> dict[str, int]:
+    """Return how many rows each table has, without those of trials and sessions."""
+    left_out = {TrialRun.__tablename__, "web_session"}
+    with engine.reading() as read:
+        return {
+            name: read.session.scalar(select(func.count()).select_from(table)) or 0
+            for name, table in Base.metadata.tables.items()
+            if name not in left_out
+        }
+
+
+def test_a_draft_is_played_through_and_nothing_else_happens(admin: Browser, office: Office) -> None:
+    trial = Trial(admin, office.engine, "plan")
+    before = counted(office.engine)
+    assert "ทดลองกระบวนการ" in trial.page()
+
+    assert "วันแรกที่ระบุได้คือ" in admin.post(trial.address, BEGINNING | {"v:day:year": "2549"}).text
+    begun = admin.post(trial.address, BEGINNING, follow_redirects=True).text
+    assert "ยกร่างแผน" in begun
+    assert "กลุ่มงานยุทธศาสตร์ฯ จังหวัดลำปาง" in begun
+    assert "วันพุธที่ 22 เมษายน 2569" in begun, "five working days across Songkran"
+    assert "วันสงกรานต์" in begun, "and why"
+
+    form = trial.page("?task=0:draft")
+    assert "ชื่อแผน" in form
+    assert "ร่างแผนของ จังหวัดลำปาง" in form
+    assert re.search(r'<div id="box-\d+" data-conditional>', form), (
+        "what depends on another field can be filled in, too"
+    )
+    decided = trial.act("/answer", task="0:draft", v__title="แผน", v__budget="5").text
+    assert "พิจารณาแผน" in decided
+    ended = trial.act("/answer", task="0:decide", v__outcome="approve").text
+
+    assert "กระบวนการสิ้นสุดในวันศุกร์ที่ 10 เมษายน 2569" in ended
+    assert counted(office.engine) == before
+
+
+def test_what_is_missing_is_asked_for_or_filled_with_examples(admin: Browser, office: Office) -> None:
+    trial = Trial(admin, office.engine, "plan")
+    admin.post(trial.address, BEGINNING)
+
+    refused = trial.act("/answer", task="0:draft")
+    filled = trial.act("/answer", task="0:draft", examples="1")
+
+    assert refused.status_code == 422
+    assert "ชื่อแผน" in refused.text
+    assert "พิจารณาแผน" in filled.text
+
+
+def test_time_goes_on_and_steps_are_taken_back(admin: Browser, office: Office) -> None:
+    trial = Trial(admin, office.engine, "plan")
+    admin.post(trial.address, BEGINNING)
+
+    due = trial.act("/wait", next="1").text
+    late = trial.act("/wait", v__day__day="24", v__day__month="4", v__day__year="2569").text
+    past = trial.act("/wait", v__day__day="1", v__day__month="4", v__day__year="2569").text
+    back = trial.act("/back", moves="1").text
+
+    assert "วันที่ในการทดลองคือวันพุธที่ 22 เมษายน 2569" in due
+    assert "เกินกำหนด 2 วันทำการ" in late
+    assert "ก่อนครบกำหนด 1 วันทำการ" in late, "the reminder that would have been sent"
+    far = trial.act("/wait", v__day__day="1", v__day__month="4", v__day__year="2596").text
+    assert "เกิน 10 ปี" in far
+    assert "วันแรกที่ระบุได้คือ วันศุกร์ที่ 24 เมษายน 2569" in past
+    assert "วันที่ในการทดลองคือวันพุธที่ 22 เมษายน 2569" in back
+
+
+def test_a_page_from_before_changes_nothing(admin: Browser, office: Office) -> None:
+    trial = Trial(admin, office.engine, "plan")
+    admin.post(trial.address, BEGINNING)
+    old = re.search(r'name="mark" value="(\w+)"', trial.page())
+    assert old is not None
+    trial.act("/go_on")
+
+    answer = admin.post(f"{trial.address}/back", {"mark": old[1], "moves": "0"}, follow_redirects=True)
+
+    assert "เปลี่ยนไปแล้วในหน้าต่างอื่น" in answer.text
+    assert "กระบวนการสิ้นสุด" in answer.text
+
+
+def test_a_changed_draft_repeats_the_steps_as_far_as_they_go(admin: Browser, office: Office) -> None:
+    trial = Trial(admin, office.engine, "plan")
+    admin.post(trial.address, BEGINNING)
+    trial.act("/answer", task="0:draft", examples="1")
+    key = int(trial.address.split("/")[3])
+    with office.engine.unit_of_work() as uow:
+        uow.proposals.withdraw(key, revision=uow.proposals.propose(key, revision=1, note="เสนอ").revision)
+    assert "ร่างถูกแก้ไขหลังจากเริ่มทดลอง" not in trial.page()
+    with office.engine.unit_of_work() as uow:
+        uow.drafts.save(key, {"more.form": b'{"id": "more", "components": []}'}, revision=3)
+    assert "ร่างถูกแก้ไขหลังจากเริ่มทดลอง" in trial.page()
+    with office.engine.unit_of_work() as uow:
+        (name,) = (name for name in uow.drafts.files(key) if name.endswith(".bpmn"))
+        drawn = uow.drafts.files(key)[name].replace(b'"draft"', b'"other"')
+        drawn = drawn.replace(b'formId="other"', b'formId="draft"')
+        uow.drafts.save(key, {name: drawn}, revision=4)
+
+    assert "มี 1 ขั้นที่ทำซ้ำกับร่างฉบับปัจจุบันไม่ได้" in trial.page()
+
+
+def test_the_shipped_process_of_a_province_goes_to_its_end_by_examples(drafting: Product) -> None:
+    person = drafting.holder("system_admin@TH").actor.id
+    trial = Trial(drafting.browser(person), drafting.engine, "provincial-plan")
+    before = counted(drafting.engine)
+    plain = {name: typed for name, typed in BEGINNING.items() if "data" not in name}
+    assert re.search(r'<option value="FY2571-NEW" selected>', trial.page()), "the newest cycle is proposed"
+    trial.browser.post(trial.address, plain | {"v:cycle": "FY2571-NEW"})
+
+    ended = trial.act("/go_on").text
+
+    assert "กระบวนการสิ้นสุดใน" in ended
+    assert "มติ ก.บ.จ." in ended
+    assert "ส่งหนังสือเชิญ" in ended, "what the system has done in a process that this one calls has its name, too"
+    assert "ได้รับข้อความ “ผลการพิจารณาแผน”" in ended
+    assert counted(drafting.engine) == before
+
+
+def test_the_answer_of_the_system_is_chosen_and_given_back(admin: Browser, office: Office) -> None:
+    paid = process("pay").start().service_task("send", type="somebody-elses", outputs={"paid": "= receipt"}).end()
+    office.engine.deploy(paid.file())
+    trial = Trial(admin, office.engine, "pay")
+    begun = admin.post(trial.address, BEGINNING, follow_redirects=True).text
+    assert 'href="' + trial.address + '/system/send"' in begun
+
+    form = trial.page("/system/send")
+    row = {"v__data__row": "n0", "v__data__n0__name": "receipt", "v__data__n0__kind": "number"}
+    wrong = trial.act("/system/send", **row, v__data__n0__value="x")
+    chosen = trial.act("/system/send", **row, v__data__n0__value="7").text
+    usual = trial.act("/system/send", usual="1").text
+
+    assert 'value="receipt"' in form, "the diagram takes it from the answer"
+    assert wrong.status_code == 422
+    told, _fold, technical = chosen[chosen.index('id="system-title"') :].partition("ข้อมูลทางเทคนิค")
+    assert "receipt" not in told, "nobody has given it a label"
+    assert re.search(r'receipt</span></td>.*?<span class="pre">7</span>', technical, re.DOTALL)
+    assert "ท่านเลือกเอง" in chosen
+    assert "ท่านเลือกเอง" not in usual
+    assert "ทดลองกระบวนการ" in trial.page("/system/nothing")
+
+
+def test_the_form_of_the_beginning_says_once_what_its_rows_are(admin: Browser, office: Office) -> None:
+    page = Trial(admin, office.engine, "plan").page()
+
+    assert page.partition("<template")[0].count("ข้อมูลเริ่มต้นอื่น") == 1
+    assert "ข้อมูลเริ่มต้นอื่น" not in page.partition("<template")[2]
+
+
+def test_optional_work_is_begun_in_a_trial(admin: Browser, office: Office) -> None:
+    inside = Builder("inside").user_task("ask", name="สอบถาม", groups=PLANNERS, form="decide")
+    free = process("free").start().ad_hoc("some", inside, until="= done").end()
+    office.engine.deploy({**free.file(), "decide.form": json.dumps(DECIDE_FORM).encode()})
+    trial = Trial(admin, office.engine, "free")
+    begun = admin.post(trial.address, BEGINNING, follow_redirects=True).text
+
+    after = trial.act("/choose", ad_hoc="some", element="ask").text
+
+    assert "ยังไม่มีงานที่ต้องทำ" in begun or "เริ่ม “สอบถาม”" in begun
+    assert "?task=0:ask" in after
+    assert "“สอบถาม”" in after

@@ -1,9 +1,0 @@
-"""The ranked list of an action plan, and the submitted projects of a whole cycle."""
-
-from __future__ import annotations
-
-from web.action_plans.ranking import cycle_projects  # noqa: F401  # adds its page
-from web.action_plans.ranking.task_page import install_panels
-from web.action_plans.ranking.views import blueprint
-
-__all__ = ["blueprint", "install_panels"]

@@ -1,5 +1,0 @@
-"""The grid and the import of screening results."""
-
-from web.action_plans.screening.views import blueprint, install_panels
-
-__all__ = ["blueprint", "install_panels"]

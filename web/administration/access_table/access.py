@@ -1,0 +1,20 @@
+"""Who gets which answer at the addresses of this room: its lines of the access table."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.core.permissions.access_terms import (
+    ADMINISTRATORS,
+    AUDITORS,
+    Route,
+    page_lines,
+    under,
+)
+
+ROUTES: Final = under(
+    "administration",
+    Route("GET", "rights.index", _l("This page"), page_lines(ADMINISTRATORS | AUDITORS)),
+)  # fmt: skip

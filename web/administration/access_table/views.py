@@ -1,0 +1,128 @@
+"""The page of the access table: all of it, or what one role is answered everywhere.
+
+The access table as its page shows it: by room, each line in words.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from itertools import groupby
+
+from flask import Blueprint, current_app, render_template, request
+from flask_babel import LazyString
+from flask_login import current_user
+
+from web.administration.access_table.labels import ANSWERS, HEADINGS, THINGS, standings, who_words
+from web.core.permissions.access_expectations import expected_routes
+from web.core.permissions.access_terms import ANONYMOUS, EVERYBODY, Answer, Line, Route
+from web.core.permissions.route_guards import oversees
+from workflows.organization.authority import may
+
+METHODS = ("GET", "POST", "PUT", "PATCH", "DELETE")
+
+blueprint = Blueprint("rights", __name__)
+
+
+@dataclass(frozen=True, slots=True)
+class ShownAnswer:
+    """An answer with those who get it."""
+
+    answer: Answer
+    text: LazyString
+    who: str
+
+
+@dataclass(frozen=True, slots=True)
+class ShownLine:
+    """One object with its answers."""
+
+    thing: LazyString
+    answers: Sequence[ShownAnswer]
+
+
+@dataclass(frozen=True, slots=True)
+class ShownPage:
+    """One address with one method."""
+
+    method: str
+    address: str
+    does: LazyString
+    trace: LazyString | None
+    lines: Sequence[ShownLine]
+
+
+@dataclass(frozen=True, slots=True)
+class Room:
+    """The addresses of one room."""
+
+    code: str
+    name: LazyString
+    pages: Sequence[ShownPage]
+
+
+def addresses() -> dict[tuple[str, str], str]:
+    """Return the address of each method and endpoint of the running application."""
+    return {
+        (method, rule.endpoint): rule.rule
+        for rule in current_app.url_map.iter_rules()
+        for method in rule.methods or ()
+        if method in METHODS
+    }
+
+
+def sorted_by_heading(routes: Sequence[Route]) -> tuple[Route, ...]:
+    """Return the routes in the order of the page's headings."""
+    return tuple(route for heading in HEADINGS for route in routes if route.heading == heading)
+
+
+def rooms(places: Mapping[tuple[str, str], str], who: str) -> list[Room]:
+    """Return the table by room; with `who` only what that standing is answered."""
+    return [
+        Room(code, HEADINGS[code], [_page(route, places, who) for route in inside])
+        for code, inside in groupby(sorted_by_heading(expected_routes()), lambda route: route.heading)
+    ]
+
+
+def _page(route: Route, places: Mapping[tuple[str, str], str], who: str) -> ShownPage:
+    return ShownPage(
+        route.method,
+        places.get((route.method, route.endpoint), ""),
+        route.does,
+        route.trace,
+        [ShownLine(THINGS[line.thing], _answers(line, who)) for line in route.lines],
+    )
+
+
+def _answers(line: Line, who: str) -> list[ShownAnswer]:
+    if who:
+        answer = line.answer(who)
+        return [ShownAnswer(answer, ANSWERS[answer], "")]
+    found: dict[Answer, set[str]] = {}
+    for standing in EVERYBODY:
+        found.setdefault(line.answer(standing), set()).add(standing)
+    # That nobody who has not signed in gets further is said once, above the table.
+    return [
+        ShownAnswer(answer, ANSWERS[answer], who_words(found[answer]))
+        for answer in Answer
+        if answer in found and found[answer] != {ANONYMOUS}
+    ]
+
+
+@blueprint.get("/rights")
+@oversees
+def index() -> str:
+    """Show the table; cut to one role where the address names one."""
+    known = standings()
+    asked = request.args.get("who", "")
+    who = asked if asked in known else ""
+    found = rooms(addresses(), who)
+    return render_template(
+        "rights/index.html",
+        rooms=found,
+        standings=known,
+        who=who,
+        may_appoint=may("appoint", current_user.actor.groups),
+        routes=sum(len(room.pages) for room in found),
+        lines=sum(len(page.lines) for room in found for page in room.pages),
+    )

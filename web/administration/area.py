@@ -1,0 +1,113 @@
+"""Declares audit, privacy and operations to the web application."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.administration.access_table import blueprint as access_table_blueprint
+from web.administration.access_table.access import ROUTES as ACCESS_TABLE_ACCESS
+from web.administration.audit import blueprint as audit_blueprint
+from web.administration.audit.access import ROUTES as AUDIT_ACCESS
+from web.administration.first_steps import blueprint as first_steps_blueprint
+from web.administration.first_steps.access import ROUTES as FIRST_STEPS_ACCESS
+from web.administration.operations import blueprint as operations_blueprint
+from web.administration.operations.access import ROUTES as OPERATIONS_ACCESS
+from web.administration.operations.healthz import blueprint as healthz_blueprint
+from web.administration.operations.metrics import blueprint as metrics_blueprint
+from web.administration.privacy import blueprint as privacy_blueprint
+from web.administration.privacy.access import ROUTES as PRIVACY_ACCESS
+from web.administration.privacy.error_messages import MESSAGES as PRIVACY_MESSAGES
+from web.administration.service_accounts.access import ROUTES as SERVICE_ACCOUNTS_ACCESS
+from web.administration.service_accounts.error_messages import MESSAGES as SERVICE_ACCOUNTS_MESSAGES
+from web.administration.service_accounts.views import blueprint as service_accounts_blueprint
+from web.core.declarations.web_area import WebArea
+from web.core.navigation import PEOPLE, SYSTEM, Place
+from workflows.core.ordering import Ordered
+
+AREA: Final = WebArea(
+    blueprints=(
+        audit_blueprint,
+        privacy_blueprint,
+        operations_blueprint,
+        healthz_blueprint,
+        metrics_blueprint,
+        first_steps_blueprint,
+        service_accounts_blueprint,
+        access_table_blueprint,
+    ),
+    access=(
+        Ordered(80, AUDIT_ACCESS),
+        Ordered(510, FIRST_STEPS_ACCESS),
+        Ordered(560, OPERATIONS_ACCESS),
+        Ordered(570, PRIVACY_ACCESS),
+        Ordered(590, ACCESS_TABLE_ACCESS),
+        Ordered(620, SERVICE_ACCOUNTS_ACCESS),
+    ),
+    navigation=(
+        Place(
+            endpoint="audit.index",
+            label=_l("Audit"),
+            icon="shield-lock",
+            key="KeyA",
+            about=_l("Search all histories, verify and export them"),
+            order=10,
+        ),
+        Place(
+            endpoint="first_steps.index",
+            label=_l("Getting started"),
+            icon="list-check",
+            key="KeyF",
+            about=_l("From an empty installation to the first task"),
+            group=SYSTEM,
+            order=150,
+        ),
+        Place(
+            endpoint="operations.index",
+            label=_l("Incidents"),
+            icon="exclamation-triangle",
+            key="KeyS",
+            about=_l("Find and repair blocked work"),
+            group=SYSTEM,
+            order=190,
+        ),
+        Place(
+            endpoint="operations.health",
+            label=_l("Health"),
+            icon="activity",
+            key="KeyV",
+            about=_l("Worker status and queues"),
+            group=SYSTEM,
+            order=220,
+        ),
+        Place(
+            endpoint="service_accounts.index",
+            label=_l("Service accounts"),
+            icon="key",
+            key="",
+            about=_l("Let other systems use the API"),
+            group=PEOPLE,
+            order=260,
+        ),
+        Place(
+            endpoint="rights.index",
+            label=_l("Access rights"),
+            icon="shield-lock",
+            key="KeyR",
+            about=_l("Which roles can access which pages"),
+            group=PEOPLE,
+            order=290,
+        ),
+        Place(
+            endpoint="privacy.index",
+            label=_l("Personal data"),
+            icon="person-badge",
+            key="KeyL",
+            about=_l("What personal data is stored, and for how long"),
+            group=PEOPLE,
+            order=300,
+        ),
+    ),
+    error_messages=(PRIVACY_MESSAGES, SERVICE_ACCOUNTS_MESSAGES),
+)

@@ -1,0 +1,59 @@
+"""The auditor's log of who changed the budget ledgers."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask import url_for
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from sqlalchemy import select
+
+from engine import SYSTEM
+from web.administration.audit.forms import Asked
+from web.administration.audit.search_results import Found, Register, numbers_in
+from web.budget.ledger import labels
+from web.core.composition import Reading, directory
+from web.data.labels import area_label
+from workflows.budget.ledger.models import BudgetYear, YearEvent
+
+
+def _find(read: Reading, asked: Asked, before: str, limit: int) -> list[Found]:
+    query = select(YearEvent, BudgetYear).join(BudgetYear).where(*asked.days(YearEvent.recorded_at))
+    if asked.person:
+        query = query.where(YearEvent.recorded_by == asked.person)
+    if asked.act:
+        query = query.where(YearEvent.action == asked.act)
+    if place := numbers_in(before, 1):
+        query = query.where(YearEvent.id < place[0])
+    rows = read.session.execute(query.order_by(YearEvent.id.desc()).limit(limit)).all()
+    names = directory().names_then(read.session, {event.recorded_by for event, _year in rows})
+
+    def who(event: YearEvent) -> str:
+        if event.recorded_by == SYSTEM.id:
+            return str(_("System"))
+        name = names.at(event.recorded_by, event.recorded_at) or event.recorded_by
+        return " · ".join(filter(None, (name, directory().capacity_title(read.session, event.capacity))))
+
+    return [
+        Found(
+            place=str(event.id),
+            at=event.recorded_at,
+            act=str(labels.ACTIONS[event.action]),
+            who=who(event),
+            about=f"{area_label(year.unit)} · {year.fiscal_year}",
+            url=url_for("budget.history", year_id=year.id),
+            comment=labels.detail(event),
+            facts=[] if event.amount is None else [_("%(baht)s baht", baht=labels.amount(event.amount))],
+        )
+        for event, year in rows
+    ]
+
+
+LEDGER: Final = Register(
+    endpoint="audit.budget",
+    title=_l("Budget"),
+    of_plans=False,
+    acts=lambda: [(str(action), str(label)) for action, label in labels.ACTIONS.items()],
+    find=_find,
+)

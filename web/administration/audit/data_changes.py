@@ -1,0 +1,90 @@
+"""The auditor's log of who recorded values, chose sources, undid imports and edited measures."""
+
+from __future__ import annotations
+
+from typing import Final, TypeVar
+
+from flask import url_for
+from flask_babel import lazy_gettext as _l
+from sqlalchemy import ColumnElement, select
+
+from engine import SYSTEM
+from web.administration.audit.forms import Asked
+from web.administration.audit.search_results import Found, Register, moment_at, numbers_in, ticks_of
+from web.core.composition import Reading, directory
+from web.core.display.change_authors import by_command
+from web.data.editing.measure_form import change_text
+from web.data.labels import CHANNELS, area_label
+from workflows.data.models import Batch, Measure, MeasureChange, Series, Value
+from workflows.data.states import Channel
+
+Row = TypeVar("Row", Batch, MeasureChange)
+_TABLES: Final = (MeasureChange, Batch)  # the order of entries with the same time
+_EDIT: Final = "measure"
+_ACTS: Final = {**CHANNELS, _EDIT: _l("Changes to measures")}
+
+
+def _find(read: Reading, asked: Asked, before: str, limit: int) -> list[Found]:
+    def page(table: type[Row], *wanted: ColumnElement[bool]) -> list[Row]:
+        query = select(table).where(*wanted, *asked.days(table.recorded_at))
+        if asked.person:
+            query = query.where(table.recorded_by == asked.person)
+        if place := numbers_in(before, 3):
+            moment, rank = moment_at(place[0]), _TABLES.index(table)
+            query = query.where(table.recorded_at < moment if rank > place[1] else table.recorded_at <= moment)
+            if rank == place[1]:
+                query = query.where((table.recorded_at < moment) | (table.id < place[2]))
+        return list(read.session.scalars(query.order_by(table.recorded_at.desc(), table.id.desc()).limit(limit)))
+
+    rows: list[Batch | MeasureChange] = [*page(Batch, *([Batch.channel == asked.act] if asked.act else []))]
+    if asked.act in {"", _EDIT}:
+        rows += page(MeasureChange)
+    rows = sorted(rows, key=_place, reverse=True)[:limit]
+    names = directory().names_then(read.session, {one.recorded_by for one in rows})
+
+    def who(row: Batch | MeasureChange) -> str:
+        if row.recorded_by == SYSTEM.id:
+            return by_command(row.capacity)
+        name = names.at(row.recorded_by, row.recorded_at) or row.recorded_by
+        return " · ".join(filter(None, (name, directory().capacity_title(read.session, row.capacity))))
+
+    return [_entry(read, row, who(row)) for row in rows]
+
+
+def _place(row: Batch | MeasureChange) -> tuple[int, int, int]:
+    return ticks_of(row.recorded_at), _TABLES.index(type(row)), row.id
+
+
+def _entry(read: Reading, row: Batch | MeasureChange, who: str) -> Found:
+    if isinstance(row, Batch):
+        act, note, facts = row.channel, row.note, [one for one in (row.source, row.file_name, row.url) if one]
+        measure = read.session.get_one(Measure, _first_measure_id(read, row))
+    else:
+        act, note, facts = _EDIT, "", [change_text(read, row)]
+        measure = read.session.get_one(Measure, row.measure_id)
+    return Found(
+        place="-".join(map(str, _place(row))),
+        at=row.recorded_at,
+        act=str(_ACTS[act]),
+        who=who,
+        about=f"{area_label(measure.catalogue)} · {measure.name}",
+        url=url_for("data.measure", measure_id=measure.id),
+        comment=note,
+        facts=facts,
+    )
+
+
+def _first_measure_id(read: Reading, batch: Batch) -> int | None:
+    if batch.channel in {Channel.CHOICE, Channel.WITHDRAWAL}:
+        return int(batch.reference)
+    series = select(Value.series_id).where(Value.batch_id == (batch.undoes_id or batch.id)).limit(1)
+    return read.session.scalar(select(Series.measure_id).where(Series.id == series.scalar_subquery()))
+
+
+DATA_CHANGES: Final = Register(
+    endpoint="audit.data",
+    title=_l("Data catalogue"),
+    of_plans=False,
+    acts=lambda: [(str(act), str(words)) for act, words in _ACTS.items()],
+    find=_find,
+)

@@ -1,0 +1,67 @@
+"""Compares the paper records of a plan with the audit trail and with their stored scans."""
+
+from __future__ import annotations
+
+import datetime as dt
+from dataclasses import dataclass
+
+from flask_babel import gettext as _
+from sqlalchemy import select
+
+from web.administration.audit.history_entries import lines_of
+from web.core.composition import Reading, composition
+from web.core.display.provenance import staff_provenance
+from web.core.text.translated_names import translated
+from workflows.core.files.integrity import damage_of
+from workflows.core.form_values import mapping, text
+from workflows.organization.approvals.models import ApprovalRequest
+from workflows.plans.models import Document, PaperRecord
+from workflows.plans.queries import PlanPage
+from workflows.plans.queries.provenance import Provenance, provenance_in
+from workflows.plans.rules.paper_source import RECORDED_FROM_PAPER
+
+
+@dataclass(frozen=True, slots=True)
+class CheckedPapers:
+    """The result of the comparison."""
+
+    by_task: dict[str, int]  # the ids of the records that the audit trail proves
+    differences: list[str]
+
+
+def check_papers(read: Reading, document: Document, page: PlanPage) -> CheckedPapers:
+    """Check that each step from paper has the record that its audit entry cites, and that the scan is intact."""
+    entries = lines_of(read, (RECORDED_FROM_PAPER,), {document.plan_key: ""})
+    cited = {text(entry.details, "task"): mapping(entry.details.get("paper")) for entry in entries}
+    steps = [step for step in page.steps if step.paper_id or step.task_id in cited]
+    papers = provenance_in(read.session, [document.id]) if steps else {}
+    checked = CheckedPapers({}, [])
+    for step in steps:
+        paper = papers.get(step.paper_id or 0)
+        if paper is not None and _shown(paper).items() <= cited.get(step.task_id, {}).items():
+            checked.by_task[step.task_id] = paper.id
+        else:
+            checked.differences.append(
+                _("The paper record of “%(step)s” differs from the history.", step=translated(step.name))
+            )
+    for paper in papers.values():
+        if paper.scan_sha256 and damage_of(composition().files, paper.scan_sha256):
+            checked.differences.append(f"{staff_provenance(read, paper.id)}: {_('The scan is altered or missing.')}")
+    return checked
+
+
+def confirmations_of(read: Reading, document: Document) -> dict[int, tuple[str, str, dt.datetime]]:
+    """Return, by record, who confirmed it, in which capacity and when."""
+    confirmed = select(PaperRecord, ApprovalRequest.answered_capacity).join(ApprovalRequest)
+    rows = read.session.execute(confirmed.where(PaperRecord.document_id == document.id))
+    return {
+        paper.id: (paper.confirmed_by, capacity, paper.entered_at) for paper, capacity in rows if paper.confirmed_by
+    }
+
+
+def _shown(paper: Provenance) -> dict[str, object]:
+    """Return what the report shows of a record, under the keys of an audit entry."""
+    return {
+        "kind": paper.kind, "reference": paper.reference, "dated": paper.dated.isoformat(), "scan": paper.scan_sha256,
+        "recorded_by": paper.recorded_by, "confirmed_by": paper.confirmed_by, "request": paper.request_id,
+    }  # fmt: skip

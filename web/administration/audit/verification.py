@@ -1,0 +1,162 @@
+"""The background job that verifies all chains and anchors of the audit log, and its stored results."""
+
+from __future__ import annotations
+
+import datetime as dt
+import json
+import logging
+import os
+from collections.abc import Iterator
+from dataclasses import asdict, dataclass
+from typing import Final
+
+from sqlalchemy import select, update
+from sqlalchemy.orm import Session
+from typing_extensions import override
+
+from engine import AnchorSeries, EngineError, ProcessEngine, PublicKey, SignedAnchor, UnitOfWork, read_anchors
+from web.administration.operations.models import AuditRun
+from web.core.config.settings import Settings
+from workflows.core.jobs.leases import Save
+from workflows.core.jobs.models import QueuedJob
+from workflows.core.jobs.queue import Progress, QueueRunner
+from workflows.organization.safeguards.last_administrator import take_turns
+
+CHECK: Final = "check"
+EXPORT: Final = "export"
+MOST_FINDINGS: Final = 50
+
+
+@dataclass(frozen=True, slots=True)
+class Result:
+    """What a verification has seen; of what does not hold the first ones, and how many there are."""
+
+    chains: int
+    lines: int
+    erased: int
+    anchors: int
+    outside: int  # of the anchors, those that were read where the worker has sent them
+    signed: bool  # there was a key to check their signatures with
+    heads: str
+    wrong: int
+    findings: list[tuple[str, int, str]]  # instance, line, reason
+    anchor_findings: list[tuple[int, str]]
+    last_anchor: str = ""  # its moment; empty without one, and in results that were kept without it
+    unanchored: int = 0  # lines that no anchor holds
+
+    @property
+    def anchored_at(self) -> dt.datetime | None:
+        """When the last anchor was taken."""
+        return dt.datetime.fromisoformat(self.last_anchor) if self.last_anchor else None
+
+
+def latest(session: Session, kind: str) -> AuditRun | None:
+    """Return the last verification, or the last export."""
+    return session.scalar(select(AuditRun).where(AuditRun.kind == kind).order_by(AuditRun.id.desc()).limit(1))
+
+
+def running_check(session: Session, now: dt.datetime) -> QueuedJob | None:
+    """Return the job of the current verification, unless its heartbeat has stopped."""
+    job = Verifier.find(session)
+    return job if job and job.due_at and abs(now - job.changed_at) < Verifier.lease_time else None
+
+
+def result_of(run: AuditRun) -> Result | None:
+    """Return what a verification found; None until it has ended well."""
+    return Result(**json.loads(run.result)) if run.result else None
+
+
+def keep_run(uow: UnitOfWork, kind: str) -> AuditRun:
+    """Keep that the actor has asked for a verification or an export."""
+    run = AuditRun(kind=kind, person_id=uow.actor.id, started_at=uow.now, seen_at=uow.now, done=0, total=0, result="")
+    uow.session.add(run)
+    uow.session.flush()
+    return run
+
+
+def request_check(uow: UnitOfWork) -> None:
+    """Queue a verification, unless one is running."""
+    take_turns(uow.session)
+    if running_check(uow.session, uow.now) is None:
+        Verifier.enqueue(uow, VerifyAudit(keep_run(uow, CHECK).id))
+
+
+def public_keys(settings: Settings) -> list[PublicKey]:
+    """Return the public keys beside the one that signs, those of earlier years too; the pages never read that one."""
+    if settings.audit_key is None:
+        return []
+    found = []
+    for path in sorted(settings.audit_key.parent.glob("*.pub")):
+        try:
+            found.append(PublicKey.read(path))
+        except (EngineError, OSError):
+            continue  # of something else; anchors under a key that is missing are findings
+    return found
+
+
+@dataclass(frozen=True, slots=True)
+class VerifyAudit:
+    """The payload of a verification job."""
+
+    run_id: int
+
+
+class Verifier(QueueRunner[VerifyAudit]):
+    """Verifies the audit log. The web server starts it, and the worker takes over if that process ends."""
+
+    kind = "verify_audit"
+    payload_type = VerifyAudit
+    failure_event = "audit_check_failed"
+    failure_level = logging.ERROR
+
+    def __init__(self, engine: ProcessEngine, settings: Settings) -> None:
+        super().__init__(engine)
+        self._settings = settings
+
+    @override
+    def run(self, payload: VerifyAudit, progress: Progress, /) -> Save:
+        result = json.dumps(asdict(self._verify(progress)))
+        ended = update(AuditRun).filter_by(id=payload.run_id).values(result=result, **asdict(progress))
+        return lambda uow: uow.session.execute(ended.values(seen_at=uow.now, ended_at=uow.now))
+
+    def _verify(self, progress: Progress) -> Result:
+        keys = public_keys(self._settings)
+        with AnchorSeries(keys) as series:
+            last = self._add_outside(series)
+            outside = series.count
+            series.add(self._own_after(last))
+            report = self._engine.verify_audit(progress.report, anchors=series)
+            last_at, covered = series.last_at, series.covered
+        return Result(
+            chains=report.instances,
+            lines=report.entries,
+            erased=report.erased,
+            anchors=report.anchors,
+            outside=outside,
+            signed=bool(keys),
+            heads=report.heads,
+            wrong=len(report.findings) + len(report.anchor_findings),
+            findings=[(one.instance_id, one.seq, one.reason) for one in report.findings[:MOST_FINDINGS]],
+            anchor_findings=[(one.sequence, one.reason) for one in report.anchor_findings[:MOST_FINDINGS]],
+            last_anchor=last_at.isoformat() if last_at is not None else "",
+            unanchored=max(0, report.entries - covered),
+        )
+
+    def _add_outside(self, series: AnchorSeries) -> int:
+        """Take in the anchors that were sent to the folder, where it can be read; returns the number of the last."""
+        folder, last = self._settings.audit_export_dir, 0
+        if folder is None or not any(os.access(path, os.R_OK) for path in folder.glob("anchor-*.txt")):
+            return last
+
+        def numbered() -> Iterator[SignedAnchor]:
+            nonlocal last
+            for signed in read_anchors(folder):
+                yield signed
+                last = max(last, signed.anchor.sequence)
+
+        series.add(numbered())
+        series.compare(self._engine.anchors())
+        return last
+
+    def _own_after(self, last: int) -> Iterator[SignedAnchor]:
+        return (signed for signed in self._engine.anchors() if not last or signed.anchor.sequence > last)

@@ -1,0 +1,98 @@
+"""Makes a backup: dump, uploaded files, manifest, one file; then reads it again from end to end."""
+
+from __future__ import annotations
+
+import importlib.metadata
+import re
+import tempfile
+from collections.abc import Iterator
+from dataclasses import dataclass
+from datetime import UTC
+from pathlib import Path
+from typing import Final
+
+from engine import AuditFinding, SystemClock
+from web.administration.backups.archive import DUMPS, Tell, Writer, opened, written
+from web.administration.backups.database_kinds import store_at
+from web.administration.backups.disk_space import needing_room
+from web.administration.backups.errors import BackupRefused
+from web.administration.backups.manifest import FILES, Manifest
+from web.administration.backups.stores import Dump, sha256_of
+from web.core.config.databases import ensure_installed, shown
+
+_WRITING: Final = "Writing the file"
+_OF_PEOPLE: Final = ("org_person", "web_account", "bpm_process_instance", "bpm_draft")  # a new database has none
+_STORED: Final = re.compile(r"[0-9a-f]{64}\Z")
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Made:
+    """A backup that was made, and what is wrong with what it holds."""
+
+    manifest: Manifest
+    size: int  # bytes of the file
+    findings: tuple[AuditFinding, ...]  # where the audit trail does not hold, the first ones
+
+
+def make_backup(path: Path, *, database_url: str, data_dir: Path, tell: Tell) -> Made:
+    """Write a backup while people go on working, and read it again.
+
+    Raises:
+        DatabaseUnavailable: There is no installation, or it does not answer.
+        BackupRefused: There is nothing to back up, no place for it, or a program is missing; nothing is left behind.
+    """
+    if not path.parent.is_dir():
+        raise BackupRefused(f"Expected a folder for the backup, but there is no {path.parent}.")
+    store = store_at(database_url)
+    ensure_installed(database_url)
+    with (
+        needing_room(f"Expected room for the backup in {path.parent}, but the disk is full; nothing was left there."),
+        written(path) as writer,
+        tempfile.TemporaryDirectory(prefix=".saanphaen-backup-", dir=path.parent) as name,
+    ):
+        dump = store.dump(Path(name), tell)
+        if not any(dump.counts.get(table) for table in _OF_PEOPLE):
+            raise BackupRefused(
+                f"Expected an installation, but the database {shown(database_url)} is empty: nobody has an account and"
+                " nothing was ever begun. Is it the right one?"
+            )
+        # The files come second: a row never names a file that was not there before it.
+        uploaded = list(_uploaded(data_dir / "files"))
+        total = dump.path.stat().st_size + sum(file.stat().st_size for file in uploaded)
+        _write(writer, dump, uploaded, total=total, tell=tell)
+        present = {file.name for file in uploaded}
+        manifest = Manifest(
+            made_at=SystemClock().now().astimezone(UTC).isoformat(timespec="seconds"),
+            product=importlib.metadata.version("saanphaen"),
+            store=dump.store,
+            store_version=dump.store_version,
+            revision=dump.revision,
+            audit=dump.audit,
+            counts=dump.counts,
+            members=tuple(writer.members),
+            missing=tuple(sorted(dump.files - present)),
+        )
+        writer.close_with(manifest)
+    with opened(path) as backup:
+        backup.check(tell)
+    return Made(manifest=manifest, size=path.stat().st_size, findings=dump.findings)
+
+
+def _write(writer: Writer, dump: Dump, uploaded: list[Path], *, total: int, tell: Tell) -> None:
+    done = 0
+
+    def add(count: int) -> None:
+        nonlocal done
+        done += count
+        tell(_WRITING, done, total)
+
+    packs = dump.store == "sqlite"  # pg_dump packs by itself, documents are packed already
+    if writer.add(DUMPS[dump.store], dump.path, packs=packs, tell=add).sha256 != sha256_of(dump.path):
+        raise BackupRefused("Expected the dump as it was written, but the disk gave back something else.")
+    for file in uploaded:
+        writer.add(f"{FILES}{file.parent.parent.name}/{file.parent.name}/{file.name}", file, packs=False, tell=add)
+
+
+def _uploaded(folder: Path) -> Iterator[Path]:
+    """Find the stored files; what is just coming in has another name."""
+    return (file for file in sorted(folder.glob("??/??/*")) if _STORED.match(file.name) and file.is_file())

@@ -1,0 +1,20 @@
+"""Who gets which answer at the addresses of this room: its lines of the access table."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.core.permissions.access_terms import (
+    ADMINISTRATORS,
+    Route,
+    page_lines,
+    under,
+)
+
+ROUTES: Final = under(
+    "administration",
+    Route("GET", "first_steps.index", _l("Initial set-up"), page_lines(ADMINISTRATORS)),
+    Route("POST", "first_steps.colleague", _l("Invite the first colleague"), page_lines(ADMINISTRATORS)),
+)  # fmt: skip

@@ -1,0 +1,199 @@
+"""The page that leads from an empty installation to its first task: people, accounts, a cycle.
+
+The second account of a one-unit installation: one name gives a planner, an account and an invitation slip.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import ClassVar
+
+from flask import Blueprint, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session
+from typing_extensions import override
+from werkzeug.wrappers import Response
+
+from engine import UnitOfWork
+from web.core.composition import Reading, composition, directory, reading
+from web.core.forms.change_commands import presents, submit_change
+from web.core.forms.page_forms import add_error, page_form, schema, text_field
+from web.core.outbound.host_resolution import opens_here_only
+from web.core.permissions.installation_scope import own_unit, served_choices
+from web.core.permissions.route_guards import requires_role
+from web.core.task_forms import BoundForm, TaskForm
+from web.core.text.areas import area_name
+from web.organization.accounts.account_log import Deed, keep_acts
+from web.organization.accounts.address_changes import account_settings
+from web.organization.accounts.commands import own_account
+from web.organization.accounts.invites.invitations import Admission, invite
+from web.organization.accounts.invites.invitees import count_invitees, find_invitees
+from web.organization.accounts.invites.link_emails import has_mail
+from web.organization.accounts.invites.views import slips_page
+from web.organization.accounts.models import Account
+from web.organization.accounts.reauthentication import confirmed
+from web.organization.accounts.security_log import note
+from web.organization.staffing.forms import refusal
+from workflows.core.errors import DomainError
+from workflows.organization.approvals.differences import Difference, Value, text
+from workflows.organization.geography import NATION, lead_of, provinces
+from workflows.organization.models import Person, Unit
+from workflows.organization.positions.appointments import appoint, register_person
+from workflows.organization.positions.start_times import first_today
+from workflows.organization.staffing.preview import StaffingCommand, register_differences
+from workflows.organization.structure.installation_scope import planner_of
+from workflows.plans.models import Document
+from workflows.plans.queries import any_cycle
+from workflows.plans.rules.plan_types import DEVELOPMENT_PLAN
+from workflows.plans.states import DocumentState
+
+blueprint = Blueprint("first_steps", __name__)
+_IN_FORCE = (DocumentState.APPROVED, DocumentState.ANNOUNCED)
+
+
+def colleague_form(read: Reading) -> TaskForm | None:
+    """Return the form while the administrator of a one-unit installation is its only person."""
+    if not own_unit() or read.session.scalar(select(func.count()).select_from(Person)) != 1:
+        return None
+    return page_form(read, schema("first-colleague", text_field("name", _("Title, name and surname"), longest=200)))
+
+
+@dataclass(frozen=True, slots=True)
+class AddFirstColleague(StaffingCommand[list[Admission]]):
+    """Appoint and invite a unit's planner. Auditors see the same records as for any appointment and invitation."""
+
+    kind: ClassVar[str] = "add_first_colleague"
+    covers: ClassVar[tuple[str, ...]] = ("appoint",)
+
+    unit: str
+    name: str
+
+    @override
+    def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
+        slip = Difference((Value("account_label", "slip"),), (), (text(self.name),))
+        return [*register_differences(uow, self.apply), slip]
+
+    @override
+    def apply(self, uow: UnitOfWork, /) -> list[Admission]:
+        session, now, position = uow.session, uow.now, planner_of(self.unit)
+        person = register_person(session, self.name).id
+        appoint(session, person, position, start=first_today(session, position, person, now), actor=uow.actor, now=now)
+        found = find_invitees(session, now=now, persons=[person])
+        admitted = invite(session, found, now=now, settings=account_settings(session), made_by=own_account(uow))
+        keep_acts(uow, [person], Deed.INVITED_BY_SLIP, by=uow.actor.id)
+        return admitted
+
+
+def add_colleague(name: str) -> str:
+    """Submit the command, and return the page with the invitation slip."""
+    command = AddFirstColleague(own_unit(), name)
+    return _slip_page(command, submit_change(command))
+
+
+def _slip_page(_command: AddFirstColleague, admitted: list[Admission]) -> str:
+    for each in admitted:
+        note("invited", account=each.account_id, by=current_user.account_id, way="paper")
+    return slips_page(admitted, template="first_steps/slip.html")
+
+
+def _title(read: Reading, command: AddFirstColleague) -> str:
+    position = directory().group_title(read.session, planner_of(command.unit))
+    return str(_("Appoint %(name)s: %(position)s", name=command.name, position=position))
+
+
+presents(AddFirstColleague, title=_title, done=_slip_page, needs_proof=True)
+
+
+@dataclass(frozen=True, slots=True)
+class Standing:
+    """How far an installation is."""
+
+    people: int
+    accounts: int
+    uninvited: int
+    offices: int  # that plans ask for data
+    offices_at: str  # the province that has offices, where it is the only one; else the country
+    has_cycle: bool
+
+    @property
+    def next(self) -> str:
+        """Return the step that comes now; empty when all are done."""
+        if self.people <= 1:  # the administrator, who came with the installation
+            return "people"
+        if self.accounts <= 1:
+            return "accounts"
+        return "" if self.has_cycle else "cycle"
+
+
+@blueprint.get("/first-steps")
+@requires_role("system_admin")
+def index() -> str | Response:
+    """Show the steps with what is done of them; a chosen province leads to its list of people."""
+    province = request.args.get("province", "")
+    if province in provinces():
+        return redirect(url_for("staffing.list_form", province=province), code=303)
+    return _unit_page() if own_unit() else _national_page()
+
+
+@blueprint.post("/first-steps")
+@requires_role("system_admin")
+@confirmed
+def colleague() -> str | tuple[str, int] | Response:
+    """Give the first colleague an account, and show the invitation slip."""
+    with reading() as read:
+        form = colleague_form(read)
+        if form is None:
+            return redirect(url_for("first_steps.index"), code=303)
+        bound = form.submit({}, request.form.to_dict(flat=False))
+    if not bound.errors:
+        try:
+            return add_colleague(str(bound.values["name"]))
+        except DomainError as refused:
+            add_error(bound, "name", refusal(refused)[1])
+    return _unit_page(bound), 422
+
+
+def _unit_page(bound: BoundForm | None = None) -> str:
+    site = composition().settings.site_url or request.url_root
+    with reading() as read:
+        unit, form = own_unit(), colleague_form(read)
+        in_force = select(Document.id).where(Document.unit == unit, Document.state.in_(_IN_FORCE), DEVELOPMENT_PLAN)
+        return render_template(
+            "first_steps/unit.html",
+            unit=unit,
+            name=area_name(unit),
+            province=unit if unit in provinces() else lead_of(unit),
+            form=bound or (form.open({}) if form else None),
+            here_only=site if opens_here_only(site) else "",
+            standing=_standing(read.session, count_invitees(read.session, now=read.now)),
+            has_plan=read.session.scalar(select(in_force.exists())),
+        )
+
+
+def _national_page() -> str:
+    with reading() as read:
+        standing = _standing(read.session, count_invitees(read.session, now=read.now))
+    return render_template(
+        "first_steps/index.html",
+        standing=standing,
+        provinces=[(code, name) for code, name in served_choices() if code in provinces()],
+        passwords=not composition().settings.emergency_account,
+        sends_mail=has_mail(composition().settings),
+    )
+
+
+def _standing(session: Session, uninvited: int) -> Standing:
+    parents = select(Unit.parent).where(Unit.owes_data, Unit.closed_at.is_(None)).distinct().limit(2)
+    homes = [home for home in session.scalars(parents) if home in provinces()]
+    return Standing(
+        people=session.scalar(select(func.count()).select_from(Person)) or 0,
+        accounts=session.scalar(select(func.count()).select_from(Account)) or 0,
+        uninvited=uninvited,
+        offices=session.scalar(select(func.count()).select_from(Unit).where(Unit.owes_data, Unit.closed_at.is_(None)))
+        or 0,
+        offices_at=homes[0] if len(homes) == 1 else NATION,
+        has_cycle=any_cycle(session),
+    )

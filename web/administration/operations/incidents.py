@@ -1,0 +1,167 @@
+"""What is stuck, in words: each with its plan and step; the jobs that are tried again; whether the workers live."""
+
+from __future__ import annotations
+
+import datetime as dt
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from flask_babel import gettext as _
+
+from engine import Incident, Instance, Job, JobState
+from web.administration.operations.stranded_plans import Stranded, read_stranded
+from web.administration.operations.worker_monitor import look
+from web.core.composition import Reading, composition
+from web.core.display.instance_labels import element_names, run_title, trouble_of
+from web.core.pagination import CursorPage, cursor_page
+from web.core.task_panels.registry import Subject
+from web.core.text.translated_names import translated
+from web.processes.repairs.values import RunValues
+from workflows.processes.bindings.missing_steps import missing_step_in
+
+STUCK_OF_PAGE: Final = 25
+JOBS_SHOWN: Final = 20
+_EMPTY: Final = re.compile(r"`([^`]+)` \(position \d+\)")  # as the engine lists what is “without a value”
+
+
+@dataclass(frozen=True, slots=True)
+class StuckLine:
+    """One incident as the list shows it."""
+
+    incident: Incident
+    instance: Instance | None
+    subject: Subject | None
+    title: str  # what the plan, or else the run, is called
+    step: str
+    trouble: str
+
+    @property
+    def can_retry(self) -> bool:
+        """Tell whether there is something to try again."""
+        return self.incident.job_id is not None
+
+
+@dataclass(frozen=True, slots=True)
+class RetriedLine:
+    """A job whose last attempt failed and that is tried again by itself."""
+
+    job: Job
+    title: str
+    step: str
+
+
+@dataclass(frozen=True, slots=True)
+class Engine:
+    """Whether what falls due is done."""
+
+    last_sign: dt.datetime | None
+    workers: int  # that have told of themselves lately
+    due: int  # jobs that should have run by now
+    next_due: dt.datetime | None
+    is_silent: bool
+
+
+@dataclass(frozen=True, slots=True)
+class StuckPage:
+    """Everything that the list shows."""
+
+    lines: Sequence[StuckLine]
+    total: int
+    pagination: CursorPage
+    retried: Sequence[RetriedLine]
+    engine: Engine
+    stranded: Stranded
+
+
+def read_stuck(read: Reading, *, after: int | None) -> StuckPage:
+    """Return the open incidents, the newest first, with the state of the machinery."""
+    found = read.incidents.find(limit=STUCK_OF_PAGE + 1, after=after)
+    shown, pagination = cursor_page("after", found, STUCK_OF_PAGE, lambda incident: incident.id)
+    return StuckPage(
+        lines=stuck_lines(read, shown),
+        total=read.incidents.count(),
+        pagination=pagination,
+        retried=_retried(read),
+        engine=_engine(read),
+        stranded=read_stranded(read),
+    )
+
+
+def stuck_lines(read: Reading, incidents: Sequence[Incident]) -> list[StuckLine]:
+    """Return incidents with their plans and steps."""
+    ids = {incident.instance_id for incident in incidents if incident.instance_id}
+    instances = {instance_id: read.instances.get(instance_id) for instance_id in ids}
+    subjects = _subjects(read, list(instances.values()))
+    lines = []
+    for incident in incidents:
+        instance = instances.get(incident.instance_id or "")
+        subject = subjects.get((instance.business_key or "") if instance else "")
+        lines.append(
+            StuckLine(
+                incident,
+                instance,
+                subject,
+                _title(read, instance, subject),
+                _step(read, instance, incident.element_id),
+                _trouble(read, instance, incident),
+            )
+        )
+    return lines
+
+
+def _trouble(read: Reading, instance: Instance | None, incident: Incident) -> str:
+    """Return what is wrong, with the values that were found empty as their forms call them."""
+    if name := missing_step_in(incident.message):
+        advice: str = _(
+            "This case has not passed the step “%(name)s”, which its record needs. Correct the diagram and migrate the"
+            " case, or move the case to that step.",
+            name=translated(name),
+        )
+        return advice
+    empty = _EMPTY.findall(incident.message)
+    if instance is None or not empty:
+        return trouble_of(incident)
+    values = RunValues.of(read, instance)
+    names = ", ".join(f"“{values.label(name)}”" for name in dict.fromkeys(empty))
+    return " ".join((trouble_of(incident), _("Missing: %(names)s. Fill this in to continue.", names=names)))
+
+
+def _retried(read: Reading) -> list[RetriedLine]:
+    jobs = [job for job in read.jobs.find(troubled=True, limit=JOBS_SHOWN) if job.state is not JobState.FAILED]
+    instances = {job.instance_id: read.instances.get(job.instance_id) for job in jobs if job.instance_id}
+    subjects = _subjects(read, list(instances.values()))
+    lines = []
+    for job in jobs:
+        instance = instances.get(job.instance_id or "")
+        subject = subjects.get((instance.business_key or "") if instance else "")
+        lines.append(RetriedLine(job, _title(read, instance, subject), _step(read, instance, job.element_id)))
+    return lines
+
+
+def _engine(read: Reading) -> Engine:
+    workers = look(read.session, read.now)
+    last = workers[0].seen_at if workers else None
+    due = read.jobs.count_due()
+    alive = sum(worker.lives for worker in workers)
+    return Engine(last_sign=last, workers=alive, due=due, next_due=read.jobs.earliest_due(), is_silent=not alive)
+
+
+def _subjects(read: Reading, instances: Sequence[Instance]) -> dict[str, Subject]:
+    keys = [instance.business_key for instance in instances if instance.business_key]
+    return composition().panels.subjects(read, keys)
+
+
+def _title(read: Reading, instance: Instance | None, subject: Subject | None) -> str:
+    if subject is not None:
+        return subject.title
+    if instance is None:
+        return str(_("No plan yet: the event that should have started one"))
+    return run_title(read, instance)
+
+
+def _step(read: Reading, instance: Instance | None, element_id: str | None) -> str:
+    if instance is None or not element_id:
+        return element_id or ""
+    return element_names(read.deployments.process(instance.definition_id)).get(element_id, element_id)

@@ -1,0 +1,68 @@
+"""`/metrics`: the state of the machinery for Prometheus; no personal data, and no label whose values grow."""
+
+from __future__ import annotations
+
+import hmac
+from typing import TYPE_CHECKING, Final
+
+from flask import Blueprint, Response, abort, request
+
+from web.administration.operations.worker_status import VitalSigns, read_vital_signs
+from web.core.composition import composition, reading
+from web.core.permissions.route_guards import public
+
+if TYPE_CHECKING:
+    from prometheus_client import CollectorRegistry
+
+blueprint = Blueprint("metrics", __name__)
+LOOPBACK: Final = frozenset({"127.0.0.1", "::1", "::ffff:127.0.0.1"})
+_PASSED_ON: Final = ("X-Forwarded-For", "Forwarded", "X-Real-IP", "Via")
+
+
+@blueprint.get("/metrics")
+@public
+def show() -> Response:
+    """Answer whoever has the token of the installation; without one set, this machine alone. Others find no page."""
+    if not _may_read():
+        abort(404)
+    with reading() as read:
+        signs = read_vital_signs(read)
+    from prometheus_client import CONTENT_TYPE_LATEST, generate_latest
+
+    return Response(generate_latest(registry_of(signs)), content_type=CONTENT_TYPE_LATEST)
+
+
+def registry_of(signs: VitalSigns) -> CollectorRegistry:
+    """Return the gauges: made anew for each answer, so that every web process says the same."""
+    from prometheus_client import CollectorRegistry, Gauge
+
+    registry = CollectorRegistry()
+
+    def gauge(name: str, text: str, value: float) -> None:
+        Gauge(f"saanphaen_{name}", text, registry=registry).set(value)
+
+    gauge("workers_alive", "Workers that have told of themselves lately.", signs.alive)
+    if signs.silence is not None:
+        age = signs.silence.total_seconds()
+        gauge("worker_heartbeat_age_seconds", "Seconds since a worker last told of itself.", age)
+    due = Gauge("saanphaen_due", "Work that is due and not done.", ["kind"], registry=registry)
+    oldest = Gauge(
+        "saanphaen_due_oldest_seconds", "Seconds that the oldest due work has waited.", ["kind"], registry=registry
+    )
+    for kind, backlog in signs.backlogs.items():
+        due.labels(kind).set(backlog.count)
+        oldest.labels(kind).set(backlog.age(signs.now))
+    dead = Gauge("saanphaen_given_up", "What waits for an administrator.", ["kind"], registry=registry)
+    dead.labels("incidents").set(signs.stuck)
+    dead.labels("deliveries").set(signs.dead_deliveries)
+    return registry
+
+
+def _may_read() -> bool:
+    token = composition().settings.metrics_token
+    if token:
+        given = request.headers.get("Authorization", "").removeprefix("Bearer ")
+        return hmac.compare_digest(given.encode(errors="replace"), token.encode())
+    # Behind a proxy that nobody has named as trusted, everybody seems to ask from this machine.
+    passed_on = not composition().settings.trusted_proxies and any(name in request.headers for name in _PASSED_ON)
+    return request.remote_addr in LOOPBACK and not passed_on

@@ -1,0 +1,38 @@
+"""The workers' signs of life (web_worker), and the verifications of the audit trail (web_audit_run)."""
+
+from __future__ import annotations
+
+import datetime as dt
+
+from sqlalchemy import Index, String
+from sqlalchemy.orm import Mapped, mapped_column
+
+from engine import Base, UtcDateTime
+from workflows.core.database.columns import BIG, Key, Moment, Txt
+
+
+class WorkerSign(Base):
+    """One worker process; rows of those that have gone are taken away after a day."""
+
+    __tablename__ = "web_worker"
+
+    name: Mapped[str] = mapped_column(String(200), primary_key=True)  # host and process
+    started_at: Mapped[dt.datetime] = mapped_column(UtcDateTime())
+    seen_at: Mapped[dt.datetime] = mapped_column(UtcDateTime())
+
+
+class AuditRun(Base):
+    """A verification or an export of the audit trail from its page, with its result."""
+
+    __tablename__ = "web_audit_run"
+    __table_args__ = (Index("ix_web_audit_run_kind_id", "kind", "id"),)  # the latest of a kind
+
+    id: Mapped[Key]
+    kind: Mapped[Txt]  # check, export
+    person_id: Mapped[Txt]
+    started_at: Mapped[Moment]
+    seen_at: Mapped[Moment]  # when it was last updated
+    ended_at: Mapped[Moment | None]
+    done: Mapped[int] = mapped_column(BIG)
+    total: Mapped[int] = mapped_column(BIG)
+    result: Mapped[Txt]  # JSON; empty until it is there, and where it broke off

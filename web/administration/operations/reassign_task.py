@@ -1,0 +1,120 @@
+"""A task that reaches nobody is given to a position or a person, or back to the position that its step names."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+
+from flask import flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from werkzeug.wrappers import Response
+
+from engine import Instance, UnitOfWork
+from web.administration.operations.views import blueprint
+from web.core.composition import Reading, composition, directory, reading, transact
+from web.core.forms.people_picker import Positions, anybody
+from web.core.forms.repair_fields import reason_problem
+from web.core.permissions.route_guards import requires_role
+from web.core.task_forms.record_search import Lookup, look_up
+from web.organization.accounts.unattended_tasks import Unattended, unattended_in
+from web.processes.repairs.page import title_of
+from workflows.organization.assignees import UNIT
+from workflows.organization.geography import NATION, cluster_of
+from workflows.organization.positions.capacities import capacities_of
+from workflows.organization.roles import ADMINISTRATOR, WITHOUT_TASKS, split_group
+from workflows.plans.signing.decision_steps import BodiesDecide
+from workflows.processes.deploy_rules.required_steps import lawful_steps
+
+
+@dataclass(frozen=True, slots=True)
+class GivePage:
+    """The task, and what was chosen for it; `own` are the positions of its step, where the organisation has them."""
+
+    run: Instance
+    title: str
+    task: Unattended | None
+    own: str
+    is_reserved: bool  # a body decides there, or the law asks for it: no administrator says who does it
+    position: Lookup
+    person: Lookup
+    reason: str
+    wrong_reason: str = ""
+
+    @property
+    def searched(self) -> bool:
+        """Whether the page was sent for searching only."""
+        return self.position.searched or self.person.searched
+
+
+@blueprint.get("/operations/runs/<instance_id>/give")
+@requires_role(ADMINISTRATOR)
+def choose_doer(instance_id: str) -> str:
+    """Ask who is to do a task that reaches nobody, and why."""
+    with reading() as read:
+        return render_template("operations/give.html", page=_read(read, instance_id))
+
+
+@blueprint.post("/operations/runs/<instance_id>/give")
+@requires_role(ADMINISTRATOR)
+def give(instance_id: str) -> tuple[str, int] | Response:
+    """Give the task to whoever was chosen."""
+    with reading() as read:
+        page, position = _read(read, instance_id), ""
+        if page.task is not None and not page.own:
+            page, position = _checked(read, page)
+            if not position:
+                return render_template("operations/give.html", page=page), 422
+    if (task := page.task) is None:
+        flash(_("No task needs this any more. Nothing was changed."), "due")
+    else:
+        transact(lambda uow: _give(uow, task.task_id, position, page))
+        flash(_("“%(task)s” has been assigned.", task=task.name), "done")
+    return redirect(url_for("operations.index"), code=303)
+
+
+def _read(read: Reading, instance_id: str) -> GivePage:
+    run, typed = read.instances.get(instance_id), request.form.to_dict(flat=False)
+    found = unattended_in(read, instance_id, demo=composition().settings.demo)
+    asked = request.args.get("task")
+    task = next((one for one in found if one.task_id == asked and (one.persons or not one.exists)), None)
+    own = directory().group_titles(read.session, task.groups).values() if task and task.exists else ()
+    reserved = BodiesDecide(lawful_steps).tasks(read.deployments.process(run.definition_id))
+    unit = str(run.variables.get(UNIT) or NATION)
+    homes = tuple(dict.fromkeys((unit, cluster_of(unit) or unit, NATION)))
+    return GivePage(
+        run,
+        title_of(read, run),
+        task,
+        ", ".join(own),
+        task is not None and read.tasks.get(task.task_id).element_id in reserved,
+        look_up(Positions(read, homes=homes), "position", typed, label=_("Position")),
+        look_up(anybody(read, near=homes), "person", typed, label=_("Person")),
+        request.form.get("reason", "").strip(),
+    )
+
+
+def _checked(read: Reading, page: GivePage) -> tuple[GivePage, str]:
+    """Return the page with what is wrong, and the position that gets the task where nothing is."""
+    if page.searched or page.is_reserved:
+        return page, ""
+    page = replace(page, wrong_reason=reason_problem(page.reason))
+    position = page.position.chosen.code if page.position.chosen else ""
+    if page.person.chosen is not None:
+        held = [one.position for one in capacities_of(read.session, page.person.chosen.code, read.now)]
+        position = position or min(held, key=lambda one: split_group(one)[0] in WITHOUT_TASKS, default="")
+        if position not in held:
+            wrong = _("This person is in no position, or not in the chosen one. Choose another.")
+            page = replace(page, person=replace(page.person, wrong=wrong))
+    elif not (position or page.position.wrong or page.person.wrong):
+        page = replace(page, position=replace(page.position, wrong=_("Choose a position or a person.")))
+    if split_group(position)[0] in WITHOUT_TASKS:
+        wrong = _("This position is read-only and cannot have tasks. Choose another.")
+        page = replace(page, position=replace(page.position, wrong=wrong))
+    return page, "" if page.wrong_reason or page.position.wrong or page.person.wrong else position
+
+
+def _give(uow: UnitOfWork, task_id: str, position: str, page: GivePage) -> None:
+    task = uow.tasks.offer(task_id, [position], reason=page.reason) if position else uow.tasks.hold(task_id)
+    if position and page.person.chosen is not None:
+        uow.tasks.assign(task_id, page.person.chosen.code, reason=page.reason)
+    elif task.assignee is not None:
+        uow.tasks.release(task_id)

@@ -1,0 +1,259 @@
+"""The pages of what is stuck: the list, one case with its repair, and letting it go on."""
+
+from __future__ import annotations
+
+import hashlib
+from typing import Final
+
+from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+from werkzeug.wrappers import Response
+
+from engine import (
+    Incident,
+    IncidentState,
+    InstanceState,
+    InvalidVariables,
+    JobKind,
+    JobState,
+    RepairAct,
+    RepairPlan,
+    RepairRefused,
+    RepairStep,
+    StateConflict,
+    TaskFilter,
+    UnitOfWork,
+)
+from web.administration.operations.incidents import StuckLine, read_stuck, stuck_lines
+from web.core.composition import Reading, directory, reading, transact
+from web.core.display.diagrams import standing_of, steps_of
+from web.core.display.incident_links import rescue_url
+from web.core.display.instance_labels import element_names, stuck_elements
+from web.core.error_pages.error_messages import ERROR_MESSAGES
+from web.core.forms.repair_fields import LONGEST_NAME, TypedRepair
+from web.core.pagination import int_cursor
+from web.core.permissions.approvals import ask_second_person
+from web.core.permissions.route_guards import requires_role
+from web.core.task_forms.process_variables import KIND_NAMES, described, feel_text
+from web.processes.repairs.values import RunValues
+from web.processes.tasks.assignees import NAMED, with_the_rest
+from web.processes.text.repairs import obstacle_words
+from workflows.organization.roles import ADMINISTRATOR
+from workflows.organization.safeguards.two_person_rule import acts_for_two
+from workflows.plans.access.masked_variables import masked_variables
+from workflows.processes.repairs import needs_second
+from workflows.processes.repairs.task_reassignment import offer_anew
+
+_LATER_SEEN: Final = 50
+blueprint = Blueprint("operations", __name__)
+
+
+@blueprint.get("/operations")
+@requires_role(ADMINISTRATOR)
+def index() -> str:
+    """List what is stuck, and tell whether what falls due is done."""
+    with reading() as read:
+        page = read_stuck(read, after=int_cursor("after", strict=True))
+        return render_template("operations/index.html", page=page, now=read.now)
+
+
+@blueprint.get("/operations/<int:incident_id>")
+@requires_role(ADMINISTRATOR)
+def show(incident_id: int) -> str:
+    """Show one case: what happened, where, the data, and how to repair it."""
+    with reading() as read:
+        return _render(read, incident_id, TypedRepair(name=request.args.get("variable", "")[:LONGEST_NAME]))
+
+
+@blueprint.post("/operations/<int:incident_id>/retry")
+@requires_role(ADMINISTRATOR)
+def retry(incident_id: int) -> Response:
+    """Try the failed step again; where that is for two, ask why first."""
+    with reading() as read:
+        instance_id = read.incidents.get(incident_id).instance_id
+        if instance_id is not None and "retry_incident" in acts_for_two(read.session):
+            return redirect(url_for("processes.repair", instance_id=instance_id, incident=incident_id), code=303)
+    return _retry(incident_id)
+
+
+@blueprint.post("/operations/<int:incident_id>/resolve")
+@requires_role(ADMINISTRATOR)
+def resolve(incident_id: int) -> Response:
+    """Lay a case down without trying again."""
+    try:
+        transact(lambda uow: uow.incidents.resolve(incident_id))
+    except StateConflict:
+        _closed_before(incident_id, by_trying=False)
+    flash(_("The incident is closed. The step was not retried."), "done")
+    return redirect(url_for("operations.index"), code=303)
+
+
+@blueprint.post("/operations/<int:incident_id>/repair")
+@requires_role(ADMINISTRATOR)
+def repair(incident_id: int) -> str | tuple[str, int] | Response:
+    """Set a variable of the plan, with a reason, and try again if that was asked for."""
+    typed = TypedRepair()
+    typed.take(request.form)
+    with reading() as read:
+        run = read.incidents.get(incident_id).instance_id
+        known = RunValues.of(read, read.instances.get(run)) if run is not None else None
+        if known is None:
+            typed.check_entry()
+        else:
+            known.check(read, typed)
+            if not typed.errors and not known.are_free(typed.changes):
+                typed.refuse("name", str(ERROR_MESSAGES["decided_by_others"]))
+    typed.check_reason()
+    if not typed.errors:
+        with reading() as read:
+            instance_id = read.incidents.get(incident_id).instance_id
+            plan = _plan(incident_id, instance_id, typed) if instance_id is not None else None
+            asks = plan is not None and needs_second(read.session, plan)
+        try:
+            if plan is not None and asks:
+                asked = ask_second_person(plan, typed.reason)
+                return redirect(url_for("processes.repair_request", request_id=asked.id), code=303)
+            if instance_id is not None:
+                transact(lambda uow: _set(uow, instance_id, typed, once=_once(incident_id, typed)))
+        except (InvalidVariables, RepairRefused) as refused:
+            _tell_refusal(typed, refused, str(instance_id))
+    if typed.errors:
+        with reading() as read:
+            return _render(read, incident_id, typed), 422
+    with reading() as read:
+        incident = read.incidents.get(incident_id)
+        if incident.state is not IncidentState.OPEN:  # the repair alone was enough for the run to go on
+            flash(_went_on(read, incident), "done")
+            return redirect(url_for("operations.index"), code=303)
+    if request.form.get("then") == "retry":
+        return _retry(incident_id)
+    name = known.label(typed.entry or typed.name) if known is not None else typed.name
+    flash(_("“%(name)s” is repaired. Try the step again now.", name=name), "done")
+    return redirect(url_for("operations.show", incident_id=incident_id), code=303)
+
+
+def _retry(incident_id: int) -> Response:
+    """Try again and say how it went: what comes next, or what is still wrong."""
+    try:
+        incident = transact(lambda uow: uow.incidents.retry(incident_id))
+    except StateConflict:
+        incident = _closed_before(incident_id, by_trying=True)
+    with reading() as read:
+        still = read.incidents.find(instance_id=incident.instance_id, limit=1) if incident.instance_id else []
+        if still:
+            (line,) = stuck_lines(read, still)
+            flash(_("The retry failed: %(trouble)s", trouble=line.trouble), "late")
+            return redirect(url_for("operations.show", incident_id=still[0].id), code=303)
+        flash(_went_on(read, incident), "done")
+    return redirect(url_for("operations.index"), code=303)
+
+
+def _set(uow: UnitOfWork, instance_id: str, typed: TypedRepair, *, once: str) -> None:
+    uow.instances.set_variables(instance_id, typed.changes, reason=typed.reason, idempotency_key=once)
+    offer_anew(uow, instance_id, reason=typed.reason)
+
+
+def _plan(incident_id: int, instance_id: str, typed: TypedRepair) -> RepairPlan:
+    """Return what was typed as a repair that can wait for a second person."""
+    steps = [RepairStep(RepairAct.SET, variables=typed.changes)]
+    if request.form.get("then") == "retry":
+        steps.append(RepairStep(RepairAct.RETRY, incident=incident_id))
+    return RepairPlan(instance_id, tuple(steps))
+
+
+def _once(incident_id: int, typed: TypedRepair) -> str:
+    """Return the key under which this repair of this case is written once, however often it is sent."""
+    said = f"{feel_text(typed.changes)}\x00{typed.reason}"
+    digest = hashlib.sha256(said.encode(errors="surrogatepass")).hexdigest()
+    return f"repair:{incident_id}:{current_user.person_id}:{digest}"
+
+
+def _closed_before(incident_id: int, *, by_trying: bool) -> Incident:
+    """Return a case that this person has closed in this way before: the same form was sent twice.
+
+    Raises:
+        StateConflict: Somebody else has closed it, or it was closed in the other way.
+    """
+    with reading() as read:
+        incident = read.incidents.get(incident_id)
+        if incident.resolved_by != current_user.person_id or _was_tried_again(read, incident) != by_trying:
+            raise StateConflict("Expected an open case, but it is closed.", incident_id=incident_id)
+    return incident
+
+
+def _was_tried_again(read: Reading, incident: Incident) -> bool:
+    """Tell whether the failed step ran once more: it no longer stands as failed, or has failed anew."""
+    if incident.job_id is None:
+        return False
+    of_run = read.incidents.find(instance_id=incident.instance_id, state=None, limit=_LATER_SEEN)
+    failed_anew = any(one.job_id == incident.job_id and one.id > incident.id for one in of_run)
+    return failed_anew or read.jobs.get(incident.job_id).state is not JobState.FAILED
+
+
+def _went_on(read: Reading, incident: Incident) -> str:
+    if incident.instance_id is None:
+        return str(_("The retry succeeded."))
+    if read.instances.get(incident.instance_id).state is InstanceState.COMPLETED:
+        return str(_("The process resumed and has finished."))
+    wanted = TaskFilter(instance_id=incident.instance_id)
+    tasks = read.tasks.find(wanted, limit=NAMED)
+    jobs = read.jobs.find(instance_id=incident.instance_id, limit=_LATER_SEEN)
+    if any(job.kind is JobKind.EXTERNAL and job.element_id == incident.element_id for job in jobs):
+        return str(_("The job has been queued again. It will reappear here if no program picks it up within a minute."))
+    if not tasks:
+        return str(_("The process has resumed."))
+    return str(
+        _("The process has resumed. Next: %(steps)s.", steps=with_the_rest(read, [task.name for task in tasks], wanted))
+    )
+
+
+def _render(read: Reading, incident_id: int, typed: TypedRepair) -> str:
+    incident = read.incidents.get(incident_id)
+    (line,) = stuck_lines(read, [incident])
+    variables = described(masked_variables(line.instance.process_id, line.instance.variables)) if line.instance else []
+    known = RunValues.of(read, line.instance) if line.instance else None
+    if known is not None:
+        known.pick(read, typed)
+    typed.fill_in(variables)
+    return render_template(
+        "operations/case.html",
+        line=line,
+        is_open=incident.state is IncidentState.OPEN,
+        may_repair=line.instance is not None and line.instance.state is InstanceState.ACTIVE,
+        rescue_url=rescue_url(read, line.instance),
+        resolved_by=_resolver(read, incident),
+        variables=variables,
+        values=known.lines(read, typed) if known else (),
+        label_of=known.label if known else None,
+        repair=typed,
+        kinds=KIND_NAMES,
+        now=read.now,
+        **_diagram(read, line),
+    )
+
+
+def _diagram(read: Reading, line: StuckLine) -> dict[str, object]:
+    if line.instance is None:
+        return {"tokens": [], "steps": []}
+    stuck = stuck_elements(read.incidents.find(instance_id=line.instance.id))
+    xml = read.deployments.xml(line.instance.definition_id)
+    return {
+        "tokens": standing_of(read, line.instance.id, late=stuck).marks,
+        "steps": steps_of(xml, line.instance.process_id),
+    }
+
+
+def _resolver(read: Reading, incident: Incident) -> str:
+    if incident.resolved_by is None:
+        return ""
+    return directory().names_of(read.session, [incident.resolved_by]).get(incident.resolved_by, incident.resolved_by)
+
+
+def _tell_refusal(typed: TypedRepair, refused: InvalidVariables | RepairRefused, instance_id: str) -> None:
+    if isinstance(refused, InvalidVariables):
+        typed.refuse("entry" if typed.entry else "value", _("This value cannot be stored: it is too large."))
+        return
+    with reading() as read:
+        names = element_names(read.deployments.process(read.instances.get(instance_id).definition_id))
+    typed.refuse("name", " ".join(dict.fromkeys(obstacle_words(one, names) for one in refused.verdict.obstacles)))

@@ -1,0 +1,33 @@
+"""Who gets which answer at the addresses of this room: its lines of the access table."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.core.permissions.access_terms import (
+    ADMINISTRATORS,
+    SIGNED_IN,
+    Answer,
+    Route,
+    managed_lines,
+    page_lines,
+    under,
+)
+
+ROUTES: Final = (
+    *under(
+        "account",
+        Route("GET", "privacy.mine", _l("View your personal data"), page_lines(SIGNED_IN)),
+        Route("POST", "privacy.my_file", _l("Export your personal data"), page_lines(SIGNED_IN)),
+    ),
+    *under(
+        "administration",
+        Route("GET", "privacy.index", _l("People whose data is stored"), page_lines(ADMINISTRATORS)),
+        Route("POST", "privacy.find", _l("Find a person by name"), page_lines(ADMINISTRATORS)),
+        Route("GET", "privacy.person", _l("View a person's data"), managed_lines()),
+        Route("POST", "privacy.file", _l("Export a person's data"), managed_lines()),
+        Route("POST", "privacy.take_out", _l("Anonymise a person"), managed_lines(answer=Answer.CHECKED)),
+    ),
+)  # fmt: skip

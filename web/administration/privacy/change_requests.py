@@ -1,0 +1,51 @@
+"""What anonymisation does to two-person approval requests, apart from replacing names."""
+
+from __future__ import annotations
+
+import re
+from typing import Final
+
+from sqlalchemy import or_, select
+
+from engine import UnitOfWork
+from web.administration.privacy.person import Subject
+from workflows.organization.approvals.changes import expire
+from workflows.organization.approvals.differences import read_differences
+from workflows.organization.approvals.models import ChangeRequest
+from workflows.organization.models import Person
+from workflows.organization.safeguards.two_person_rule import OF_HEADS
+
+_ADDRESS: Final = re.compile(r"(?<!\\)[\w.+%'-]+@[\w-]+(?:\.[\w-]+)+")  # never starts inside a JSON escape
+
+
+def erase_from_requests(uow: UnitOfWork, subject: Subject, reference: str) -> None:
+    """Remove a person's email addresses from the staffing requests about them, and close those that still wait.
+
+    Their name must already have been replaced by `reference`.
+    """
+    marks = [reference, f'"{subject.id}"'] if subject.id else [reference]
+    columns = (ChangeRequest.payload, ChangeRequest.differences, ChangeRequest.says)
+    about = select(ChangeRequest).where(
+        ChangeRequest.act.in_({*OF_HEADS, "account_access"}),
+        or_(*(column.contains(mark, autoescape=True) for column in columns for mark in marks)),
+    )
+    present = uow.session.scalar(select(Person.email).filter_by(id=subject.id))
+    for request in uow.session.scalars(about.execution_options(populate_existing=True)).all():
+        # An import lists many people, so only the rows about this one count.
+        texts = [
+            " ".join(f'"{value.code}"' for cell in row for value in cell)
+            for row in read_differences(request.differences)
+        ]
+        texts += request.says.splitlines()
+        own = [text for text in texts if any(mark in text for mark in marks)]
+        if any(mark in request.payload for mark in marks):
+            own += [request.payload, request.says]
+        addresses = {one.lower() for one in _ADDRESS.findall(" ".join([present or "", *own]))}
+        request.payload, request.differences, request.says = (
+            _without(text, addresses, reference) for text in (request.payload, request.differences, request.says)
+        )
+        expire(uow, request)
+
+
+def _without(text: str, addresses: set[str], reference: str) -> str:
+    return _ADDRESS.sub(lambda found: reference if found[0].lower() in addresses else found[0], text)

@@ -1,0 +1,39 @@
+"""The personal data in the tables of partnerships."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from web.administration.privacy.inventory.terms import OFFICE, table
+from web.administration.privacy.table_descriptions import Way
+
+_RECORD: Final = (
+    "partners' agreements",
+    OFFICE,
+    "the unit's staff, those above it and the owner",
+    "for good, as proof",
+)
+_OFFER: Final = (
+    "answering an offer",
+    OFFICE,
+    "the unit's planners",
+    "SAANPHAEN_KEEP_CONTACTS days after the decision",
+)
+TABLES: Final = (
+    *(
+        table(name, Way.BY_LAW, columns, _RECORD)
+        for name, columns in (
+            ("partnership", "plain:unit,kind,state,sha256,instance_id text:title,purpose,reference,result"),
+            ("partnership_commitment", "plain:partner_code,owner_code,about,about_name,instance_id text:description"),
+            ("partnership_delivery", "text:reference"),
+            ("partnership_file", "plain:sha256,media_type text:name"),
+            ("partnership_event", "plain:action,capacity text:detail person:recorded_by"),
+        )
+    ),
+    table(
+        "partnership_offer",
+        Way.BY_LAW,
+        "plain:unit,key,about,about_name,state,instance_id text:organisation,contact,text",
+        _OFFER,
+    ),
+)

@@ -1,0 +1,54 @@
+"""All tables of the product at hand, whichever room they belong to."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from sqlalchemy import Table
+
+from engine import Base
+from web.administration.operations import models as operations
+from web.administration.privacy import models as privacy
+from web.core.http import models as core
+from web.organization.accounts import models as accounts
+from web.processes import models as processes
+from web.processes.tasks import models as tasks
+from workflows.administration.service_accounts import models as service_accounts
+from workflows.budget.action_plans.ministries import models as ministries
+from workflows.budget.action_plans.screening import models as screening
+from workflows.budget.monitoring.national import models as national
+from workflows.budget.monitoring.releases import models as delivery
+from workflows.budget.project_changes import models as project_changes
+from workflows.core.calendar import models as calendar
+from workflows.data.releases import models as releases
+from workflows.data.subscriptions import models as subscriptions
+from workflows.deadlines.due_dates import models as clocks
+from workflows.deadlines.overview import models as deadlines
+from workflows.deadlines.recalculation import models as recounts
+from workflows.imports import models as imports
+from workflows.notifications import models as notifications
+from workflows.organization import models as organization
+from workflows.participation.invitations import models as invitations
+from workflows.participation.opinions import models as opinions
+from workflows.participation.partnerships import models as partnerships
+from workflows.plans import models as plans
+from workflows.plans.content import models as content
+from workflows.plans.data_requests import models as data_requests
+from workflows.simulation.test_runs import models as trials
+
+ROOMS: Final = (
+    accounts, operations, privacy, processes, tasks, calendar, clocks, content, deadlines, notifications,
+    opinions, organization, plans, recounts, trials, core, imports, data_requests, releases, subscriptions,
+    invitations,
+    national, delivery,
+    ministries, screening,
+    project_changes,
+    partnerships,
+    service_accounts,
+)  # fmt: skip
+"""The modules whose import registers the tables."""
+
+
+def table(name: str) -> Table:
+    """Return a table by its name."""
+    return Base.metadata.tables[name]

@@ -1,8 +1,0 @@
-"""The "Slow steps" pages, which show where the time goes in a process."""
-
-from __future__ import annotations
-
-from web.analytics import cases, exports  # noqa: F401  # They add their routes to the blueprint.
-from web.analytics.views import blueprint
-
-__all__ = ["blueprint"]

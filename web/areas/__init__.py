@@ -1,1 +1,0 @@
-"""The declarations of what each area contributes to the web application."""

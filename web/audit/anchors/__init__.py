@@ -1,1 +1,0 @@
-"""Anchors of the audit trail as a duty of the worker: made at intervals, written to a folder, sent by mail."""

@@ -1,0 +1,1 @@
+"""Benchmarks of pages, imports and the web server."""

@@ -1,0 +1,122 @@
+"""What is reckoned of content, each from nothing: findings, alike projects, likely duplicates, forms and book."""
+
+from __future__ import annotations
+
+import datetime as dt
+import os
+import time
+from collections import deque
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from functools import partial
+from itertools import count
+from typing import Final
+
+import orjson
+
+from engine import ProcessEngine
+from web.benchmarks.rows import Row
+from web.benchmarks.run import Run
+from web.benchmarks.timing import Act, Times
+from web.benchmarks.workloads.content_plans import FRAME, objects
+from workflows.plans.content.checks.findings import findings_of
+from workflows.plans.content.objects.kinds import Body, Project
+from workflows.plans.content.objects.rows import file_of_items
+from workflows.plans.content.objects.tree import Content, Item
+from workflows.plans.content.projects.summaries import summaries
+from workflows.plans.content.similarity.across_plans import Sited
+from workflows.plans.content.similarity.duplicate_search import Question, Seeker, order_search
+from workflows.plans.content.similarity.similar_pairs import pairs_in
+from workflows.plans.documents.forms import filled, laid_out, printed_book
+from workflows.plans.documents.rendering.filled_forms import Imprint
+from workflows.plans.documents.rendering.pdf import as_pdf, as_pdf_book
+from workflows.plans.documents.rendering.style import Style
+from workflows.plans.editions.lifecycle import get_document
+
+_IMPRINT: Final = Imprint(
+    title="แผนพัฒนาจังหวัดลำปาง", unit="จังหวัดลำปาง", edition=1, day=dt.date(2026, 12, 1), code="ab12",
+    address="https://plans.example/check/ab12",
+)  # fmt: skip
+_BARE: Final = """#let forms = json(bytes(sys.inputs.forms))
+#set text(font: forms.fonts, size: 8pt, lang: "th")
+#for sheet in forms.sheets { for one in sheet.tables { for row in one.rows { par(row.map(c => c.text).join(" ")) } } }
+"""
+_BARE_BOOK: Final = """#let forms = json(bytes(sys.inputs.forms))
+#set text(font: forms.fonts, size: 10.5pt, lang: "th")
+#let sheets = forms.book.appendices.map(it => it.sheets).flatten()
+#let entries = forms.book.passages.filter(it => it.at("level", default: 0) in (1, 2, 3)) + forms.book.appendices
+#set document(keywords: "contents" + " 1" * entries.len())
+#for one in forms.book.passages + sheets.map(it => it.tables).flatten() {
+  for row in one.at("rows", default: (one.at("runs", default: ()),)) { par(row.map(c => c.text).join(" ")) }
+}
+"""
+
+
+def jobs(run: Run) -> Iterator[Row]:
+    """Measure them in turns with their floors."""
+    few, many, printed = run.size((2_000, 10_000, 500), (20, 40, 2))
+    items = list(objects(few, chapters=0))
+    file = _file(items)
+    yield from _rows(run, "findings", lambda: findings_of(Content(FRAME, items)), partial(orjson.loads, file), 5)
+    for name, some, rounds in (("pairs-2000", items, 3), ("pairs-10000", list(objects(many, chapters=0)), 1)):
+        yield from _rows(run, name, partial(_pairs, some), partial(_same_names, some), rounds)
+    file = _file(list(objects(printed, chapters=0)))
+    yield from _rows(run, "pdf", partial(_pdf, file, Style()), partial(_pdf, file, Style(source=_BARE)), 1)
+    if not run.quick:
+        yield from _rows(run, "pdf-with-briefs", partial(_pdf, file, Style(), briefs=True), None, 1)
+    file = _file(list(objects(*run.size((150, 60), (1, 1)))))
+    yield from _rows(run, "book", partial(printed_book, file, _IMPRINT, Style()), partial(_bare_book, file), 1)
+
+
+def duplicates(run: Run, engine: ProcessEngine, plan_key: str) -> Iterator[Row]:
+    """Measure the job from its order to its stored result; of the projects a quarter are the province's own."""
+    items = list(objects(run.size(2_000, 20), chapters=0))
+    sited = [Sited.of(FRAME.unit, one) for one in summaries(orjson.loads(_file(items))["objects"])]
+    own, turns = len(sited) // 4, count()
+
+    def job() -> int:
+        others = deque(sited[own:])
+        others.rotate(next(turns))  # the same question would not be answered again
+        with engine.unit_of_work() as uow:
+            order_search(uow, Question.of(get_document(uow.session, plan_key).id, sited[:own], others))
+        return Seeker(engine).seek_due()
+
+    yield from _rows(run, "duplicates", job, partial(_same_names, items), 3)
+
+
+def _rows(run: Run, name: str, product: Act, floor: Act | None, rounds: int) -> Iterator[Row]:
+    own, bare = Times(clock=_with_children), Times(clock=_with_children)
+    for _ in range(run.size(rounds, 1)):
+        with run.profiled():
+            own.take(product)
+        if floor is not None:
+            bare.take(floor)
+    yield run.row(f"content/{name}", own.median, floor and bare.median)
+    yield run.row(f"content/{name}/cpu", own.median_cpu, floor and bare.median_cpu)
+
+
+def _with_children() -> int:
+    used = os.times()
+    return time.process_time_ns() + int((used.children_user + used.children_system) * 1e9)
+
+
+def _pairs(items: Sequence[Item[Body]]) -> int:
+    return len(list(pairs_in(Content(FRAME, items))))
+
+
+def _same_names(items: Sequence[Item[Body]]) -> int:
+    return len({(one.body.name, one.body.places) for one in items if isinstance(one.body, Project)})
+
+
+def _pdf(file: bytes, style: Style, *, briefs: bool = False) -> bytes:
+    forms = filled(file, _IMPRINT, style)
+    return as_pdf(forms if briefs else replace(forms, briefs=[]), style, file)
+
+
+def _bare_book(file: bytes) -> bytes:
+    style = Style(source=_BARE_BOOK)
+    return as_pdf_book(laid_out(file, _IMPRINT, style), style, file)[0]
+
+
+def _file(items: Sequence[Item[Body]]) -> bytes:
+    return file_of_items(FRAME, items)

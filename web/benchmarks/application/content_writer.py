@@ -1,0 +1,105 @@
+"""Somebody at the pages of a plan's content, who sends what their scripts send and looks at each answer."""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Mapping
+from functools import partial
+from http import HTTPStatus
+from urllib.parse import urlencode
+
+import orjson
+
+from web.benchmarks.served import Answer, Browser, NotServed
+from web.benchmarks.timing import Act
+from web.benchmarks.workloads import content_plans as plans
+from workflows.core.richtext.blocks import Block, BlockKind
+from workflows.core.richtext.grid import table_of
+from workflows.plans.content.objects.codec import dumps, plain
+
+
+class Writer:
+    """Each verb that returns an act has opened the page and typed; the act is what the person then waits for."""
+
+    def __init__(self, browser: Browser) -> None:
+        self._browser = browser
+        self.dice = random.Random(2576)  # noqa: S311 - no secret
+
+    def open(self, path: str, shows: str, **query: str) -> None:
+        """Ask for a page that shows some text."""
+        _ensure(self._browser.get(f"{path}?{urlencode(query)}"), path, shows)
+
+    def begin(self, plan: str) -> None:
+        """Begin a plan with last year's, and go on to the workspace."""
+        answer = self._browser.post(f"/plans/{plan}/content/begin", {"from": "last_year"})
+        self.open(answer.location, "data-unseen")
+
+    def fix_all(self, plan: str, cause: str, column: str, value: str) -> Act:
+        """Enter one value for all findings of a cause. The act saves it and opens the remaining causes."""
+        import lxml.html
+
+        path = f"/plans/{plan}/findings/fix?cause={cause}"
+        page = lxml.html.fromstring(_ensure(self._browser.get(path), path, 'name="seen"'))
+        form = {"seen": str(page.xpath("//*[@name='seen']/@value")[0]), "all": "on", f"shared:{column}": value}
+        return lambda: self.open(self._browser.post(path, form).location, "data-cause")
+
+    def form(self, path: str) -> dict[str, str]:
+        """Return the texts that the form at an address begins with."""
+        import lxml.html
+
+        page = lxml.html.fromstring(_ensure(self._browser.get(path), path, 'name="base"'))
+        base: dict[str, str] = orjson.loads(str(page.xpath("//form[@action=$to]//*[@name='base']/@value", to=path)[0]))
+        return base
+
+    def rename(self, path: str) -> Act:
+        """Type another name for a project."""
+        base = self.form(path)
+        return partial(self._save, path, base, {"name": plans.name(self.dice)}, '"clashes":""')
+
+    def write(self, path: str) -> Act:
+        """Type into a paragraph of a chapter."""
+        base = self.form(path)
+        return partial(self._save, path, base, self._rewritten(base, 1), '"clashes":""')
+
+    def write_late(self, path: str, paragraphs: int) -> Act:
+        """Type into so many paragraphs that another window has changed meanwhile, and into one more."""
+        base = self.form(path)
+        self._save(path, base, self._rewritten(base, paragraphs), '"clashes":""')
+        return partial(self._save, path, base, self._rewritten(base, paragraphs + 1), "<mark>")
+
+    def add_table(self, path: str, rows: int, columns: int) -> None:
+        """Append a table of project names and amounts to a chapter."""
+        base = self.form(path)
+        cells = [
+            [plans.name(self.dice), *(f"{self.dice.randrange(10**7):,}" for _ in range(columns - 1))]
+            for _ in range(rows)
+        ]
+        table = plain(Block(id="table", kind=BlockKind.TABLE, table=table_of(cells)))
+        self._save(path, base, {"blocks": dumps([*orjson.loads(base["blocks"]), table])}, '"clashes":""')
+
+    def write_cells(self, path: str) -> list[Act]:
+        """Type into different cells of that table in two windows."""
+        base, saves = self.form(path), list[Act]()
+        for column in (1, 2):
+            blocks = orjson.loads(base["blocks"])
+            self.dice.choice(blocks[-1]["table"]["rows"])["cells"][column]["blocks"][0]["runs"][0]["text"] += "0"
+            saves.append(partial(self._save, path, base, {"blocks": dumps(blocks)}, '"clashes":""'))
+        return saves
+
+    def _rewritten(self, base: Mapping[str, str], paragraphs: int) -> dict[str, str]:
+        blocks = orjson.loads(base["blocks"])
+        for block in blocks[:paragraphs]:
+            old = block["runs"][0]["text"]
+            middle = f"{plans.text(self.dice, 30)}{self.dice.randrange(10**6)}"
+            block["runs"] = [{"text": f"{plans.text(self.dice, 20)}{old[20:110]}{middle}{old[150:260]}"}]
+        return {"blocks": orjson.dumps(blocks).decode()}
+
+    def _save(self, path: str, base: Mapping[str, str], typed: Mapping[str, str], says: str) -> None:
+        fields = {**base, **typed, "base": orjson.dumps(base).decode()}
+        _ensure(self._browser.post_by_script(path, fields), path, says)
+
+
+def _ensure(answer: Answer, path: str, shows: str) -> str:
+    if answer.status != HTTPStatus.OK or shows not in answer.text:
+        raise NotServed(f"Expected {shows!r} at {path}, but the answer was {answer.status}: {answer.text[:200]}")
+    return answer.text

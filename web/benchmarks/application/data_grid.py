@@ -1,0 +1,81 @@
+"""An office's task with a grid of 60 series and 25 months: opening it, saving its draft and sending it.
+
+Requests go over HTTP to one process, as `saanphaen serve` runs it. Every cell is filled in.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import closing
+from decimal import Decimal
+from http import HTTPStatus
+from itertools import count
+
+import lxml.html
+
+from engine import SYSTEM, SystemClock
+from web.benchmarks.application.inbox import signed_in
+from web.benchmarks.rows import Row
+from web.benchmarks.run import Run
+from web.benchmarks.served import Answer, NotServed
+from web.benchmarks.timing import Times
+from web.benchmarks.workloads.bulk import settle
+from web.benchmarks.workloads.content_plans import UNIT
+from web.benchmarks.workloads.country import ROLES
+from web.benchmarks.workloads.country_people import populate
+from workflows.core.calendar import day_of
+from workflows.data.observations import Observation, Origin
+from workflows.data.periods import PeriodKind, containing, shifted
+from workflows.data.recording import record
+from workflows.data.states import Channel
+from workflows.install import open_engine
+from workflows.organization.assignees import DATA_UPDATE
+
+
+def measure(run: Run) -> Iterator[Row]:
+    """Let measures expire, and answer the task that the worker opens for them."""
+    rows, months = run.size((60, 25), (2, 6))
+    with run.database() as url:
+        person, task = _open_task(url, rows, months)
+        settle(url)
+        with signed_in(run, url, {"planner": person}) as (browsers, _clock), run.profiled():
+            browser, path, versions = browsers["planner"], f"/tasks/{task}", count()
+            names = lxml.html.fromstring(text_of(browser.get(path))).xpath("//table[@class='figure-grid']//input/@name")
+            if len(names) != rows * months:
+                raise NotServed(f"Expected {rows * months} cells, but the task has {len(names)}.")
+
+            def fields() -> dict[str, str]:
+                version = next(versions)
+                cells = {name: f"{1_000 + at + version:,}" for at, name in enumerate(names)}
+                return cells | {"v:source": "ทะเบียนของหน่วยงาน", "draft_version": str(version)}
+
+            saving, opening, sending = Times(), Times(), Times()
+            for _ in range(run.size(40, 1)):
+                saving.take(lambda: text_of(browser.post(f"{path}/draft", fields())))
+                opening.take(lambda: text_of(browser.get(path)))
+            sending.take(lambda: text_of(browser.post(f"{path}/complete", fields()), HTTPStatus.SEE_OTHER))
+    yield run.row("data-grid", opening.p95)
+    yield run.row("data-grid/save", saving.p95)
+    yield run.row("data-grid/send", sending.p95)
+
+
+def _open_task(url: str, rows: int, months: int) -> tuple[str, str]:
+    with closing(open_engine(url, clock=SystemClock())) as engine:
+        with engine.unit_of_work() as uow:
+            people = populate(uow.session.connection(), uow.now)
+            last = shifted(containing(day_of(uow.now), PeriodKind.MONTH), PeriodKind.MONTH, -months - 1)
+            values = [
+                Observation(period, Decimal(1_000), f"ผลผลิตชนิดที่ {at}", "ตัน", UNIT)
+                for at in range(rows)
+                for period in (shifted(last, PeriodKind.MONTH, -1), last)  # One month alone is not a monthly series.
+            ]
+            record(uow.session, UNIT, values, Origin(Channel.IMPORT), actor=SYSTEM, now=uow.now)
+        engine.run_due()
+        return people[ROLES["planner"]][0], engine.tasks(process_id=DATA_UPDATE)[0].id
+
+
+def text_of(answer: Answer, expected: HTTPStatus = HTTPStatus.OK) -> str:
+    """Return the body of a response, or raise `NotServed` if it has another status."""
+    if answer.status != expected:
+        raise NotServed(f"Expected the status {expected.value}, but it was {answer.status}.")
+    return answer.text

@@ -1,0 +1,48 @@
+"""Checks 2,000 distinct projects against the shipped eligibility and readiness tables, without cached results."""
+
+from __future__ import annotations
+
+import random
+from collections.abc import Iterator
+from functools import partial
+from typing import Final
+
+from web.benchmarks.rows import Row
+from web.benchmarks.run import Run
+from web.benchmarks.timing import alternate
+from workflows.budget.action_plans.rules.checks import checks_by
+from workflows.budget.action_plans.rules.versions import Tables
+from workflows.plans.content.objects.annual_values import Request
+from workflows.plans.content.objects.kinds import Activity, Body, Project
+from workflows.plans.content.objects.rule_facts import FLAGS, Facts, Works
+from workflows.plans.content.objects.tree import Content, Frame, Item
+from workflows.plans.content.objects.values import Money
+from workflows.processes import definitions
+from workflows.processes.decision_tables.contracts import ACTION_PLAN
+from workflows.processes.decision_tables.evaluation import Table
+
+_YEAR: Final = 2028
+_FRAME: Final = Frame(
+    plan="FY2571-ACT/TH-55", unit="TH-55", level="province", first_year=_YEAR, last_year=_YEAR, fiscal_year=_YEAR
+)
+
+
+def measure(run: Run) -> Iterator[Row]:
+    """Compile the tables again for each pass, which bypasses the cache. No database is used."""
+    if run.store.name != "sqlite":
+        return
+    content, files = Content(_FRAME, _projects(run.size(2_000, 20))), definitions.bundle(ACTION_PLAN)
+    keys = definitions.TABLES[ACTION_PLAN]
+    versions = [Tables(1, *(Table(key, files[f"{key}.dmn"]) for key in keys)) for _ in range(run.size(8, 2))]
+    passes = (partial(checks_by, tables, content) for tables in versions)
+    times = alternate({"product": passes}, slice_of=1, warm_up=1, around={"product": run.profiled})
+    yield run.row("eligibility", times["product"].median)
+
+
+def _projects(count: int) -> Iterator[Item[Body]]:
+    chance = random.Random(0)  # noqa: S311 - repeatable sample data
+    for number in range(count):
+        facts = Facts(works=chance.choice(list(Works)), **{name: chance.randrange(6) == 0 for name in FLAGS})
+        money = Money(year=_YEAR, satang=100_000_00 + number * 10_000_01)
+        yield Item(uid=f"p{number}", body=Project(name=f"โครงการ {number}", request=Request(facts=facts)))
+        yield Item(uid=f"a{number}", parent=f"p{number}", body=Activity(name="กิจกรรม", money=(money,)))

@@ -1,0 +1,65 @@
+"""A report task with 100 projects that have 12 reports each, and the Progress tab of their year.
+
+Requests go over HTTP to one process, as `saanphaen serve` runs it.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterator
+from contextlib import closing
+from http import HTTPStatus
+
+from engine import SystemClock
+from web.benchmarks.application.data_grid import text_of
+from web.benchmarks.application.inbox import signed_in
+from web.benchmarks.rows import Row
+from web.benchmarks.run import Run
+from web.benchmarks.timing import Times
+from web.benchmarks.workloads.bulk import settle
+from web.benchmarks.workloads.content_plans import UNIT
+from web.benchmarks.workloads.country import ROLES
+from web.benchmarks.workloads.country_people import populate
+from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from workflows.budget.ledger.states import StatementKind
+from workflows.budget.ledger.years import ProjectRow, activities_of, open_year
+from workflows.budget.monitoring.reports.models import ReportSchedule
+from workflows.budget.monitoring.reports.recording import NewReport, record_reports
+from workflows.core.calendar import day_of
+from workflows.core.fiscal_years import fiscal_year
+from workflows.install import open_engine
+from workflows.organization.assignees import PROGRESS_REPORT
+
+
+def measure(run: Run) -> Iterator[Row]:
+    """Open the task and the tab repeatedly, then send the report once."""
+    with run.database() as url:
+        person, task, year_id, projects = _open_task(url, run.size(100, 2))
+        settle(url)
+        with signed_in(run, url, {"planner": person}) as (browsers, _clock), run.profiled():
+            browser, opening, listing, sending = browsers["planner"], Times(), Times(), Times()
+            for _ in range(run.size(40, 1)):
+                opening.take(lambda: text_of(browser.get(f"/tasks/{task}")))
+                listing.take(lambda: text_of(browser.get(f"/budget/{year_id}/progress")))
+            fields = {f"v:progress:{key}:answer": "same" for key in projects}
+            sending.take(lambda: text_of(browser.post(f"/tasks/{task}/complete", fields), HTTPStatus.SEE_OTHER))
+    yield run.row("progress-report", opening.p95)
+    yield run.row("progress-report/list", listing.p95)
+    yield run.row("progress-report/send", sending.p95)
+
+
+def _open_task(url: str, count: int) -> tuple[str, str, int, list[int]]:
+    with closing(open_engine(url, clock=SystemClock())) as engine:
+        with engine.unit_of_work() as uow:
+            people, today, week = populate(uow.session.connection(), uow.now), day_of(uow.now), dt.timedelta(weeks=1)
+            rows = [ProjectRow(f"p{at}", f"ปรับปรุงถนนสายที่ {at}", []) for at in range(count)]
+            year_id = open_year(uow, UNIT, fiscal_year(today), rows).id
+            activities = activities_of(uow.session, year_id).values()
+            lines = [NewLine(one.name, 10**8, shares={one.id: 10**8}) for one in activities]
+            record_statement(uow, year_id, NewStatement(StatementKind.REGISTERED, today, lines))
+            ids = [one.project_id for one in activities]
+            reports = [NewReport(key, today - at * week, 50 - at, today + week) for key in ids for at in range(1, 13)]
+            record_reports(uow, year_id, reports)
+            uow.session.add(ReportSchedule(year_id=year_id, period_end=today, check_at=uow.now))
+        engine.run_due()
+        return people[ROLES["planner"]][0], engine.tasks(process_id=PROGRESS_REPORT)[0].id, year_id, ids

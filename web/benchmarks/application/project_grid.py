@@ -1,0 +1,60 @@
+"""The grid of a plan with 500 projects and 1,500 activities: opening it, saving a column and cutting every budget.
+
+Requests go over HTTP to one process, as `saanphaen serve` runs it. Each round undoes its cut.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator
+from contextlib import closing
+from http import HTTPStatus
+
+import lxml.html
+
+from web.benchmarks.application.inbox import signed_in
+from web.benchmarks.rows import Row
+from web.benchmarks.run import Run
+from web.benchmarks.served import Answer, NotServed
+from web.benchmarks.timing import Times
+from web.benchmarks.workloads import content_plans as plans
+from web.benchmarks.workloads.bulk import settle
+from web.benchmarks.workloads.content_office import Office
+from web.benchmarks.workloads.country import ROLES
+from workflows.install import open_engine
+
+
+def measure(run: Run) -> Iterator[Row]:
+    """Use the grid's forms as a planner does."""
+    times: defaultdict[str, Times] = defaultdict(Times)
+    with run.database() as url:
+        with closing(open_engine(url)) as engine:
+            office = Office(engine)
+            plan = f"/plans/{office.plan(plans.objects(run.size(500, 3), chapters=run.size(60, 1)))}"
+        settle(url)
+        with signed_in(run, url, {"planner": office.people[ROLES["planner"]][0]}) as (browsers, _clock), run.profiled():
+            browser = browsers["planner"]
+
+            def ask(name: str, path: str, form: dict[str, str] | None, status: int = HTTPStatus.SEE_OTHER) -> str:
+                answers: list[Answer] = []
+                times[name].take(lambda: answers.append(browser.post(path, form) if form else browser.get(path)))
+                if answers[0].status != status:
+                    raise NotServed(f"Expected the status {status} of {path}, but it was {answers[0].status}.")
+                return answers[0].text
+
+            browser.get(f"{plan}/projects")  # compiles the templates
+            for turn in range(run.size(20, 1)):
+                cells = _fields(ask("", f"{plan}/projects?sort=-total", None, HTTPStatus.OK), "//*[@data-project-grid]")
+                column = [one for one in cells if one.startswith("cell:") and one.endswith(f":{plans.FRAME.last_year}")]
+                ask("/save", f"{plan}/project-cells", cells | dict.fromkeys(column, f"{1_000_001 + turn:,}"))
+                page = ask("/preview", f"{plan}/project-changes", {"change": "cut", "percent": "10"}, HTTPStatus.OK)
+                ask("/cut", f"{plan}/project-changes", _fields(page, "//form[input/@name='token']"))
+                changes = f"{plan}/content/changes"
+                ask("/undo", changes, _fields(browser.get(changes).text, "//form[.//input/@name='first']"))
+    for name, taken in times.items():
+        yield run.row(f"project-grid{name}", taken.p95)
+
+
+def _fields(page: str, form: str) -> dict[str, str]:
+    values = lxml.html.fromstring(page).xpath(form)[0].form_values()
+    return {name: value for name, value in values if name != "csrf_token"}

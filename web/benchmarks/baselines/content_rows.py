@@ -1,0 +1,74 @@
+"""The floor of content: the same rows read, written, copied and hashed by bare SQL, and nothing understood of them."""
+
+from __future__ import annotations
+
+import hashlib
+from typing import Final
+
+import orjson
+
+from web.benchmarks.baselines.connections import Floor
+
+_TABLES: Final = """
+CREATE TABLE floor_object (plan TEXT NOT NULL, uid TEXT NOT NULL, body TEXT NOT NULL, PRIMARY KEY (plan, uid));
+CREATE TABLE floor_change (id BIG PRIMARY KEY, plan TEXT NOT NULL, uid TEXT NOT NULL, body TEXT NOT NULL);
+CREATE TABLE floor_file (plan TEXT PRIMARY KEY, sha256 TEXT NOT NULL, body TEXT NOT NULL)
+"""
+_OF_PLAN: Final = "FROM content_object o JOIN plan_document d ON d.id = o.document_id WHERE d.plan_key = ?"
+
+
+class ContentFloor(Floor):
+    """Reads the product's rows, and writes into tables of its own."""
+
+    def __init__(self, url: str) -> None:
+        super().__init__(url)
+        self.script(_TABLES)
+
+    def page(self, plan: str, kind: str) -> None:
+        """Read the fifty rows of a kind that a page can show."""
+        self.execute(f"SELECT o.body {_OF_PLAN} AND o.kind = ? ORDER BY o.position LIMIT 50", (plan, kind)).fetchall()
+
+    def like(self, plan: str | None, typed: str) -> None:
+        """Look into every project of a plan, or every sealed one, for exactly what is typed."""
+        if plan is None:
+            self.execute("SELECT count(*) FROM content_project WHERE name LIKE ?", (f"%{typed}%",)).fetchall()
+        else:
+            wanted = f"SELECT count(*) {_OF_PLAN} AND o.kind = 'project' AND o.body LIKE ?"
+            self.execute(wanted, (plan, f"%{typed}%")).fetchall()
+
+    def save(self, plan: str, uid: str) -> None:
+        """Read an object, and write it with a line of the log."""
+        with self.transaction():
+            (body,) = self.execute(f"SELECT o.body {_OF_PLAN} AND o.uid = ?", (plan, uid)).fetchone()
+            written = "INSERT INTO floor_object VALUES (?, ?, ?) ON CONFLICT (plan, uid) DO UPDATE SET body = ?"
+            self.execute(written, ("", uid, body, body))
+            self.execute("INSERT INTO floor_change (plan, uid, body) VALUES (?, ?, ?)", (plan, uid, body))
+
+    def fix(self, plan: str) -> None:
+        """Rewrite every project of a plan with one statement, and log each with another."""
+        with self.transaction():
+            for table in ("floor_object", "floor_change"):
+                projects = f"SELECT ?, o.uid, o.body {_OF_PLAN} AND o.kind = 'project'"
+                self.execute(f"INSERT INTO {table} (plan, uid, body) {projects}", (f"fixed {plan}", plan))
+
+    def copy(self, source: str, plan: str) -> None:
+        """Copy the rows of a plan, each with a line of the log."""
+        with self.transaction():
+            for table in ("floor_object", "floor_change"):
+                self.execute(
+                    f"INSERT INTO {table} (plan, uid, body) SELECT ?, o.uid, o.body {_OF_PLAN}", (plan, source)
+                )
+
+    def seal(self, plan: str) -> None:
+        """Keep the rows of a plan as one text with its hash."""
+        with self.transaction():
+            rows = self.execute(f"SELECT o.uid, o.body {_OF_PLAN}", (plan,)).fetchall()
+            file = orjson.dumps({uid: orjson.Fragment(body) for uid, body in rows})
+            sha256 = hashlib.sha256(file).hexdigest()
+            self.execute("INSERT INTO floor_file VALUES (?, ?, ?)", (plan, sha256, file.decode()))
+
+    def compare(self, plan: str, other: str) -> list[str]:
+        """Read two such texts, and return the uids whose objects differ."""
+        found = self.execute("SELECT body FROM floor_file WHERE plan IN (?, ?)", (plan, other)).fetchall()
+        one, two = (orjson.loads(body) for (body,) in found)
+        return [uid for uid in one | two if one.get(uid) != two.get(uid)]

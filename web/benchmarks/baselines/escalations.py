@@ -1,0 +1,64 @@
+"""The floor of ladders: an indexed table of moments, messages and lines as plain rows, 200 clocks a transaction."""
+
+from __future__ import annotations
+
+import datetime as dt
+from typing import Final
+
+from web.benchmarks.baselines.connections import Floor
+
+_TABLES: Final = """
+CREATE TABLE floor_clock (id BIG PRIMARY KEY, unit TEXT NOT NULL, rung INTEGER NOT NULL, next_at MOMENT);
+CREATE INDEX floor_clock_next ON floor_clock (next_at, id) WHERE next_at IS NOT NULL;
+CREATE TABLE floor_message (
+  id BIG PRIMARY KEY, person TEXT NOT NULL, key TEXT NOT NULL, facts TEXT NOT NULL, at MOMENT NOT NULL,
+  UNIQUE (person, key));
+CREATE TABLE floor_line (id BIG PRIMARY KEY, clock_id INTEGER NOT NULL, at MOMENT NOT NULL, told TEXT NOT NULL);
+CREATE INDEX floor_line_clock ON floor_line (clock_id)
+"""
+_FILL: Final = """
+WITH RECURSIVE numbers (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < ?)
+INSERT INTO floor_clock (unit, rung, next_at) SELECT 'TH-52', -5, ? FROM numbers
+"""
+_FIND: Final = (
+    "SELECT id, rung FROM floor_clock WHERE next_at IS NOT NULL AND next_at <= ? ORDER BY next_at, id LIMIT 200"
+)
+_TELL: Final = "INSERT INTO floor_message (person, key, facts, at) VALUES (?, ?, ?, ?)"
+_NOTE: Final = "INSERT INTO floor_line (clock_id, at, told) VALUES (?, ?, ?)"
+_NEXT: Final = "UPDATE floor_clock SET rung = ?, next_at = ? WHERE id = ?"
+_FACTS: Final = '{"task_id": "1", "name": "ยกร่างแผนพัฒนาจังหวัด", "unit": "TH-52", "rung": -5, "working_days_late": 0}'
+
+
+class LadderFloor:
+    """Due dates with a next moment, as plain rows."""
+
+    def __init__(self, url: str) -> None:
+        self._floor = Floor(url)
+        self._floor.script(_TABLES)
+
+    def close(self) -> None:
+        """Give the connection back."""
+        self._floor.close()
+
+    def fill(self, waiting: int, due: int, moments: list[dt.datetime]) -> None:
+        """Let so many wait; equal parts of what is `due` have their moment."""
+        with self._floor.transaction():
+            for moment in moments:
+                self._floor.execute(_FILL, (due // len(moments), self._write(moment)))
+            self._floor.execute(_FILL, (waiting - due, self._write(moments[-1] + dt.timedelta(days=3_000))))
+        if not self._floor.is_sqlite:
+            self._floor.execute("VACUUM ANALYZE")
+
+    def climb(self, now: dt.datetime) -> None:
+        """Tell what is due, in batches."""
+        moment, later = self._write(now), self._write(now + dt.timedelta(days=4))
+        while found := self._floor.execute(_FIND, (moment,)).fetchall():
+            with self._floor.transaction():
+                self._floor.many(
+                    _TELL, [("somebody", f"clock:{clock}:{rung}", _FACTS, moment) for clock, rung in found]
+                )
+                self._floor.many(_NOTE, [(clock, moment, '{"somebody": "owner"}') for clock, _rung in found])
+                self._floor.many(_NEXT, [(-1, later, clock) for clock, _rung in found])
+
+    def _write(self, moment: dt.datetime) -> str | dt.datetime:
+        return moment.isoformat(" ") if self._floor.is_sqlite else moment

@@ -1,0 +1,107 @@
+"""The floor of requests: a bare Flask application with bare SQL that does what the product does for a completion.
+
+For each: the session's row and person, the form's token, the two fields checked, then in one transaction the key
+against repetition, the office of the person and what `ApprovalFloor` writes, the draft dropped; after it what comes
+next, for the message, and the next task of the person's list, to go on to. `web.benchmarks.baselines.server` serves it.
+"""
+
+from __future__ import annotations
+
+import secrets
+from http import HTTPStatus
+from typing import Final
+
+from flask import Flask, abort, flash, g, redirect, render_template_string, request, session
+from flask_wtf import CSRFProtect
+from werkzeug.wrappers import Response
+
+from web.benchmarks.baselines.approvals import ApprovalFloor
+
+TABLES: Final = """
+CREATE TABLE bare_person (id TEXT PRIMARY KEY, name TEXT NOT NULL);
+CREATE TABLE bare_holding (person TEXT NOT NULL, position TEXT NOT NULL, PRIMARY KEY (person, position));
+CREATE TABLE bare_session (token TEXT PRIMARY KEY, person TEXT NOT NULL, seen_at MOMENT NOT NULL);
+CREATE TABLE bare_command (key TEXT PRIMARY KEY, at MOMENT NOT NULL);
+CREATE TABLE bare_draft (task_id INTEGER PRIMARY KEY, typed TEXT NOT NULL)
+"""
+_WHO: Final = "SELECT p.id, p.name FROM bare_session s JOIN bare_person p ON p.id = s.person WHERE s.token = ?"
+_HOLDS: Final = """
+SELECT 1 FROM bare_holding h JOIN floor_task t ON t.candidate = h.position
+WHERE h.person = ? AND t.id = ? AND t.state = 'created'
+"""
+_FOLLOWING: Final = """
+SELECT n.name, n.candidate FROM floor_task t JOIN floor_task n ON n.instance_id = t.instance_id AND n.state = 'created'
+WHERE t.id = ? LIMIT 3
+"""
+_NEXT: Final = """
+SELECT t.id FROM floor_task t JOIN bare_holding h ON h.position = t.candidate
+WHERE h.person = ? AND t.state = 'created' ORDER BY t.id LIMIT 1
+"""
+_PAGE: Final = '<meta name="csrf-token" content="{{ csrf_token() }}">'
+
+
+def create_app(url: str) -> Flask:
+    """Make the application; as in the product, a request gets the connection that was used last."""
+    app = Flask(__name__)
+    app.config.update(SECRET_KEY="k" * 48, SESSION_COOKIE_HTTPONLY=True)
+    CSRFProtect(app)
+    free: list[ApprovalFloor] = []
+
+    def rows() -> ApprovalFloor:
+        try:
+            found = free.pop()
+        except IndexError:
+            found = ApprovalFloor(url, prepare=False)
+        g.rows = found
+        return found
+
+    @app.teardown_request
+    def give_back(_error: BaseException | None) -> None:
+        if "rows" in g:
+            free.append(g.pop("rows"))
+
+    app.extensions["connections"] = free
+
+    @app.get("/")
+    @app.get("/sign-in")
+    def page() -> str:
+        return render_template_string(_PAGE)
+
+    @app.post("/sign-in")
+    def sign_in() -> Response:
+        token = secrets.token_urlsafe(32)
+        store = rows()
+        with store.floor.transaction():
+            store.floor.execute(
+                "INSERT INTO bare_session VALUES (?, ?, ?)", (token, request.form["login"], store.now())
+            )
+        session["token"] = token
+        return redirect("/", code=HTTPStatus.SEE_OTHER)
+
+    @app.post("/tasks/<int:task_id>/complete")
+    def complete(task_id: int) -> Response:
+        store = rows()
+        person = store.floor.execute(_WHO, (session.get("token", ""),)).fetchone()
+        if person is None:
+            abort(401)
+        comment = request.form.get("v:comment", "").strip()
+        if len(comment) > 200:  # noqa: PLR2004 - the form's limit
+            abort(422)
+        values: dict[str, object] = {"comment": comment, "approved": request.form.get("v:approved") == "1"}
+        _finish(store, task_id, str(person[0]), values)
+        steps = ", ".join(f"{name} ({who})" for name, who in store.floor.execute(_FOLLOWING, (task_id,)).fetchall())
+        flash(f"Finished {task_id}. Next: {steps}.")
+        following = store.floor.execute(_NEXT, (person[0],)).fetchone()
+        return redirect(f"/tasks/{following[0]}" if following else "/", code=HTTPStatus.SEE_OTHER)
+
+    return app
+
+
+def _finish(store: ApprovalFloor, task_id: int, person: str, values: dict[str, object]) -> None:
+    with store.floor.transaction():
+        key = f"complete:{task_id}:{person}:{request.form.get('once', '')}"
+        store.floor.execute("INSERT INTO bare_command VALUES (?, ?)", (key, store.now()))
+        if store.floor.execute(_HOLDS, (person, task_id)).fetchone() is None:
+            abort(403)
+        store.advance(task_id, person, "governor@" + person.rpartition("@")[2], values)
+        store.floor.execute("DELETE FROM bare_draft WHERE task_id = ?", (task_id,))

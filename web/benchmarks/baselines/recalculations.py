@@ -1,0 +1,69 @@
+"""The floor of recounts: the rows of moved due dates written many at a time, each line hashed over the one before."""
+
+from __future__ import annotations
+
+import hashlib
+from typing import Final
+
+from web.benchmarks.baselines.connections import Floor
+
+_TABLES: Final = """
+CREATE TABLE floor_run (id BIG PRIMARY KEY, version INTEGER NOT NULL, head BLOB NOT NULL);
+CREATE TABLE floor_task (id BIG PRIMARY KEY, run_id INTEGER NOT NULL REFERENCES floor_run (id), due TEXT NOT NULL);
+CREATE INDEX floor_task_due ON floor_task (due, id);
+CREATE TABLE floor_line (id BIG PRIMARY KEY, run_id INTEGER NOT NULL, details TEXT NOT NULL, hash BLOB NOT NULL);
+CREATE INDEX floor_line_run ON floor_line (run_id);
+CREATE TABLE floor_clock (id BIG PRIMARY KEY, due TEXT NOT NULL, next_at TEXT NOT NULL);
+CREATE INDEX floor_clock_due ON floor_clock (due, id);
+CREATE INDEX floor_clock_next ON floor_clock (next_at, id);
+CREATE TABLE floor_moved (id BIG PRIMARY KEY, clock_id INTEGER NOT NULL, old_due TEXT NOT NULL, due TEXT NOT NULL);
+CREATE INDEX floor_moved_clock ON floor_moved (clock_id)
+"""
+_NUMBERS: Final = "WITH RECURSIVE numbers (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < ?)"
+_FILL: Final = (
+    "INSERT INTO floor_run (version, head) SELECT 1, ? FROM numbers",
+    "INSERT INTO floor_task (run_id, due) SELECT n, ? FROM numbers",
+    "INSERT INTO floor_clock (due, next_at) SELECT ?, '2027-01-04' FROM numbers",
+)
+_OLD, _NEW = "2027-01-11T16:59:59+00:00", "2027-01-12T16:59:59+00:00"
+_READ: Final = (
+    "SELECT t.id, t.run_id, r.head FROM floor_task t JOIN floor_run r ON r.id = t.run_id WHERE t.id > ? "
+    "ORDER BY t.id LIMIT 250"
+)
+_DETAILS: Final = f'{{"due_at": "{_NEW}", "previous": "{_OLD}", "reason": "ประกาศวันหยุดพิเศษ", "task": "1"}}'
+
+
+class RecountFloor:
+    """Due dates as plain rows."""
+
+    def __init__(self, url: str) -> None:
+        self._floor = Floor(url)
+        self._floor.script(_TABLES)
+
+    def close(self) -> None:
+        """Give the connection back."""
+        self._floor.close()
+
+    def fill(self, waiting: int) -> None:
+        """Let so many wait."""
+        with self._floor.transaction():
+            for statement, value in zip(_FILL, (b"\0" * 32, _OLD, _OLD), strict=True):
+                self._floor.execute(f"{_NUMBERS} {statement}", (waiting, value))
+        if not self._floor.is_sqlite:
+            self._floor.execute("VACUUM ANALYZE")
+
+    def move(self) -> None:
+        """Move all of them, in batches."""
+        last = 0
+        while found := self._floor.execute(_READ, (last,)).fetchall():
+            last = found[-1][0]
+            lines = [(run, _DETAILS, hashlib.sha256(head + _DETAILS.encode()).digest()) for _, run, head in found]
+            tasks = [(_NEW, task) for task, _run, _head in found]
+            with self._floor.transaction():
+                self._floor.many("UPDATE floor_task SET due = ? WHERE id = ?", tasks)
+                self._floor.many("INSERT INTO floor_line (run_id, details, hash) VALUES (?, ?, ?)", lines)
+                heads = [(head, run) for run, _details, head in lines]
+                self._floor.many("UPDATE floor_run SET version = version + 1, head = ? WHERE id = ?", heads)
+                self._floor.many("UPDATE floor_clock SET due = ?, next_at = '2027-01-05' WHERE id = ?", tasks)
+                moved = [(task, _OLD, _NEW) for _new, task in tasks]
+                self._floor.many("INSERT INTO floor_moved (clock_id, old_due, due) VALUES (?, ?, ?)", moved)

@@ -1,0 +1,26 @@
+"""The bench's bare application under the server of the product; run as `python -m web.benchmarks.baselines.server`."""
+
+from __future__ import annotations
+
+import socket
+from contextlib import nullcontext
+
+import click
+
+from web.benchmarks.baselines.flask_app import create_app
+from web.cli.serve.processes import run_processes
+
+
+@click.command()
+@click.option("--database", required=True)
+@click.option("--workers", type=int, required=True)
+@click.option("--threads", type=int, required=True)
+@click.option("--socket", "door", type=int, required=True)
+def main(*, database: str, workers: int, threads: int, door: int) -> None:
+    """Serve until a signal."""
+    listener = socket.socket(fileno=door)
+    run_processes(lambda: nullcontext(create_app(database)), listener, database, workers=workers, threads=threads)
+
+
+if __name__ == "__main__":
+    main()

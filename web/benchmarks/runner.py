@@ -1,0 +1,86 @@
+"""Runs the chosen benchmarks on the chosen databases."""
+
+from __future__ import annotations
+
+import cProfile
+import logging
+import os
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import ExitStack
+from dataclasses import dataclass
+from typing import Final, Self
+
+import structlog
+
+from web.benchmarks.catalogue import load
+from web.benchmarks.rows import Row
+from web.benchmarks.run import Run, told
+from web.benchmarks.stores import Store, postgres_store, sqlite_store
+
+STORES: Final = ("sqlite", "postgresql")
+
+
+@dataclass(frozen=True, slots=True)
+class Wish:
+    """What is asked for."""
+
+    names: Sequence[str]
+    stores: Sequence[str] = STORES
+    postgres: str | None = None
+    quick: bool = False
+    profile: bool = False
+
+
+class Bench:
+    """One run: the stores that there are, opened; then the measures one by one."""
+
+    def __init__(self, wish: Wish) -> None:
+        self._wish = wish
+        self._open = ExitStack()
+        self.stores: list[Store] = []
+        self.profiles: list[tuple[str, str]] = []
+        self.notes: list[str] = []
+
+    def __enter__(self) -> Self:
+        with ExitStack() as opened:
+            if "sqlite" in self._wish.stores:
+                self.stores.append(opened.enter_context(sqlite_store()))
+            if "postgresql" in self._wish.stores:
+                server = opened.enter_context(postgres_store(self._wish.postgres))
+                if server is not None:
+                    self.stores.append(server)
+            # A line of the log for each run would be measured too.
+            told_by = logging.getLogger("engine")
+            opened.callback(told_by.setLevel, told_by.level)
+            told_by.setLevel(logging.ERROR)
+            opened.callback(structlog.configure, wrapper_class=structlog.get_config()["wrapper_class"])
+            structlog.configure(wrapper_class=structlog.make_filtering_bound_logger(logging.ERROR))
+            self._open = opened.pop_all()
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self._open.close()
+
+    @property
+    def lacks_postgres(self) -> bool:
+        """Tell whether PostgreSQL was asked for and this machine has none."""
+        return "postgresql" in self._wish.stores and all(store.name != "postgresql" for store in self.stores)
+
+    @property
+    def steps(self) -> int:
+        """How many measures on stores there are."""
+        return len(self._wish.names) * len(self.stores)
+
+    def rows(self, tell: Callable[[str], None]) -> Iterator[Row]:
+        """Measure; `tell` hears which measure on which store begins."""
+        for name in self._wish.names:
+            measure = load(name)
+            for store in self.stores:
+                tell(f"{name} · {store.name}")
+                profile = cProfile.Profile() if self._wish.profile else None
+                run = Run(store, quick=self._wish.quick, profile=profile)
+                os.sync()  # what servers and data of others still owe the disk is no cost of this one's commits
+                yield from measure(run)
+                self.notes += [note for note in run.notes if note not in self.notes]
+                if profile is not None:
+                    self.profiles.append((f"{name} · {store.name}", told(profile)))

@@ -1,0 +1,1 @@
+"""Builds the installations, people, plans and diagrams that are measured."""

@@ -1,0 +1,114 @@
+"""Rounds of a province, brought by the shipped diagrams to the step at which their opinions are answered."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from itertools import count
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import text
+
+from engine import Actor, Task
+from web.benchmarks.workloads import content_plans as plans
+from web.benchmarks.workloads.country import ROLES
+from web.benchmarks.workloads.country_people import populate
+from workflows.core.calendar import day_of, end_of
+from workflows.install import open_engine, units_for_cycle
+from workflows.participation.opinions.answers import groups
+from workflows.participation.opinions.register import NewOpinion, enter
+from workflows.participation.opinions.rounds import Round, get_round
+from workflows.plans.commands import open_cycle
+from workflows.plans.content.storage.working_copy import writing
+from workflows.plans.documents.render_job import Press
+from workflows.plans.models import Opinion
+from workflows.plans.rules.steps import usual_calendar
+from workflows.plans.schedule.cycles import NewCycle, plan_key
+from workflows.plans.states import CycleKind, Disposition
+from workflows.simulation.replay.clock import ScriptClock
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+NO: Final = groups.Answer(Disposition.DECLINED, "พื้นที่อยู่ในเขตป่าสงวน ต้องได้รับอนุญาตก่อน จะเสนออีกครั้งในปีถัดไป")
+_NOTICE: Final = dt.timedelta(days=15)
+_STATE: Final = text("SELECT sum(length(data)) FROM bpm_state_part WHERE instance_id = :run")
+
+
+class Hearings:
+    """Plays everybody's part, on a clock that begins so early that the meetings are over by now."""
+
+    def __init__(self, url: str, now: dt.datetime, projects: int) -> None:
+        self._projects = projects
+        self._clock, self._years = ScriptClock(now - 3 * _NOTICE), count(2571)
+        self.engine = open_engine(url, clock=self._clock, deploy=True)
+        with self.engine.unit_of_work() as uow:
+            self._people = populate(uow.session.connection(), uow.now)
+        self.drafter = self._holder(ROLES["planner"])
+
+    def close(self) -> None:
+        """Give the database back."""
+        self.engine.close()
+
+    def hear(self, opinions: Sequence[NewOpinion]) -> str:
+        """Let a new plan be drafted and heard; returns its key."""
+        key, day = self._drafted(), day_of(self._clock.now() + _NOTICE)
+        invited = self.engine.task(self.task(key, "plan_meeting").id).variables["suggested"]
+        self.do(key, "plan_meeting", meeting_date=day, place="หอประชุม", channel="onsite", invitations=invited)
+        Press(self.engine, site="").print_due()
+        self.do(key, "sign_invitation", "sign")
+        with self.at_work(key) as (uow, round_):
+            enter(uow.session, round_, opinions)
+        self._clock.go_to(end_of(day))
+        self.do(key, "hold_meeting", held_on=day, attendance=[], opinions=[], summary="สรุปการประชุม")
+        return key
+
+    @contextmanager
+    def at_work(self, key: str) -> Iterator[tuple[UnitOfWork, Round]]:
+        """Open a transaction of the drafter."""
+        with self.engine.unit_of_work(self.drafter) as uow:
+            yield uow, get_round(uow.session, key)
+
+    def answer_rest(self, key: str) -> None:
+        """Give one answer to all that have none."""
+        with self.at_work(key) as (uow, round_):
+            group = groups.make_group(uow, round_, "เรื่องอื่น").id
+            groups.sort_into(uow, round_, group, Opinion.disposition.is_(None))
+            groups.answer(uow, round_, group, NO)
+
+    def state_size(self, key: str) -> int:
+        """Return the bytes that the run of a round keeps as its state."""
+        with self.at_work(key) as (uow, round_):
+            return int(uow.session.scalars(_STATE, {"run": round_.consultation.process_instance_id}).one())
+
+    def task(self, key: str, element: str) -> Task:
+        """Return an open task of a plan or cycle."""
+        return self.engine.tasks(business_key=key, element_id=element)[0]
+
+    def do(self, key: str, element: str, outcome: str | None = None, **said: object) -> None:
+        """Complete it, as whoever holds its office."""
+        task, chosen = self.task(key, element), {"outcome": outcome} if outcome else {}
+        self.engine.complete(task.id, {**said, **chosen}, self._holder(task.candidate_groups[0]), outcome=outcome)
+
+    def _holder(self, position: str) -> Actor:
+        return Actor(self._people[position][0], groups=frozenset({position}), capacity=position)
+
+    def _drafted(self) -> str:
+        with self.engine.unit_of_work(self._holder(ROLES["ministry"])) as uow:
+            units, today, year = units_for_cycle(uow.session, [plans.UNIT], uow.now), day_of(uow.now), next(self._years)
+            new = NewCycle(fiscal_year=year, kind=CycleKind.NEW_PLAN, plan_from=2571, plan_to=2575, units=units)
+            cycle = open_cycle(uow, new)
+        self.do(cycle, "draft_criteria", basis="มติ ก.น.บ.", calendar=usual_calendar(today))
+        for step in ("criteria_resolution", "cabinet_criteria"):
+            self.do(cycle, step, "approve", meeting_no="1/2569", meeting_date=today)
+        self.do(cycle, "circular", document_number="นร 1100/ว 1", document_date=today)
+        self.do(key := plan_key(cycle, plans.UNIT), "work_plan", note="แผนงาน", questions="ข้อมูล")
+        self.do(key, "close_collection", comment="ปิดรับตามกำหนด")
+        self.do(key, "analysis", summary="วิเคราะห์")
+        self.do(key, "survey", respondents=10, summary="สำรวจ")
+        with self.engine.unit_of_work(self.drafter) as uow, writing(uow, key) as copy:
+            for item in plans.objects(self._projects, 1):
+                copy.add(item)
+        self.do(key, "draft", edition=1)
+        return key

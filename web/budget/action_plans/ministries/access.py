@@ -1,0 +1,27 @@
+"""The access table's entries for ministries' answers and objections."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.budget.action_plans.screening.access import READING, restricted_lines
+from web.core.permissions.access_terms import PLANNERS, Answer, Route, under
+
+_FORMS: Final = (
+    ("ministry_answers.record", _l("Record the ministry's answer"), PLANNERS),
+    ("objections.add", _l("Add an agency's plan"), PLANNERS | {"governor", "agency"}),
+    ("objections.raise_objection", _l("Governor's objection"), PLANNERS | {"governor"}),
+    ("objections.record_reply", _l("Record the reply or withdrawal"), PLANNERS),
+)
+ROUTES: Final = under(
+    "plans",
+    Route("GET", "ministry_answers.page", _l("Requests to ministries"), READING),
+    Route("GET", "objections.page", _l("Agencies' plans and objections"), READING),
+    *(
+        Route(method, endpoint, does, restricted_lines(who, answer))
+        for endpoint, does, who in _FORMS
+        for method, answer in (("GET", Answer.YES), ("POST", Answer.CHECKED))
+    ),
+)

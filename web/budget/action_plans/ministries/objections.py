@@ -1,0 +1,219 @@
+"""The pages for agencies' annual plans and the governor's objections."""
+
+from __future__ import annotations
+
+import datetime as dt
+from typing import Final
+
+from flask import Blueprint, abort, render_template, url_for
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from flask_login import current_user
+from sqlalchemy import func, select
+
+from engine import Task
+from web.budget.action_plans.ministries.forms import (
+    REPLIES,
+    Answer,
+    handle,
+    letter_fields,
+    radio_field,
+    require_position,
+)
+from web.budget.action_plans.overview.page import action_plan
+from web.core.composition import Reading, reading
+from web.core.forms.page_forms import choice_field, choices, date_field, page_form, reason_field, schema, text_field
+from web.core.http.request_limits import takes_files
+from web.core.pagination import PAGE_SIZE, offset_page
+from web.core.permissions.route_guards import signed_in
+from web.core.task_panels.registry import Panels
+from web.core.task_panels.slots import Contribution
+from web.core.text.formatting import long_date
+from web.core.text.translated_names import translated
+from web.organization.approvals.descriptions import Description, describes
+from web.organization.approvals.forms import CommandForm, FileField, bind, earlier_command
+from workflows.budget.action_plans.ministries.models import AgencyPlan, Objection
+from workflows.budget.action_plans.ministries.objections import (
+    OBJECTION,
+    REPLY,
+    AddAgencyPlan,
+    RaiseObjection,
+    RecordObjection,
+    RecordObjectionReply,
+    governor_of,
+    offices_for,
+    plan_with_document,
+)
+from workflows.core.calendar import day_of
+from workflows.core.form_values import as_day, day, text
+from workflows.organization.approvals.models import ApprovalFile
+from workflows.organization.approvals.queries import may_read
+from workflows.organization.models import Unit
+from workflows.organization.units import get_unit
+from workflows.plans.editions.lifecycle import drafters_of, drafts_for
+from workflows.plans.models import Document
+
+blueprint = Blueprint("objections", __name__, url_prefix="/action-plans/<int:document_id>/agency-plans")
+_USUAL_TIME: Final = dt.timedelta(days=15)
+
+
+@blueprint.get("")
+@signed_in
+def page(document_id: int) -> str:
+    """List the agencies' plans with their objections. An agency sees only its own."""
+    with reading() as read:
+        session, document, groups = read.session, action_plan(read, document_id), current_user.actor.groups
+        offices, reads_all = offices_for(read, document, groups), may_read(groups, document.unit)
+        wanted = select(AgencyPlan).filter_by(document_id=document.id)
+        if not reads_all:
+            wanted = wanted.where(AgencyPlan.office.in_([one.code for one in offices]))
+        part = offset_page("page", session.scalars(select(func.count()).select_from(wanted.subquery())).one())
+        plans = session.execute(
+            wanted.add_columns(Unit.name_th, ApprovalFile)
+            .join(Unit, Unit.code == AgencyPlan.office)
+            .outerjoin(ApprovalFile, ApprovalFile.request_id == AgencyPlan.request_id)
+            .order_by(AgencyPlan.id.desc())
+            .offset(part.offset)
+            .limit(PAGE_SIZE)
+        ).all()
+        of_page = select(Objection).where(Objection.agency_plan_id.in_([row[0].id for row in plans]))
+        objections = session.scalars(of_page.order_by(Objection.id)).all()
+        return render_template(
+            "action_plans/ministries/agency_plans.html", document=document, plans=plans, objections=objections,
+            tasks={one.id: OBJECTION.open_task(read, one, REPLY) for one in objections if not one.outcome},
+            now=read.now, words=REPLIES,
+            may_add=bool(offices), reads_all=reads_all, is_planner=drafts_for(groups, document.level, document.unit),
+            part=part, is_governor=governor_of(document) in groups,
+        )  # fmt: skip
+
+
+@blueprint.route("/new", methods=["GET", "POST"])
+@signed_in
+@takes_files
+def add(document_id: int) -> Answer:
+    """Add an agency's annual plan."""
+    with reading() as read:
+        offices = offices_for(read, action_plan(read, document_id), current_user.actor.groups) or abort(403)
+        fields = schema(
+            "agency-plan",
+            choice_field(
+                "office", _("Office"), values=choices([(one.code, translated(one.name_th)) for one in offices])
+            ),
+            text_field(
+                "reference", _("Title, letter number or link"), hint=_("Needed if you attach no file."), required=False
+            ),
+        )
+        bound = bind(page_form(read, fields), {"office": offices[0].code} if len(offices) == 1 else {})
+    form = CommandForm(bound, [FileField("file", _("File"), required=False)])
+
+    def command() -> AddAgencyPlan:
+        office, reference = text(bound.values, "office"), text(bound.values, "reference")
+        return AddAgencyPlan(document_id=document_id, office=office, reference=reference, file=form.file("file"))
+
+    return handle(document_id, form, command, heading=_("Add an agency's plan"))
+
+
+@blueprint.route("/<int:agency_plan_id>/objection", methods=["GET", "POST"])
+@signed_in
+@takes_files
+def raise_objection(document_id: int, agency_plan_id: int) -> Answer:
+    """Object as the governor, or record the governor's letter as a planner."""
+    with reading() as read:
+        document = action_plan(read, document_id)
+        require_position(governor_of(document), drafters_of(document))
+        about, on_paper = _about(read, document, agency_plan_id), governor_of(document) not in current_user.actor.groups
+        fields = schema(
+            "objection",
+            reason_field(_("What the agency should change, and why"), hint=_("The agency gets a task to reply.")),
+            date_field("due_on", _("Reply due")),
+            *(letter_fields() if on_paper else ()),
+        )
+        earlier = earlier_command(read, RecordObjection)
+        values = {key: getattr(earlier, key) for key in ("reason", "due_on", "letter", "dated") if earlier}
+        bound = bind(page_form(read, fields), values or {"due_on": day_of(read.now) + _USUAL_TIME})
+    scan = FileField("file", _("Scan of the letter"), value=earlier.file if earlier else None)
+    form = CommandForm(bound, [scan] if on_paper else [])
+
+    def command() -> RaiseObjection:
+        return (RecordObjection if on_paper else RaiseObjection)(
+            agency_plan_id=agency_plan_id, reason=text(bound.values, "reason"), due_on=as_day(bound.values["due_on"]),
+            letter=text(bound.values, "letter"), dated=day(bound.values, "dated"), file=form.file("file"),
+        )  # fmt: skip
+
+    heading = _("Record the governor's objection") if on_paper else _("Object to this plan")
+    return handle(document_id, form, command, heading=heading, about=about, needs_second=on_paper)
+
+
+@blueprint.route("/<int:agency_plan_id>/reply", methods=["GET", "POST"])
+@signed_in
+@takes_files
+def record_reply(document_id: int, agency_plan_id: int) -> Answer:
+    """Record the letter that settles an objection."""
+    fields = schema(
+        "objection-reply",
+        radio_field("result", _("Outcome"), REPLIES),
+        reason_field(_("Summary of the letter")),
+        *letter_fields(),
+    )
+    with reading() as read:
+        document = action_plan(read, document_id)
+        require_position(drafters_of(document))
+        about, bound = _about(read, document, agency_plan_id), bind(page_form(read, fields), {})
+    form = CommandForm(bound, [FileField("file", _("Scan of the letter (optional)"), required=False)])
+
+    def command() -> RecordObjectionReply:
+        return RecordObjectionReply(
+            agency_plan_id=agency_plan_id, outcome=text(bound.values, "result"), reply=text(bound.values, "reason"),
+            letter=text(bound.values, "letter"), dated=as_day(bound.values["dated"]), file=form.file("file"),
+        )  # fmt: skip
+
+    return handle(document_id, form, command, heading=_("Record the reply or withdrawal"), about=about)
+
+
+def install_panels(panels: Panels) -> None:
+    """Register the contribution to task pages."""
+    panels.contribute(_slots, order=6)
+
+
+def _slots(read: Reading, task: Task) -> Contribution | None:
+    """Show the objection on the agency's task."""
+    if not (objection := OBJECTION.of_task(read.session, task)):
+        return None
+    plan, document = plan_with_document(read.session, objection.agency_plan_id)
+    records = drafts_for(current_user.actor.groups, document.level, document.unit) and not objection.outcome
+    records = records and OBJECTION.action_of(read, task) is not None
+    context = {
+        "about": _about(read, document, plan.id), "reason": objection.reason, "letter": objection.letter,
+        "record": records and url_for("objections.record_reply", document_id=document.id, agency_plan_id=plan.id),
+    }  # fmt: skip
+    return Contribution("action_plans/ministries/slots/objection.html", context)
+
+
+def _about(read: Reading, document: Document, agency_plan_id: int) -> list[str]:
+    """Return the office and title of an agency's plan, or answer 404 if it belongs to another action plan."""
+    plan = read.session.scalar(select(AgencyPlan).filter_by(id=agency_plan_id, document_id=document.id)) or abort(404)
+    return [translated(get_unit(read.session, plan.office).name_th), plan.reference]
+
+
+def _describe_plan(_read: Reading, command: AddAgencyPlan) -> Description:
+    facts = [(_("Title, letter number or link"), command.reference)]
+    return Description(facts, "", url_for("objections.page", document_id=command.document_id))
+
+
+def _describe_letter(read: Reading, command: RaiseObjection | RecordObjectionReply) -> Description:
+    plan, document = plan_with_document(read.session, command.agency_plan_id)
+    facts = [(_("Agency's annual plan"), " · ".join(_about(read, document, plan.id)))]
+    if command.dated:
+        facts += [(_("Letter number"), command.letter), (_("Letter date"), long_date(command.dated))]
+    result = url_for("objections.page", document_id=document.id)
+    if isinstance(command, RecordObjectionReply):
+        return Description([*facts, (str(REPLIES[command.outcome]), command.reply)], "", result)
+    facts += [(_("Reason"), command.reason), (_("Reply due"), long_date(command.due_on))]
+    form = url_for("objections.raise_objection", document_id=document.id, agency_plan_id=plan.id)
+    return Description(facts, _("The agency gets a task to reply."), result, form)
+
+
+describes(AddAgencyPlan, _l("Agency's annual plan"), _describe_plan)
+describes(RaiseObjection, _l("Governor's objection"), _describe_letter)
+describes(RecordObjection, _l("Governor's objection"), _describe_letter)
+describes(RecordObjectionReply, _l("Reply to an objection"), _describe_letter)

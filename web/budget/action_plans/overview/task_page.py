@@ -1,0 +1,38 @@
+"""Shows planners who has not submitted proposals yet, and links their tasks to the proposals."""
+
+from __future__ import annotations
+
+from flask_login import current_user
+from sqlalchemy import select
+
+from engine import Task
+from web.core.composition import Reading, directory
+from web.core.task_panels.registry import Panels
+from web.core.task_panels.slots import Contribution
+from web.plans.plan_page.page import may_draft
+from workflows.organization.assignees import ACTION_PLAN
+from workflows.plans.content.ownership.assigned_parts import PROPOSE
+from workflows.plans.editions.lifecycle import find_document
+from workflows.plans.models import Step
+from workflows.plans.states import StepState
+
+
+def install_panels(panels: Panels) -> None:
+    """Register the panel."""
+    panels.contribute(_collection, order=6)
+
+
+def _collection(read: Reading, task: Task) -> Contribution | None:
+    if (
+        task.process_id != ACTION_PLAN
+        or task.ended_at
+        or task.element_id not in {"close_collection", "rank", "correct"}
+    ):
+        return None
+    document = find_document(read.session, task.business_key or "")
+    if document is None or not may_draft(current_user, document):
+        return None
+    waiting = select(Step.groups).filter_by(document_id=document.id, element_id=PROPOSE, state=StepState.OPEN)
+    offices = directory().group_titles(read.session, read.session.scalars(waiting).all())
+    context = {"document_id": document.id, "offices": sorted(offices.values())}
+    return Contribution("action_plans/slots/collection.html", context)

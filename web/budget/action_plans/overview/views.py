@@ -1,0 +1,195 @@
+"""The pages that open an action plan and change its envelope.
+
+The fields for opening an action plan and for its envelope.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+
+from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+from werkzeug.wrappers import Response
+
+from web.budget.action_plans.overview.page import action_plan, action_plan_request, action_plan_tabs
+from web.core.composition import Reading, reading, transact
+from web.core.forms.page_forms import (
+    A_DUE_DATE,
+    ON_A_PAPER,
+    add_error,
+    date_field,
+    folded,
+    page_form,
+    schema,
+    text_field,
+)
+from web.core.permissions.installation_scope import own_unit
+from web.core.permissions.route_guards import signed_in
+from web.core.task_forms import BoundForm, TaskForm
+from web.core.text.areas import area_name
+from web.core.text.formatting import fiscal_year
+from web.plans.cycles.forms import calendar_field, year_field
+from web.plans.cycles.unit_picker import UNITS_ID, none_chosen, read_country
+from web.plans.projects.choices import read_amount
+from web.plans.working_copy import place_of
+from workflows.budget.action_plans.process.opening import action_cycle, open_action_plans, set_envelope
+from workflows.core.calendar import day_of, read_calendar
+from workflows.core.money import format_baht
+from workflows.install import units_for_cycle
+from workflows.organization.geography import NATION
+from workflows.organization.structure.calendar_areas import areas_of
+from workflows.plans.content.annual.requests import basis_of
+from workflows.plans.content.storage.cache import content_of
+from workflows.plans.content.storage.working_copy import writable
+from workflows.plans.models import Document
+from workflows.plans.schedule.cycle_permissions import may_open_cycle
+from workflows.plans.schedule.cycles import find_cycle
+from workflows.plans.schedule.local_calendar import proposed_calendar
+from workflows.plans.states import CycleKind, is_action_key
+
+_LONGEST_AMOUNT = 60
+
+blueprint = Blueprint("action_plans", __name__, url_prefix="/action-plans")
+blueprint.add_app_template_global(action_plan_tabs)
+blueprint.add_app_template_test(is_action_key, "action_key")
+blueprint.add_app_template_global(action_plan_request)
+
+
+class _Opening:
+    """The opening form, for a user who may open cycles."""
+
+    def __init__(self, read: Reading) -> None:
+        if not may_open_cycle(read.session, current_user.actor.groups):
+            abort(403)
+        unit = own_unit() or NATION
+        self.country = read_country(read.session, read.now)
+        self.form = opening_form(read, {code: area_name(code) for code in sorted(self.country.codes)})
+        days_off = read_calendar(read.session, areas_of(read.session, unit)).days_off
+        dates = proposed_calendar(
+            unit, CycleKind.ACTION_PLAN, "", today=day_of(read.now), days_off=days_off, notice_days=0
+        )
+        self.defaults: dict[str, object] = {"calendar": dates}
+
+    def page(self, form: BoundForm, chosen: Collection[str]) -> str:
+        """Render the form."""
+        return render_template(
+            "action_plans/new.html", form=form, country=self.country, chosen=frozenset(chosen), units_id=UNITS_ID
+        )
+
+
+@blueprint.get("/new")
+@signed_in
+def new() -> str:
+    """Offer the next fiscal year that has no action plan."""
+    with reading() as read:
+        opening, year = _Opening(read), fiscal_year(read.now) + 1
+        while find_cycle(read.session, action_cycle(year).code):
+            year += 1
+        return opening.page(opening.form.open(opening.defaults | {"fiscal_year": str(year)}), ())
+
+
+@blueprint.post("/new")
+@signed_in
+def create() -> tuple[str, int] | Response:
+    """Open the action plans of a fiscal year."""
+    typed = request.form.to_dict(flat=False)
+    with reading() as read:
+        opening = _Opening(read)
+        chosen = opening.country.chosen(typed.get("unit", ()), [NATION] if own_unit() else typed.get("area", ()))
+        form = opening.form.submit(opening.defaults, typed)
+        envelopes = {unit: satang_in(form, envelope_key(unit)) for unit in chosen}
+        year = int(str(form.values.get("fiscal_year") or 0))
+        if find_cycle(read.session, action_cycle(year).code):
+            add_error(form, "fiscal_year", _("This fiscal year already has an action plan. Find it under Plans."))
+        if form.values.get("number") and not form.values.get("date"):
+            add_error(form, "date", _("Enter the date of the circular too."))
+        if not chosen:
+            form.errors = (*form.errors, none_chosen())
+        if form.errors:
+            return opening.page(form, chosen), 422
+        units = units_for_cycle(read.session, chosen, read.now)
+    calendar, circular = form.values["calendar"], {key: form.values.get(key) for key in ("number", "date")}
+    code = transact(
+        lambda uow: open_action_plans(uow, year, units, envelopes=envelopes, calendar=calendar, circular=circular)
+    )
+    flash(_("The action plan for fiscal year %(year)s is open.", year=year), "done")
+    if len(chosen) == 1:
+        return redirect(url_for("plans.plan", cycle=code, unit=chosen[0]), code=303)
+    return redirect(url_for("cycles.cycle", code=code), code=303)
+
+
+@blueprint.get("/<int:document_id>/envelope")
+@signed_in
+def envelope(document_id: int) -> str:
+    """Show the envelope for editing."""
+    with reading() as read:
+        document = _editable(read, document_id)
+        basis = basis_of(content_of(read.session, document))
+        values = {"envelope": format_baht(basis.envelope), "final": not basis.envelope_provisional} if basis else {}
+        return render_template("action_plans/envelope.html", document=document, form=envelope_form(read).open(values))
+
+
+@blueprint.post("/<int:document_id>/envelope")
+@signed_in
+def save_envelope(document_id: int) -> tuple[str, int] | Response:
+    """Change the envelope."""
+    with reading() as read:
+        document = _editable(read, document_id)
+        key, form = document.plan_key, envelope_form(read).submit({}, request.form.to_dict(flat=False))
+        satang = satang_in(form, "envelope")
+        if form.errors:
+            return render_template("action_plans/envelope.html", document=document, form=form), 422
+    transact(lambda uow: set_envelope(uow, key, satang, provisional=not form.values.get("final")))
+    flash(_("The envelope is saved."), "done")
+    return redirect(url_for("plans.plan", **place_of(key)), code=303)
+
+
+def _editable(read: Reading, document_id: int) -> Document:
+    return writable(read, action_plan(read, document_id).plan_key, actor=current_user.actor)
+
+
+def envelope_key(unit: str) -> str:
+    """Return the key of the field for a unit's envelope."""
+    return f"envelope_{unit.replace('-', '')}"
+
+
+def opening_form(read: Reading, units: Mapping[str, str]) -> TaskForm:
+    """Return the form that opens a fiscal year for some units, which are given with their names."""
+    if len(units) == 1:
+        hint = _("Last year's amount is enough for now. You can change it later.")
+        near, further = [_amount(envelope_key(code), _("Budget envelope (baht)"), hint) for code in units], []
+    else:
+        amounts = [_amount(envelope_key(code), name) for code, name in units.items()]
+        near, further = (
+            [],
+            [folded({"type": "group", "label": _("Envelope of each unit (baht)"), "components": amounts})],
+        )
+    fields = (
+        year_field("fiscal_year", _("Fiscal year (B.E.)")),
+        *near,
+        calendar_field(_("Due dates"), A_DUE_DATE),
+        folded(text_field("number", _("Number of the circular"), longest=80, required=False)),
+        folded(date_field("date", _("Date of the circular"), required=False, within=ON_A_PAPER)),
+        *further,
+    )
+    return page_form(read, schema("action-opening", *fields))
+
+
+def envelope_form(read: Reading) -> TaskForm:
+    """Return the form that changes the envelope."""
+    final = {"type": "checkbox", "key": "final", "label": _("This is the officially announced amount")}
+    return page_form(read, schema("action-envelope", _amount("envelope", _("Budget envelope (baht)")), final))
+
+
+def satang_in(form: BoundForm, key: str) -> int | None:
+    """Return the amount in a field. An unreadable amount becomes an error of that field."""
+    typed = str(form.values.get(key) or "").strip()
+    satang = read_amount(typed) if typed else None
+    if typed and not satang:
+        add_error(form, key, _("Enter an amount in baht above zero, such as 250,000,000."))
+    return satang
+
+
+def _amount(key: str, label: str, hint: str = "") -> dict[str, object]:
+    return text_field(key, label, hint=hint, longest=_LONGEST_AMOUNT, required=False)

@@ -1,0 +1,10 @@
+"""The pages on which offices and planners propose projects for an action plan."""
+
+from __future__ import annotations
+
+from web.budget.action_plans.proposals import evidence, proposal, views  # noqa: F401  # each adds its pages
+from web.budget.action_plans.proposals import project_picker as picking  # noqa: F401
+from web.budget.action_plans.proposals.loading import blueprint
+from web.budget.action_plans.proposals.task_page import install_panels
+
+__all__ = ["blueprint", "install_panels"]

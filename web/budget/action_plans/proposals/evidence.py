@@ -1,0 +1,56 @@
+"""Sends an evidence file to those who may read a proposal that cites it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import suppress
+
+from flask import abort, url_for
+from flask_login import current_user
+from werkzeug.wrappers import Response
+
+from engine import NotAuthorized
+from web.budget.action_plans.proposals.loading import blueprint, known_plan, proposals_of
+from web.core.composition import Reading, composition, reading, reading_at_hand
+from web.core.http.downloads import download
+from web.core.permissions.route_guards import signed_in
+from web.core.stored_files import SAVED_POLICY, not_as_hashed
+from web.plans.attachments.read_permissions import readable_contents
+from web.plans.plan_page.page import visible
+from workflows.core.files.integrity import is_intact
+from workflows.plans.content.annual.requests import evidence_files
+from workflows.plans.content.objects.rows import from_file
+from workflows.plans.content.objects.tree import Content
+from workflows.plans.content.storage.sealing import sealed_bytes
+from workflows.plans.editions.lifecycle import get_document
+from workflows.plans.states import EditionState
+
+
+@blueprint.get("/evidence/<sha256>")
+@signed_in
+def evidence_file(document_id: int, sha256: str) -> Response:
+    """Download a file after checking it against its hash."""
+    with reading() as read:
+        cited = (evidence_files(content).get(sha256) for content in _readable(read, document_id))
+        evidence = next(filter(None, cited), None) or abort(404)
+    store = composition().files
+    if not is_intact(store, sha256):
+        return not_as_hashed(sha256)
+    response = download(store.open(sha256), evidence.file_name, evidence.media_type)
+    response.headers["Content-Security-Policy"] = SAVED_POLICY
+    return response
+
+
+@blueprint.app_template_global()
+def evidence_url(plan_key: str, sha256: str) -> str:
+    """Return a file's URL on pages that know only the content."""
+    with reading_at_hand() as read:
+        return url_for("proposals.evidence_file", document_id=get_document(read.session, plan_key).id, sha256=sha256)
+
+
+def _readable(read: Reading, document_id: int) -> Iterator[Content]:
+    with suppress(NotAuthorized):
+        yield proposals_of(read, document_id)[0].content
+    for edition, file in reversed(readable_contents(read, visible(read, current_user, known_plan(read, document_id)))):
+        if edition.state != EditionState.DRAFT:
+            yield from_file(sealed_bytes(read.session, file.sha256))

@@ -1,0 +1,69 @@
+"""Reads the forms of the proposal pages."""
+
+from __future__ import annotations
+
+from dataclasses import fields
+from typing import Any
+
+import orjson
+from flask import request
+from flask_babel import gettext as _
+
+from web.budget.action_plans.rules.forms import facts_from
+from web.core.http.uploads import UploadProblem
+from web.core.text.typed_text import told_too_long
+from workflows.budget.action_plans.proposals.editing import MAX_MINISTRY
+from workflows.plans.content.annual.requests import request_of
+from workflows.plans.content.errors import ContentRefused
+from workflows.plans.content.objects.annual_values import Request
+from workflows.plans.content.objects.codec import read
+from workflows.plans.content.objects.kinds import Project
+from workflows.plans.content.objects.tree import Content
+
+
+class Form:
+    """The submitted form and its errors."""
+
+    def __init__(self) -> None:
+        self.errors: list[UploadProblem] = []
+
+    def refuse(self, field: str, message: str) -> None:
+        """Record an error at a field."""
+        self.errors.append(UploadProblem(field, message))
+
+    def text(self, field: str, longest: int, *, required: bool = False) -> str:
+        """Return a field's text, and record an error if it is too long or missing."""
+        text = request.form.get(field, "").strip()
+        if len(text) > longest:
+            self.refuse(field, told_too_long(len(text), longest))
+        elif required and not text:
+            self.refuse(field, _("Enter the ministry's name or the note."))
+        return text
+
+    def seen(self) -> Request:
+        """Return the request as the page showed it."""
+        try:
+            return read(Request, orjson.loads(request.form.get("seen", "")))
+        except (orjson.JSONDecodeError, ContentRefused):
+            self.refuse("request", _("Check the entries and save again."))
+            return Request()
+
+    def typed(self) -> Request:
+        """Return the request as it was filled in."""
+        return Request(
+            part=1 if request.form.get("part") == "1" else 2,
+            flagship=bool(request.form.get("flagship")),
+            ministry=" ".join(self.text("ministry", MAX_MINISTRY).split()),
+            administration=bool(request.form.get("administration")),
+            facts=facts_from(request.form),
+        )
+
+
+def changed_fields(old: Any, new: Any) -> dict[str, Any]:
+    """Return the new values of the fields in which two dataclasses differ."""
+    return {one.name: getattr(new, one.name) for one in fields(new) if getattr(old, one.name) != getattr(new, one.name)}
+
+
+def ministries_in(content: Content) -> list[str]:
+    """Return the ministries that are named already, so that people spell them the same way."""
+    return sorted({request_of(one.body).ministry for one in content.every(Project)} - {""})

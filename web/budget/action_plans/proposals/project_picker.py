@@ -1,0 +1,56 @@
+"""The page on which projects of the development plan are ticked."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from flask import flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from werkzeug.wrappers import Response
+
+from engine import fold
+from web.budget.action_plans.proposals.loading import blueprint, key_to_write, open_candidates, proposals_of
+from web.core.composition import reading, transact
+from web.core.http.uploads import UploadProblem
+from web.core.pagination import offset_page
+from web.core.permissions.route_guards import signed_in
+from workflows.budget.action_plans.proposals.copy_projects import Candidate, pick
+
+_ROWS = 200
+
+
+@blueprint.get("/pick")
+@signed_in
+def pick_form(document_id: int) -> str:
+    """List the projects that can still be picked."""
+    return _page(document_id)
+
+
+@blueprint.post("/pick")
+@signed_in
+def pick_projects(document_id: int) -> Response | tuple[str, int]:
+    """Propose the ticked projects."""
+    if not (uids := request.form.getlist("uid")):
+        return _page(document_id, [UploadProblem("candidates", _("Tick at least one project."))]), 422
+    count = transact(lambda uow: pick(uow, key_to_write(uow, document_id), uids))
+    flash(_("Projects proposed from the development plan: %(count)s.", count=count), "done")
+    return redirect(url_for(".index", document_id=document_id), code=303)
+
+
+def _page(document_id: int, errors: Sequence[UploadProblem] = ()) -> str:
+    with reading() as read:
+        key_to_write(read, document_id)
+        space, office = proposals_of(read, document_id)
+        found = list(filter(_matches, open_candidates(read, space, office)))
+        page = offset_page("page", len(found), size=_ROWS)
+        return render_template(
+            "action_plans/proposals/pick.html", document=space.document, rows=page.slice(found), page=page,
+            year=space.content.frame.fiscal_year, office=office, errors=errors,
+        )  # fmt: skip
+
+
+def _matches(one: Candidate) -> bool:
+    body, scope = one.item.body, request.args.get("scope")
+    text = fold(" ".join((body.name, *(lead.name for lead in one.leads), *(place.text for place in body.places))))
+    is_listed = one.namesake is not None if scope == "namesakes" else scope == "all" or one.is_due
+    return is_listed and all(word in text for word in fold(request.args.get("q", "")).split())

@@ -1,0 +1,112 @@
+"""The page of one proposal: the project editor with this year's request, its evidence and the results of the rules."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import Any
+
+from flask import flash, redirect, request, url_for
+from flask_babel import gettext as _
+from werkzeug.wrappers import Response
+
+from engine import UnitOfWork
+from web.budget.action_plans.proposals.forms import Form, changed_fields, ministries_in
+from web.budget.action_plans.proposals.loading import blueprint, key_to_write, proposals_of
+from web.core.composition import composition, reading, transact
+from web.core.error_pages.error_messages import ERROR_MESSAGES
+from web.core.http.request_limits import takes_files
+from web.core.http.uploads import UploadProblem, receiving, told_refusal
+from web.core.permissions.route_guards import signed_in
+from web.plans.checks.display import waiting_in
+from web.plans.projects.project_views import page, project_of
+from workflows.budget.action_plans.proposals import editing
+from workflows.budget.action_plans.rules.checks import checks_of
+from workflows.core.files.errors import FileRefused
+from workflows.core.files.kinds import KIND_OF_TYPE
+from workflows.core.files.names import clean_name
+from workflows.core.files.store import StoredFile
+from workflows.plans.content.annual.requests import request_of, requested_amount
+from workflows.plans.content.objects.annual_values import Evidence, Request
+from workflows.plans.content.objects.codec import to_json
+
+
+@blueprint.get("/proposals/<uid>")
+@signed_in
+def show(document_id: int, uid: str) -> str:
+    """Show a proposal. The uid of an activity shows its project."""
+    return _page(document_id, uid)
+
+
+@blueprint.post("/proposals/<uid>")
+@signed_in
+@takes_files
+def save(document_id: int, uid: str) -> Response | tuple[str, int]:
+    """Save the request and its evidence: all of it, or nothing."""
+    with reading() as read:
+        key = key_to_write(read, document_id)
+        project = project_of(proposals_of(read, document_id)[0], uid).uid
+    form = Form()
+    seen, typed = form.seen(), form.typed()
+    fields = {name: value for name, value in changed_fields(seen, typed).items() if name in editing.FIELDS}
+    edit = editing.Edit(fields, changed_fields(seen.facts, typed.facts), removed=request.form.getlist("remove"))
+    try:
+        _save_with_evidence(form, key, project, edit)
+    except editing.AdministrationToMinistry as error:
+        form.refuse("ministry", str(ERROR_MESSAGES[error.code]))
+    except editing.TooMuchEvidence as error:
+        form.refuse("evidence", str(ERROR_MESSAGES[error.code]))
+    except FileRefused as error:
+        form.refuse("evidence", told_refusal(error, ""))
+    if form.errors:
+        return _page(document_id, uid, form.errors, (seen, typed)), 422
+    flash(_("The request is saved and checked."), "done")
+    return redirect(url_for(".show", document_id=document_id, uid=uid), code=303)
+
+
+def _save_with_evidence(form: Form, key: str, uid: str, edit: editing.Edit) -> None:
+    topics = [name.removeprefix("note.") for name in request.form if name.startswith("note.")]
+    added = {one: Evidence(topic=one, note=form.text(f"note.{one}", editing.MAX_NOTE)) for one in topics}
+    sent = {one: upload for one in topics if (upload := request.files.get(f"file.{one}"))}
+    with receiving(composition().files, list(sent.values()), photographs=True) as coming:
+        for problem in coming.problems:
+            form.refuse("evidence", problem.message)
+        if form.errors:
+            return
+        for topic, (name, file) in zip(sent, coming.files, strict=True):
+            added[topic] = _with_file(added[topic], name, file.stored)
+
+        def act(uow: UnitOfWork) -> None:
+            if stored := [file.stored for _name, file in coming.files]:
+                editing.record_uploads(uow, key, stored, quota=composition().settings.plan_quota)
+            editing.edit_requests(uow, key, [uid], replace(edit, added=list(added.values())))
+            coming.keep()
+
+        transact(act)
+        coming.stay()
+
+
+def _with_file(evidence: Evidence, name: str, file: StoredFile) -> Evidence:
+    name = clean_name(name, KIND_OF_TYPE[file.media_type])
+    return replace(evidence, file_name=name, sha256=file.sha256, size=file.size, media_type=file.media_type)
+
+
+def _page(
+    document_id: int, uid: str, errors: Sequence[UploadProblem] = (), refused: tuple[Request, Request] | None = None
+) -> str:
+    with reading() as read:
+        space, office = proposals_of(read, document_id)
+        project, whole = project_of(space, uid), space.whole
+        saved, check = request_of(project.body), checks_of(read.session, space.document, whole).get(project.uid)
+        seen, typed = refused or (saved, saved)
+        pairs = [] if office else [one for one in waiting_in(whole, among=[project.uid]) if one.finding.other]
+        context: dict[str, Any] = {
+            "saved": saved, "typed": typed, "seen": to_json(replace(seen, evidence=())).decode(), "errors": errors,
+            "check": check, "amount": requested_amount(whole, project), "ministries": ministries_in(space.content),
+            "evidence_key": editing.evidence_key,
+            "pairs": [one for one in pairs if project.uid in (one.finding.uid, one.finding.other)],
+        }  # fmt: skip
+        if office is None:
+            own = whole.around_project(uid)
+            space = replace(space, content=own, whole=own)
+        return page(read, space, office, project, focus=uid, template="action_plans/proposals/show.html", **context)

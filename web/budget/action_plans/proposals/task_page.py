@@ -1,0 +1,44 @@
+"""Shows an office, on its task, what it has proposed and what is still missing."""
+
+from __future__ import annotations
+
+from flask_login import current_user
+
+from engine import Task
+from web.budget.action_plans.proposals.loading import open_candidates
+from web.core.composition import Reading
+from web.core.task_panels.registry import Panels
+from web.core.task_panels.slots import Contribution
+from web.plans.projects.working_copy import project_space
+from web.plans.working_copy import place_of
+from workflows.budget.action_plans.rules.checks import checks_of
+from workflows.plans.content.annual.requests import requested_amount
+from workflows.plans.content.objects.kinds import Project
+from workflows.plans.content.ownership.assigned_parts import PROPOSE
+from workflows.plans.states import is_action_key
+
+
+def install_panels(panels: Panels) -> None:
+    """Register the panel."""
+    panels.contribute(_proposals, order=10)
+
+
+def _proposals(read: Reading, task: Task) -> Contribution | None:
+    key = task.business_key or ""
+    if task.element_id != PROPOSE or task.ended_at or not is_action_key(key):
+        return None
+    if set(task.candidate_groups).isdisjoint(current_user.actor.groups):
+        return None
+    space, office = project_space(read, **place_of(key))
+    projects, checks = space.content.every(Project), checks_of(read.session, space.document, space.whole)
+    share = office.writes if office else None
+    context = {
+        "document_id": space.document.id,
+        "count": len(projects),
+        "satang": sum(requested_amount(space.whole, one) for one in projects),
+        "to_pick": sum(one.is_due and one.is_led_by(share) for one in open_candidates(read, space, office)),
+        "to_complete": sum(
+            checks[one.uid].status not in ("passed", "overridden") for one in projects if one.uid in checks
+        ),
+    }
+    return Contribution("action_plans/proposals/slots/propose.html", context)

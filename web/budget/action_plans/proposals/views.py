@@ -1,0 +1,119 @@
+"""The list of proposals, and changes to many of them at once."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Final
+
+from flask import flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from werkzeug.wrappers import Response
+
+from engine import NotAuthorized, fold
+from web.budget.action_plans.proposals.forms import Form, ministries_in
+from web.budget.action_plans.proposals.loading import blueprint, key_to_write, known_plan, open_candidates, proposals_of
+from web.core.composition import reading, transact
+from web.core.http.uploads import UploadProblem
+from web.core.pagination import offset_page
+from web.core.permissions.route_guards import signed_in
+from web.plans.checks.display import waiting_in
+from web.plans.projects.office_notices import done_words
+from workflows.budget.action_plans.proposals.editing import MAX_MINISTRY, MAX_NOTE, Edit, edit_requests, withdraw
+from workflows.budget.action_plans.proposals.initial_content import adopt_newest_source, newest_source, source_of
+from workflows.budget.action_plans.rules.checks import checks_of
+from workflows.plans.content.annual.requests import request_of, requested_amount
+from workflows.plans.content.history.changes_by_others import done_by_others
+from workflows.plans.content.objects.annual_values import Evidence
+from workflows.plans.content.objects.kinds import Project
+from workflows.plans.content.projects.summaries import summary_of
+from workflows.plans.editions.lifecycle import get_document
+
+ROWS: Final = 100
+_SETTINGS: Final[Mapping[str, Mapping[str, object]]] = {
+    "part_1": {"part": 1},
+    "part_2": {"part": 2},
+    "flagship": {"flagship": True},
+    "no_flagship": {"flagship": False},
+    "own_budget": {"ministry": ""},
+}
+_EVIDENCE: Final = "evidence."
+
+
+@blueprint.get("/proposals")
+@signed_in
+def index(document_id: int) -> str:
+    """List the proposals with their amounts and the results of the rules."""
+    return _list_page(document_id)
+
+
+@blueprint.post("/proposals")
+@signed_in
+def change_many(document_id: int) -> Response | tuple[str, int]:
+    """Apply one change to the ticked proposals, or withdraw them."""
+    with reading() as read:
+        key = key_to_write(read, document_id)
+    form, uids = Form(), request.form.getlist("uid")
+    edit = _bulk_edit(form, request.form.get("change", ""))
+    if not uids:
+        form.refuse("proposals", _("Tick at least one project."))
+    if form.errors:
+        return _list_page(document_id, form.errors), 422
+    if edit is None:
+        transact(lambda uow: withdraw(uow, key, uids))
+        flash(_("Proposals withdrawn: %(count)s. “Undo my changes” restores them.", count=len(uids)), "done")
+    else:
+        transact(lambda uow: edit_requests(uow, key, uids, edit))
+        flash(_("The projects are saved."), "done")
+    words, page = request.args.get("q") or None, request.args.get("page")
+    return redirect(url_for(".index", document_id=document_id, q=words, page=page), code=303)
+
+
+@blueprint.post("/source")
+@signed_in
+def adopt_source(document_id: int) -> Response:
+    """Move to the newest sealed edition of the development plan."""
+    transact(lambda uow: adopt_newest_source(uow, known_plan(uow, document_id).plan_key))
+    flash(_("The action plan now uses the newest edition of the development plan."), "done")
+    return redirect(url_for(".index", document_id=document_id), code=303)
+
+
+def _bulk_edit(form: Form, change: str) -> Edit | None:
+    if change in _SETTINGS:
+        return Edit(_SETTINGS[change])
+    if change == "ministry":
+        return Edit({"ministry": " ".join(form.text("text", MAX_MINISTRY, required=True).split())})
+    if change.startswith(_EVIDENCE):
+        note = form.text("text", MAX_NOTE, required=True)
+        return Edit(added=[Evidence(topic=change.removeprefix(_EVIDENCE), note=note)])
+    if change != "withdraw":
+        form.refuse("change", _("Choose what to do with the ticked projects."))
+    return None
+
+
+def _list_page(document_id: int, errors: Sequence[UploadProblem] = ()) -> str:
+    with reading() as read:
+        document, session = known_plan(read, document_id), read.session
+        try:
+            space, office = proposals_of(read, document_id)
+        except NotAuthorized:
+            return render_template("action_plans/proposals/not_shared.html", document=document)
+        summaries, amounts = space.whole.of_projects(summary_of), space.whole.of_projects(requested_amount)
+        requests = {one.uid: request_of(one.body) for one in space.content.every(Project)}
+        words = fold(request.args.get("q", "")).split()
+        found = [uid for uid in requests if all(word in summaries[uid].words for word in words)]
+        page, source = offset_page("page", len(found), size=ROWS), source_of(session, document)
+        shown, checks = page.slice(found), checks_of(session, document, space.whole)
+        pairs = [one.finding for one in waiting_in(space.whole, among=shown) if one.finding.other]
+        done = done_by_others(session, document, space.whole, office.reads) if office else []
+        return render_template(
+            "action_plans/proposals/index.html", document=document, space=space, office=office, errors=errors,
+            page=page, rows=[summaries[uid] for uid in shown], requests=requests, amounts=amounts, checks=checks,
+            own_total=sum(amounts[uid] for uid in found if not requests[uid].ministry),
+            ministry_total=sum(amounts[uid] for uid in found if requests[uid].ministry),
+            alike={uid for one in pairs for uid in (one.uid, one.other)}, ministries=ministries_in(space.content),
+            topics={one.kind: one.label for uid in shown if uid in checks for one in checks[uid].evidence},
+            source=source, source_title=source and get_document(session, source.plan).title,
+            has_newer=newest_source(session, document) not in (None, source),
+            candidates=open_candidates(read, space, office),
+            done=[(one, told) for one in done if (told := done_words(one, space.whole))],
+        )  # fmt: skip

@@ -1,0 +1,74 @@
+"""The list of all projects submitted in a cycle, and its export."""
+
+from __future__ import annotations
+
+from http import HTTPStatus
+
+from flask import Response, abort, render_template, request
+from flask_babel import gettext as _
+from flask_login import current_user
+from sqlalchemy import select
+
+from web.budget.action_plans.ranking.views import blueprint
+from web.core.composition import reading
+from web.core.http.downloads import download_sheet
+from web.core.pagination import offset_page
+from web.core.permissions.route_guards import signed_in
+from web.core.permissions.visibility import sight
+from web.core.text.areas import area_choices, area_name
+from workflows.budget.action_plans.ranking.cycle_projects import UNSCREENED, CycleProjects, Filters
+from workflows.budget.ledger.permissions import access_of
+from workflows.budget.ledger.states import Outcome
+from workflows.core.money import to_fixed_baht
+from workflows.core.spreadsheets import Sheet
+from workflows.core.thai import tidy
+from workflows.plans.models import Cycle, CycleUnit
+from workflows.plans.states import CycleKind
+
+
+@blueprint.get("/cycles/<int:cycle_id>/projects")
+@signed_in
+def cycle_projects(cycle_id: int) -> str | Response:
+    """Show one page of the matching projects with the totals of all, or export all of them."""
+    outcomes = {
+        Outcome.Y1: "Y1",
+        Outcome.Y2: "Y2",
+        Outcome.UNSUPPORTED: _("Unsupported"),
+        UNSCREENED: _("Not screened"),
+    }
+    text, area, part, outcome = (tidy(request.args.get(name, "")[:100]) for name in ("q", "area", "part", "outcome"))
+    filters = Filters(text, area, {"1": 1, "2": 2}.get(part), outcome if outcome in outcomes else "")
+    with reading() as read:
+        visible = select(CycleUnit.cycle_id).where(CycleUnit.cycle_id == cycle_id, sight().of_units())
+        cycle = read.session.scalar(select(Cycle).where(Cycle.id.in_(visible), Cycle.kind == CycleKind.ACTION_PLAN))
+        if cycle is None:
+            abort(HTTPStatus.NOT_FOUND)
+        found = CycleProjects(read.session, cycle_id, access_of(read, current_user.actor), filters)
+        totals = found.totals()
+        if request.args.get("format") in {"csv", "xlsx"}:
+            return download_sheet(_sheet(cycle, found, totals.projects), request.args["format"])
+        page = offset_page("page", totals.projects)
+        codes = {code for one in found.units for code in (one.unit, one.cluster, one.region)}
+        return render_template(
+            "action_plans/ranking/cycle_projects.html",
+            cycle=cycle,
+            filters=filters,
+            totals=totals,
+            page=page,
+            rows=found.rows(page.offset, page.size),
+            areas=[one for one in area_choices(clusters_too=True) if one[0] in codes and len(found.units) > 1],
+            outcomes=outcomes,
+            area_name=area_name,
+        )
+
+
+def _sheet(cycle: Cycle, found: CycleProjects, count: int) -> Sheet:
+    headings = [_("Province or cluster"), _("Rank"), _("Project"), _("Office in charge"), _("Part of the request")]
+    rows = [
+        [
+            area_name(row.unit), row.rank, row.name, row.owner_name, row.part, to_fixed_baht(row.requested),
+            *(to_fixed_baht(satang) if row.screened else None for satang in (row.y1, row.y2)),
+        ]
+        for row in found.rows(0, count)
+    ]  # fmt: skip
+    return Sheet(f"{cycle.code}-projects", [*headings, _("Requested (baht)"), _("Y1 (baht)"), _("Y2 (baht)")], rows)

@@ -1,0 +1,72 @@
+"""Prepares a ranked list for its page, the projector and task pages."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from functools import cached_property
+from typing import NamedTuple
+
+from flask_babel import gettext as _
+
+from web.core.composition import Reading
+from web.core.permissions.partner_masking import as_read
+from workflows.budget.action_plans.rules.checks import checks_of
+from workflows.budget.action_plans.rules.envelope import envelope_of
+from workflows.budget.action_plans.rules.results import Check
+from workflows.plans.content.annual.ranked_list import Ranked, RankedList, ranked_list
+from workflows.plans.content.annual.requests import basis_of, requested_by_activity
+from workflows.plans.content.objects.kinds import Activity
+from workflows.plans.content.objects.tree import Content
+from workflows.plans.content.projects.lead_offices import leads_of, office_name
+from workflows.plans.models import Document
+
+
+class Line(NamedTuple):
+    """An amount that is drawn across the list, below the last project that it covers."""
+
+    label: str
+    satang: int
+    after: int
+
+
+def lines_of(
+    read: Reading, document: Document, content: Content, ranking: RankedList, sealed: int | None = None
+) -> dict[str, Line]:
+    """Return the lines `envelope`, `least` and `most`, as far as they are known, from the lowest amount up."""
+    basis = basis_of(content)
+    if basis is None or not basis.envelope:
+        return {}
+    amounts = [("envelope", _("Provisional envelope") if basis.envelope_provisional else _("Envelope"), basis.envelope)]
+    if advised := envelope_of(read.session, document, basis.envelope, edition=sealed):
+        amounts += [("least", _("Advised minimum"), advised.least), ("most", _("Advised maximum"), advised.most)]
+    return {
+        code: Line(label, satang, ranking.count_within(satang))
+        for code, label, satang in sorted(amounts, key=lambda one: one[2])
+    }
+
+
+class ListView:
+    """One list of the working copy, or of the edition whose number is `sealed`."""
+
+    def __init__(
+        self, read: Reading, document: Document, content: Content, sealed: int | None, *, ministries: bool = False
+    ) -> None:
+        self._read, self._content = read, content
+        self.document, self.sealed, self.ministries = document, sealed, ministries
+        self.ranking = ranked_list(content, ministries=ministries)
+        self.lines = {} if ministries else lines_of(read, document, content, self.ranking, sealed)
+
+    @cached_property
+    def checks(self) -> Mapping[str, Check]:
+        """The results of the decision tables by project."""
+        found = checks_of(self._read.session, self.document, self._content, edition=self.sealed)
+        return as_read(self._read, self.document, dict(found))
+
+    def office(self, row: Ranked) -> str:
+        """Return the names of the offices in charge."""
+        return ", ".join(map(office_name, leads_of(row.item.body, self._content.parts(row.uid, Activity))))
+
+    def activities(self, row: Ranked) -> list[tuple[str, str, int]]:
+        """Return the ID, name and requested satang of each activity."""
+        amounts = requested_by_activity(self._content, row.item)
+        return [(uid, self._content.items[uid].body.name, satang) for uid, satang in amounts.items()]

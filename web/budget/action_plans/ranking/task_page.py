@@ -1,0 +1,50 @@
+"""Shows an action plan's ranked list on the tasks that rank, sign or review it."""
+
+from __future__ import annotations
+
+from engine import Task
+from web.budget.action_plans.ranking.page import ListView
+from web.core.composition import Reading
+from web.core.task_panels.registry import Panels
+from web.core.task_panels.slots import Contribution
+from web.plans.attachments.read_permissions import readable_contents
+from workflows.budget.action_plans.ranking.commands import RANKING_STEPS
+from workflows.plans.content.errors import SealBroken
+from workflows.plans.content.objects.rows import from_file
+from workflows.plans.content.storage.cache import content_of
+from workflows.plans.content.storage.sealing import sealed_bytes
+from workflows.plans.editions.lifecycle import find_document
+from workflows.plans.editions.task_edition import editions_before
+from workflows.plans.schedule.cycles import find_cycle
+from workflows.plans.states import EditionState, is_action_key
+
+_TEMPLATE = "action_plans/ranking/slots/list.html"
+
+
+def install_panels(panels: Panels) -> None:
+    """Add the list to task pages."""
+    panels.contribute(_slots, order=5)
+
+
+def _slots(read: Reading, task: Task) -> Contribution | None:
+    if not task.business_key or not is_action_key(task.business_key):
+        return None
+    named = editions_before(read.session, task)
+    if len(named) > 1 and (cycle := find_cycle(read.session, task.business_key)):
+        return Contribution(_TEMPLATE, {"cycle_id": cycle.id, "views": ()})
+    document = find_document(read.session, next(iter(named), task.business_key))
+    is_ranking = task.ended_at is None and task.element_id in RANKING_STEPS
+    if document is None or not (named or is_ranking):
+        return None
+    readable = {one.number: (one, file) for one, file in readable_contents(read, document)}
+    number = named.get(document.plan_key) or max(readable, default=0)
+    if number not in readable:
+        return None
+    edition, file = readable[number]
+    sealed = None if edition.state == EditionState.DRAFT else number
+    try:
+        content = from_file(sealed_bytes(read.session, file.sha256)) if sealed else content_of(read.session, document)
+    except SealBroken:  # the task page reports damaged files itself
+        return None
+    views = [ListView(read, document, content, sealed, ministries=ministries) for ministries in (False, True)]
+    return Contribution(_TEMPLATE, {"views": views, "is_ranking": is_ranking})

@@ -1,0 +1,208 @@
+"""Shows the ranked list, and moves, cuts and drops its projects."""
+
+from __future__ import annotations
+
+from http import HTTPStatus
+from typing import Any
+
+from flask import Blueprint, abort, flash, jsonify, make_response, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+from werkzeug.wrappers import Response
+
+from engine import NotAuthorized
+from web.budget.action_plans.overview.page import action_plan
+from web.budget.action_plans.ranking.page import ListView, lines_of
+from web.core.composition import Reading, reading, transact
+from web.core.error_pages.error_handlers import status_of
+from web.core.error_pages.field_errors import refusal_of
+from web.core.pagination import int_cursor
+from web.core.permissions.route_guards import background, signed_in
+from web.plans.attachments.files import write_down
+from web.plans.attachments.read_permissions import readable_contents
+from web.plans.working_copy import reads_working_copy
+from workflows.budget.action_plans.ranking import commands
+from workflows.core.errors import DomainError
+from workflows.core.money import format_baht
+from workflows.core.thai import arabic, shortened, tidy
+from workflows.imports.readers.values.amounts import typed_money
+from workflows.plans.access.read_log import ReadingWay
+from workflows.plans.content.annual.ranked_list import ranked_list
+from workflows.plans.content.objects.rows import from_file
+from workflows.plans.content.objects.tree import Content
+from workflows.plans.content.projects.batches import Saved
+from workflows.plans.content.storage.cache import content_of
+from workflows.plans.content.storage.sealing import sealed_bytes
+from workflows.plans.editions.lifecycle import last_number
+from workflows.plans.models import Document, PlanFile
+from workflows.plans.states import EditionState
+
+blueprint = Blueprint("ranking", __name__, url_prefix="/action-plans")
+
+
+@blueprint.get("/<int:document_id>/ranking")
+@signed_in
+def show(document_id: int) -> str | Response:
+    """Show the current list to the plan's own unit. Others go to the newest sealed list that they may read."""
+    with reading() as read:
+        document = action_plan(read, document_id)
+        editions = _sealed_files(read, document)
+        if not reads_working_copy(read, document):
+            if editions:
+                return redirect(_url(".sealed", document_id, edition=max(editions)), HTTPStatus.SEE_OTHER)
+            return render_template("action_plans/ranking/unavailable.html", document=document)
+        may_rank, (number, is_draft) = _may_rank(read, document), last_number(read.session, document)
+        sealed_as = None if may_rank or is_draft else number or None
+        content = content_of(read.session, document)
+        view = ListView(read, document, content, sealed_as, ministries=_is_ministries())
+        step = Saved(int_cursor("first") or 0, int_cursor("last") or 0)
+        return _render(view, editions=editions, may_rank=may_rank, state=_state(read, document, content), step=step)
+
+
+@blueprint.get("/<int:document_id>/ranking/sealed")
+@signed_in
+def sealed(document_id: int) -> str:
+    """Show the list of a sealed edition, by default the newest."""
+    with reading() as read:
+        document = action_plan(read, document_id)
+        editions = _sealed_files(read, document)
+        file = editions.get(number := int_cursor("edition") or max(editions, default=0))
+        if file is None:
+            abort(HTTPStatus.NOT_FOUND)
+        content = from_file(sealed_bytes(read.session, file.sha256))
+        view = ListView(read, document, content, number, ministries=_is_ministries())
+        page = _render(view, editions=editions, may_rank=False, state="", step=None)
+    write_down(file, ReadingWay.SHOWN, goes_on=True)
+    return page
+
+
+@blueprint.get("/<int:document_id>/ranking/version")
+@signed_in
+@background
+def version(document_id: int) -> dict[str, str]:
+    """Tell the projector whether its list is still current."""
+    with reading() as read:
+        document = action_plan(read, document_id)
+        if not reads_working_copy(read, document):
+            abort(HTTPStatus.FORBIDDEN)
+        content = content_of(read.session, document)
+        ranking = ranked_list(content, ministries=_is_ministries())
+        return {"version": ranking.version, "state": _state(read, document, content)}
+
+
+@blueprint.post("/<int:document_id>/ranking/move")
+@signed_in
+def move(document_id: int) -> Response:
+    """Move a project. The page's script gets the new totals as JSON."""
+    key, uid, seen = _submitted(document_id)
+    rank = int_cursor("rank", {"rank": arabic(tidy(request.form.get("rank", "")))}) or 0
+    wants_json = request.accept_mimetypes.best == "application/json"
+    try:
+        ranking, before = transact(lambda uow: commands.move(uow, key, uid, rank, version=seen))
+    except DomainError as error:
+        if not wants_json:
+            raise
+        status = status_of(error)
+        return make_response({"code": error.code, "title": refusal_of(error, status).words}, status)
+    message = _(
+        "“%(name)s” moved from rank %(old)s to %(new)s. Its running total is %(total)s baht.",
+        name=shortened(before.item.body.name, 60), old=before.rank, new=rank,
+        total=format_baht(ranking.rows[rank - 1].running),
+    )  # fmt: skip
+    if not wants_json:
+        flash(message, "done")
+        return _back(document_id, uid)
+    with reading() as read:
+        document = read.session.get_one(Document, document_id)
+        content = content_of(read.session, document)
+        lines, state = lines_of(read, document, content, ranking), _state(read, document, content)
+    return jsonify(
+        version=ranking.version,
+        state=state,
+        message=message,
+        former_rank=before.rank,
+        rows=[(row.uid, format_baht(row.running)) for row in ranking.rows],
+        lines={code: line.after for code, line in lines.items()},
+    )
+
+
+@blueprint.post("/<int:document_id>/ranking/project")
+@signed_in
+def change(document_id: int) -> Response:
+    """Save a project's amounts, or drop it."""
+    key, uid, seen = _submitted(document_id)
+    if "drop" in request.form:
+        dropped = transact(lambda uow: commands.drop(uow, key, uid, version=seen))
+        return _back(document_id, request.form.get("neighbour", ""), dropped=1, **dropped._asdict())
+    amounts = {
+        name.removeprefix("amount-"): typed_money(text)
+        for name, text in request.form.items()
+        if name.startswith("amount-")
+    }
+    saved = transact(lambda uow: commands.set_amounts(uow, key, uid, amounts, version=seen))
+    return _back(document_id, uid, **(saved._asdict() if saved else {}))
+
+
+@blueprint.post("/<int:document_id>/ranking/undo")
+@signed_in
+def undo(document_id: int) -> Response:
+    """Undo a change of amounts or a drop."""
+    key = _submitted(document_id)[0]
+    step = Saved(int_cursor("first", request.form) or 0, int_cursor("last", request.form) or 0)
+    transact(lambda uow: commands.undo(uow, key, step))
+    flash(_("The change is undone."), "done")
+    return _back(document_id)
+
+
+def _submitted(document_id: int) -> tuple[str, str, str]:
+    """Return the plan's key, and the project and version that the form names."""
+    with reading() as read:
+        return action_plan(read, document_id).plan_key, request.form.get("uid", ""), request.form.get("version", "")
+
+
+def _state(read: Reading, document: Document, content: Content) -> str:
+    """Return a text that changes with sealing and with other edits, such as an override or a new envelope."""
+    number, is_draft = last_number(read.session, document)
+    return f"{number}:{is_draft}:{sum(item.revision for item in content.items.values())}"
+
+
+def _may_rank(read: Reading, document: Document) -> bool:
+    try:
+        commands.ensure_may_rank(read, document.plan_key, actor=current_user.actor)
+    except (NotAuthorized, DomainError):
+        return False
+    return True
+
+
+def _sealed_files(read: Reading, document: Document) -> dict[int, PlanFile]:
+    return {one.number: file for one, file in readable_contents(read, document) if one.state != EditionState.DRAFT}
+
+
+def _is_ministries() -> bool:
+    return request.args.get("list") == "ministries"
+
+
+def _is_projector() -> bool:
+    return request.args.get("view") == "projector"
+
+
+def _url(endpoint: str, document_id: int, **query: Any) -> str:
+    """Return a URL that keeps the chosen list and view."""
+    kept = {"list": "ministries" if _is_ministries() else None, "view": "projector" if _is_projector() else None}
+    return url_for(endpoint, document_id=document_id, **(kept | query))
+
+
+def _back(document_id: int, uid: str = "", **query: Any) -> Response:
+    anchor = f"project-{uid[:100]}" if uid else None
+    return redirect(_url(".show", document_id, _anchor=anchor, **query), HTTPStatus.SEE_OTHER)
+
+
+def _render(view: ListView, **values: object) -> str:
+    return render_template(
+        f"action_plans/ranking/{'projector' if _is_projector() else 'page'}.html",
+        document=view.document,
+        view=view,
+        projector=_is_projector(),
+        list_url=lambda endpoint, **query: _url(endpoint, view.document.id, **query),
+        **values,
+    )

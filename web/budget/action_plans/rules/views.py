@@ -1,0 +1,212 @@
+"""The pages that show an action plan's results and the decision tables in force.
+
+Prepares decision tables and their results for templates.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+from dataclasses import dataclass
+from typing import Final
+
+from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+from werkzeug.wrappers import Response
+
+from engine import GridColumn, Task
+from web.budget.action_plans.overview.page import action_plan
+from web.budget.action_plans.rules.forms import facts_from
+from web.core.composition import Reading, directory, reading, reading_at_hand, transact
+from web.core.http.submitted_forms import sent_from
+from web.core.pagination import offset_page
+from web.core.permissions.route_guards import signed_in
+from web.core.task_forms.values import clean_text
+from web.core.task_panels.registry import Panels
+from web.core.task_panels.slots import Contribution
+from web.core.text.translated_names import translated
+from web.plans.working_copy import place_of, reads_working_copy, workspace
+from web.processes.text.expressions.known_values import contract_values
+from web.processes.text.tables.cells import told_cells
+from workflows.budget.action_plans.rules import overrides, table_upgrade
+from workflows.budget.action_plans.rules.checks import checks_of
+from workflows.budget.action_plans.rules.envelope import range_by
+from workflows.budget.action_plans.rules.overrides import MAX_REASON
+from workflows.budget.action_plans.rules.versions import current_pin, pinned_version, tables_at, version_of
+from workflows.plans.content.annual.requests import basis_of
+from workflows.plans.content.objects.rule_facts import FLAGS
+from workflows.plans.content.objects.values import Answer
+from workflows.plans.content.queries import copy_of
+from workflows.plans.editions.lifecycle import find_document
+from workflows.processes.decision_tables.contracts import ACTION_PLAN, PROJECT_INPUTS
+from workflows.processes.decision_tables.evaluation import Table
+
+STATUSES: Final = ("blocked", "unanswered", "overridden", "warning", "passed")
+_PROVISIONAL: Final = ("ชั่วคราว", "provisional")
+_TASKS: Final = frozenset({"rank", "correct", "committee_resolution", "sign_submission"})
+
+
+@dataclass(frozen=True, slots=True)
+class RuleLine:
+    """A rule for reading, without the columns that it leaves empty."""
+
+    conditions: list[tuple[str, str]]
+    outputs: list[tuple[str, str]]
+    source: str
+
+    @property
+    def is_provisional(self) -> bool:
+        """Whether its remark says so."""
+        return self.source.lower().startswith(_PROVISIONAL)
+
+
+def rule_lines(table: Table) -> Iterator[RuleLine]:
+    """Yield the rules of a table in the reader's language."""
+    known = {one.name: one for one in contract_values(table.contract)}
+
+    def pairs(columns: tuple[GridColumn, ...], cells: tuple[str, ...], texts: list[str]) -> list[tuple[str, str]]:
+        return [
+            (translated(column.label or column.text), translated(text))
+            for column, cell, text in zip(columns, cells, texts, strict=False)
+            if cell not in {"", "-"} and column.text != "topic"
+        ]
+
+    if grid := table.grid:
+        for rule in grid.rules:
+            conditions = pairs(grid.inputs, rule.inputs, list(told_cells(grid.inputs, rule.inputs, known)))
+            outputs = pairs(grid.outputs, rule.outputs, list(told_cells(grid.outputs, rule.outputs)))
+            yield RuleLine(conditions, outputs, rule.remark)
+
+
+def author_of(override: Answer) -> str:
+    """Return the name of the person who recorded an override."""
+    with reading_at_hand() as read:
+        return directory().names_of(read.session, [override.by]).get(override.by, override.by)
+
+
+def rule_form() -> dict[str, object]:
+    """Return the questions and limits of the forms in the macros."""
+    flags = {name: PROJECT_INPUTS[name].label for name in FLAGS}
+    return {"works": PROJECT_INPUTS["works"], "flags": flags, "max_reason": MAX_REASON}
+
+
+def task_slots(read: Reading, task: Task) -> Contribution | None:
+    """Tell those who rank, resolve and sign how many projects are blocked, unanswered or overridden."""
+    if task.process_id != ACTION_PLAN or task.element_id not in _TASKS or task.ended_at is not None:
+        return None
+    document = find_document(read.session, task.business_key or "")
+    if document is None or not reads_working_copy(read, document):
+        return None
+    checks = checks_of(read.session, document, copy_of(read.session, document))
+    context = {"document_id": document.id, "counts": Counter(one.status for one in checks.values())}
+    return Contribution("action_plans/rules/slots.html", context | {"seals": task.element_id == "committee_resolution"})
+
+
+blueprint = Blueprint("action_rules", __name__, url_prefix="/action-plans/<int:document_id>")
+blueprint.add_app_template_global(author_of, "override_author")
+blueprint.add_app_template_global(rule_form)
+
+
+def install_panels(panels: Panels) -> None:
+    """Add the counts of results to the tasks of action plans."""
+    panels.contribute(task_slots, order=20)
+
+
+@blueprint.get("/checks")
+@signed_in
+def checks(document_id: int) -> str:
+    """List the projects of one status, by default the most urgent one."""
+    with reading() as read:
+        document = action_plan(read, document_id)
+        content = workspace(read, **place_of(document.plan_key)).content
+        found = checks_of(read.session, document, content)
+        counts = Counter(one.status for one in found.values())
+        status = next((one for one in (request.args.get("status", ""), *STATUSES) if counts[one]), "")
+        part = offset_page("page", counts[status], size=100)
+        return render_template(
+            "action_plans/rules/checks.html",
+            document=document,
+            counts={one: counts[one] for one in STATUSES if counts[one]},
+            status=status,
+            part=part,
+            rows=part.slice([(content.items[uid], one) for uid, one in found.items() if one.status == status]),
+            may_write=overrides.may_override(read, document, current_user.actor),
+            has_newer=table_upgrade.newer_tables(read.session, document.cycle_id) is not None,
+        )
+
+
+@blueprint.post("/checks")
+@signed_in
+def answer(document_id: int) -> Response:
+    """Give several projects the same answers."""
+    plan, uids, facts = _plan_key(document_id), request.form.getlist("projects"), facts_from(request.form)
+    saved = transact(lambda uow: overrides.answer_facts(uow, plan, uids, facts))
+    flash(_("Projects answered and checked: %(count)s.", count=saved), "done")
+    if saved < len(set(uids)):
+        flash(_("Projects that were answered or removed in the meantime were not changed."), "due")
+    return redirect(url_for(".checks", document_id=document_id, status="unanswered"), code=303)
+
+
+@blueprint.post("/checks/overrides")
+@signed_in
+def override(document_id: int) -> Response:
+    """Record or withdraw an override, and return to the page of its form."""
+    form = request.form
+    plan, uid, key = _plan_key(document_id), form.get("project", ""), form.get("result", "")
+    if "withdraw" in form:
+        transact(lambda uow: overrides.withdraw_override(uow, plan, uid, key))
+        flash(_("The override is withdrawn."), "done")
+    else:
+        reason, amount = clean_text(form.get("reason", "")), form.get("amount", 0, type=int)
+        transact(lambda uow: overrides.override(uow, plan, uid, key, amount=amount, reason=reason))
+        flash(_("The override is recorded under your name."), "done")
+    return redirect(sent_from() or url_for(".checks", document_id=document_id), code=303)
+
+
+@blueprint.get("/criteria")
+@signed_in
+def tables(document_id: int) -> str:
+    """Show the tables in force, or with `?version=newer` the latest ones and what adopting them changes."""
+    with reading() as read:
+        session, document = read.session, action_plan(read, document_id)
+        current = tables_at(session, pinned_version(session, document.cycle_id))
+        newer = table_upgrade.newer_tables(session, document.cycle_id)
+        may_adopt = table_upgrade.may_adopt(read, document.cycle_id, current_user.actor)
+        shown = newer if newer and may_adopt and request.args.get("version") == "newer" else current
+        changes = table_upgrade.preview(session, document.cycle_id, shown) if shown is newer else {}
+        own = changes.get(document.id, []) if reads_working_copy(read, document) else []
+        basis = basis_of(copy_of(session, document)) if shown is newer else None
+        return render_template(
+            "action_plans/rules/tables.html",
+            document=document,
+            shown=shown,
+            newer=newer,
+            may_adopt=may_adopt,
+            pin=current_pin(session, document.cycle_id),
+            sealed_with=version_of(session, document),
+            rule_lines=rule_lines,
+            changes=own,
+            changed=sum(map(len, changes.values())),
+            part=offset_page("page", len(own)),
+            ranges=[
+                range_by(one.envelope, document.level, basis.envelope if basis else None) for one in (current, shown)
+            ],
+            definition=read.deployments.latest(ACTION_PLAN),
+        )
+
+
+@blueprint.post("/criteria")
+@signed_in
+def adopt(document_id: int) -> Response:
+    """Move the plan's cycle to the version that was previewed."""
+    with reading() as read:
+        cycle_id = action_plan(read, document_id).cycle_id
+    transact(lambda uow: table_upgrade.adopt(uow, cycle_id, request.form.get("version", 0, type=int)))
+    flash(_("The new criteria now apply to this year's drafts."), "done")
+    return redirect(url_for(".tables", document_id=document_id), code=303)
+
+
+def _plan_key(document_id: int) -> str:
+    with reading() as read:
+        return action_plan(read, document_id).plan_key

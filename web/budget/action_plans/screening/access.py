@@ -1,0 +1,51 @@
+"""The access table's entries for screening."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.core.permissions.access_terms import (
+    NATION,
+    PROVINCE,
+    REGION,
+    SEES,
+    Answer,
+    Line,
+    Route,
+    Thing,
+    seen_lines,
+    under,
+)
+
+
+def restricted_lines(who: frozenset[str], answer: Answer = Answer.YES) -> tuple[Line, ...]:
+    """Return the lines of a route that only some of an action plan's readers may use. The far plan is a draft."""
+    lines = (
+        Line(thing, {given: who & SEES[thing], Answer.FORBIDDEN: SEES[thing] - who}, Answer.UNKNOWN)
+        for thing, given in ((Thing.OWN_PLAN, answer), (Thing.FAR_PLAN, Answer.CHECKED))
+    )
+    return (*lines, Line(Thing.UNKNOWN, {}, Answer.UNKNOWN))
+
+
+READING: Final = seen_lines(Thing.OWN_PLAN, Thing.FAR_PLAN)
+_SCREENERS: Final = frozenset({"central_team"})
+_ENTERING: Final = restricted_lines(_SCREENERS)
+_IMPORT: Final = _l("Import screening results")
+ROUTES: Final = under(
+    "plans",
+    Route("GET", "screening.page", _l("Screening results"), READING),
+    Route("GET", "screening.changes", _l("Screening results"), READING),
+    Route(
+        "GET",
+        "screening.sheet",
+        _l("Screening sheet (Excel)"),
+        restricted_lines(NATION | REGION | PROVINCE),
+    ),
+    Route("POST", "screening.save", _l("Enter screening results"), _ENTERING),
+    Route("GET", "screening.upload", _IMPORT, _ENTERING),
+    Route("POST", "screening.read_file", _IMPORT, restricted_lines(_SCREENERS, Answer.CHECKED)),
+    Route("GET", "screening.preview", _IMPORT, _ENTERING),
+    Route("POST", "screening.apply", _IMPORT, _ENTERING),
+)

@@ -1,0 +1,105 @@
+"""The import of screening results."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any, Self
+
+from flask import abort, request, url_for
+from flask_babel import lazy_gettext as _l
+from flask_login import current_user
+from typing_extensions import override
+
+from engine import UnitOfWork
+from web.budget.action_plans.overview.page import action_plan
+from web.budget.action_plans.screening import labels
+from web.core.composition import Reading
+from web.core.pagination import offset_page
+from web.core.text.imports.spreadsheets import notices_of, place_words
+from web.imports import pages
+from web.imports.importer import Page, TableImporter
+from workflows.budget.action_plans.screening.commands import lock_for_screening, recorder_of
+from workflows.budget.action_plans.screening.imports import ScreeningReader, apply_results, load_results
+from workflows.budget.action_plans.screening.reader import results_from
+from workflows.budget.action_plans.screening.results import results_in, revision_of
+from workflows.budget.action_plans.screening.submission import get_submission
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.readers.sheets import MOST_ROWS
+from workflows.imports.store import outcome_of
+from workflows.plans.models import Document
+
+
+def may_record(read: Reading, document: Document) -> bool:
+    """Tell whether the user enters a plan's screening results."""
+    return recorder_of(read, document) in current_user.actor.groups
+
+
+def plan_to_screen(read: Reading, document_id: int) -> Document:
+    """Return an action plan whose results the user enters, or answer 403 or 404."""
+    document = action_plan(read, document_id)
+    return document if may_record(read, document) else abort(403)
+
+
+class ScreeningImporter(TableImporter):
+    """Imports the results for the submitted edition of an action plan."""
+
+    kind = ImportKind.SCREENING
+    title = _l("Import screening results")
+    outdated = _l("The screening results have changed since this preview. Check it and import again.")
+    most_rows = MOST_ROWS
+
+    def __init__(self, read: Reading, document_id: int) -> None:
+        self.document_id, self.scope = document_id, str(document_id)
+        self._reader = ScreeningReader(get_submission(read.session, plan_to_screen(read, document_id)))
+
+    @classmethod
+    @override
+    def for_scope(cls, read: Reading, scope: str, /) -> Self:
+        return cls(read, int(scope))
+
+    @override
+    def url(self, import_id: int | None = None, /) -> str:
+        endpoint = "screening.preview" if import_id else "screening.upload"
+        return url_for(endpoint, document_id=self.document_id, import_id=import_id)
+
+    @override
+    def form(self, _read: Reading, /) -> Page:
+        return Page("action_plans/screening/upload.html")
+
+    @override
+    def reader(self, _name: str, _options: Mapping[str, Any], /) -> ScreeningReader:
+        return self._reader
+
+    @override
+    def preview(self, read: Reading, stored: StoredImport, /) -> Page:
+        listed, submission = load_results(stored), get_submission(read.session, action_plan(read, self.document_id))
+        revision = revision_of(read.session, submission.edition)
+        present, results = results_in(read.session, submission.edition, revision), results_from(listed.lines)
+        replaced = {uid for uid, one in results.items() if present.get(uid, one) != one}
+        lines = sorted(listed.lines, key=lambda one: (not one.problem, replaced.isdisjoint(one.results)))
+        context = {
+            "lines": lines, "part": offset_page("page", len(lines)), "seen": revision, "replaced": replaced,
+            "new": len(results.keys() - present.keys()), "rejected": sum(bool(one.problem) for one in lines),
+            "missing": len(submission.activities.keys() - {*present, *results}), "done": outcome_of(stored),
+            "notices": notices_of(listed.findings), "words": labels, "place_words": place_words,
+        }  # fmt: skip
+        return Page("action_plans/screening/preview.html", context)
+
+    @override
+    def lock(self, uow: UnitOfWork, /) -> None:
+        lock_for_screening(uow, self.document_id)
+
+    @override
+    def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        apply_results(uow, stored, request.form.get("seen", type=int))
+
+    @override
+    def result(self, read: Reading, stored: StoredImport, /) -> Page:
+        return self.preview(read, stored)
+
+    @override
+    def rejected(self, _read: Reading, stored: StoredImport, /) -> bytes:
+        lines = load_results(stored).lines
+        return pages.reasons_workbook(
+            (one.at, one.text, str(labels.PROBLEMS[one.problem])) for one in lines if one.problem
+        )

@@ -1,0 +1,302 @@
+"""The Screening tab of an action plan.
+
+Reads the screening grid. Only the rows that the user has edited count, so colleagues can work at once.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Final, NamedTuple
+
+from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+from werkzeug.wrappers import Response
+
+from engine import Task
+from web.budget.action_plans.overview.page import action_plan
+from web.budget.action_plans.screening import labels
+from web.budget.action_plans.screening.imports import ScreeningImporter, may_record, plan_to_screen
+from web.budget.action_plans.screening.labels import PROBLEMS
+from web.core.composition import Reading, directory, reading, transact
+from web.core.error_pages.error_messages import ERROR_MESSAGES
+from web.core.http.downloads import download
+from web.core.http.request_limits import takes_files, takes_long_form
+from web.core.pagination import PAGE_SIZE, offset_page
+from web.core.permissions.route_guards import signed_in
+from web.core.task_forms.values import clean_text
+from web.core.task_panels.registry import Panels
+from web.core.task_panels.slots import Contribution
+from web.imports import flow, pages
+from workflows.budget.action_plans.screening.commands import SCREENERS, record_results, recorder_of
+from workflows.budget.action_plans.screening.errors import InvalidResults, Problem, SourceMissing
+from workflows.budget.action_plans.screening.imports import results_sheet
+from workflows.budget.action_plans.screening.results import (
+    NO_RESULT,
+    OUTCOMES,
+    UNSUPPORTED,
+    Y1,
+    Result,
+    as_requested,
+    history,
+    problem_of,
+    results_in,
+    reusable_results,
+    revision_of,
+    totals,
+)
+from workflows.budget.action_plans.screening.submission import (
+    RequestedActivity,
+    Submission,
+    find_submission,
+    get_submission,
+)
+from workflows.core.charts import Bar, BarChart
+from workflows.core.files.kinds import XLSX
+from workflows.core.form_values import mapping, text
+from workflows.core.money import format_baht, to_baht
+from workflows.core.personal_data.masking import PLAN_TEXT
+from workflows.core.spreadsheets import as_workbook
+from workflows.imports.readers.values.amounts import read_number, typed_money
+from workflows.imports.undo import UNDO_REASON
+from workflows.plans.access.edition_access import Reader, reader_of
+from workflows.plans.content.annual.requests import basis_of
+from workflows.plans.editions.lifecycle import find_document
+from workflows.plans.models import Document
+
+_CELL_OF: Final = {
+    Problem.AMOUNT: "amount",
+    Problem.TOO_MUCH: "amount",
+    Problem.UNSUPPORTED_AMOUNT: "amount",
+    Problem.REASON: "reason",
+}
+
+blueprint = Blueprint("screening", __name__, url_prefix="/action-plans/<int:document_id>/screening")
+_PROJECTS_PER_PAGE: Final = 150
+_LARGEST_REVISION: Final = 2**31
+
+
+class Cells(NamedTuple):
+    """The inputs of one activity. An empty amount means "as requested"."""
+
+    outcome: str
+    amount: str
+    reason: str
+
+
+def cells_of(activity: RequestedActivity, results: Mapping[str, Result]) -> Cells:
+    """Return the inputs for an activity's stored result."""
+    result = results.get(activity.uid, NO_RESULT)
+    return Cells(
+        result.outcome, "" if result.satang in (0, activity.satang) else format_baht(result.satang), result.reason
+    )
+
+
+class GridForm:
+    """A submitted grid. An activity's own row overrides its project's row, which overrides the range of ranks."""
+
+    def __init__(self, submission: Submission, shown: Mapping[str, Result], form: Mapping[str, str]) -> None:
+        self._form, self._shown = form, shown
+        self.edited: dict[str, Cells] = {}
+        self.results: dict[str, Result] = {}
+        self.errors: dict[str, str] = {}
+        """The messages by the name of their input."""
+        ranks = self._ranks(max((one.rank or 0 for one in submission.projects), default=0))
+        for project in submission.projects:
+            for activity in project.activities:
+                in_range = (project.rank or 0) in ranks and ("replace" in form or activity.uid not in shown)
+                outcome = self._text(f"outcome-{project.uid}") or (self._text("range") if in_range else "")
+                self._read(activity, outcome, self._text(f"reason-{project.uid}"))
+
+    def mark(self, problems: Mapping[str, Problem]) -> None:
+        """Put each problem at its cell."""
+        self.errors |= {f"{_CELL_OF.get(one, 'outcome')}-{uid}": str(PROBLEMS[one]) for uid, one in problems.items()}
+
+    def _text(self, name: str, default: str = "") -> str:
+        return clean_text(self._form.get(name, default))
+
+    def _ranks(self, most: int) -> range:
+        if not self._text("last"):
+            return range(0)
+        first, last = (read_number(self._text(name)) or 0 for name in ("first", "last"))
+        if 1 <= first <= last <= most and not (first % 1 or last % 1) and self._text("range") in OUTCOMES:
+            return range(int(first), int(last) + 1)
+        self.errors["last"] = _("Enter ranks from 1 to %(most)s, the smaller number first.", most=most)
+        return range(0)
+
+    def _read(self, activity: RequestedActivity, shared_outcome: str, shared_reason: str) -> None:
+        before = Cells(*map(clean_text, cells_of(activity, self._shown)))
+        typed = Cells(*(self._text(f"{name}-{activity.uid}", value) for name, value in before._asdict().items()))
+        if typed != before:
+            self.edited[activity.uid] = typed
+        elif not (shared_outcome or shared_reason):
+            return
+        outcome = typed.outcome if typed.outcome != before.outcome else shared_outcome or typed.outcome
+        reason = typed.reason if typed.reason != before.reason else shared_reason or (typed.reason if outcome else "")
+        result = as_requested(activity, outcome, reason)
+        if typed.amount and (typed.amount != before.amount or outcome not in ("", UNSUPPORTED)):
+            satang = typed_money(typed.amount)
+            result = Result(outcome, -1 if satang is None else satang, reason)
+        self.results[activity.uid] = result
+        if problem := problem_of(activity, result):
+            self.mark({activity.uid: problem})
+
+
+@blueprint.get("")
+@signed_in
+def page(document_id: int) -> str:
+    """Show the totals and the results, as a grid for whoever enters them."""
+    return _page(document_id)
+
+
+@blueprint.post("")
+@signed_in
+@takes_long_form
+def save(document_id: int) -> Response | tuple[str, int]:
+    """Record the edited rows, or show the errors at their cells."""
+    edition, revision = request.form.get("edition", type=int), request.form.get("revision", 0, type=int)
+    revision, source = min(max(revision, 0), _LARGEST_REVISION), clean_text(request.form.get("source", ""))
+    with reading() as read:
+        document = plan_to_screen(read, document_id)
+        submission = get_submission(read.session, document, edition)
+        form = GridForm(submission, results_in(read.session, submission.edition, revision), request.form)
+        results = (
+            reusable_results(read.session, document, submission) if "reuse" in request.form else {}
+        ) | form.results
+    if form.errors:
+        return _page(document_id, form, revision), 422
+    try:
+        count = transact(
+            lambda uow: record_results(uow, document_id, results, source=source, edition=edition, revision=revision)
+        )
+    except InvalidResults as error:
+        form.mark(error.problems)
+        return _page(document_id, form), 409
+    except SourceMissing as error:
+        form.errors["source"] = str(ERROR_MESSAGES[error.code])
+        return _page(document_id, form, revision), 422
+    flash(_("Screening results saved: %(count)s.", count=f"{count:,}"), "done")
+    return redirect(url_for(".page", document_id=document_id, page=request.args.get("page", type=int)), code=303)
+
+
+@blueprint.get("/history")
+@signed_in
+def changes(document_id: int) -> str:
+    """List who entered and corrected each result."""
+    with reading() as read:
+        document = action_plan(read, document_id)
+        submission = find_submission(read.session, document)
+        part = offset_page("page", revision_of(read.session, submission.edition) if submission else 0)
+        entries = history(read.session, submission.edition, offset=part.offset, limit=PAGE_SIZE) if submission else []
+        return render_template(
+            "action_plans/screening/history.html", document=document, submission=submission, entries=entries, part=part,
+            names=directory().names_of(read.session, {one.actor for one in entries}), words=labels,
+        )  # fmt: skip
+
+
+@blueprint.get("/results.xlsx")
+@signed_in
+def sheet(document_id: int) -> Response:
+    """Download the results as a sheet that can be filled in and imported."""
+    with reading() as read:
+        document = action_plan(read, document_id)
+        if _is_partner(document):
+            abort(403)
+        submission = get_submission(read.session, document)
+        table = results_sheet(submission, results_in(read.session, submission.edition))
+    return download(as_workbook([table]), f"{table.name}.xlsx", XLSX, ascii_name="screening.xlsx")
+
+
+@blueprint.get("/import")
+@signed_in
+def upload(document_id: int) -> str:
+    """Ask for a file."""
+    return pages.upload_page(_importer(document_id))
+
+
+@blueprint.post("/import")
+@signed_in
+@takes_files
+def read_file(document_id: int) -> Response | tuple[str, int]:
+    """Read an uploaded file."""
+    return flow.upload(_importer(document_id))
+
+
+@blueprint.get("/import/<int:import_id>")
+@signed_in
+def preview(document_id: int, import_id: int) -> str:
+    """Show what a file would change, or what it has changed."""
+    return pages.import_page(_importer(document_id), import_id)
+
+
+@blueprint.post("/import/<int:import_id>")
+@signed_in
+def apply(document_id: int, import_id: int) -> Response:
+    """Record the results of a file."""
+    return flow.apply(_importer(document_id), import_id)
+
+
+@blueprint.app_template_filter()
+def for_reader(typed: str, document: Document) -> str:
+    """Mask phone and ID numbers if the user is only a partner of the plan."""
+    return PLAN_TEXT.mask(typed) if _is_partner(document) else typed
+
+
+def install_panels(panels: Panels) -> None:
+    """Register the contribution to task pages."""
+    panels.contribute(_slots, order=6)
+
+
+def _slots(read: Reading, task: Task) -> Contribution | None:
+    """Link the grid from the tasks during which the results arrive."""
+    if task.element_id not in ("screen", "record_letter", "announce") or task.ended_at:
+        return None
+    key = text(mapping(task.variables.get("plan")), "plan_key") or task.business_key or ""
+    document = find_document(read.session, key)
+    submission = find_submission(read.session, document) if document else None
+    if document is None or submission is None or not may_record(read, document):
+        return None
+    done = len(results_in(read.session, submission.edition))
+    context = {"document_id": document.id, "done": done, "count": len(submission.activities)}
+    return Contribution("action_plans/screening/slots/results.html", context)
+
+
+def _is_partner(document: Document) -> bool:
+    return reader_of(current_user.actor.capacity, document) is Reader.PARTNER
+
+
+def _importer(document_id: int) -> ScreeningImporter:
+    with reading(hand_on=True) as read:
+        return ScreeningImporter(read, document_id)
+
+
+def _page(document_id: int, form: GridForm | None = None, revision: int | None = None) -> str:
+    """Render the tab. A form with errors stays at its revision, so that a conflict is still detected later."""
+    with reading() as read:
+        session, document = read.session, action_plan(read, document_id)
+        submission = find_submission(session, document)
+        if submission is None:
+            return render_template("action_plans/screening/page.html", document=document, submission=None)
+        revision = revision_of(session, submission.edition) if revision is None else revision
+        results, basis = results_in(session, submission.edition, revision), basis_of(submission.content)
+        sums, envelope = totals(submission, results), basis.envelope if basis else None
+        cells = {uid: cells_of(one, results) for uid, one in submission.activities.items()}
+        sources = (one.source for one in history(session, submission.edition, limit=1) if one.source != UNDO_REASON)
+        return render_template(
+            "action_plans/screening/page.html", document=document, submission=submission, results=results, words=labels,
+            revision=revision, cells=cells | (form.edited if form else {}), errors=form.errors if form else {},
+            part=offset_page("page", len(submission.projects), size=_PROJECTS_PER_PAGE), source=next(sources, ""),
+            may_record=may_record(read, document), by_letter=recorder_of(read, document) != SCREENERS,
+            reusable=0 if revision else len(reusable_results(session, document, submission)),
+            totals=_chart(sums, envelope), excess=sums[Y1] - envelope if envelope else 0,
+            is_partner=_is_partner(document),
+        )  # fmt: skip
+
+
+def _chart(sums: Mapping[str, int], envelope: int | None) -> BarChart:
+    bars = (
+        Bar(_("Requested"), to_baht(sum(sums.values()))),
+        Bar(_("Envelope"), to_baht(envelope)),
+        *(Bar(str(labels.TOTALS[key]), to_baht(satang), key == Y1) for key, satang in sums.items() if satang),
+    )
+    return BarChart(_("Screening results"), bars, unit=_("Baht"), heading=_("Budget"))

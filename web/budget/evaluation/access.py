@@ -1,0 +1,38 @@
+"""Whoever reads a unit's ledger reads its evaluations. Only the unit sees how its next plan answers them."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.budget.ledger.access import READ_LINES, write_lines
+from web.core.permissions.access_terms import PLANNERS, PROVINCE, Answer, Line, Route, Thing, under
+
+
+def _plan_lines(answers: dict[Answer, frozenset[str]]) -> tuple[Line, ...]:
+    return (
+        Line(Thing.OWN_PLAN, answers, Answer.UNKNOWN),
+        Line(Thing.FAR_PLAN, {}, Answer.UNKNOWN),
+        Line(Thing.UNKNOWN, {}, Answer.UNKNOWN),
+    )
+
+
+_OTHERS: Final = {Answer.FORBIDDEN: PROVINCE - PLANNERS}
+ROUTES: Final = under(
+    "budget",
+    Route("GET", "evaluation.year", _l("Evaluation"), READ_LINES),
+    Route("GET", "evaluation.show", _l("Evaluation"), READ_LINES),
+    Route("GET", "evaluation.projects", _l("Projects by result"), READ_LINES),
+    Route("GET", "evaluation.report", _l("Evaluation report"), READ_LINES),
+    Route("POST", "evaluation.save", _l("Write the judgement"), write_lines(Answer.CHECKED)),
+    Route("POST", "evaluation.conclude", _l("Conclude the evaluation"), write_lines()),
+    Route("GET", "previous_plan.show", _l("Previous results and lessons"), _plan_lines({Answer.YES: PROVINCE})),
+    Route("POST", "previous_plan.answer", _l("Use this lesson"), _plan_lines({Answer.CONFLICT: PLANNERS} | _OTHERS)),
+    Route(
+        "POST",
+        "previous_plan.chapter",
+        _l("Write the results into the plan"),
+        _plan_lines({Answer.YES: PLANNERS} | _OTHERS),
+    ),
+)

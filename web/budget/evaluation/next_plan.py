@@ -1,0 +1,77 @@
+"""The page on which a development plan reviews the previous one and answers its lessons."""
+
+from __future__ import annotations
+
+from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from werkzeug.wrappers import Response
+
+from web.budget.evaluation import labels
+from web.budget.evaluation.page import load, scope_url
+from web.core.composition import Reading, current_access, reading, unit_of_work
+from web.core.navigation import mark_section
+from web.core.pagination import int_cursor
+from web.core.permissions.route_guards import signed_in
+from workflows.budget.evaluation.next_plan import answer_lesson, lessons_for
+from workflows.budget.evaluation.scopes import previous_scope
+from workflows.budget.ledger.permissions import BudgetAccess
+from workflows.plans.content.new_plan.previous_results import refresh_results
+from workflows.plans.content.storage.sealing import contents_of
+from workflows.plans.editions.lifecycle import find_document
+from workflows.plans.models import Document
+from workflows.plans.states import FINAL_STATES
+
+blueprint = Blueprint("previous_plan", __name__, url_prefix="/plans/<cycle>/<unit>/previous")
+blueprint.context_processor(lambda: {"evaluation_words": labels, "scope_url": scope_url})
+mark_section(blueprint.name, "plans")
+
+
+@blueprint.get("")
+@signed_in
+def show(cycle: str, unit: str) -> str:
+    """Show the lessons, and the results of the previous plan."""
+    with reading() as read:
+        document = _plan(read, cycle, unit)
+        scope, lessons = previous_scope(read.session, document), lessons_for(read.session, document.plan_key)
+        return render_template(
+            "evaluation/previous.html",
+            document=document,
+            view=load(read, scope, latest=True) if scope else None,
+            has_content=bool(contents_of(read.session, document)),
+            lessons=lessons,
+            opened=int_cursor("lesson") or next((one.lesson.id for one in lessons if one.is_open), None),
+            may_write=current_access(BudgetAccess).may_write(unit) and document.state not in FINAL_STATES,
+        )
+
+
+@blueprint.post("/lessons")
+@signed_in
+def answer(cycle: str, unit: str) -> Response:
+    """Use or decline a lesson."""
+    form = request.form
+    lesson, seen = int_cursor("lesson", form) or 0, int_cursor("seen", form) or 0
+    with unit_of_work() as uow:
+        key = _plan(uow, cycle, unit).plan_key
+        answer_lesson(uow, key, lesson, used=form.get("answer") == "use", reason=form.get("reason", ""), seen=seen)
+    flash(_("The answer to the lesson is saved."), "done")
+    return redirect(url_for(".show", cycle=cycle, unit=unit, _anchor=f"lesson-{lesson}"), 303)
+
+
+@blueprint.post("/chapter")
+@signed_in
+def chapter(cycle: str, unit: str) -> Response:
+    """Write the results into the plan's chapter, and open it."""
+    with unit_of_work() as uow:
+        uid = refresh_results(uow, _plan(uow, cycle, unit).plan_key)
+    if uid is None:
+        flash(_("No results of a previous plan are recorded."))
+        return redirect(url_for(".show", cycle=cycle, unit=unit), 303)
+    return redirect(url_for("writing.part", cycle=cycle, unit=unit, uid=uid), 303)
+
+
+def _plan(read: Reading, cycle: str, unit: str) -> Document:
+    """Return a development plan to its own unit, because the answers belong to its draft."""
+    document = find_document(read.session, f"{cycle}/{unit}")
+    if document is None or document.is_action_plan or unit not in current_access(BudgetAccess).homes:
+        abort(404)
+    return document

@@ -1,0 +1,124 @@
+"""Loads an evaluation for its pages and its report."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from decimal import Decimal
+from typing import Any
+
+from flask import abort, url_for
+from flask_babel import gettext as _
+
+from web.budget.evaluation import labels
+from web.core.composition import Reading, current_access
+from web.core.text.formatting import long_date
+from workflows.budget.evaluation.figures import OVERALL, Figures
+from workflows.budget.evaluation.models import Evaluation, Note
+from workflows.budget.evaluation.queries import figures_of, find_evaluation, judgements_by_issue, notes_of
+from workflows.budget.evaluation.scopes import Scope, scopes_of
+from workflows.budget.ledger.permissions import BudgetAccess
+from workflows.core.calendar import day_of
+from workflows.core.charts.specs import Bar, BarChart
+from workflows.core.fiscal_years import fiscal_year
+
+
+@dataclass(frozen=True, slots=True)
+class View:
+    """An evaluation with its figures and texts."""
+
+    scope: Scope
+    evaluation: Evaluation | None
+    figures: Figures
+    notes: list[Note]
+    latest: bool  # current figures replace frozen interim ones
+
+    @property
+    def concluded(self) -> bool:
+        """Whether these figures are frozen."""
+        day = self.evaluation.concluded_on if self.evaluation else None
+        return day is not None and (self.scope.is_over(day) or not self.latest)
+
+    @property
+    def status(self) -> str:
+        """Says how final the figures are, and their date."""
+        day = long_date(self.figures.as_of)
+        state = (
+            _("Concluded, with the figures of %(date)s.", date=day)
+            if self.concluded
+            else _("These are the current figures of %(date)s.", date=day)
+        )
+        return state if self.scope.is_over(self.figures.as_of) else f"{_('Interim evaluation')}: {state}"
+
+    @property
+    def lessons(self) -> list[Note]:
+        """Its lessons, and for a plan those of its years."""
+        return [one for one in self.notes if one.is_lesson]
+
+    @property
+    def chart(self) -> BarChart:
+        """The projects by result."""
+        bars = (
+            Bar(str(labels.RESULTS[key]), Decimal(count), url=self.url("projects", show=key))
+            for key, count in self.figures.counts.items()
+        )
+        return BarChart(_("Projects by result"), tuple(bars), unit=_("Projects"), heading=_("Project result"))
+
+    def judgement(self, key: str) -> Note | None:
+        """Return its own judgement of an issue."""
+        return next((one for one in self.judgements(key) if one.evaluation is self.evaluation), None)
+
+    def judgements(self, key: str) -> list[Note]:
+        """Return the judgements of an issue, including those of a plan's years."""
+        return judgements_by_issue(self.notes, self.figures).get(key, [])
+
+    def url(self, endpoint: str = "show", **query: Any) -> str:
+        """Return the URL of one of its routes."""
+        return scope_url(self.scope, endpoint, latest=1 if self.latest else None, **query)
+
+    def gaps(self) -> Iterator[tuple[str, str]]:
+        """Yield everything that is missing, each with a link to its rows or an empty text."""
+        figures = self.figures
+        if not figures.has_plan:
+            yield _("No development plan with content is recorded, so targets and unfunded projects are unknown."), ""
+        begun = [one for one in figures.years if one.fiscal_year <= fiscal_year(figures.as_of)]
+        if years := [str(one.fiscal_year) for one in begun if "budget" not in one.money]:
+            yield _("Years without budget data: %(years)s", years=", ".join(years)), ""
+        if years := [str(one.fiscal_year) for one in begun if "budget" in one.money and "paid" not in one.money]:
+            yield _("Years without spending data: %(years)s", years=", ".join(years)), ""
+        missing: dict[str, int] = {result: count for result, count in figures.counts.items() if result.is_gap}
+        missing["no_spending"] = sum(one.lacks_spending for one in figures.projects)
+        for key in filter(missing.get, missing):
+            text = _("Projects marked “%(gap)s”: %(count)s", gap=labels.FILTERS[key], count=missing[key])
+            yield text, self.url("projects", show=key)
+        if count := sum(one.is_gap for one in figures.indicators):
+            yield _("Indicators that cannot be compared with a target: %(count)s", count=count), ""
+        if count := sum(not check.verdict for one in figures.projects for check in one.checks):
+            yield (
+                _("Later checks that are due but not done: %(count)s", count=count),
+                self.url("projects", show="checks"),
+            )
+        written = self.judgements if self.latest else self.judgement  # The next plan also accepts those of years.
+        if count := sum(not written(key) for key in (OVERALL, *(one.key for one in figures.issues))):
+            yield _("Judgements not written: %(count)s", count=count), ""
+
+
+def scope_url(scope: Scope, endpoint: str = "show", **query: Any) -> str:
+    """Return the URL of an evaluation's route."""
+    return url_for(f"evaluation.{endpoint}", scope=scope.key, **query)
+
+
+def readable_scope(read: Reading, key: str) -> Scope:
+    """Return the scope that a URL names. It gives 404 unless it exists and the user reads the unit's ledger."""
+    unit = key.partition("_")[0]
+    for scope in scopes_of(read.session, unit) if current_access(BudgetAccess).may_read(unit) else ():
+        if scope.key == key:
+            return scope
+    return abort(404)
+
+
+def load(read: Reading, scope: Scope, *, latest: bool = False) -> View:
+    """Return an evaluation's view."""
+    figures = figures_of(read.session, scope, day_of(read.now), latest=latest)
+    notes = [one for one in notes_of(read.session, scope) if one.text]
+    return View(scope, find_evaluation(read.session, scope), figures, notes, latest)

@@ -1,0 +1,93 @@
+"""Lays out an evaluation as a printed report."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterator
+
+from flask_babel import gettext as _
+
+from web.budget.evaluation import labels as words
+from web.budget.evaluation.page import View
+from web.budget.ledger.labels import amount
+from web.data.labels import area_label
+from workflows.budget.evaluation.figures import OVERALL, IssueResult
+from workflows.core.money import to_fixed_baht
+from workflows.plans.documents.reports.model import Block, Column, Grid, Heading, Report, Value
+
+
+def evaluation_report(view: View, today: dt.date) -> Report:
+    """Return the report, which lists every indicator and project."""
+    blocks = [*_summary(view), *(block for issue in view.figures.issues for block in _issue(view, issue))]
+    lessons = [[f"{words.subject(one)}\n{words.origin(one)}", one.text] for one in view.lessons]
+    blocks.append(Heading(_("Lessons")))
+    blocks.append(
+        Grid([Column(_("Lesson about")), Column(_("Lesson"), 20)], lessons)
+        if lessons
+        else _("No lessons are recorded.")
+    )
+    return Report(
+        title=words.title(view.scope), subtitle=area_label(view.scope.unit), day=today, blocks=blocks,
+        wide=True, draft=not view.concluded, provisional=True,
+    )  # fmt: skip
+
+
+def _summary(view: View) -> Iterator[Block]:
+    figures = view.figures
+    yield view.status
+    yield from _judgement(view, OVERALL)
+    if figures.counts:
+        yield view.chart
+    if total := figures.money:
+        yield Heading(_("Money by year (baht)"))
+        headings = [
+            _("Fiscal year"),
+            *(str(words.AMOUNTS[name]) for name in total),
+            _("Budget as of"),
+            _("Spending as of"),
+        ]
+        rows: list[list[Value]] = [
+            [str(one.fiscal_year), *(to_fixed_baht(one.money.get(name)) for name in total), one.budget_on, one.paid_on]
+            for one in figures.years
+        ]
+        yield Grid([*map(Column, headings)], rows, [_("Total"), *map(to_fixed_baht, total.values()), "", ""])
+    if gaps := [text for text, _url in view.gaps()]:
+        yield Heading(_("Gaps in this evaluation"))
+        yield from gaps
+
+
+def _issue(view: View, issue: IssueResult) -> Iterator[Block]:
+    yield Heading(words.issue_name(issue.name))
+    yield from _judgement(view, issue.key)
+    if issue.indicators:
+        years = (Column(f"{year}\n{_('actual / target')}") for year in view.scope.years)
+        values = [
+            [words.indicator_name(one), *map(words.measured, one.values), words.indicator_state(one)]
+            for one in issue.indicators
+        ]
+        yield Grid([Column(_("Indicator"), 25), *years, Column(_("Status"), 14)], values)
+    if issue.projects:
+        yield " · ".join(f"{words.RESULTS[result]} {count}" for result, count in issue.counts.items())
+        money = issue.money
+        names = [name for name in ("planned", "budget", "paid", "committed", "uncommitted") if name in money]
+        amounts = (Column(f"{words.AMOUNTS[name]} ({_('baht')})") for name in names)
+        rows: list[list[Value]] = [
+            [
+                "\n".join((one.name, *words.details(one, view.scope))),
+                str(words.RESULTS[one.result]),
+                *(to_fixed_baht(one.money.get(name)) for name in names),
+            ]
+            for one in issue.projects
+        ]
+        total: list[Value] = [_("Total"), "", *(to_fixed_baht(money[name]) for name in names)]
+        yield Grid([Column(_("Project"), 36), Column(_("Project result"), 14), *amounts], rows, total)
+        yield from (f"{words.AMOUNTS[name]} {amount(money[name])} {_('baht')}" for name in money if name not in names)
+
+
+def _judgement(view: View, key: str) -> Iterator[str]:
+    for note in view.judgements(key):
+        origin = "" if note.evaluation is view.evaluation else f" ({words.origin(note)})"
+        about = "" if note.about == key else f" {words.subject(note)}"
+        yield from f"{_('Evaluators’ judgement')}{origin}{about}: {note.text}".splitlines()
+    if not view.judgements(key):
+        yield _("No judgement is written.")

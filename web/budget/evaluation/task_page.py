@@ -1,0 +1,56 @@
+"""Shows an evaluation on its own task and on the first tasks of the next plan."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask import url_for
+
+from engine import Task
+from web.budget.evaluation.page import load
+from web.core.composition import Reading, current_access
+from web.core.task_panels.registry import Panels
+from web.core.task_panels.slots import Contribution
+from workflows.budget.evaluation.next_plan import open_lessons
+from workflows.budget.evaluation.scopes import Scope, previous_scope
+from workflows.budget.ledger.follow_up import EVALUATE, YEAR
+from workflows.budget.ledger.permissions import BudgetAccess
+from workflows.plans.editions.lifecycle import find_document
+
+_FIRST_STEPS: Final = frozenset({"decide_review", "work_plan", "close_gathering", "consolidate"})
+
+
+def install_panels(panels: Panels) -> None:
+    """Register both contributions."""
+    panels.contribute(_year_slots, order=10)
+    panels.contribute(_plan_slots, order=10)
+
+
+def _year_slots(read: Reading, task: Task) -> Contribution | None:
+    if task.ended_at or YEAR.action_of(read, task) != EVALUATE:
+        return None
+    year = YEAR.of_task(read.session, task)
+    if year is None or not current_access(BudgetAccess).may_read(year.unit):
+        return None
+    view = load(read, Scope(year.unit, year.fiscal_year, year.fiscal_year), latest=True)
+    context = {"url": url_for("evaluation.year", year_id=year.id), "gaps": [text for text, _url in view.gaps()]}
+    return Contribution("evaluation/slots/year.html", context)
+
+
+def _plan_slots(read: Reading, task: Task) -> Contribution | None:
+    is_first = task.element_id in _FIRST_STEPS and not task.ended_at
+    document = find_document(read.session, task.business_key or "") if is_first else None
+    if document is None or document.unit not in current_access(BudgetAccess).homes:
+        return None
+    if (scope := previous_scope(read.session, document)) is None:
+        return None
+    figures = load(read, scope, latest=True).figures
+    gaps = sum(one.is_gap for one in figures.indicators) + sum(one.result.is_gap for one in figures.projects)
+    context = {
+        "url": url_for("previous_plan.show", cycle=document.plan_key.partition("/")[0], unit=document.unit),
+        "counts": {"indicators": len(figures.indicators), "projects": len(figures.projects), "gaps": gaps},
+        "has_plan": figures.has_plan,
+        "years": ", ".join(str(one.fiscal_year) for one in figures.years if one.year_id),
+        "open": open_lessons(read.session, document.plan_key),
+    }
+    return Contribution("evaluation/slots/previous.html", context)

@@ -1,0 +1,116 @@
+"""The pages on which an evaluation is read, written, concluded and printed."""
+
+from __future__ import annotations
+
+import secrets
+
+from flask import Blueprint, flash, redirect, render_template, request
+from flask_babel import force_locale
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from werkzeug.wrappers import Response
+
+from web.budget.evaluation import labels
+from web.budget.evaluation.page import load, readable_scope, scope_url
+from web.budget.evaluation.report import evaluation_report
+from web.budget.layout import YearFrame, add_tab, year_frame
+from web.core.composition import Reading, current_access, directory, reading, unit_of_work
+from web.core.pagination import int_cursor, offset_page
+from web.core.permissions.route_guards import signed_in
+from web.plans.documents.reports import download_report
+from workflows.budget.evaluation import commands
+from workflows.budget.evaluation.figures import OVERALL, ProjectResult
+from workflows.budget.evaluation.scopes import Scope, scopes_of
+from workflows.budget.ledger.permissions import BudgetAccess
+from workflows.budget.ledger.years import find_year
+from workflows.core.calendar import day_of
+
+blueprint = Blueprint("evaluation", __name__)
+blueprint.context_processor(lambda: {"evaluation_words": labels, "scope_url": scope_url})
+add_tab("evaluation.year", _l("Evaluation"), 50, area="monitoring")
+
+
+@blueprint.get("/budget/<int:year_id>/evaluation")
+@signed_in
+def year(year_id: int) -> str:
+    """Show the evaluation of a budget year."""
+    with reading() as read:
+        found = year_frame(read, year_id).year
+        return _page(read, Scope(found.unit, found.fiscal_year, found.fiscal_year))
+
+
+@blueprint.get("/evaluations/<scope>")
+@signed_in
+def show(scope: str) -> str:
+    """Show an evaluation. `judge` or `lesson` opens one form, so that saving never discards another form's text."""
+    with reading() as read:
+        return _page(read, readable_scope(read, scope))
+
+
+@blueprint.get("/evaluations/<scope>/projects")
+@signed_in
+def projects(scope: str) -> str:
+    """List the projects with their results."""
+    with reading() as read:
+        view = load(read, readable_scope(read, scope), latest="latest" in request.args)
+        issues = (one for one in view.figures.issues if request.args.get("issue", "") in {"", one.key})
+        rows = [one for issue in issues for one in issue.projects if _matches(one, request.args.get("show", ""))]
+        page = offset_page("page", len(rows))
+        return render_template("evaluation/projects.html", view=view, rows=page.slice(rows), page=page)
+
+
+@blueprint.get("/evaluations/<scope>/report")
+@signed_in
+def report(scope: str) -> Response:
+    """Print the report."""
+    with reading() as read, force_locale("th"):
+        printed = evaluation_report(load(read, readable_scope(read, scope)), day_of(read.now))
+    return download_report(printed)
+
+
+@blueprint.post("/evaluations/<scope>")
+@signed_in
+def save(scope: str) -> Response:
+    """Save a judgement or a lesson."""
+    form = request.form
+    about, text, seen = form.get("about", OVERALL), form.get("text", ""), int_cursor("seen", form) or 0
+    with unit_of_work() as uow:
+        found = readable_scope(uow, scope)
+        if "lesson" in form:
+            commands.save_lesson(uow, found, form["lesson"], about, text, seen=seen)
+        else:
+            commands.save_judgement(uow, found, about, text, seen=seen)
+    flash(_("The evaluation is saved."), "done")
+    return redirect(scope_url(found, _anchor="lessons" if "lesson" in form else f"judgement-{about}"), 303)
+
+
+@blueprint.post("/evaluations/<scope>/conclusion")
+@signed_in
+def conclude(scope: str) -> Response:
+    """Conclude or reopen an evaluation."""
+    with unit_of_work() as uow:
+        found = readable_scope(uow, scope)
+        (commands.reopen if "reopen" in request.form else commands.conclude)(uow, found)
+    flash(_("The evaluation is saved."), "done")
+    return redirect(scope_url(found), 303)
+
+
+def _page(read: Reading, scope: Scope) -> str:
+    view, access = load(read, scope), current_access(BudgetAccess)
+    budget_year = find_year(read.session, scope.unit, scope.first) if scope.is_year else None
+    others = (one for one in scopes_of(read.session, scope.unit) if one != scope)
+    return render_template(
+        "evaluation/show.html",
+        view=view,
+        frame=YearFrame(budget_year, access) if budget_year else None,
+        tab="evaluation.year",
+        may_write=access.may_write(scope.unit),
+        related=[one for one in others if one.first <= scope.last and scope.first <= one.last],
+        names=directory().names_of(read.session, {one.recorded_by for one in view.notes}),
+        new_key=secrets.token_hex(8),
+    )
+
+
+def _matches(project: ProjectResult, wanted: str) -> bool:
+    special = {"no_spending": project.lacks_spending, "problems": project.has_problems, "checks": bool(project.checks)}
+    return wanted not in labels.FILTERS or special.get(wanted, project.result == wanted)

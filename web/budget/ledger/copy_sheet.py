@@ -1,0 +1,47 @@
+"""The page and the Excel file from which projects are copied into e-Budgeting and eMENSCR."""
+
+from __future__ import annotations
+
+from itertools import pairwise
+
+from flask import Response, render_template
+from sqlalchemy import Select, select
+from sqlalchemy.orm import undefer
+
+from web.budget.layout import YearFrame, year_frame
+from web.core.composition import reading
+from web.core.http.downloads import download
+from web.core.permissions.route_guards import signed_in
+from workflows.budget.documents.copy_sheet import copy_workbook, entries_of
+from workflows.budget.ledger.models import YearProject
+from workflows.budget.ledger.permissions import readable_project
+from workflows.budget.ledger.states import State
+from workflows.core.files.kinds import XLSX
+
+
+@signed_in
+def copy_fields(year_id: int, project_id: int) -> str:
+    """Show a project's fields, each with a copy button."""
+    with reading() as read:
+        frame = year_frame(read, year_id, whole=False)
+        project = readable_project(read.session, frame.year, project_id, frame.access)
+        (entry,) = entries_of(read.session, frame.year, [project])
+        ids = read.session.scalars(_active(frame).with_only_columns(YearProject.id)).all()
+        following = dict(pairwise(ids)).get(project_id)
+        return render_template("budget/copy.html", frame=frame, project=project, entry=entry, following=following)
+
+
+@signed_in
+def copy_sheet(year_id: int) -> Response:
+    """Download the same fields for all active projects that the user may read."""
+    with reading() as read:
+        frame = year_frame(read, year_id, whole=False)
+        projects = read.session.scalars(_active(frame).options(undefer(YearProject.brief))).all()
+        entries = entries_of(read.session, frame.year, projects)
+        name = f"e-Budgeting-eMENSCR-{frame.year.fiscal_year}-{frame.year.unit}.xlsx"
+    return download(copy_workbook(entries), name, XLSX)
+
+
+def _active(frame: YearFrame) -> Select[YearProject]:
+    wanted = select(YearProject).where(frame.access.projects(frame.year), YearProject.state == State.ACTIVE)
+    return wanted.order_by(YearProject.rank.nulls_last(), YearProject.id)

@@ -1,0 +1,17 @@
+"""Those who read a unit's ledger see its indicators, and its planners record their values."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.budget.ledger.access import READ_LINES, write_lines
+from web.core.permissions.access_terms import Answer, Route, under
+
+ROUTES: Final = under(
+    "budget",
+    Route("GET", "plan_indicators.index", _l("Indicators"), READ_LINES),
+    Route("GET", "plan_indicators.show", _l("Indicator"), READ_LINES),
+    Route("POST", "plan_indicators.record", _l("Record an actual value"), write_lines(Answer.CONFLICT)),
+)

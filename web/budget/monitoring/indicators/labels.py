@@ -1,0 +1,55 @@
+"""How an indicator's state and values are shown."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping
+from decimal import Decimal
+from typing import Final
+
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from web.core.text.imports.spreadsheets import year_words
+from workflows.budget.monitoring.indicators import IndicatorStatus, State
+from workflows.core.charts.specs import Line, LineChart, Point
+from workflows.core.numbers import format_trimmed
+
+STATES: Final[Mapping[str, LazyString]] = {
+    State.BEHIND: _l("Behind target"),
+    State.ON_TRACK: _l("On target"),
+    State.NO_ACTUAL: _l("No actual value yet"),
+    State.NOT_YEARLY: _l("Needs a yearly value"),
+    State.OUTDATED: _l("Value is over two years old"),
+    State.NO_TARGET: _l("No target in the plan"),
+    State.NO_DIRECTION: _l("Better direction not stated"),
+    State.NO_BASELINE: _l("No earlier value to compare"),
+}
+CHIPS: Final = {State.BEHIND: "chip-due", State.ON_TRACK: "chip-done"}
+FILTERS: Final = {
+    "": (_l("All"), set(State)),
+    "behind": (STATES[State.BEHIND], {State.BEHIND}),
+    "on_track": (STATES[State.ON_TRACK], {State.ON_TRACK}),
+    "gaps": (_l("Some data is missing"), set(State) - CHIPS.keys()),
+}
+
+
+def pace(change: Decimal | None) -> str:
+    """Return a yearly change with its sign, or a dash if it is unknown."""
+    if change is None:
+        return "–"
+    places = max(0, 2 - change.adjusted())
+    return ("+" if change > 0 else "") + format_trimmed(Decimal(f"{change:.{places}f}"))
+
+
+def chart(row: IndicatorStatus) -> LineChart:
+    """Return the values since the baseline, with the targets."""
+    known = {one.year: one for one in (row.start, *row.actuals) if one and row.start and one.year >= row.start.year}
+    actuals = tuple(
+        Point(dt.date(year, 1, 1), year_words(year), one.value, one.provisional, one.source)
+        for year, one in known.items()
+    )
+    targets = tuple(Point(dt.date(year, 1, 1), year_words(year), value) for year, value in sorted(row.targets.items()))
+    lines = (Line(_("Actual value"), actuals), Line(_("Target"), targets, target=True))
+    return LineChart(row.body.called, tuple(line for line in lines if line.points), row.body.unit)

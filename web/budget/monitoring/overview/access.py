@@ -1,0 +1,20 @@
+"""Those who read a unit's whole ledger read its summary."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.budget.ledger.access import READ_LINES, READER_ROLES, READERS
+from web.core.permissions.access_terms import Route, page_lines, under
+
+ROUTES: Final = under(
+    "monitoring",
+    Route("GET", "monitoring.index", _l("Monitoring"), page_lines(READER_ROLES)),
+    Route("GET", "monitoring.export", _l("Monitoring"), page_lines(READERS)),
+    Route("GET", "monitoring.summary", _l("Summary"), READ_LINES),
+    Route("GET", "monitoring.unit", _l("Summary"), READ_LINES),
+    Route("GET", "monitoring.sheet", _l("Print one sheet"), READ_LINES),
+    Route("GET", "monitoring.promises", _l("Promises to citizens"), READ_LINES),
+)

@@ -1,0 +1,70 @@
+"""Sorts and exports the units that a cluster, region or ministry compares."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from decimal import Decimal
+from typing import Final
+
+from flask_babel import gettext as _
+
+from web.budget.monitoring.overview.labels import PARTS, source
+from web.data.labels import area_label
+from workflows.budget.monitoring.overview import Money, Overview
+from workflows.core.money import to_fixed_baht
+from workflows.core.spreadsheets import Sheet, Value
+from workflows.organization.name_order import name_order
+
+_Key = Callable[[Overview], Decimal | int | None]
+
+
+def compared_money(row: Overview) -> Money | None:
+    """Prefer the Comptroller General's figures, which all units share."""
+    return row.control or row.own
+
+
+def _share(name: str) -> _Key:
+    return lambda row: money.percent(name) if (money := compared_money(row)) else None
+
+
+SORT_KEYS: Final[dict[str, _Key]] = {
+    **{name: _share(name) for name in ("used", *PARTS)},
+    "budget": lambda row: money.budget if (money := compared_money(row)) else None,
+    "late": lambda row: len(row.late) if row.knows_delays else None,
+    "indicators": lambda row: Decimal(counts[0]) / counts[1] if (counts := row.indicator_counts)[1] else None,
+}
+
+
+def sorted_units(rows: Sequence[Overview], order: str) -> list[Overview]:
+    """Sort by a column, descending if it starts with a minus. Units without that figure always come last."""
+    rows = sorted(rows, key=lambda row: name_order(area_label(row.unit)), reverse=order == "-name")
+    if key := SORT_KEYS.get(order.removeprefix("-")):
+        sign = -1 if order.startswith("-") else 1
+        rows.sort(key=lambda row: ((value := key(row)) is None, sign * (value or 0)))
+    return rows
+
+
+def comparison_sheet(rows: Sequence[Overview], fiscal_year: int) -> Sheet:
+    """Return the table in baht. Unknown figures are empty cells."""
+    amounts = {
+        "budget": _("Budget"),
+        **PARTS,
+        "lost": _("Returned or lapsed"),
+        "unreported": _("Spending not recorded"),
+    }
+    headings = [_("Code"), _("Province or cluster"), _("Source"), _("Spending as of")]
+    headings += [f"{label} ({_('baht')})" for label in amounts.values()]
+    headings += [_("Funded projects"), _("Projects with a report"), _("Late projects"), _("Last report")]
+    headings += [_("Indicators on track"), _("Indicators with data")]
+    lines = []
+    for row in rows:
+        line: list[Value] = [row.unit, area_label(row.unit)]
+        if money := compared_money(row):
+            line += [source(money), money.as_of, *(to_fixed_baht(getattr(money, name)) for name in amounts)]
+        else:
+            line += [None] * (len(amounts) + 2)
+        line += [len(row.funded), len(row.reported)] if row.funded else [None, None]
+        line += [SORT_KEYS["late"](row), row.reported_on]
+        line += row.indicator_counts if row.indicator_counts[1] else (None, None)
+        lines.append(line)
+    return Sheet(f"monitoring-{fiscal_year}", headings, lines)

@@ -1,0 +1,47 @@
+"""The labels and number formats of the summary and the comparison."""
+
+from __future__ import annotations
+
+from decimal import Decimal
+from typing import Final
+
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from web.core.text.formatting import number, short_date
+from workflows.budget.monitoring.overview import Money
+from workflows.budget.monitoring.public_commitments import Delivery
+from workflows.core.money import to_million_baht
+
+PARTS: Final = {"paid": _l("Paid"), "committed": _l("Committed, not yet paid"), "uncommitted": _l("Uncommitted")}
+DELIVERIES: Final = {
+    Delivery.STOPPED: _l("Stopped permanently"),
+    Delivery.UNFUNDED: _l("No funded project"),
+    Delivery.LATE: _l("Running late"),
+    Delivery.UNREPORTED: _l("Never reported"),
+    Delivery.OPEN: _l("Not finished yet"),
+    Delivery.DELIVERED: _l("Work finished"),
+}
+TONES: Final = {Delivery.STOPPED: "late", Delivery.LATE: "late", Delivery.UNFUNDED: "due", Delivery.DELIVERED: "done"}
+
+
+def millions(satang: int | None) -> str:
+    """Return an amount in millions of baht, or a dash if it is unknown."""
+    return "–" if satang is None else number(to_million_baht(satang), 2)
+
+
+def percent(value: Decimal | None) -> str:
+    """Return a share, or a dash if it is unknown."""
+    return "–" if value is None else f"{number(value, 1)}%"
+
+
+def source(money: Money) -> str:
+    """Return where the figures come from."""
+    return str(_("Comptroller General") if money.report else _("Own records"))
+
+
+def dated_source(money: Money) -> str:
+    """Return the source with its date, or with the first and last of several."""
+    if money.days[1:]:
+        return f"{source(money)} {short_date(money.days[0])} – {short_date(money.days[-1])}"
+    return f"{source(money)} {short_date(money.as_of)}"

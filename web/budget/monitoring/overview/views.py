@@ -1,0 +1,201 @@
+"""The Monitoring entry: one unit's summary, or several units side by side.
+
+Words partners' support as one line of the summary, apart from the state's money.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Final
+
+from flask import Blueprint, abort, redirect, render_template, request, url_for
+from flask_babel import force_locale
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from sqlalchemy import func, select
+from werkzeug.wrappers import Response
+
+from web.budget.layout import YearFrame, add_tab, year_frame
+from web.budget.ledger.access import READER_ROLES, READERS
+from web.budget.monitoring.overview import comparison, labels, sections
+from web.budget.monitoring.overview.money import money_section, rows_url
+from web.budget.monitoring.overview.printed_sheet import SHEET_ROWS, sheet_of
+from web.budget.monitoring.overview.sections import Line
+from web.core.composition import Reading, current_access, reading
+from web.core.http.downloads import download_sheet
+from web.core.pagination import int_cursor, offset_page
+from web.core.permissions.route_guards import requires_role, signed_in
+from web.plans.documents.reports import download_report
+from workflows.budget.ledger.models import BudgetYear
+from workflows.budget.ledger.permissions import BudgetAccess
+from workflows.budget.monitoring.national.targets import targets_of
+from workflows.budget.monitoring.overview import Overview, overviews_of, readable_units, years_with_data
+from workflows.core import calendar, fiscal_years
+from workflows.core.calendar import day_of
+from workflows.core.money import format_baht
+from workflows.organization.geography import NATION, clusters
+from workflows.participation.partnerships import queries
+
+blueprint = Blueprint("monitoring", __name__)
+blueprint.record_once(lambda state: state.app.jinja_env.globals.update(summary_words=labels))
+add_tab("monitoring.summary", _l("Summary"), 10, area="monitoring")
+_YEARS: Final = range(2500, 2700)
+
+
+@blueprint.get("/monitoring")
+@requires_role(*READER_ROLES)
+def index() -> Response | str:
+    """Compare the reader's units. With one unit, show its summary, and give an agency its own projects."""
+    with reading() as read:
+        units = readable_units(read.session, current_access(BudgetAccess))
+        year = _chosen_year(read, units)
+        if len(units) == 1:
+            return _summary(read, units[0], year)
+        if not units:
+            nearest = select(BudgetYear.id).where(current_access(BudgetAccess).years())
+            if year_id := read.session.scalar(nearest.order_by(func.abs(BudgetYear.fiscal_year - year)).limit(1)):
+                return redirect(url_for("progress.index", year_id=year_id), 303)
+        rows = _compared(read, units, year)
+        day = max((money.as_of for row in rows if (money := comparison.compared_money(row))), default=None)
+        return render_template(
+            "monitoring/overview/units.html",
+            rows=[(row, comparison.compared_money(row)) for row in rows],
+            year=year,
+            years=_years(read, units, year),
+            order=_order(),
+            target=targets_of(read.session, _scope(), year).at(day) if day else None,
+            rows_url=rows_url,
+        )
+
+
+@blueprint.get("/monitoring/units.<any(csv, xlsx):kind>")
+@requires_role(*READERS)
+def export(kind: str) -> Response:
+    """Download the comparison."""
+    with reading() as read:
+        units = readable_units(read.session, current_access(BudgetAccess))
+        year = _chosen_year(read, units)
+        return download_sheet(comparison.comparison_sheet(_compared(read, units, year), year), kind)
+
+
+@blueprint.get("/budget/<int:year_id>/summary")
+@signed_in
+def summary(year_id: int) -> str:
+    """Show the summary of a budget year."""
+    with reading() as read:
+        year = year_frame(read, year_id).year
+        return _summary(read, year.unit, year.fiscal_year)
+
+
+@blueprint.get("/monitoring/<scope>/<int:fiscal_year>")
+@signed_in
+def unit(scope: str, fiscal_year: int) -> str:
+    """Show the summary of a unit, which need not have a budget year."""
+    with reading() as read:
+        return _summary(read, scope, fiscal_year)
+
+
+@blueprint.get("/monitoring/<scope>/<int:fiscal_year>/sheet")
+@signed_in
+def sheet(scope: str, fiscal_year: int) -> Response:
+    """Print the summary on one page, in Thai."""
+    with reading() as read, force_locale("th"):
+        overview = _overview(read, scope, fiscal_year)
+        parts = _sections(read, overview, printed=True)
+        partners = partner_lines(read, overview)
+        report = sheet_of(overview, money_section(read, overview), parts, partners, calendar.day_of(read.now))
+    return download_report(report)
+
+
+@blueprint.get("/budget/<int:year_id>/promises")
+@signed_in
+def promises(year_id: int) -> str:
+    """List a year's promises with their delivery."""
+    with reading() as read:
+        frame = year_frame(read, year_id)
+        overview = _overview(read, frame.year.unit, frame.year.fiscal_year)
+        rows = sections.judged_promises(read, overview)
+        page = offset_page("page", len(rows))
+        values = {"rows": page.slice(rows), "page": page, "statuses": overview.funded}
+        return render_template("monitoring/overview/promises.html", frame=frame, tab="monitoring.summary", **values)
+
+
+def _overview(read: Reading, code: str, year: int) -> Overview:
+    if year not in _YEARS:
+        abort(404)
+    return overviews_of(read.session, current_access(BudgetAccess), [code], year, calendar.day_of(read.now))[0]
+
+
+def _sections(read: Reading, overview: Overview, *, printed: bool = False) -> dict[str, sections.Section]:
+    return {
+        "decisions": sections.decisions(read, overview, printed=printed),
+        "late": sections.late_projects(read, overview, SHEET_ROWS if printed else sections.ROWS),
+        "indicators": sections.indicators(overview),
+        "promises": sections.promises(read, overview),
+    }
+
+
+def _summary(read: Reading, code: str, year: int) -> str:
+    overview = _overview(read, code, year)
+    return render_template(
+        "monitoring/overview/summary.html",
+        overview=overview,
+        frame=YearFrame(overview.year, current_access(BudgetAccess)) if overview.year else None,
+        spending=money_section(read, overview),
+        partners=partner_lines(read, overview),
+        sections=_sections(read, overview),
+        years=_years(read, [code], year),
+        has_ended=year < _current_year(read),
+    )
+
+
+def _current_year(read: Reading) -> int:
+    return fiscal_years.fiscal_year(calendar.day_of(read.now))
+
+
+def _chosen_year(read: Reading, units: Sequence[str]) -> int:
+    """Return the requested year, or else the latest that has begun and has data."""
+    if (year := int_cursor("year")) and year in _YEARS:
+        return year
+    current = _current_year(read)
+    known = years_with_data(read.session, units) if units else ()
+    return max((one for one in known if one <= current), default=current)
+
+
+def _years(read: Reading, units: Sequence[str], shown: int) -> list[int]:
+    known = years_with_data(read.session, units) | {shown, _current_year(read)}
+    return sorted(sorted(known, key=lambda one: abs(one - shown))[:5])
+
+
+def _scope() -> str:
+    return min(current_access(BudgetAccess).homes & clusters().keys(), default=NATION)
+
+
+def _order() -> str:
+    order = request.args.get("sort", "")
+    return order if order.removeprefix("-") in {"name", *comparison.SORT_KEYS} else "-used"
+
+
+def _compared(read: Reading, units: Sequence[str], year: int) -> list[Overview]:
+    rows = overviews_of(
+        read.session, current_access(BudgetAccess), units, year, calendar.day_of(read.now), scope=_scope()
+    )
+    return comparison.sorted_units(rows, _order())
+
+
+def partner_lines(read: Reading, overview: Overview) -> list[Line]:
+    """Return the totals of the year's commitments, and the number of late ones of any year."""
+    unit, lines = overview.unit, []
+    url = url_for("partnerships.commitments", unit=unit, year=overview.fiscal_year)
+    for one in queries.totals_of(read.session, queries.signed(unit) & queries.in_year(unit, overview.fiscal_year)):
+        cash = _(
+            "%(delivered)s of %(promised)s baht delivered",
+            delivered=format_baht(one.delivered),
+            promised=format_baht(one.promised),
+        )
+        kind = _("Help in kind delivered: %(count)s of %(total)s", count=one.kept, total=one.commitments)
+        lines.append(Line(kind if one.in_kind else cash, url))
+    if late := queries.late_count(read.session, unit, day_of(read.now)):
+        url = url_for("partnerships.commitments", unit=unit, late=1)
+        lines.append(Line(_("Overdue commitments: %(count)s", count=late), url, tone="late"))
+    return [Line(_("Partners, outside the budget")), *lines] if lines else []

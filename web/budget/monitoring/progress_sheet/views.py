@@ -1,0 +1,223 @@
+"""The routes for registering a year, and for importing and downloading its sheet.
+
+The import of a progress sheet or project list into a fiscal year.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping
+from typing import Any, ClassVar, Final, Self
+
+from flask import Blueprint, abort, request, url_for
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from typing_extensions import override
+from werkzeug.wrappers import Response
+
+from engine import UnitOfWork
+from web.budget.layout import writable_frame, year_frame
+from web.budget.monitoring.progress_sheet.access import ROLES
+from web.core.composition import Reading, current_access, reading
+from web.core.forms.page_forms import UNTIL_TODAY, add_error, date_field, page_form, schema
+from web.core.http.downloads import download_sheet
+from web.core.http.request_limits import takes_files
+from web.core.pagination import int_cursor, offset_page
+from web.core.permissions.route_guards import requires_role, signed_in
+from web.core.task_forms import BoundForm
+from web.core.text.imports.spreadsheets import finding_words, place_words, tree_notices
+from web.imports import flow, pages
+from web.imports.importer import Page, TableImporter
+from web.imports.pages import reasons_workbook
+from workflows.budget.ledger.permissions import BudgetAccess
+from workflows.budget.ledger.years import FISCAL_YEARS, find_year
+from workflows.budget.monitoring.progress_sheet import imports
+from workflows.budget.monitoring.progress_sheet.prefilled import prefilled_sheet
+from workflows.budget.monitoring.progress_sheet.preview import Answers, Review, budget_of, stated_date
+from workflows.budget.monitoring.progress_sheet.projects import UNTIED
+from workflows.budget.readers.progress.records import added
+from workflows.core.calendar import day_of
+from workflows.core.fiscal_years import fiscal_year
+from workflows.imports.drafts import draft_of, update_draft
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.readers.findings import Code
+from workflows.imports.store import identical_import, outcome_of
+
+_REJECTED: Final = (Code.UNREADABLE, Code.ROW_UNUSED)
+_ROW: Final = "row:"
+
+blueprint: Final = Blueprint("progress_sheet", __name__, url_prefix="/budget")
+
+
+class SheetImporter(TableImporter):
+    """Imports for the planners of a unit. The first import into a year registers it."""
+
+    kind = ImportKind.PROGRESS
+    title = _l("Import a progress sheet")
+    outdated = _l("Nothing was imported. Check the rows below and try again.")
+    table_kinds: ClassVar[Mapping[str, LazyString]] = {
+        "progress": _l("Read it as a progress sheet"),
+        "projects": _l("Read it as a project list without spending"),
+    }
+
+    def __init__(self, read: Reading, unit: str, year: int) -> None:
+        if not current_access(BudgetAccess).may_write(unit):
+            abort(404)
+        opened = find_year(read.session, unit, year)
+        self.province, self.fiscal_year, self.scope = unit, year, f"{unit}/{year}"
+        self.year_id = opened.id if opened else None
+        self._is_sent = False
+
+    @classmethod
+    @override
+    def for_scope(cls, read: Reading, scope: str, /) -> Self:
+        return cls(read, *imports.split_scope(scope))
+
+    @override
+    def url(self, import_id: int | None = None, /) -> str:
+        if import_id:
+            return url_for("imports.show", import_id=import_id)
+        return url_for("progress_sheet.register", year=self.fiscal_year)
+
+    @override
+    def form(self, read: Reading, /) -> Page:
+        now = fiscal_year(day_of(read.now))
+        years = sorted({*range(now - 4, now + 2), self.fiscal_year}, reverse=True)
+        is_open = self.year_id and (request.view_args or "year" in request.args)
+        return Page("monitoring/progress_sheet/upload.html", {"years": years, "is_open": is_open})
+
+    @override
+    def reader(self, _name: str, options: Mapping[str, Any], /) -> imports.SheetReader:
+        kind = options.get("kind", "")
+        return imports.SheetReader(self.province, self.fiscal_year, kind if kind in self.table_kinds else "")
+
+    @override
+    def save_draft(self, _uow: UnitOfWork, stored: StoredImport, /) -> None:
+        update_draft(stored, **_sent())
+
+    def _entries(self, read: Reading, stored: StoredImport) -> tuple[BoundForm, Answers]:
+        """Return the date field and the answers. A file that was imported before keeps its date."""
+        sent, today = draft_of(stored) | (_sent() if self._is_sent else {}), day_of(read.now)
+        field = date_field("as_of", _("Date of the figures"), within=UNTIL_TODAY)
+        form, same = page_form(read, schema("sheet", field)), identical_import(read.session, stored)
+        stated = stated_date(imports.file_of(stored).lines, self.fiscal_year)
+        day = dt.date.fromisoformat(outcome_of(same)["as_of"]) if same else min(stated or today, today)
+        # A draft does not keep the date, because a correction can change the period of the sheet.
+        bound = form.submit({}, request.form.to_dict(flat=False)) if self._is_sent else form.open({"as_of": day})
+        if self._is_sent and not bound.errors:
+            day = dt.date.fromisoformat(str(bound.values["as_of"]))
+        rows = {key.removeprefix(_ROW): value for key, value in sent.items() if key.startswith(_ROW)}
+        return bound, Answers(day, rows, bool(sent.get("budgets")), sent.get("confirmed", ""))
+
+    def _review(self, read: Reading, stored: StoredImport) -> tuple[BoundForm, Review, bool]:
+        """Return the date field, the review, and whether a confirmation is missing."""
+        bound, answers = self._entries(read, stored)
+        review = imports.review_of(read.session, stored, answers)
+        if self._is_sent and review.has_figures and fiscal_year(answers.as_of) < self.fiscal_year:
+            add_error(bound, "as_of", _("This date is before fiscal year %(year)s begins.", year=self.fiscal_year))
+        return bound, review, self._is_sent and bool(review.doubts) and answers.confirmed != review.fingerprint
+
+    def accepts(self, read: Reading, stored: StoredImport) -> bool:
+        """Validate the preview's form, which `apply` or the next `preview` then uses."""
+        self._is_sent = True
+        bound, _review, is_unconfirmed = self._review(read, stored)
+        return not bound.errors and not is_unconfirmed
+
+    @override
+    def preview(self, read: Reading, stored: StoredImport, /) -> Page:
+        bound, review, is_unconfirmed = self._review(read, stored)
+        lines = [(budget_of(one), one.unpaid, one.paid) for one in review.lines.values()]
+        context = {
+            "details": bound, "review": review, "is_unconfirmed": is_unconfirmed, "place": place_words,
+            "page": offset_page("page", len(lines)),
+            "unmatched": offset_page("unmatched", len(review.unmatched), size=20),
+            "totals": [added(*column) for column in zip(*lines, strict=True)],
+            "tied": sum(not one.uid.startswith(UNTIED) for one in review.projects),
+            "divided": sum(len(one.activities) > 1 for one in review.matched.values()),
+        }  # fmt: skip
+        return Page("monitoring/progress_sheet/preview.html", context | _about(stored))
+
+    @override
+    def lock(self, uow: UnitOfWork, /) -> None:
+        imports.lock_scope(uow, self.scope)
+
+    @override
+    def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        imports.apply_sheet(uow, stored, self._entries(uow, stored)[1])
+
+    @override
+    def result(self, _read: Reading, stored: StoredImport, /) -> Page:
+        return Page("monitoring/progress_sheet/result.html", {"outcome": outcome_of(stored), **_about(stored)})
+
+    @override
+    def rejected(self, _read: Reading, stored: StoredImport, /) -> bytes:
+        findings = (one for one in imports.file_of(stored).findings if one.code in _REJECTED)
+        return reasons_workbook((one.at, one.text, finding_words(one)) for one in findings if one.at)
+
+
+def _sent() -> dict[str, str]:
+    names = ["budgets", "confirmed", *(key for key in request.form if key.startswith(_ROW))]
+    return {name[:40]: request.form.get(name, "")[:40] for name in names[:100]}
+
+
+def _about(stored: StoredImport) -> dict[str, Any]:
+    findings = sorted(imports.file_of(stored).findings, key=lambda one: one.code in (Code.COLUMN_UNUSED, Code.LATE))
+    serious = [one for one in findings if one.code in (Code.OTHER_PROVINCE, Code.DUPLICATE)]
+    return {
+        "notices": tree_notices(findings),
+        "warnings": tree_notices(serious, 3),
+        "has_rejected": any(one.code in _REJECTED for one in findings),
+    }
+
+
+@blueprint.get("/register")
+@requires_role(*ROLES)
+def register() -> str:
+    """Ask for a fiscal year and its list."""
+    return pages.upload_page(_own_importer())
+
+
+@blueprint.post("/register")
+@requires_role(*ROLES)
+@takes_files
+def read_file() -> Response | tuple[str, int]:
+    """Read an uploaded sheet."""
+    return flow.upload(_own_importer())
+
+
+@blueprint.get("/<int:year_id>/sheet")
+@signed_in
+def upload(year_id: int) -> str:
+    """Ask for the next sheet of a year."""
+    with reading(hand_on=True) as read:
+        year = writable_frame(read, year_id).year
+        importer = SheetImporter(read, year.unit, year.fiscal_year)
+    return pages.upload_page(importer)
+
+
+@blueprint.post("/sheets/<int:import_id>")
+@signed_in
+def apply(import_id: int) -> Response | tuple[str, int]:
+    """Import a previewed sheet."""
+    with reading() as read:
+        importer, stored = flow.open_import(read, import_id)
+        if not isinstance(importer, SheetImporter):
+            abort(404)
+        is_valid = not (stored.is_preview and stored.content) or importer.accepts(read, stored)
+    return flow.apply(importer, import_id) if is_valid else (pages.import_page(importer, import_id), 422)
+
+
+@blueprint.get("/<int:year_id>/sheet.xlsx")
+@signed_in
+def download(year_id: int) -> Response:
+    """Send the year's projects as a sheet to fill in."""
+    with reading() as read:
+        return download_sheet(prefilled_sheet(read.session, year_frame(read, year_id).year, day_of(read.now)), "xlsx")
+
+
+def _own_importer() -> SheetImporter:
+    access, year = current_access(BudgetAccess), int_cursor("year", request.form) or int_cursor("year") or 0
+    unit = min(filter(access.may_write, access.homes), default="")
+    with reading(hand_on=True) as read:
+        return SheetImporter(read, unit, year if year in FISCAL_YEARS else fiscal_year(day_of(read.now)))

@@ -1,0 +1,17 @@
+"""Those who read a unit's ledger see the preview, and its planners release it."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.budget.ledger.access import READ_LINES, write_lines
+from web.core.permissions.access_terms import Answer, Route, under
+
+ROUTES: Final = under(
+    "monitoring",
+    Route("GET", "delivery_releases.show", _l("Public progress"), READ_LINES),
+    Route("POST", "delivery_releases.release", _l("Release these figures"), write_lines(Answer.CONFLICT)),
+    Route("POST", "delivery_releases.withdraw", _l("Remove from the public site"), write_lines()),
+)

@@ -1,0 +1,72 @@
+"""Previews, releases and withdraws a year's public progress."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from werkzeug.wrappers import Response
+
+from web.budget.layout import add_tab, writable_frame, year_frame
+from web.budget.monitoring.releases import labels
+from web.core.composition import reading, transact
+from web.core.pagination import offset_page
+from web.core.permissions.route_guards import signed_in
+from workflows.budget.ledger.errors import BudgetChanged
+from workflows.budget.monitoring.releases.commands import release_year, withdraw_year
+from workflows.budget.monitoring.releases.preview import preview
+from workflows.budget.monitoring.releases.queries import current_release
+from workflows.core.calendar import day_of
+
+blueprint: Final = Blueprint("delivery_releases", __name__, url_prefix="/budget/<int:year_id>/public")
+blueprint.record_once(lambda state: state.app.jinja_env.globals.update(delivery_words=labels))
+add_tab("delivery_releases.show", _l("Public progress"), 60, area="monitoring")
+
+
+@blueprint.get("")
+@signed_in
+def show(year_id: int) -> str:
+    """Show what a release would publish now, and whether that is public already."""
+    return _page(year_id)
+
+
+@blueprint.post("")
+@signed_in
+def release(year_id: int) -> Response | tuple[str, int]:
+    """Release the previewed figures. If they have changed since, show the new preview instead."""
+    with reading() as read:
+        writable_frame(read, year_id)
+    try:
+        transact(lambda uow: release_year(uow, year_id, request.form.get("previewed", "")))
+    except BudgetChanged:
+        return _page(year_id, outdated=True), 409
+    flash(_("The figures were released."), "done")
+    return redirect(url_for(".show", year_id=year_id), 303)
+
+
+@blueprint.post("/withdraw")
+@signed_in
+def withdraw(year_id: int) -> Response:
+    """Remove the year from the public site."""
+    with reading() as read:
+        writable_frame(read, year_id)
+    transact(lambda uow: withdraw_year(uow, year_id))
+    flash(_("The figures were removed from the public site."), "done")
+    return redirect(url_for(".show", year_id=year_id), 303)
+
+
+def _page(year_id: int, *, outdated: bool = False) -> str:
+    with reading() as read:
+        frame = year_frame(read, year_id)
+        snapshot = preview(read.session, frame.year, day_of(read.now))
+        return render_template(
+            "monitoring/releases/show.html",
+            frame=frame,
+            tab="delivery_releases.show",
+            snapshot=snapshot,
+            current=current_release(read.session, year_id),
+            page=offset_page("page", len(snapshot.projects)),
+            outdated=outdated,
+        )

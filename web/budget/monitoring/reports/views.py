@@ -1,0 +1,237 @@
+"""The Progress tab with its export, reporting outside a task, and a project's history of reports."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Sequence
+from typing import Final
+
+from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from sqlalchemy import select
+from werkzeug.wrappers import Response
+
+from engine import Task
+from web.budget.layout import YearFrame, add_project_section, add_tab, writable_frame, year_frame
+from web.budget.ledger.labels import AMOUNTS
+from web.budget.monitoring.reports import labels
+from web.budget.monitoring.reports.widget import ReportWidget, widget_of
+from web.core.composition import Reading, current_access, directory, reading, unit_of_work
+from web.core.http.downloads import download_sheet
+from web.core.http.request_limits import takes_long_form
+from web.core.pagination import cursor_page, int_cursor, offset_page
+from web.core.permissions.route_guards import signed_in
+from web.core.task_forms.widgets import WidgetState
+from web.core.task_panels.registry import Panels
+from web.core.task_panels.slots import Contribution
+from web.processes.tasks.waiting_block import WaitingBlock, waiting_blocks
+from workflows.budget.ledger.errors import BudgetNotFound
+from workflows.budget.ledger.models import BudgetYear, YearProject
+from workflows.budget.ledger.permissions import BudgetAccess
+from workflows.budget.monitoring.reports.form_input import CHANGED
+from workflows.budget.monitoring.reports.models import Report, ReportRequest
+from workflows.budget.monitoring.reports.periods import is_monthly, set_monthly
+from workflows.budget.monitoring.reports.queries import ProjectProgress, open_period, progress_of, projects_of
+from workflows.budget.monitoring.reports.recording import may_report, record_reports, withdraw_reports
+from workflows.budget.monitoring.reports.status import in_force
+from workflows.budget.monitoring.reports.tasks import RECORD, REPORT
+from workflows.core.calendar import day_of
+from workflows.core.money import to_baht
+from workflows.core.spreadsheets import Sheet, Value
+from workflows.organization.assignees import PROGRESS_REPORT
+
+blueprint = Blueprint("progress", __name__, url_prefix="/budget/<int:year_id>")
+blueprint.record_once(lambda state: state.app.jinja_env.globals.update(progress_words=labels))
+add_tab("progress.index", _l("Progress"), 20, whole=False, area="monitoring")
+_MONEY: Final = ("budget", "committed", "paid")
+_HISTORY: Final = 20
+_FILTERS: Final[dict[str, Callable[[ProjectProgress], object]]] = {
+    "": lambda _row: True,
+    "late": lambda row: row.status and row.status.late,
+    "stale": lambda row: row.status and row.status.stale,
+    "waiting": lambda row: row.waiting,
+    "unreported": lambda row: row.status is None,
+    "obstacles": lambda row: row.status and (row.status.obstacles or row.status.risks),
+    "finished": lambda row: row.status and row.status.finished_on,
+}
+
+
+def install_panels(panels: Panels) -> None:
+    """Supply the form of the report task, and the reports for the steps that an office added."""
+    panels.add_widget("progress_report", widget_of)
+    panels.add_fallback(PROGRESS_REPORT, _record_url)
+    panels.contribute(_added_step_slots, order=10)
+
+
+def _added_step_slots(read: Reading, task: Task) -> Contribution | None:
+    asked = REPORT.of_task(read.session, task)
+    if asked is None or REPORT.action_of(read, task):
+        return None
+    access = current_access(BudgetAccess)
+    reads_all = access.may_read(read.session.get_one(BudgetYear, asked.year_id).unit)
+    rows = projects_of(read.session, asked, day_of(read.now))
+    rows = [row for row in rows if reads_all or row.project.owner in access.offices]
+    return Contribution("monitoring/reports/_approval.html", {"request": asked, "rows": rows}) if rows else None
+
+
+def _record_url(read: Reading, task: Task) -> str | None:
+    """A report counts even if a new period or an imported sheet closed its task while it was being typed."""
+    asked = REPORT.of_task(read.session, task)
+    if asked is None or REPORT.action_of(read, task) != RECORD:
+        return None
+    return url_for("progress.record", year_id=asked.year_id)
+
+
+@blueprint.get("/progress")
+@signed_in
+def index(year_id: int) -> str:
+    """Show who has reported and where each project stands."""
+    with reading() as read:
+        frame = year_frame(read, year_id, whole=False)
+        rows, offices = _readable(read, frame), defaultdict(list)
+        for row in rows:
+            offices[row.project.owner, row.project.owner_name].append(row)
+        shown = _filtered(rows)
+        page = offset_page("page", len(shown))
+        return render_template(
+            "monitoring/reports/index.html",
+            frame=frame,
+            rows=page.slice(shown),
+            page=page,
+            counts={name: sum(bool(test(row)) for row in rows) for name, test in _FILTERS.items()},
+            offices=offices,
+            blocks=_blocks_by_office(read, year_id),
+            period_end=open_period(read.session, year_id),
+            monthly=is_monthly(read.session, frame.year.unit),
+            may_report=any(may_report(frame.access, frame.year, row.project) and not row.closed for row in rows),
+            now=read.now,
+        )
+
+
+@blueprint.get("/progress.<any(csv, xlsx):kind>")
+@signed_in
+def export(year_id: int, kind: str) -> Response:
+    """Download the filtered list."""
+    headings = [_("Project"), _("Responsible office"), *(f"{AMOUNTS[name]} ({_('baht')})" for name in _MONEY)]
+    headings += [_("Spending as of"), _("Milestone reached"), _("Last report"), _("Percent done")]
+    headings += [_("First expected end"), _("Expected or actual end"), _("Days late"), *map(str, labels.TEXTS.values())]
+    with reading() as read:
+        frame = year_frame(read, year_id, whole=False)
+        cells = map(_cells, _filtered(_readable(read, frame)))
+        rows = [[*one, *[None] * (len(headings) - len(one))] for one in cells]
+        return download_sheet(Sheet(f"progress-{frame.year.fiscal_year}-{frame.year.unit}", headings, rows), kind)
+
+
+@blueprint.get("/progress/report")
+@signed_in
+def form(year_id: int) -> str:
+    """Show the form for one project, or for all on which the user may report."""
+    with reading() as read:
+        frame, widget = _form(read, year_id)
+        state = WidgetState(widget, widget.defaults())
+        if project_id := int_cursor("project"):
+            state.inputs[widget.name(project_id, "answer")] = [CHANGED]
+        return render_template("monitoring/reports/form.html", frame=frame, widget=widget, state=state, errors=[])
+
+
+@blueprint.post("/progress/reports")
+@takes_long_form
+@signed_in
+def record(year_id: int) -> Response | tuple[str, int]:
+    """Record the projects that have an answer."""
+    with reading() as read:
+        frame, widget = _form(read, year_id)
+        state = WidgetState(widget, request.form.to_dict(flat=False))
+        reply = widget.read(state)
+        if reply.problems or not reply.reports:
+            entries = state.entries or [("report-form", _("Answer for at least one project."))]
+            errors = [{"html_id": html_id, "message": message} for html_id, message in entries]
+            shown = {"frame": frame, "widget": widget, "state": state, "errors": errors}
+            return render_template("monitoring/reports/form.html", **shown), 422
+    with unit_of_work() as uow:
+        record_reports(uow, year_id, reply.reports)
+    flash(_("The progress is recorded."), "done")
+    return redirect(url_for(".index", year_id=year_id), 303)
+
+
+@blueprint.post("/progress/frequency")
+@signed_in
+def frequency(year_id: int) -> Response:
+    """Choose between quarterly and monthly reports."""
+    with reading() as read:
+        writable_frame(read, year_id)
+    with unit_of_work() as uow:
+        set_monthly(uow, year_id, monthly=request.form.get("every") == "month")
+    flash(_("The new frequency applies from next month."), "done")
+    return redirect(url_for(".index", year_id=year_id), 303)
+
+
+@blueprint.post("/progress/withdraw")
+@signed_in
+def withdraw(year_id: int) -> Response:
+    """Withdraw a report that was recorded in error."""
+    with reading() as read:
+        writable_frame(read, year_id)
+    if report_id := int_cursor("report"):
+        with unit_of_work() as uow:
+            withdraw_reports(uow, year_id, [report_id])
+        flash(_("The report is withdrawn."), "done")
+    return redirect(url_for(".index", year_id=year_id), 303)
+
+
+def _blocks_by_office(read: Reading, year_id: int) -> dict[str, list[WaitingBlock]]:
+    """Return what each office's requests wait for. The planners' own requests have an empty key."""
+    requests = read.session.scalars(select(ReportRequest).filter_by(year_id=year_id).order_by(ReportRequest.id)).all()
+    blocks = defaultdict(list)
+    for asked, block in zip(requests, waiting_blocks(read, REPORT, requests), strict=True):
+        if block.case.is_running or block.case.has_incident:
+            blocks[asked.office].append(block)
+    return dict(blocks)
+
+
+def _readable(read: Reading, frame: YearFrame) -> list[ProjectProgress]:
+    rows = progress_of(read.session, frame.year.id, day_of(read.now))
+    return rows if frame.reads_all else [row for row in rows if row.project.owner in frame.access.offices]
+
+
+def _filtered(rows: Sequence[ProjectProgress]) -> list[ProjectProgress]:
+    return list(filter(_FILTERS.get(request.args.get("show", ""), _FILTERS[""]), rows))
+
+
+def _cells(row: ProjectProgress) -> list[Value]:
+    money = [to_baht(getattr(row.money, name)) for name in _MONEY]
+    cells: list[Value] = [row.project.name, row.project.owner_name, *money, row.paid_on]
+    if (status := row.status) is None:
+        return [*cells, _("Never reported")]
+    cells += [str(labels.MILESTONES.get(status.milestone or "", "")), status.as_of, status.percent, status.first_end]
+    cells += [status.finished_on or status.expected_end, status.days_late or None]
+    return [*cells, *(getattr(status, name) for name in labels.TEXTS)]
+
+
+def _form(read: Reading, year_id: int) -> tuple[YearFrame, ReportWidget]:
+    frame = year_frame(read, year_id, whole=False)
+    rows = progress_of(read.session, year_id, day_of(read.now), briefs=True)
+    rows = [row for row in rows if may_report(frame.access, frame.year, row.project)]
+    if not rows:
+        frame.access.require_write(frame.year.unit)
+    if (project_id := int_cursor("project")) and not (rows := [row for row in rows if row.project.id == project_id]):
+        raise BudgetNotFound(project_id=project_id)
+    return frame, ReportWidget(rows, day_of(read.now), complete=False)
+
+
+def _section(read: Reading, frame: YearFrame, project: YearProject) -> dict[str, object] | None:
+    row = next((one for one in _readable(read, frame) if one.project.id == project.id), None)
+    wanted = select(Report).where(in_force([frame.year.id]), Report.project_id == project.id)
+    if before := int_cursor("reports_before"):
+        wanted = wanted.where(Report.id < before)
+    found = read.session.scalars(wanted.order_by(Report.id.desc()).limit(_HISTORY + 1)).all()
+    if row is None and not found:
+        return None
+    reports, page = cursor_page("reports_before", found, _HISTORY, lambda one: one.id)
+    names = directory().names_of(read.session, {one.recorded_by for one in reports})
+    allowed = may_report(frame.access, frame.year, project)
+    return {"row": row, "reports": reports, "page": page, "names": names, "may_report": allowed}
+
+
+add_project_section("monitoring/reports/_section.html", _section)

@@ -1,0 +1,19 @@
+"""Those who read a year's ledger read its warnings. The unit's planners and leaders decide on them."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.budget.ledger.access import READ_LINES, write_lines
+from web.core.permissions.access_terms import PLANNERS, PROVINCE, Answer, Route, under
+from workflows.budget.monitoring.signals.commands import LEADERS
+
+DECIDERS: Final = PLANNERS | PROVINCE.intersection(LEADERS)
+ROUTES: Final = under(
+    "monitoring",
+    Route("GET", "signals.index", _l("Early warnings"), READ_LINES),
+    Route("GET", "signals.show", _l("Early warnings"), READ_LINES),
+    Route("POST", "signals.decide", _l("Decide on a warning"), write_lines(Answer.CHECKED, DECIDERS)),
+)

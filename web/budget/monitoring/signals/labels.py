@@ -1,0 +1,150 @@
+"""The texts that name a signal and state its evidence."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterator
+from decimal import Decimal
+from typing import Any, Final, NamedTuple
+
+from flask import url_for
+from flask_babel import LazyString, ngettext
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from web.budget.ledger.labels import amount
+from web.core.text.formatting import number, short_date
+from workflows.budget.monitoring.signals.models import Signal, SignalItem
+from workflows.budget.monitoring.signals.states import UNIT, Rule, State
+from workflows.core.fiscal_years import to_buddhist_year
+
+
+class Wording(NamedTuple):
+    """A rule's name, its suggested action, the data that it needs, and the outcome that scores it."""
+
+    title: LazyString
+    action: LazyString
+    needs: LazyString
+    outcome: LazyString
+
+
+RULES: Final[dict[str, Wording]] = {
+    Rule.NOT_CONTRACTED: Wording(
+        _l("Not yet contracted"),
+        _l("Set a date for each contract, or propose another use for the money."),
+        _l("From January. Needs recent project spending and national figures."),
+        _l("Did money stay uncommitted at year end?"),
+    ),
+    Rule.CARRY_OVER: Wording(
+        _l("Likely to be carried over or to lapse"),
+        _l("Speed up acceptance and payment, and prepare the carry-over request for the rest."),
+        _l("From April. Needs recent spending, expected ends and national figures."),
+        _l("Was money carried over, or did it lapse?"),
+    ),
+    Rule.SLIPPING: Wording(
+        _l("Milestone slipping"),
+        _l("Find the cause of the delay and agree on a new schedule."),
+        _l("Needs recent progress reports with an expected end."),
+        _l("Was the project unfinished at year end?"),
+    ),
+    Rule.OFF_PACE: Wording(
+        _l("Indicator off its needed pace"),
+        _l("Review the projects behind the indicator, or propose a new target with a reason."),
+        _l("Needs a development plan with targets and recent actual values."),
+        _l("Was the next value also behind?"),
+    ),
+    Rule.LEFTOVER: Wording(
+        _l("Leftover money can fund a Y2 project"),
+        _l("Confirm that the project is ready, and request the leftover money for it."),
+        _l("Needs recorded leftover money and Y2 projects."),
+        _l("Was the project funded?"),
+    ),
+    Rule.NEEDS: Wording(
+        _l("Many voiced needs with no project"),
+        _l("Propose a project for the next action plan."),
+        _l("Needs a consultation that was published in the last two years."),
+        _l("Was a project recorded for the need?"),
+    ),
+}
+STATES: Final[dict[str, LazyString]] = {
+    State.OPEN: _l("Awaits a follow-up decision"),
+    State.ASSIGNED: _l("Follow-up assigned"),
+    State.POSTPONED: _l("Postponed"),
+    State.DONE: _l("Action reported"),
+    State.DISMISSED: _l("Warning dismissed"),
+    State.CLEARED: _l("No longer flagged"),
+}
+BENCHMARKS: Final = {
+    "peers": _l("National median"),
+    "projects": _l("Median of this year's projects"),
+    "target": _l("National target"),
+}
+
+
+def extent(signal: Signal) -> str:
+    """Say how much a signal covers."""
+    if signal.state == State.CLEARED:
+        return ""
+    if signal.rule == Rule.OFF_PACE:
+        text = ngettext("%(num)d indicator", "%(num)d indicators", signal.count)
+    elif signal.rule == Rule.NEEDS:
+        text = ngettext("%(num)d topic", "%(num)d topics", signal.count)
+    else:
+        text = ngettext("%(num)d project", "%(num)d projects", signal.count) if signal.count else _("The whole budget")
+    return " · ".join([text, _("%(baht)s baht", baht=amount(signal.amount))] if signal.amount else [text])
+
+
+def headline(signal: Signal) -> str:
+    """Return a signal as one line."""
+    return ": ".join(filter(None, (str(RULES[signal.rule].title), extent(signal))))
+
+
+def item_url(signal: Signal, item: SignalItem) -> str:
+    """Return the page with the rows behind an item."""
+    if item.project_id:
+        return url_for("budget.project", year_id=signal.year_id, project_id=item.project_id)
+    if signal.rule == Rule.OFF_PACE:
+        return url_for("plan_indicators.show", year_id=signal.year_id, uid=item.key)
+    if item.key == UNIT:
+        return url_for("spending.year", year_id=signal.year_id)
+    cycle, unit = item.evidence["plan_key"].split("/")
+    return url_for("opinions.group", cycle=cycle, unit=unit, number=item.evidence["round"], group_id=item.key)
+
+
+def evidence(item: SignalItem) -> Iterator[tuple[str, str]]:
+    """Yield the labelled figures for which an item was flagged."""
+    facts = item.evidence
+    yield from _money(facts, item.amount)
+    if "target" in facts:
+        yield _("Target for %(day)s", day=_day(facts["target_on"])), f"{facts['target']}%"
+    dates = {"first_end": _("First expected end"), "expected_end": _("Expected end"), "reported_on": _("Latest report")}
+    dates["due_on"] = _("Delay counted from")
+    yield from ((label, _day(facts[key])) for key, label in dates.items() if facts.get(key))
+    counts = {"days": _("Days late"), "opinions": _("Opinions")}
+    yield from ((label, number(facts[key])) for key, label in counts.items() if key in facts)
+    if "actual" in facts:
+        labels = {
+            "actual": _("Actual value in %(year)s", year=to_buddhist_year(facts["year"])),
+            "final": _("Target for %(year)s", year=to_buddhist_year(facts["final_year"])),
+            "achieved": _("Yearly change so far"),
+            "needed": _("Yearly change needed"),
+        }
+        for key, label in labels.items():
+            yield label, f"{number(Decimal(facts[key]), 4).rstrip('0').rstrip('.')} {facts['unit']}"
+
+
+def _day(text: str) -> str:
+    return short_date(dt.date.fromisoformat(text))
+
+
+def _money(facts: dict[str, Any], needed: int | None) -> Iterator[tuple[str, str]]:
+    if "leftover" in facts:
+        yield _("Needed (baht)"), amount(needed)
+        yield _("Leftover money (baht)"), amount(facts["leftover"])
+    elif "not_started" in facts:
+        yield _("Budget (baht)"), amount(facts["budget"])
+        yield _("Progress"), _("Reported as not started. There are no recent spending figures.")
+    elif "paid" in facts:
+        yield _("Paid (baht)"), amount(facts["paid"])
+        yield _("Committed, not yet paid (baht)"), amount(facts["committed"])
+        yield _("Uncommitted (baht)"), amount(facts["uncommitted"])

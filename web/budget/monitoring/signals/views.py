@@ -1,0 +1,189 @@
+"""Lists a year's signals, shows their evidence, and records the decisions on them."""
+
+from __future__ import annotations
+
+import datetime as dt
+from typing import Final
+
+from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from sqlalchemy import select
+from werkzeug.wrappers import Response
+
+from engine import Task, TaskFilter
+from web.budget.layout import add_tab, year_frame
+from web.budget.monitoring.signals import labels
+from web.core.composition import Reading, current_access, directory, reading, unit_of_work
+from web.core.forms import page_forms as forms
+from web.core.http.preferences import select_locale
+from web.core.pagination import offset_page
+from web.core.permissions.route_guards import signed_in
+from web.core.task_forms import BoundForm
+from web.core.task_forms.date_limits import TODAY
+from web.core.task_panels.registry import Panels
+from web.core.task_panels.slots import Contribution
+from web.organization.approvals.forms import bind
+from workflows.budget.ledger.models import BudgetYear, YearProject
+from workflows.budget.ledger.permissions import BudgetAccess
+from workflows.budget.monitoring.signals import commands, queries
+from workflows.budget.monitoring.signals.commands import WARNING
+from workflows.budget.monitoring.signals.models import Signal, SignalItem
+from workflows.budget.monitoring.signals.states import UNIT, Rule, State
+from workflows.budget.monitoring.signals.summary import item_states
+from workflows.core.calendar import day_of
+from workflows.organization.positions.titles import position_titles
+from workflows.organization.structure.installation_scope import planner_of
+
+blueprint = Blueprint("signals", __name__, url_prefix="/budget/<int:year_id>/warnings")
+blueprint.record_once(lambda state: state.app.jinja_env.globals.update(signal_words=labels))
+add_tab("signals.index", _l("Early warnings"), 40, area="monitoring")
+
+_ACTIONS: Final = {
+    "assign": _l("Assign a follow-up task"),
+    "postpone": _l("Postpone"),
+    "dismiss": _l("Dismiss the warning"),
+    "meet": _l("Record a project for a need"),
+}
+_WITHIN_A_YEAR: Final = {"earliest": {"day": TODAY, "days": 1}, "latest": forms.years_away(1)}
+
+
+@blueprint.get("")
+@signed_in
+def index(year_id: int) -> str:
+    """List the signals, the data that each rule had, and each rule's outcomes."""
+    with reading() as read:
+        session, frame = read.session, year_frame(read, year_id)
+        every = queries.open_signals(session, [year_id], list(State))[year_id]
+        found = [one for one in every if request.args.get("show") != "active" or one.state in queries.ACTIVE]
+        return render_template(
+            "monitoring/signals/index.html",
+            frame=frame,
+            found=found,
+            is_filtered=found != every,
+            check=queries.checks_of(session, [year_id]).get(year_id),
+            scores=queries.scores_of(session, frame.year.unit),
+        )
+
+
+@blueprint.get("/<int:signal_id>")
+@signed_in
+def show(year_id: int, signal_id: int) -> str:
+    """Show a signal's evidence and decisions, with the form for the next decision."""
+    with reading() as read:
+        session, frame = read.session, year_frame(read, year_id)
+        signal = queries.signal_of(session, year_id, signal_id)
+        states = item_states(signal, day_of(read.now))
+        page = offset_page("page", len(signal.items), size=20)
+        items = sorted(_largest_first(signal), key=lambda one: (not one.active, states.get(one) != signal.state))
+        running = [one for one in signal.decisions if one.state == State.ASSIGNED and not one.cancelled]
+        offered = ["assign", "postpone", "dismiss"] if State.OPEN in states.values() else []
+        offered += ["meet"] if signal.rule == Rule.NEEDS and not all(one.outcome for one in items) else []
+        return render_template(
+            "monitoring/signals/show.html",
+            frame=frame,
+            signal=signal,
+            items=page.slice(items),
+            page=page,
+            states=states,
+            uids=_fundable(read, signal, frame.year),
+            may_decide=commands.may_decide(frame.access, frame.year.unit),
+            actions={key: _ACTIONS[key] for key in offered},
+            chosen=_action(),
+            bound=_form(read, signal),
+            tasks={one.id: read.tasks.find(TaskFilter(instance_id=str(one.process_instance_id))) for one in running},
+            names=directory().names_of(session, {one.recorded_by for one in signal.decisions}),
+            titles=position_titles(
+                session, {one.position for one in signal.decisions} - {""}, language=select_locale()
+            ),
+            now=read.now,
+        )
+
+
+@blueprint.post("/<int:signal_id>")
+@signed_in
+def decide(year_id: int, signal_id: int) -> Response | tuple[str, int]:
+    """Assign, postpone, dismiss or reopen a signal, or record a project for a need."""
+    with unit_of_work() as uow:
+        bound, action = _form(uow, commands.decidable(uow, year_id, signal_id)), _action()
+        values = {key: str(value or "") for key, value in bound.values.items()}
+        if bound.errors:
+            pass
+        elif action == "assign":
+            to = commands.OWNERS if values.get("to") == commands.OWNERS else ""
+            due_on = dt.date.fromisoformat(values["due_on"])
+            commands.assign(uow, year_id, signal_id, to, due_on, instruction=values.get("instruction", ""))
+        elif action == "reopen":
+            commands.reopen(uow, year_id, signal_id)
+        elif action == "meet":
+            commands.meet_need(uow, year_id, signal_id, values["topic"], values["project"])
+        else:
+            until = dt.date.fromisoformat(values["until"]) if action == "postpone" else None
+            commands.set_aside(uow, year_id, signal_id, values["reason"], until)
+    if bound.errors:
+        return show(year_id, signal_id), 422
+    flash(_("The decision was recorded."), "done")
+    return redirect(url_for(".show", year_id=year_id, signal_id=signal_id), 303)
+
+
+def _action() -> str:
+    action = request.args.get("do", "")
+    return action if action in (*_ACTIONS, "reopen") else "assign"
+
+
+def _form(read: Reading, signal: Signal) -> BoundForm:
+    today, reason = day_of(read.now), forms.reason_field(_("Reason"))
+    topics = forms.choices([(one.key, one.name) for one in signal.items])
+    owners = [("planners", _("The planning office"))]
+    if request.method == "POST" or _has_owners(read, signal):
+        owners.insert(0, (commands.OWNERS, _("Each project's owner, or the planning office if it has no account")))
+    fields = {
+        "assign": [
+            forms.choice_field("to", _("Who follows up"), type="radio", values=forms.choices(owners)),
+            forms.text_field("instruction", _("Instruction"), longest=2000, required=False) | {"type": "textarea"},
+            forms.date_field("due_on", _("Due date"), within=_WITHIN_A_YEAR),
+        ],
+        "postpone": [reason, forms.date_field("until", _("Show it again on"), within=_WITHIN_A_YEAR)],
+        "dismiss": [reason],
+        "meet": [forms.choice_field("topic", _("Topic"), values=topics), forms.text_field("project", _("Project"))],
+    }.get(_action(), [])
+    defaults = {"to": owners[0][0], "due_on": today + dt.timedelta(weeks=2), "until": today + dt.timedelta(weeks=4)}
+    return bind(forms.page_form(read, forms.schema("signal", *fields)), defaults)
+
+
+def _has_owners(read: Reading, signal: Signal) -> bool:
+    unit = read.session.get_one(BudgetYear, signal.year_id).unit
+    positions = commands.recipients(read.session, unit, [one for one in signal.items if one.active], read.now)
+    return not signal.is_opportunity and bool(positions.keys() - {planner_of(unit)})
+
+
+def _largest_first(signal: Signal) -> list[SignalItem]:
+    return sorted(signal.items, key=lambda one: (one.key != UNIT, -(one.amount or one.evidence.get("days", 0))))
+
+
+def _fundable(read: Reading, signal: Signal, year: BudgetYear) -> dict[int, str]:
+    """Return the uids of the projects for which the user can request the leftover money."""
+    if signal.rule != Rule.LEFTOVER or not current_access(BudgetAccess).may_write(year.unit):
+        return {}
+    flagged = select(YearProject).join(SignalItem).where(SignalItem.signal_id == signal.id, SignalItem.active)
+    return {one.id: one.uid for one in read.session.scalars(flagged)}
+
+
+def install_panels(panels: Panels) -> None:
+    """Show a task the evidence on the items that it was given."""
+    panels.contribute(_task_slots, order=10)
+
+
+def _task_slots(read: Reading, task: Task) -> Contribution | None:
+    decision = WARNING.of_task(read.session, task)
+    if decision is None:
+        return None
+    signal, access = read.session.get_one(Signal, decision.signal_id), current_access(BudgetAccess)
+    year, keys = read.session.get_one(BudgetYear, signal.year_id), set(decision.item_keys)
+    reads_all, own = (
+        access.may_read(year.unit),
+        set(read.session.scalars(select(YearProject.id).where(access.projects(year)))),
+    )
+    items = [one for one in _largest_first(signal) if one.key in keys and (reads_all or one.project_id in own)]
+    context = {"signal": signal, "flagged": items, "reads_all": reads_all, "uids": _fundable(read, signal, year)}
+    return Contribution("monitoring/signals/task.html", {**context, "instruction": decision.instruction})

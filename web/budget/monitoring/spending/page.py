@@ -1,0 +1,111 @@
+"""The labels, charts and tables of the spending pages."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping
+from decimal import Decimal
+from typing import Final, NamedTuple
+
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from web.core.text.formatting import number, short_date
+from web.data.labels import area_label
+from workflows.budget.ledger.balances import Position
+from workflows.budget.monitoring.national.figures import Figures, Report
+from workflows.budget.monitoring.national.targets import Targets
+from workflows.core.charts.specs import Line, LineChart, Point
+from workflows.core.money import to_baht
+from workflows.core.spreadsheets import Sheet, Value
+from workflows.organization.geography import clusters
+
+EXPENSES: Final = {
+    "all": _l("All expenditure"),
+    "current": _l("Current expenditure"),
+    "capital": _l("Capital expenditure"),
+}
+MEASURES: Final = {"used": _l("Paid and committed"), "paid": _l("Paid")}
+AMOUNTS: Final = {
+    "budget": _l("Budget"),
+    "paid": _l("Paid"),
+    "committed": _l("Committed, not yet paid"),
+    "uncommitted": _l("Uncommitted"),
+}
+
+
+class UnitRow(NamedTuple):
+    """A row of the comparison."""
+
+    code: str
+    figures: Figures
+    percent: Decimal | None
+    rank: int | None
+
+
+def percent(value: Decimal | None) -> str:
+    """Return a percentage, or a dash if it is unknown."""
+    return "–" if value is None else f"{number(value, 1)}%"
+
+
+def reconciliation(own: Position, control: Figures | None) -> list[tuple[str, int | None, int | None, int | None]]:
+    """Return each amount's name, the office's figure, the Comptroller General's and their difference."""
+    amounts = {"budget": own.budget, "paid": own.paid, "committed": own.committed, "uncommitted": None}
+    if own.budget is not None and own.paid is not None and own.committed is not None:
+        amounts["uncommitted"] = own.budget - own.paid - own.committed - own.unreported
+    pairs = ((name, ours, getattr(control, name, None)) for name, ours in amounts.items())
+    return [
+        (name, ours, theirs, None if ours is None or theirs is None else ours - theirs) for name, ours, theirs in pairs
+    ]
+
+
+def history_chart(history: Mapping[dt.date, Figures], targets: Targets, measure: str) -> LineChart:
+    """Return a unit's share over the year, with the stated targets."""
+    shares = ((day, figures.percent(measure)) for day, figures in history.items())
+    points = tuple(Point(day, short_date(day), _rounded(share)) for day, share in shares)
+    lines = [Line(str(MEASURES[measure]), points)]
+    if stated := tuple(Point(one.due_on, short_date(one.due_on), one.percent) for one in targets.series(measure)):
+        lines.append(Line(_("National target"), stated, target=True))
+    return LineChart(str(MEASURES[measure]), tuple(lines), "%")
+
+
+def ranked(report: Report, measure: str = "used", expense: str = "all") -> list[tuple[str, list[UnitRow]]]:
+    """Return the provinces and the clusters, each with a heading and in order of rank."""
+    groups: tuple[list[UnitRow], list[UnitRow]] = ([], [])
+    for code, figures in report.units.items():
+        if part := figures.part(expense):
+            standing = report.standing(code, measure, expense)
+            groups[code in clusters()].append(
+                UnitRow(code, part, part.percent(measure), standing.rank if standing else None)
+            )
+    return [
+        (heading, sorted(rows, key=lambda row: (row.rank is None, row.rank, row.code)))
+        for heading, rows in zip((_("Provinces"), _("Clusters")), groups, strict=True)
+        if rows
+    ]
+
+
+def sheet(report: Report, measure: str, expense: str) -> Sheet:
+    """Return the comparison for download, in baht."""
+    headings = [
+        _("Province or cluster"),
+        _("Code"),
+        _("Date"),
+        _("Type of expenditure"),
+        _("Rank"),
+        f"{MEASURES[measure]} (%)",
+    ]
+    baht = _("baht")
+    rows: list[list[Value]] = [
+        [
+            *(area_label(row.code), row.code, report.as_of, str(EXPENSES[expense]), row.rank, _rounded(row.percent)),
+            *(to_baht(getattr(row.figures, name)) for name in AMOUNTS),
+        ]
+        for _heading, group in ranked(report, measure, expense)
+        for row in group
+    ]
+    return Sheet(f"spending-{report.as_of}", [*headings, *(f"{label} ({baht})" for label in AMOUNTS.values())], rows)
+
+
+def _rounded(share: Decimal | None) -> Decimal | None:
+    return None if share is None else round(share, 1)

@@ -1,0 +1,215 @@
+"""The routes of the spending pages. Those without a budget year take `scope` and `fiscal_year` from the query.
+
+The import of the Comptroller General's weekly report.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from decimal import Decimal
+from itertools import product
+from typing import Any, Final, Self
+
+from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from typing_extensions import override
+from werkzeug.wrappers import Response
+
+from engine import UnitOfWork
+from web.budget.layout import add_tab, year_frame
+from web.budget.ledger.access import READERS
+from web.budget.monitoring.spending import page
+from web.budget.monitoring.spending.access import RECORDERS
+from web.core.composition import Reading, current_access, reading, transact
+from web.core.http.downloads import download_sheet
+from web.core.http.request_limits import takes_files
+from web.core.pagination import int_cursor
+from web.core.permissions.route_guards import requires_role, signed_in
+from web.core.text.imports.spending import spending_message
+from web.imports import flow, pages
+from web.imports.importer import Importer, Page
+from workflows.budget.ledger.balances import position_of
+from workflows.budget.ledger.permissions import BudgetAccess
+from workflows.budget.ledger.years import find_year
+from workflows.budget.monitoring.national import imports
+from workflows.budget.monitoring.national.commands import InvalidTarget, lock_scope, may_record, set_targets
+from workflows.budget.monitoring.national.figures import Report, history_of, latest_report
+from workflows.budget.monitoring.national.targets import MONTHS, Slot, targets_of
+from workflows.core.calendar import day_of
+from workflows.core.fiscal_years import fiscal_month_end, fiscal_year
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.readers.values.amounts import read_number
+from workflows.imports.store import Parsed, outcome_of
+from workflows.organization.geography import NATION, clusters, provinces
+
+blueprint: Final = Blueprint("spending", __name__)
+add_tab("spending.year", _l("Spending"), 30, area="monitoring")
+
+_YEARS: Final = range(2500, 2700)
+_SLOTS: Final = [Slot(month, expense, one) for month, one, expense in product(MONTHS, page.MEASURES, page.EXPENSES)]
+
+
+class SpendingImporter(Importer):
+    """Imports a report for the unit in which the user works."""
+
+    kind = ImportKind.SPENDING
+    title = _l("Import the Comptroller General's report")
+    endings = (".xlsx", ".xlsm", ".xls", ".ods", ".csv", ".tsv", ".txt")
+
+    def __init__(self, scope: str = "") -> None:
+        access = current_access(BudgetAccess)
+        allowed = (one for one in ([scope] if scope else sorted(access.homes)) if may_record(access, one))
+        self.scope = next(allowed, "") or abort(404)
+
+    @classmethod
+    @override
+    def for_scope(cls, _read: Reading, scope: str, /) -> Self:
+        return cls(scope)
+
+    @override
+    def url(self, import_id: int | None = None, /) -> str:
+        return url_for("imports.show", import_id=import_id) if import_id else url_for("spending.upload")
+
+    @override
+    def form(self, _read: Reading, /) -> Page:
+        return Page("monitoring/spending/upload.html")
+
+    @override
+    def read(self, read: Reading, _name: str, file: bytes, /) -> Parsed:
+        return imports.read_report(file, self.scope, read.now)
+
+    @override
+    def preview(self, read: Reading, stored: StoredImport, /) -> Page:
+        file, fiscal_year, report = imports.previewed(stored)
+        context = {
+            "report": report, "number": fiscal_year, "spending": page,
+            "latest": latest_report(read.session, self.scope, fiscal_year),
+            "notices": [spending_message(code, text) for code, text in file.notices.items()],
+        }  # fmt: skip
+        return Page("monitoring/spending/preview.html", context)
+
+    @override
+    def lock(self, uow: UnitOfWork, /) -> None:
+        lock_scope(uow, self.scope)
+
+    @override
+    def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        imports.apply_report(uow, stored)
+
+    @override
+    def result(self, read: Reading, stored: StoredImport, /) -> Page:
+        outcome = outcome_of(stored)
+        year = find_year(read.session, self.scope, outcome["fiscal_year"])
+        return Page("monitoring/spending/result.html", {"outcome": outcome, "year": year})
+
+
+@blueprint.get("/budget/<int:year_id>/spending")
+@signed_in
+def year(year_id: int) -> str:
+    """Show the office's figures beside the control total, the targets and the other units."""
+    with reading() as read:
+        frame = year_frame(read, year_id)
+        key = (read.session, frame.year.unit, frame.year.fiscal_year)
+        return render_template(
+            "monitoring/spending/year.html", frame=frame, spending=page, position=position_of(read.session, year_id),
+            report=latest_report(*key), history=history_of(*key), targets=targets_of(*key),
+        )  # fmt: skip
+
+
+@blueprint.get("/spending")
+@requires_role(*READERS)
+def units() -> str:
+    """Rank all provinces and clusters."""
+    with reading() as read:
+        scope, number = _scope_and_year(read)
+        return render_template(
+            "monitoring/spending/units.html", report=latest_report(read.session, scope, number),
+            measure=_chosen("measure", page.MEASURES), expense=_chosen("expense", page.EXPENSES),
+            **_context(read, scope, number),
+        )  # fmt: skip
+
+
+@blueprint.get("/spending/units.<any(csv, xlsx):kind>")
+@requires_role(*READERS)
+def export(kind: str) -> Response:
+    """Download that ranking."""
+    with reading() as read:
+        report = latest_report(read.session, *_scope_and_year(read)) or Report(0, "", day_of(read.now), "", {})
+        sheet = page.sheet(report, _chosen("measure", page.MEASURES), _chosen("expense", page.EXPENSES))
+        return download_sheet(sheet, kind)
+
+
+@blueprint.get("/spending/targets")
+@requires_role(*READERS)
+def targets() -> str:
+    """Show a year's targets with their sources, as a form for those who may revise them."""
+    with reading() as read:
+        scope, number = _scope_and_year(read)
+        months = {fiscal_month_end(number, month): [slot for slot in _SLOTS if slot.month == month] for month in MONTHS}
+        return render_template("monitoring/spending/targets.html", months=months, **_context(read, scope, number))
+
+
+@blueprint.post("/spending/targets")
+@requires_role(*RECORDERS)
+def save_targets() -> Response:
+    """Save the cells that the user has changed, so that an older page does not undo a colleague's entries."""
+    with reading() as read:
+        scope, number = _scope_and_year(read)
+    form = request.form
+    values = {one: _percent(one.name) for one in _SLOTS if form.get(one.name, "") != form.get(f"was_{one.name}", "")}
+    transact(lambda uow: set_targets(uow, scope, number, values, form.get("source", "")))
+    flash(_("The targets were saved.") if values else _("Nothing has been changed."), "done")
+    return redirect(url_for(".targets", scope=scope, fiscal_year=number), 303)
+
+
+@blueprint.get("/spending/import")
+@requires_role(*RECORDERS)
+def upload() -> str:
+    """Ask for the report."""
+    return pages.upload_page(SpendingImporter())
+
+
+@blueprint.post("/spending/import")
+@requires_role(*RECORDERS)
+@takes_files
+def read_file() -> Response | tuple[str, int]:
+    """Read an uploaded report."""
+    return flow.upload(SpendingImporter())
+
+
+@blueprint.post("/spending/import/<int:import_id>")
+@signed_in
+def apply(import_id: int) -> Response:
+    """Record a previewed report."""
+    return flow.apply(SpendingImporter(), import_id)
+
+
+def _scope_and_year(read: Reading) -> tuple[str, int]:
+    access, known = current_access(BudgetAccess), {*provinces(), *clusters()}
+    scope = request.args.get("scope") or min(access.homes & known, default=NATION)
+    if scope != NATION and not (scope in known and access.may_read(scope)):
+        abort(404)
+    number = int_cursor("fiscal_year") or 0
+    return scope, number if number in _YEARS else fiscal_year(day_of(read.now))
+
+
+def _context(read: Reading, scope: str, number: int) -> dict[str, Any]:
+    access = current_access(BudgetAccess)
+    return {
+        "scope": scope, "number": number, "spending": page, "may_record": may_record(access, scope),
+        "year": find_year(read.session, scope, number), "targets": targets_of(read.session, scope, number),
+    }  # fmt: skip
+
+
+def _chosen(name: str, options: Collection[str]) -> str:
+    value = request.args.get(name, "")
+    return value if value in options else next(iter(options))
+
+
+def _percent(name: str) -> Decimal | None:
+    text = request.form.get(name, "").strip(" %")
+    number = read_number(text)
+    if text and number is None:
+        raise InvalidTarget(field=name)
+    return number

@@ -1,0 +1,80 @@
+"""Describes the values and progress that another system submitted, for the planner who confirms them."""
+
+from __future__ import annotations
+
+from flask import url_for
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from web.budget.monitoring.reports.labels import MILESTONES, TEXTS
+from web.core.composition import Reading
+from web.core.task_panels.briefing import Concern, Severity
+from web.core.text.formatting import short_date
+from web.core.text.periods import period_label
+from web.data.labels import area_label, number_text, series_label, status_label, with_unit
+from web.organization.approvals.descriptions import Description, describes
+from workflows.administration.exchange.data_values import SubmitValues
+from workflows.administration.exchange.progress_reports import ProgressEntry, SubmitProgress
+from workflows.budget.ledger.models import YearProject
+from workflows.budget.monitoring.reports.status import Status, statuses_of
+from workflows.core.calendar import day_of
+from workflows.core.errors import DomainError
+from workflows.data.models import Measure, Series
+from workflows.data.observations import Change, Outcome
+
+
+def describe_submissions() -> None:
+    """Register the descriptions. They are needed even after the API has been turned off."""
+    describes(SubmitValues, _l("Values from another system"), _values)
+    describes(SubmitProgress, _l("Progress from another system"), _progress)
+
+
+def _values(read: Reading, command: SubmitValues) -> Description:
+    session, facts, warnings = read.session, [], []
+    try:
+        changes = dict(enumerate(command.preview(read).items))
+    except DomainError:  # A measure has changed since. The page must still open, so that the planner can refuse.
+        changes = {}
+    for index, one in enumerate(command.entries):
+        measure = session.get_one(Measure, one.measure_id)
+        area = series_label(session.get_one(Series, one.series_id)) if one.series_id else area_label(measure.catalogue)
+        label = f"{measure.name} · {area} · {period_label(one.period, one.period_kind(session))}"
+        lines = [f"{with_unit(one.number, measure.unit)} · {status_label(one.status)}"]
+        if change := changes.get(index):
+            if change.before is not None:
+                lines.append(_("The catalogue now has %(number)s.", number=number_text(change.before)))
+            warnings += [Concern(Severity.WARNING, f"{label}: {text}") for text in _warnings(change)]
+        facts.append((label, "\n".join(lines)))
+    url = url_for("data.measure", measure_id=command.entries[0].measure_id)
+    effect, labels = _("The values will be added to the catalogue in your name."), [label for label, _text in facts]
+    return Description([(_("Source"), command.source), *facts], effect, url, warnings=warnings, entries=labels)
+
+
+def _warnings(change: Change) -> list[str]:
+    found = []
+    if change.jump_from is not None:
+        found.append(_("This differs more than tenfold from %(number)s.", number=number_text(change.jump_from)))
+    if change.outcome is Outcome.DISAGREES:
+        found.append(_("Another source's number stays in use until someone chooses between them."))
+    return found
+
+
+def _progress(read: Reading, command: SubmitProgress) -> Description:
+    facts, statuses = [], statuses_of(read.session, [command.year_id], day_of(read.now))
+    for one in command.entries:
+        lines = [_stage(one)]
+        if one.expected_end:
+            label = _("Expected or actual end")
+            lines.append(f"{label}: {short_date(one.expected_end)}")
+        lines += [f"{TEXTS[name]}: {text or '–'}" for name in TEXTS if (text := getattr(one, name)) is not None]
+        if (status := statuses.get(one.project_id)) and (stage := _stage(status)):
+            lines.append(_("Currently recorded: %(stage)s, as of %(date)s", stage=stage, date=short_date(status.as_of)))
+        facts.append((read.session.get_one(YearProject, one.project_id).name, "\n".join(lines)))
+    url = url_for("progress.index", year_id=command.year_id)
+    effect, labels = _("The progress will be recorded in your name."), [label for label, _text in facts]
+    return Description([(_("Date"), short_date(command.as_of)), *facts], effect, url, entries=labels)
+
+
+def _stage(one: ProgressEntry | Status) -> str:
+    parts = str(MILESTONES.get(one.milestone or "", "")), "" if one.percent is None else f"{one.percent}%"
+    return " · ".join(filter(None, parts))

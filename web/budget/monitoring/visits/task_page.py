@@ -1,0 +1,96 @@
+"""The form of the check task, and what the follow-up task shows of its visit."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from flask_babel import gettext as _
+from sqlalchemy import select
+
+from engine import Task
+from web.budget.monitoring.visits.labels import VERDICTS
+from web.core.composition import Reading, current_access
+from web.core.task_forms.values import Raw
+from web.core.task_forms.widgets import WidgetState
+from web.core.task_panels.slots import Contribution
+from workflows.budget.ledger.models import BudgetYear, YearProject
+from workflows.budget.ledger.permissions import BudgetAccess
+from workflows.budget.monitoring.visits import tasks
+from workflows.budget.monitoring.visits.checks import CompletionCheck
+from workflows.core.calendar import day_of
+from workflows.core.form_values import mapping, text
+
+_INPUTS: Final = ("verdict", "finding")
+
+
+@dataclass(slots=True)
+class CheckWidget:
+    """The widget `completion_checks`."""
+
+    checks: Sequence[CompletionCheck]
+    key: str = tasks.VARIABLE
+    template: str = "monitoring/visits/_widget.html"
+    makes_optional: Collection[str] = ()
+
+    def name(self, check_key: str, part: str) -> str:
+        """Return the name of an input."""
+        return f"v:{self.key}:{check_key}:{part}"
+
+    def inputs_of(self, value: object) -> dict[str, list[str]]:
+        """Return the inputs that show submitted answers."""
+        given = mapping(value).items()
+        return {self.name(key, part): [text(mapping(one), part)] for key, one in given for part in _INPUTS}
+
+    def defaults(self) -> dict[str, list[str]]:
+        """No verdict is chosen in advance."""
+        return {}
+
+    def submit(self, state: WidgetState, typed: Raw) -> None:  # noqa: ARG002 - part of the protocol
+        """Put each problem at its input."""
+        state.value = {one.key: {part: state.text(self.name(one.key, part)) for part in _INPUTS} for one in self.checks}
+        messages = {
+            "verdict": _("Choose the result of the check."),
+            "finding": _("Say what was found, in at most 4,000 characters."),
+        }
+        invalid = list(tasks.invalid_answers(self.checks, state.value))
+        state.notes = {self.name(one.key, part): messages[part] for one, part in invalid}
+        state.entries = [(f"check-{one.key}-{part}", f"{one.project.name}: {messages[part]}") for one, part in invalid]
+        state.error = state.entries[0][1] if invalid else ""
+
+    def lines(self, state: WidgetState) -> Iterator[tuple[str, str]]:
+        """Return each answered project with its answer."""
+        for check in self.checks:
+            verdict, finding = (state.text(self.name(check.key, part)) for part in _INPUTS)
+            if answer := " · ".join(filter(None, (str(VERDICTS.get(verdict, "")), finding))):
+                yield check.project.name, answer
+
+
+def widget_of(read: Reading, task: Task) -> CheckWidget | None:
+    """Return the form of a check task."""
+    is_check = tasks.CHECK_REQUEST.action_of(read, task) == tasks.CHECK
+    request = tasks.CHECK_REQUEST.of_task(read.session, task) if is_check else None
+    return CheckWidget(tasks.requested_checks(read.session, request, day_of(read.now))) if request else None
+
+
+def added_step_slots(read: Reading, task: Task) -> Contribution | None:
+    """Show a step that an office added which finished projects are checked."""
+    request = tasks.CHECK_REQUEST.of_task(read.session, task)
+    if request is None or tasks.CHECK_REQUEST.action_of(read, task):
+        return None
+    year = read.session.get_one(BudgetYear, request.year_id)
+    if not current_access(BudgetAccess).may_read(year.unit):
+        return None
+    project_ids = {int(key.partition("-")[0]) for key in request.checks}
+    projects = select(YearProject).where(YearProject.id.in_(project_ids)).order_by(YearProject.id)
+    return Contribution("monitoring/visits/slots/checked.html", {"projects": read.session.scalars(projects).all()})
+
+
+def follow_up_slots(read: Reading, task: Task) -> Contribution | None:
+    """Show what the visitors found and asked for."""
+    visit = tasks.VISIT.of_task(read.session, task)
+    if visit is None or visit.withdrawn:
+        return None
+    context = {name: getattr(visit, name) for name in ("id", "year_id", "visited_on", "finding", "follow_up")}
+    return Contribution("monitoring/visits/slots/follow_up.html", context)

@@ -1,0 +1,236 @@
+"""Records a visit, then takes its photographs one by one, and lists both on the project's page."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterator, Sequence
+from typing import Final
+
+from flask import Blueprint, flash, jsonify, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from sqlalchemy import select
+from sqlalchemy.orm import selectinload
+from werkzeug.wrappers import Response
+
+from engine import TaskFilter
+from web.budget.layout import YearFrame, add_project_section
+from web.budget.monitoring.visits import forms, task_page
+from web.budget.monitoring.visits import labels as words
+from web.core.composition import Reading, composition, current_access, directory, reading, unit_of_work
+from web.core.error_pages.error_messages import ERROR_MESSAGES
+from web.core.forms.page_forms import add_error
+from web.core.http.request_limits import takes_files
+from web.core.http.uploads import told_refusal
+from web.core.pagination import cursor_page, int_cursor
+from web.core.permissions.route_guards import signed_in
+from web.core.runtime.cpu_slots import computing
+from web.core.task_forms import BoundForm
+from web.core.task_panels.registry import Panels
+from web.plans.attachments.images import send_image
+from workflows.budget.ledger.models import YearProject
+from workflows.budget.ledger.permissions import BudgetAccess
+from workflows.budget.monitoring.visits import commands, photos
+from workflows.budget.monitoring.visits.checks import project_checks
+from workflows.budget.monitoring.visits.errors import CheckNotOpen
+from workflows.budget.monitoring.visits.models import Visit
+from workflows.core.calendar import day_of
+from workflows.core.files.errors import FileRefused, ImageRefused
+from workflows.core.files.photographs import read_photograph
+from workflows.core.files.reencoding import MAX_BYTES
+
+blueprint = Blueprint("visits", __name__, url_prefix="/budget/<int:year_id>")
+blueprint.record_once(lambda state: state.app.jinja_env.globals.update(visit_words=words))
+_PAGE_SIZE: Final = 10
+_MAX_EXIF: Final = 2**16
+
+
+def install_panels(panels: Panels) -> None:
+    """Supply the form of the check task and the facts of the follow-up task."""
+    panels.add_widget("completion_checks", task_page.widget_of)
+    panels.contribute(task_page.follow_up_slots, order=10)
+    panels.contribute(task_page.added_step_slots, order=10)
+
+
+@blueprint.get("/projects/<int:project_id>/visits/new")
+@signed_in
+def new(year_id: int, project_id: int) -> str:
+    """Show the form for a visit."""
+    with reading() as read:
+        site = commands.site_of(read.session, year_id, project_id, current_access(BudgetAccess))
+        site.require_edit()
+        return _render("form", site, bound=forms.visit_form(read, site.project))
+
+
+@blueprint.post("/projects/<int:project_id>/visits")
+@signed_in
+def record(year_id: int, project_id: int) -> Response | tuple[str, int]:
+    """Save the text before any photograph, because it arrives even on a weak connection."""
+    with unit_of_work() as uow:
+        site = commands.site_of(uow.session, year_id, project_id, current_access(BudgetAccess))
+        site.require_edit()
+        bound = forms.visit_form(uow, site.project)
+        try:
+            if not bound.errors:
+                visit_id = commands.record_visit(uow, year_id, project_id, forms.new_visit(bound))
+                return _saved(year_id, visit_id, _("The visit is saved."))
+        except CheckNotOpen as error:
+            add_error(bound, "verdict", str(ERROR_MESSAGES[error.code]))
+    with reading() as read:
+        return _render("form", commands.site_of(read.session, year_id, project_id, site.access), bound=bound), 422
+
+
+@blueprint.get("/visits/<int:visit_id>")
+@signed_in
+def show(year_id: int, visit_id: int) -> str:
+    """Show a visit with its photographs and its follow-up, or the form that corrects it."""
+    return _correction(year_id, visit_id) if "edit" in request.args else _page(year_id, visit_id)
+
+
+@blueprint.post("/visits/<int:visit_id>/correct")
+@signed_in
+def correct(year_id: int, visit_id: int) -> Response | tuple[str, int]:
+    """Correct what a visit says."""
+    with unit_of_work() as uow:
+        site, visit = commands.editable_visit(uow, year_id, visit_id)
+        bound = forms.visit_form(uow, site.project, visit)
+        try:
+            if not bound.errors:
+                commands.correct_visit(uow, year_id, visit_id, forms.new_visit(bound))
+                return _saved(year_id, visit_id, _("The visit is saved."))
+        except CheckNotOpen as error:
+            add_error(bound, "verdict", str(ERROR_MESSAGES[error.code]))
+    return _correction(year_id, visit_id, bound), 422
+
+
+@blueprint.post("/visits/<int:visit_id>/follow-up")
+@signed_in
+def follow_up(year_id: int, visit_id: int) -> Response | tuple[str, int]:
+    """Turn a finding into a task."""
+    with unit_of_work() as uow:
+        commands.editable_visit(uow, year_id, visit_id)
+        bound = forms.follow_up_form(uow, submitted=True)
+        if not bound.errors:
+            due_on = dt.date.fromisoformat(str(bound.values["due_on"]))
+            commands.assign_follow_up(uow, year_id, visit_id, str(bound.values["reason"]), due_on)
+            return _saved(year_id, visit_id, _("The follow-up task is assigned."))
+    return _page(year_id, visit_id, bound), 422
+
+
+@blueprint.post("/visits/<int:visit_id>/withdraw")
+@signed_in
+def withdraw(year_id: int, visit_id: int) -> Response:
+    """Withdraw a visit that was recorded in error."""
+    with unit_of_work() as uow:
+        commands.withdraw_visit(uow, year_id, visit_id)
+        project_id = uow.session.get_one(Visit, visit_id).project_id
+    flash(_("The visit is withdrawn."), "done")
+    return redirect(url_for("budget.project", year_id=year_id, project_id=project_id), 303)
+
+
+@blueprint.post("/visits/<int:visit_id>/photos")
+@signed_in
+@takes_files
+def upload(year_id: int, visit_id: int) -> Response | tuple[Response | str, int]:
+    """Keep every usable photograph, and name the others with their causes."""
+    with reading() as read:
+        site, visit = commands.readable_visit(read.session, year_id, visit_id, current_access(BudgetAccess))
+        site.require_edit(visit)
+    refusals = list(_store_uploads(year_id, visit_id))
+    if request.accept_mimetypes.best == "application/json":
+        return jsonify(message=" ".join(refusals)), 422 if refusals else 200
+    if refusals:
+        return _page(year_id, visit_id, refusals=refusals), 422
+    return _saved(year_id, visit_id, _("The visit is saved."))
+
+
+@blueprint.get("/visits/<int:visit_id>/photos/<int:site_photo_id>")
+@signed_in
+def photo(year_id: int, visit_id: int, site_photo_id: int) -> Response:
+    """Serve a photograph, or its thumbnail, to the project's readers."""
+    with reading() as read:
+        _site, visit = commands.readable_visit(read.session, year_id, visit_id, current_access(BudgetAccess))
+        found = photos.photo_of(visit, site_photo_id)
+        return send_image(found.small_sha256 if "small" in request.args else found.sha256, "no-store")
+
+
+@blueprint.post("/visits/<int:visit_id>/photos/<int:site_photo_id>")
+@signed_in
+def review(year_id: int, visit_id: int, site_photo_id: int) -> Response:
+    """Approve a photograph, withdraw its approval, or delete it."""
+    action = request.form.get("do")
+    with unit_of_work() as uow:
+        if action == "approve":
+            photos.approve_photo(uow, year_id, visit_id, site_photo_id, request.form.get("caption", ""))
+        else:
+            command = photos.delete_photo if action == "delete" else photos.withdraw_approval
+            command(uow, year_id, visit_id, site_photo_id)
+    return redirect(url_for(".show", year_id=year_id, visit_id=visit_id, _anchor=f"photo-{site_photo_id}"), 303)
+
+
+def _store_uploads(year_id: int, visit_id: int) -> Iterator[str]:
+    """Store each file in its own transaction, and yield the refusals."""
+    files = [one for one in request.files.getlist("photos") if one.filename]
+    exif = request.files["exif"].stream.read(_MAX_EXIF) if "exif" in request.files else b""
+    if not 0 < len(files) <= photos.MAX_PHOTOS:
+        yield _("Choose 1 to 20 photographs.")
+        return
+    for file in files:
+        try:
+            with computing():
+                picture = read_photograph(file.stream.read(MAX_BYTES + 1), exif)
+            with unit_of_work() as uow:
+                photos.add_photo(uow, composition().files, year_id, visit_id, picture)
+        except ImageRefused as error:
+            yield f"{file.filename}: {words.REFUSALS[str(error.facts['reason'])]}"
+        except FileRefused as error:
+            yield told_refusal(error, file.filename or "")
+
+
+def _saved(year_id: int, visit_id: int, message: str) -> Response:
+    flash(message, "done")
+    return redirect(url_for(".show", year_id=year_id, visit_id=visit_id), 303)
+
+
+def _render(name: str, site: commands.Site, **context: object) -> str:
+    frame = YearFrame(site.year, site.access)
+    return render_template(f"monitoring/visits/{name}.html", frame=frame, project=site.project, **context)
+
+
+def _correction(year_id: int, visit_id: int, bound: BoundForm | None = None) -> str:
+    with reading() as read:
+        site, visit = commands.readable_visit(read.session, year_id, visit_id, current_access(BudgetAccess))
+        site.require_edit(visit)
+        return _render("form", site, visit=visit, bound=bound or forms.visit_form(read, site.project, visit))
+
+
+def _page(year_id: int, visit_id: int, bound: BoundForm | None = None, refusals: Sequence[str] = ()) -> str:
+    with reading() as read:
+        site, visit = commands.readable_visit(read.session, year_id, visit_id, current_access(BudgetAccess))
+        people = {visit.recorded_by, visit.changed_by, *(one.approved_by for one in visit.photos)}
+        return _render(
+            "show",
+            site,
+            visit=visit,
+            may_edit=site.may_edit(visit),
+            bound=bound or forms.follow_up_form(read),
+            refusals=[{"html_id": "photos", "message": one} for one in refusals],
+            names=directory().names_of(read.session, {one for one in people if one}),
+            tasks=read.tasks.find(TaskFilter(instance_id=str(visit.process_instance_id))) if visit.follow_up else [],
+            now=read.now,
+        )
+
+
+def _section(read: Reading, frame: YearFrame, project: YearProject) -> dict[str, object] | None:
+    wanted = select(Visit).filter_by(project_id=project.id, withdrawn=False).options(selectinload(Visit.photos))
+    if before := int_cursor("visits_before"):
+        wanted = wanted.where(Visit.id < before)
+    found = read.session.scalars(wanted.order_by(Visit.id.desc()).limit(_PAGE_SIZE + 1)).all()
+    visits, page = cursor_page("visits_before", found, _PAGE_SIZE, lambda one: one.id)
+    today, allowed = day_of(read.now), commands.Site(frame.year, project, frame.access).may_edit()
+    checks = project_checks(read.session, project, today)
+    if not (visits or checks or allowed):
+        return None
+    return {"visits": visits, "page": page, "checks": checks, "may_record": allowed, "today": today}
+
+
+add_project_section("monitoring/visits/_section.html", _section)

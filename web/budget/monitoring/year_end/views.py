@@ -1,0 +1,257 @@
+"""The Year end tab, its smaller forms, and the leftover money on a project's page.
+
+The year-end list as a form that keeps what was typed.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+
+from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from sqlalchemy import select
+
+from engine import Task, UnitOfWork
+from web.budget.layout import YearFrame, add_project_section, add_tab, writable_frame, year_frame
+from web.budget.project_changes.form import Component, money_field, satang_of
+from web.core.composition import Reading, current_access, reading, transact
+from web.core.error_pages.error_messages import ERROR_MESSAGES
+from web.core.forms.page_forms import date_field, page_form, reason_field, schema
+from web.core.http.request_limits import takes_long_form
+from web.core.permissions.route_guards import signed_in
+from web.core.task_forms import FormError
+from web.core.task_panels.registry import Panels
+from web.core.task_panels.slots import Contribution
+from web.organization.approvals.forms import CommandForm, bind
+from workflows.budget.ledger.balances import Position, YearPosition, position_of
+from workflows.budget.ledger.command_support import checked_text
+from workflows.budget.ledger.follow_up import RECORD_YEAR_END, YEAR, carry_over_limits
+from workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
+from workflows.budget.ledger.permissions import BudgetAccess, readable_project
+from workflows.budget.monitoring.year_end import commands
+from workflows.budget.monitoring.year_end.settlement import Decision, Row, Settlement
+from workflows.budget.project_changes.compensation import compensations
+from workflows.core.calendar import day_of
+from workflows.core.errors import DomainError
+from workflows.core.fiscal_years import fiscal_year
+from workflows.core.form_values import as_day, text
+from workflows.core.money import MAX_SATANG, format_baht
+from workflows.imports.readers.values.amounts import says_nothing, typed_money
+
+blueprint = Blueprint("year_end", __name__, url_prefix="/budget/<int:year_id>")
+
+
+class ListForm:
+    """Inputs are named `carry-7`, `returned-7` and `reason-7`, with 0 for the money outside activities."""
+
+    def __init__(self, settlement: Settlement) -> None:
+        self.settlement = settlement
+        self.values: dict[str, str] = {}
+        self.problems: dict[str, str] = {}
+        self.decisions: dict[int | None, Decision] = {}
+        is_current = request.form.get("seen") == settlement.digest
+        for row in settlement.rows:
+            key, usual = row.key or 0, row.suggestion
+            shown = {
+                f"carry-{key}": format_baht(usual.carry),
+                f"returned-{key}": format_baht(usual.returned),
+                f"reason-{key}": "",
+            }
+            self.values |= shown
+            if is_current or request.form.get(f"reason-{key}"):  # an outdated list keeps only its exceptions
+                self.values |= {name: request.form.get(name, value) for name, value in shown.items()}
+                self._read(row)
+        if request.method == "POST" and not is_current:
+            self.problems["year-end"] = _("The figures have changed. Check the updated list and record it again.")
+
+    @property
+    def errors(self) -> list[FormError]:
+        """All problems, for the summary."""
+        return [FormError(name, message) for name, message in self.problems.items()]
+
+    def show(self, error: DomainError, name: str = "year-end") -> None:
+        """Put an error at its row, if it names one."""
+        if "activity_id" in error.facts:
+            name = f"reason-{error.facts['activity_id'] or 0}"
+        self.problems[name] = str(ERROR_MESSAGES[error.code])
+
+    def _read(self, row: Row) -> None:
+        key = row.key or 0
+        carry, returned = self._amount(f"carry-{key}"), self._amount(f"returned-{key}")
+        if carry is None or returned is None:
+            return
+        try:
+            decision = Decision(carry, returned, checked_text(self.values[f"reason-{key}"], "reason"))
+            self.settlement.moves(row, decision)
+            self.decisions[row.key] = decision
+        except DomainError as error:
+            self.show(error, f"reason-{key}")
+
+    def _amount(self, name: str) -> int | None:
+        typed = self.values[name].strip()
+        amount = 0 if says_nothing(typed) else typed_money(typed)
+        if amount is None or not 0 <= amount <= MAX_SATANG:
+            self.problems[name] = _("Enter an amount in baht, such as 1,250,000.50.")
+            return None
+        return amount
+
+
+@blueprint.get("/year-end")
+@signed_in
+def show(year_id: int) -> str:
+    """Show what is carried over, returned and lapsed, with the list that records it."""
+    with reading() as read:
+        frame = year_frame(read, year_id)
+        return _page(read, frame, ListForm(Settlement(read.session, frame.year, day_of(read.now))))
+
+
+@blueprint.post("/year-end")
+@signed_in
+@takes_long_form
+def settle(year_id: int) -> ResponseReturnValue:
+    """Record the list."""
+    with reading() as read:
+        frame = writable_frame(read, year_id)
+        form = ListForm(Settlement(read.session, frame.year, day_of(read.now)))
+    if not form.problems:
+        seen, is_zero = form.settlement.digest, "unknown_is_zero" in request.form
+        try:
+            transact(lambda uow: commands.settle(uow, year_id, form.decisions, seen=seen, unknown_is_zero=is_zero))
+            flash(_("The record is saved."), "done")
+            return redirect(url_for(".show", year_id=year_id), 303)
+        except DomainError as error:
+            form.show(error)
+    with reading() as read:
+        return _page(read, frame, form), 422
+
+
+@blueprint.route("/year-end/extension", methods=["GET", "POST"])
+@signed_in
+def extend(year_id: int) -> ResponseReturnValue:
+    """Record the Finance Ministry's agreement to a longer carry-over."""
+    with reading() as read:
+        first, last = carry_over_limits(writable_frame(read, year_id).year)
+        within = {"earliest": f'=date("{first}")', "latest": f'=date("{last}")'}
+        until = date_field("until", _("Last day of the carry-over"), within=within)
+        reason = reason_field(_("The Finance Ministry's letter"))
+        bound = bind(page_form(read, schema("extension", until, reason)), {"until": last.isoformat()})
+    return _ask(
+        CommandForm(bound, []),
+        lambda uow: commands.extend(uow, year_id, as_day(bound.values["until"]), text(bound.values, "reason")),
+        url_for(".show", year_id=year_id),
+        _("Extend the carry-over"),
+        _("This covers the whole year. Afterwards, enter 0 in the list for any activity that was not extended."),
+    )
+
+
+@blueprint.route("/year-end/reversal", methods=["GET", "POST"])
+@signed_in
+def reopen(year_id: int) -> ResponseReturnValue:
+    """Reverse all carry-overs and lapses."""
+    with reading() as read:
+        writable_frame(read, year_id)
+        bound = bind(page_form(read, schema("reversal", reason_field(_("Reason")))), {})
+    return _ask(
+        CommandForm(bound, []),
+        lambda uow: commands.reopen(uow, year_id, text(bound.values, "reason")),
+        url_for(".show", year_id=year_id),
+        _("Reverse the year end"),
+        _("This reverses every carry-over and lapse, so that you can start again. The history keeps them."),
+    )
+
+
+@blueprint.route("/projects/<int:project_id>/leftover", methods=["GET", "POST"])
+@signed_in
+def release(year_id: int, project_id: int) -> ResponseReturnValue:
+    """Release what a project does not need, or correct an earlier release."""
+    with reading() as read:
+        frame = year_frame(read, year_id, whole=False)
+        project = readable_project(read.session, frame.year, project_id, frame.access)
+        if not commands.may_release(frame.access, frame.year, project):
+            abort(403)
+        activities = _releasable(read, project, position_of(read.session, year_id))
+        fields: list[Component] = []
+        for one, money in activities.items():
+            most = format_baht(money.released + max(0, money.available or 0))
+            hint = _("The total to release, at most %(amount)s baht.", amount=most)
+            fields.append(money_field(f"released_{one.id}", f"{len(fields) + 1}. {one.name}", hint))
+        values = {
+            f"released_{one.id}": format_baht(money.released) for one, money in activities.items() if money.released
+        }
+        bound = bind(page_form(read, schema("leftover", *fields, reason_field(_("Reason")))), values)
+
+    def command(uow: UnitOfWork) -> None:
+        totals = {one.id: satang_of(bound.values, f"released_{one.id}") for one in activities}
+        typed = {key: total for key, total in totals.items() if total is not None}
+        commands.release(uow, year_id, typed, text(bound.values, "reason"))
+
+    back = url_for("budget.project", year_id=year_id, project_id=project_id, _anchor="leftover")
+    return _ask(CommandForm(bound, []), command, back, _("Release leftover money"), project.name)
+
+
+def install_panels(panels: Panels) -> None:
+    """Link the year-end tasks to the list."""
+    panels.contribute(_slots, order=10)
+
+
+def _ask(
+    form: CommandForm, command: Callable[[UnitOfWork], None], back: str, title: str, lead: str
+) -> ResponseReturnValue:
+    if request.method == "POST" and not form.errors:
+        try:
+            transact(command)
+            flash(_("The record is saved."), "done")
+            return redirect(back, 303)
+        except DomainError as error:
+            form.show(error)
+    page = render_template("monitoring/year_end/form.html", form=form, back=back, heading=title, lead=lead)
+    return page, 422 if form.errors else 200
+
+
+def _page(read: Reading, frame: YearFrame, form: ListForm) -> str:
+    year = frame.year
+    names = select(YearActivity.id, YearActivity.name, YearActivity.project_id, YearProject.name.label("project"))
+    names = names.join(YearProject).where(YearActivity.year_id == year.id)
+    current = max(year.fiscal_year + 1, fiscal_year(day_of(read.now)))
+    return render_template(
+        "monitoring/year_end/show.html",
+        frame=frame,
+        tab="year_end.show",
+        form=form,
+        names={row.id: row for row in read.session.execute(names)},
+        compensated=compensations(read.session, year.unit, year.fiscal_year),
+        later_id=read.session.scalar(select(BudgetYear.id).filter_by(unit=year.unit, fiscal_year=current)),
+    )
+
+
+def _releasable(read: Reading, project: YearProject, position: YearPosition) -> dict[YearActivity, Position]:
+    stored = read.session.scalars(select(YearActivity).filter_by(project_id=project.id).order_by(YearActivity.position))
+    return {
+        one: money
+        for one in stored
+        if (money := position.of(one.id)).released or (commands.has_started(money) and (money.available or 0) > 0)
+    }
+
+
+def _section(read: Reading, frame: YearFrame, project: YearProject) -> dict[str, object] | None:
+    position = position_of(read.session, project.year_id)
+    money = position.projects.get(project.id, Position())
+    may_release = commands.may_release(frame.access, frame.year, project) and not position.settled
+    is_offered = may_release and bool(_releasable(read, project, position))
+    shown = is_offered or money.released or money.carried or money.lapsed or money.returned
+    return {"money": money, "is_offered": is_offered} if shown else None
+
+
+def _slots(read: Reading, task: Task) -> Contribution | None:
+    if task.ended_at or YEAR.action_of(read, task) not in RECORD_YEAR_END:
+        return None
+    year = YEAR.of_task(read.session, task)
+    if year is None or not current_access(BudgetAccess).may_write(year.unit):
+        return None
+    return Contribution("monitoring/year_end/slots/list.html", {"year_id": year.id})
+
+
+add_tab("year_end.show", _l("Year end"), 70)
+add_project_section("monitoring/year_end/_section.html", _section)

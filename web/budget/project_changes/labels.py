@@ -1,0 +1,50 @@
+"""The labels of cases, steps, states and fields."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from workflows.budget.project_changes.values import Case, ChangeState, Step
+
+CASES: Final = {
+    Case.EDIT: _l("Case 1: edit a project"),
+    Case.REPLACE: _l("Case 2: cancel a project, or add one outside the plan"),
+    Case.EDIT_FLAGSHIP: _l("Case 3: edit a flagship project"),
+    Case.REPLACE_FLAGSHIP: _l("Case 4: cancel a flagship project, or use its funds outside the plan"),
+    Case.LEFTOVER: _l("Case 5: use leftover money"),
+    Case.LAPSE: _l("Case 6: compensate a lapsed budget"),
+}
+STEPS: Final = {
+    Step.OPINION: _l("The Budget Bureau's opinion"),
+    Step.COMMITTEE: _l("Resolution of the provincial or cluster committee"),
+    Step.REGIONAL: _l("Resolution of the regional sub-committee"),
+    Step.NATIONAL: _l("Resolution of the policy committee"),
+    Step.TRANSFER: _l("Order for the transfer or change"),
+}
+STATES: Final = {
+    ChangeState.PENDING: (_l("Awaiting a decision"), "chip-due"),
+    ChangeState.APPLIED: (_l("Change applied"), "chip-done"),
+    ChangeState.RETURNED: (_l("Request returned"), "chip-late"),
+    ChangeState.REJECTED: (_l("Request rejected"), "chip-late"),
+    ChangeState.WITHDRAWN: (_l("Request withdrawn"), ""),
+    ChangeState.STOPPED: (_l("Ended without a result"), ""),
+}
+OUTCOMES: Final = {
+    "approve": (_l("Step passed"), "chip-done"),
+    "return": STATES[ChangeState.RETURNED],
+    "reject": STATES[ChangeState.REJECTED],
+}
+FIELDS: Final = {
+    "name": _l("Project name"),
+    "owner": _l("Responsible office"),
+    "owner_name": _l("Responsible office"),
+    "district": _l("District"),
+    "place": _l("Project sites"),
+    "reason": _l("Rationale"),
+    "objectives": _l("Objectives"),
+    "output": _l("Project output"),
+    "outcome": _l("Project outcome"),
+    "target_group": _l("Target group"),
+}

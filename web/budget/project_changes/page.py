@@ -1,0 +1,102 @@
+"""What the change page and the pages of its tasks show."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+
+from flask import url_for
+from flask_login import current_user
+
+from engine import Task
+from web.core.composition import Reading, directory
+from web.core.task_panels.registry import Panels, Subject
+from web.core.task_panels.slots import Contribution
+from web.core.text.translated_names import translated
+from web.processes.tasks.waiting_block import WaitingBlock, waiting_block
+from workflows.budget.ledger.models import BudgetYear
+from workflows.budget.ledger.permissions import BudgetAccess, access_of
+from workflows.budget.project_changes.approval_routes import position_for
+from workflows.budget.project_changes.commands import may_manage
+from workflows.budget.project_changes.contract import REVISE
+from workflows.budget.project_changes.decisions import CHANGE, step_of
+from workflows.budget.project_changes.models import ProjectChange
+from workflows.budget.project_changes.notifications import SUBJECT
+from workflows.budget.project_changes.projects import find_project
+from workflows.budget.project_changes.queries import decisions_of, readable_projects
+from workflows.budget.project_changes.values import BODIES, ChangeState, Step
+from workflows.organization.approvals.queries import may_read, waiting_for
+from workflows.organization.custom_cases import read_key
+from workflows.plans.paper_records.recording import subject_of
+
+
+@dataclass(frozen=True, slots=True)
+class PaperRoute:
+    """How a person records a body's resolution if they do not work for that body."""
+
+    url: str  #: Empty if they may not record it at all.
+    awaits_confirmation: bool
+
+
+class ChangePage:
+    """A change as one person sees it."""
+
+    def __init__(self, read: Reading, change: ProjectChange, year: BudgetYear, access: BudgetAccess) -> None:
+        self._read, self.change, self.year, self.access = read, change, year, access
+        self.projects = readable_projects(change, year, access)
+        self.decisions = decisions_of(read.session, change.id)
+        self.may_manage = may_manage(change, year, access)
+        self.reads_scans = may_read(access.groups, year.unit)
+        people = {change.recorded_by, *(one.recorded_by for one in self.decisions.values())}
+        self.names = directory().names_of(read.session, people)
+
+    @property
+    def again_url(self) -> str:
+        """The form that corrects an unsuccessful request, if the person may use it."""
+        if not self.may_manage or self.change.state in {ChangeState.PENDING, ChangeState.APPLIED}:
+            return ""
+        project = find_project(self._read.session, self.year.id, self.change.proposal.projects[0].after.uid)
+        return url_for(
+            "project_changes.new", year_id=self.year.id, project=project and project.id, again=self.change.id
+        )
+
+    def paper_route(self, task: Task) -> PaperRoute | None:
+        """Return the paper route of an open task, or None if the person needs none to complete it."""
+        step = step_of(self._read, task)
+        if step is None or step not in BODIES or position_for(step, self.year.unit) in self.access.groups:
+            return None
+        is_offered = task.is_offered_to(current_user.person_id, self.access.groups)
+        if not self.access.may_write(self.year.unit) or not (is_offered or step == Step.COMMITTEE):
+            return PaperRoute("", awaits_confirmation=False)
+        url = url_for("project_changes.record", change_id=self.change.id, task=task.id)
+        return PaperRoute(url, waiting_for(self._read.session, subject_of(task.id)) is not None)
+
+    def waiting(self) -> WaitingBlock:
+        """Return what the change waits for."""
+        return waiting_block(self._read, CHANGE, self.change)
+
+
+def install_panels(panels: Panels) -> None:
+    """Show the change on the pages of its tasks."""
+    panels.contribute(_slots, order=0)
+    panels.add_subjects(_subjects)
+
+
+def _subjects(_read: Reading, keys: Sequence[str], /, *, linked: bool) -> Mapping[str, Subject]:  # noqa: ARG001
+    return {
+        key: Subject(*map(translated, found)) for key in keys if key.startswith(SUBJECT) and (found := read_key(key))
+    }
+
+
+def _slots(read: Reading, task: Task) -> Contribution | None:
+    if not (change := CHANGE.of_task(read.session, task)):
+        return None
+    year = read.session.get_one(BudgetYear, change.year_id)
+    page = ChangePage(read, change, year, access_of(read, current_user.actor))
+    is_open = task.ended_at is None
+    context = {
+        "page": page,
+        "paper": page.paper_route(task) if is_open else None,
+        "revises": is_open and CHANGE.action_of(read, task) == REVISE,
+    }
+    return Contribution("project_changes/slots/change.html", context)

@@ -1,0 +1,52 @@
+"""The form that records a resolution from paper: the task's own form with a scan."""
+
+from __future__ import annotations
+
+from flask import url_for
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from werkzeug.wrappers import Response
+
+from engine import Task
+from web.core.composition import Reading
+from web.core.task_forms import told
+from web.core.text.translated_names import translated
+from web.organization.approvals.descriptions import Description, describes
+from web.organization.approvals.forms import CommandForm
+from web.plans.paper_records import task_letter_form
+from workflows.budget.project_changes.decisions import CHANGE
+from workflows.budget.project_changes.paper_resolution import RecordChangeDecision
+from workflows.core.money import format_baht
+from workflows.plans.paper_records.errors import PaperIncomplete
+
+
+def form_of(read: Reading, task: Task) -> CommandForm:
+    """Return the form for a body's task."""
+    return task_letter_form.form_of(read, task, RecordChangeDecision)
+
+
+def send(form: CommandForm, task: Task) -> Response | None:
+    """Submit a form without errors for confirmation, or mark what prevents that."""
+    try:
+        return form.send(task_letter_form.command_in(form, task, RecordChangeDecision))
+    except PaperIncomplete as error:
+        form.show(error)
+        return None
+
+
+def _describe(read: Reading, command: RecordChangeDecision) -> Description:
+    task = read.tasks.get(command.task_id)
+    change = CHANGE.of_task(read.session, task)
+    assert change is not None
+    answered = task_letter_form.task_form(read, task, RecordChangeDecision).answered(command.variables)
+    projects = "\n".join(one.after.brief.name for one in change.proposal.projects)
+    moved = [(_("Amount moved (baht)"), format_baht(change.proposal.moved))] if change.proposal.moved else []
+    return Description(
+        [(_("Task"), translated(task.name)), (_("Project name"), projects), *moved, *told(answered, recorded=True)],
+        _("When you confirm, the task is completed from this letter."),
+        result_url=url_for("project_changes.show", change_id=change.id),
+        form_url=url_for("project_changes.record", change_id=change.id),
+    )
+
+
+describes(RecordChangeDecision, _l("A resolution on a project change"), _describe)

@@ -1,0 +1,204 @@
+"""Downloads one change request, or the changes of a quarter or year. The documents are always in Thai."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Final
+
+from flask import Response, abort, request
+from flask_babel import force_locale
+
+from web.budget.layout import year_frame
+from web.budget.project_changes.labels import CASES, FIELDS, OUTCOMES, STATES, STEPS
+from web.budget.project_changes.page import ChangePage
+from web.core.composition import Reading, current_access, reading
+from web.core.permissions.route_guards import signed_in
+from web.plans.documents.reports import download_report
+from workflows.budget.ledger.models import BudgetYear
+from workflows.budget.ledger.permissions import BudgetAccess
+from workflows.budget.project_changes import queries
+from workflows.budget.project_changes.models import ChangeDecision, ProjectChange
+from workflows.budget.project_changes.projects import level_of
+from workflows.budget.project_changes.values import ChangeState, Difference, Proposal, Step
+from workflows.core.calendar import day_of
+from workflows.core.fiscal_years import fiscal_quarter, fiscal_year_end, fiscal_year_start, to_buddhist_year
+from workflows.core.money import format_fixed_baht, to_fixed_baht
+from workflows.core.thai import MONTHS
+from workflows.imports.readers.values.areas import full_name
+from workflows.organization.models import Unit
+from workflows.plans.documents.reports.model import Block, Column, Grid, Heading, Report, Value
+
+_PROJECT: Final = Column("โครงการ / กิจกรรม", 36)
+_MONEY: Final = (_PROJECT, *(Column(f"{name} (บาท)", 21) for name in ("เดิม", "ลด", "เพิ่ม", "ใหม่")))
+_TEXTS: Final = (Column("โครงการ", 25), Column("รายการ", 15), Column("เดิม", 30), Column("ใหม่", 30))
+_NUMBER: Final = Column("คำขอที่", 7)
+_BLANK: Final = "." * 60
+_QUARTERS: Final = {"": 0, "1": 1, "2": 2, "3": 3, "4": 4}
+
+
+@signed_in
+def print_request(change_id: int) -> Response:
+    """Download a request with the projects that the user may read, its funding and its decisions."""
+    with reading() as read:
+        report = request_report(read, change_id, current_access(BudgetAccess))
+    return download_report(report)
+
+
+def request_report(read: Reading, change_id: int, access: BudgetAccess) -> Report:
+    """Return a request as a report."""
+    page = ChangePage(read, *queries.readable_change(read.session, change_id, access), access)
+    with force_locale("th"):
+        blocks = [*_request(page)]
+    title = f"คำขอเปลี่ยนแปลงโครงการ ที่ {page.change.number}/{page.year.fiscal_year}"
+    return _report(read, page.year, title, blocks, wide=False)
+
+
+@signed_in
+def print_changes(year_id: int) -> Response:
+    """Download the changes of a year, or of the quarter that the query names."""
+    with reading() as read:
+        year = year_frame(read, year_id).year
+        if (quarter := _QUARTERS.get(request.args.get("quarter", ""))) is None:
+            abort(404)
+        entries = [one for one in queries.report(read.session, year_id) if quarter in {0, _quarter(one.change, year)}]
+        with force_locale("th"):
+            blocks = [*_changes(entries, year.unit)]
+        title = f"รายงานการเปลี่ยนแปลงโครงการ {f'ไตรมาสที่ {quarter}' if quarter else 'ทั้งปี'}"
+        report = _report(read, year, title, blocks, wide=True)
+    return download_report(report)
+
+
+def _report(read: Reading, year: BudgetYear, title: str, blocks: Sequence[Block], *, wide: bool) -> Report:
+    subtitle = f"{read.session.get_one(Unit, year.unit).name_th} ปีงบประมาณ พ.ศ. {year.fiscal_year}"
+    return Report(title=title, subtitle=subtitle, day=day_of(read.now), blocks=blocks, wide=wide, provisional=True)
+
+
+def _quarter(change: ProjectChange, year: BudgetYear) -> int:
+    """Return when a change took effect or else was sent. A day outside the year counts for the nearest quarter."""
+    day = change.effective_on or day_of(change.recorded_at)
+    nearest_day = min(max(day, fiscal_year_start(year.fiscal_year)), fiscal_year_end(year.fiscal_year))
+    return fiscal_quarter(nearest_day.month)
+
+
+def _request(page: ChangePage) -> Iterator[Block]:
+    change, proposal = page.change, page.change.proposal
+    yield str(CASES[proposal.case])
+    offices = dict.fromkeys(one.before.brief.owner_name or one.after.brief.owner_name for one in page.projects)
+    yield f"หน่วยงานรับผิดชอบ: {', '.join(filter(None, offices)) or _BLANK}"
+    yield f"ผู้บันทึกคำขอ: {page.names.get(change.recorded_by, '')} วันที่ {_day(day_of(change.recorded_at))}"
+    yield f"สถานะ: {_state(change)}"
+    yield f"เหตุผล: {_reason(proposal, page.projects)}"
+    if texts := [*_texts(page.projects)]:
+        yield from (Heading("รายละเอียดที่เปลี่ยนแปลง"), Grid(_TEXTS, texts))
+    if moved := to_fixed_baht(proposal.moved):
+        yield Heading("งบประมาณและแหล่งเงิน")
+        yield Grid(_MONEY, [*_funding(proposal, page.projects)], ["รวม", "", moved, moved, ""])
+    rows: list[list[Value]] = []
+    for step, name in _steps(page.year.unit).items():
+        if made := page.decisions.get(step):
+            rows.append([name, _outcome(made), made.reference, made.dated, made.comment])
+        elif step in proposal.route:
+            rows.append([name, None, None, None, None])
+    yield Heading("การพิจารณา")
+    columns = {"ขั้นตอน": 28, "ผล": 13, "หนังสือหรือการประชุม": 19, "วันที่": 19, "ความเห็น": 24}
+    yield Grid([Column(*one) for one in columns.items()], rows)
+    yield Heading("ผู้ขอเปลี่ยนแปลง")
+    yield f"ลงชื่อ {_BLANK} ({_BLANK})"
+    yield f"ตำแหน่ง {_BLANK} วันที่ {_BLANK}"
+
+
+def _changes(entries: Sequence[queries.ReportEntry], unit: str) -> Iterator[Block]:
+    applied = [one for one in entries if one.change.state == ChangeState.APPLIED]
+    proposals = {one.change.number: one.change.proposal for one in applied}
+    moved = to_fixed_baht(sum(one.moved for one in proposals.values()))
+    columns = [_NUMBER, Column("โครงการ", 30), Column("กรณีและเหตุผล", 30), Column("การพิจารณา", 42)]
+    columns += [Column("สถานะ", 17), Column("วงเงินที่โอน (บาท)", 15)]
+    yield Heading("การเปลี่ยนแปลงที่มีผลแล้ว")
+    yield Grid(columns, [_summary(one, unit) for one in applied], ["", "รวม", "", "", "", moved])
+    if money := [[number, *row] for number, one in proposals.items() for row in _funding(one, one.projects)]:
+        yield from (Heading("งบประมาณและแหล่งเงิน"), Grid([_NUMBER, *_MONEY], money, ["", "รวม", "", moved, moved, ""]))
+    if texts := [[number, *row] for number, one in proposals.items() for row in _texts(one.projects)]:
+        yield from (Heading("รายละเอียดที่เปลี่ยนแปลง"), Grid([_NUMBER, *_TEXTS], texts))
+    if others := [_summary(one, unit) for one in entries if one.change.state != ChangeState.APPLIED]:
+        yield from (Heading("คำขอที่รอผลหรือยุติแล้ว"), Grid([*columns[:-1], Column("วงเงินที่ขอโอน (บาท)", 15)], others))
+
+
+def _summary(entry: queries.ReportEntry, unit: str) -> list[Value]:
+    change, proposal = entry.change, entry.change.proposal
+    names = "\n".join(one.after.brief.name for one in proposal.projects)
+    reason = f"{CASES[proposal.case]}\n{_reason(proposal, proposal.projects)}"
+    return [
+        change.number,
+        names,
+        reason,
+        _decisions(entry.decisions, unit),
+        _state(change),
+        to_fixed_baht(proposal.moved),
+    ]
+
+
+def _funding(proposal: Proposal, projects: Sequence[Difference]) -> Iterator[list[Value]]:
+    """Yield every gain and loss, so that both columns add up to the amount moved."""
+    rest = dict(proposal.amounts)
+    for project in projects:
+        for old, new in project.activities:
+            if gain := rest.pop(new.uid, 0):
+                name = " / ".join(dict.fromkeys((project.after.brief.name, new.name)))
+                yield [name, to_fixed_baht(old.budget), *_loss_and_gain([gain]), to_fixed_baht(new.budget)]
+    for name, gains in (("เงินที่คืนจากโครงการ", [rest.pop(None)]), ("โครงการของหน่วยงานอื่น", [*rest.values()])):
+        if any(gains):
+            yield [name, None, *_loss_and_gain(gains), None]
+
+
+def _loss_and_gain(gains: Sequence[int]) -> list[Value]:
+    return [to_fixed_baht(sum(max(sign * gain, 0) for gain in gains) or None) for sign in (-1, 1)]
+
+
+def _texts(projects: Sequence[Difference]) -> Iterator[list[Value]]:
+    for one in projects:
+        name = one.before.brief.name or one.after.brief.name
+        if one.is_new:
+            yield [name, "สถานะ", None, "เพิ่มเป็นโครงการใหม่"]
+        elif not one.after.active:
+            yield [name, "สถานะ", "อยู่ในแผน", "ยกเลิกโครงการ"]
+        for field, pair in one.texts.items():
+            if field != "owner":
+                yield [name, str(FIELDS[field]), *(map(full_name, pair) if field == "district" else pair)]
+        for old, new in one.activities:
+            if old.name not in {"", new.name}:
+                yield [name, "ชื่อกิจกรรม", old.name, new.name]
+
+
+def _steps(unit: str) -> dict[Step, str]:
+    committee = "มติ ก.บ.ก." if level_of(unit) == "cluster" else "มติ ก.บ.จ."
+    return {step: committee if step == Step.COMMITTEE else str(name) for step, name in STEPS.items()}
+
+
+def _decisions(decisions: Mapping[str, ChangeDecision], unit: str) -> str:
+    made = ((name, decisions[step]) for step, name in _steps(unit).items() if step in decisions)
+    return "\n".join(f"{name}: {_outcome(one)} ({one.reference}, {_day(one.dated)})" for name, one in made)
+
+
+def _outcome(decision: ChangeDecision) -> str:
+    return str(OUTCOMES[decision.outcome][0]) if decision.outcome in OUTCOMES else decision.outcome
+
+
+def _state(change: ProjectChange) -> str:
+    detail = _day(change.effective_on) if change.effective_on else change.note
+    return f"{STATES[ChangeState(change.state)][0]} {detail}".strip()
+
+
+def _reason(proposal: Proposal, projects: Sequence[Difference]) -> str:
+    lines = [proposal.reason]
+    if ranks := ", ".join(map(str, proposal.skipped)):
+        lines.append(f"ข้ามโครงการ Y2 ลำดับที่ {ranks}: {proposal.skip_reason}")
+    if proposal.leftover:
+        lines.append(f"ใช้เงินเหลือจ่าย {format_fixed_baht(proposal.leftover)} บาท")
+    if (given := proposal.compensation) and proposal.projects[-1] in projects:
+        lines.append(f"ชดเชยงบประมาณปี {given.fiscal_year} ที่พับไป: {given.name} ({format_fixed_baht(given.lapsed)} บาท)")
+    return "\n".join(lines)
+
+
+def _day(day: dt.date) -> str:
+    return f"{day.day} {MONTHS[day.month - 1]} {to_buddhist_year(day.year)}"

@@ -1,0 +1,157 @@
+"""The list of a year's changes, the request form and the change page."""
+
+from __future__ import annotations
+
+from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from flask_login import current_user
+
+from engine import TaskFilter
+from web.budget.layout import YearFrame, add_project_section, add_tab, year_frame
+from web.budget.project_changes import labels, paper_form
+from web.budget.project_changes.form import ChangeForm
+from web.budget.project_changes.page import ChangePage
+from web.budget.project_changes.reports import print_changes, print_request
+from web.core.composition import Reading, reading, transact
+from web.core.forms.confirm_effects import sent_again
+from web.core.http.request_limits import takes_files, takes_long_form
+from web.core.pagination import PAGE_SIZE, cursor_page, int_cursor
+from web.core.permissions.route_guards import signed_in
+from workflows.budget.ledger.balances import position_of
+from workflows.budget.ledger.models import YearProject
+from workflows.budget.ledger.permissions import access_of, readable_project
+from workflows.budget.project_changes import commands, queries
+from workflows.budget.project_changes.decisions import step_of
+from workflows.budget.project_changes.errors import ChangeClosed, FormOutdated
+from workflows.budget.project_changes.models import ProjectChange
+from workflows.budget.project_changes.proposals import propose, requester_of
+from workflows.budget.project_changes.values import BODIES, ChangeState, digest
+from workflows.core.errors import DomainError
+from workflows.imports.readers.values.areas import full_name
+from workflows.organization.approvals.queries import waiting_for
+from workflows.plans.paper_records.recording import subject_of
+
+blueprint = Blueprint("project_changes", __name__)
+blueprint.add_app_template_global(lambda: labels, "project_change_words")
+blueprint.add_app_template_global(queries.readable_projects, "changed_projects")
+blueprint.add_app_template_global(full_name, "area_full_name")
+blueprint.get("/project-changes/<int:change_id>/report")(print_request)
+blueprint.get("/budget/<int:year_id>/changes/report")(print_changes)
+
+
+@blueprint.get("/budget/<int:year_id>/changes")
+@signed_in
+def index(year_id: int) -> str:
+    """List the changes of a year."""
+    with reading() as read:
+        frame = year_frame(read, year_id, whole=False)
+        wanted = queries.readable_changes(frame.year, frame.access).limit(PAGE_SIZE + 1)
+        if request.args.get("state") == ChangeState.PENDING:
+            wanted = wanted.where(ProjectChange.state == ChangeState.PENDING)
+        if before := int_cursor("before"):
+            wanted = wanted.where(ProjectChange.id < before)
+        changes, page = cursor_page("before", read.session.scalars(wanted).all(), PAGE_SIZE, lambda one: one.id)
+        return render_template(
+            "project_changes/index.html",
+            frame=frame,
+            tab="project_changes.index",
+            changes=changes,
+            page=page,
+            free=position_of(read.session, year_id).pool.available,
+            may_request=bool(requester_of(frame.year, frame.access)),
+        )
+
+
+@blueprint.route("/budget/<int:year_id>/changes/new", methods=["GET", "POST"])
+@signed_in
+@takes_long_form
+def new(year_id: int) -> ResponseReturnValue:
+    """Show the form, then the route and the funds, and send the request once that is confirmed."""
+    with reading() as read:
+        frame = year_frame(read, year_id, whole=False)
+        if not requester_of(frame.year, frame.access):
+            abort(403)
+        project_id, again = int_cursor("project"), int_cursor("again")
+        project = readable_project(read.session, frame.year, project_id, frame.access) if project_id else None
+        earlier = _page(read, again) if again else None
+        if earlier and not earlier.may_manage:
+            abort(403)
+        form = ChangeForm(read, frame.year, frame.access, project, earlier.change.proposal if earlier else None)
+    seen, shown = request.form.get("seen", form.seen), request.form.get("shown", "")
+    if request.method == "POST" and not form.fields.errors:
+        try:
+            wanted = form.request(seen)
+            if shown:
+                change_id = transact(lambda uow: commands.send(uow, wanted, shown=shown, replaces=again).id)
+                flash(_("The change request is sent."), "done")
+                return redirect(url_for(".show", change_id=change_id), code=303)
+            with reading() as read:
+                proposal = propose(read.session, frame.access, wanted)
+            sent = sent_again({"shown": digest(proposal)})
+            return render_template("project_changes/preview.html", proposal=proposal, sent=sent)
+        except DomainError as error:
+            form.show(error)
+            seen = form.seen if isinstance(error, FormOutdated) else seen
+    page = render_template("project_changes/form.html", form=form, seen=seen, year_id=year_id)
+    return page, 422 if form.fields.errors else 200
+
+
+@blueprint.get("/project-changes/<int:change_id>")
+@signed_in
+def show(change_id: int) -> str:
+    """Show a change with its route and decisions."""
+    with reading() as read:
+        return render_template("project_changes/show.html", page=_page(read, change_id))
+
+
+@blueprint.post("/project-changes/<int:change_id>/withdraw")
+@signed_in
+def withdraw(change_id: int) -> ResponseReturnValue:
+    """Withdraw a pending change."""
+    transact(lambda uow: commands.withdraw(uow, change_id, request.form.get("reason", "")))
+    flash(_("The request is withdrawn, and its funds are no longer reserved."), "done")
+    return redirect(url_for(".show", change_id=change_id), code=303)
+
+
+@blueprint.route("/project-changes/<int:change_id>/from-paper", methods=["GET", "POST"])
+@signed_in
+@takes_files
+def record(change_id: int) -> ResponseReturnValue:
+    """Record from paper the resolution that a change waits for."""
+    with reading() as read:
+        page = _page(read, change_id)
+        page.access.require_write(page.year.unit)
+        tasks = read.tasks.find(TaskFilter(instance_id=page.change.instance_id), limit=20)
+        found = [
+            one.id for one in tasks if step_of(read, one) in BODIES and request.values.get("task", one.id) == one.id
+        ]
+        if not found:
+            raise ChangeClosed
+        task = read.tasks.get(found[0])
+        if request.method != "POST" and (waiting := waiting_for(read.session, subject_of(task.id))):
+            return redirect(url_for("confirmations.show", number=waiting.id), code=303)
+        form = paper_form.form_of(read, task)
+    if request.method == "POST" and form.receive() and (sent := paper_form.send(form, task)):
+        return sent
+    return render_template("project_changes/record.html", form=form, page=page, task=task), 422 if form.errors else 200
+
+
+def _page(read: Reading, change_id: int) -> ChangePage:
+    access = access_of(read, current_user.actor)
+    return ChangePage(read, *queries.readable_change(read.session, change_id, access), access)
+
+
+def _section(read: Reading, frame: YearFrame, project: YearProject) -> dict[str, object] | None:
+    changes = read.session.scalars(
+        queries.readable_changes(frame.year, frame.access, project.uid).limit(PAGE_SIZE)
+    ).all()
+    is_pending = project.uid in queries.pending_changes(read.session, project.year_id)
+    may_request = requester_of(frame.year, frame.access) and not is_pending
+    url = url_for("project_changes.new", year_id=project.year_id, project=project.id) if may_request else ""
+    return {"changes": changes, "url": url} if changes or url else None
+
+
+add_tab("project_changes.index", _l("Project changes"), 60, whole=False)
+add_project_section("project_changes/_section.html", _section)

@@ -1,0 +1,1 @@
+"""The commands that maintain an installation: database, backups, accounts, audit and privacy."""

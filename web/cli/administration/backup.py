@@ -1,0 +1,67 @@
+"""`saanphaen backup`: everything in one file, while people go on working."""
+
+from __future__ import annotations
+
+from dataclasses import asdict
+from pathlib import Path
+
+import click
+
+from web.cli.output import say, say_json, stages
+
+
+@click.command("backup", short_help="Back up the database and uploads to one file.")
+@click.argument("file", type=click.Path(dir_okay=False, path_type=Path), required=False)
+@click.option("--json", "as_json", is_flag=True, help="Print the backup's manifest as JSON.")
+@click.pass_context
+def command(ctx: click.Context, *, file: Path | None, as_json: bool) -> None:
+    """Back up the database and uploaded files to FILE while the services keep running.
+
+    The command verifies the audit log in the copy and reads FILE back to check it. If the audit log is broken, or an
+    upload is missing or altered, it still writes FILE, reports the problem and exits with status 1. The backup does not
+    contain the secret key or the audit signing key; store those separately.
+
+    Without FILE, it creates a nightly backup in SAANPHAEN_BACKUP_DIR and keeps the newest SAANPHAEN_BACKUPS_KEPT good
+    backups there. When root starts a nightly backup, it runs as the service account.
+    """
+    from engine import SystemClock
+    from web.administration.backups.create import make_backup
+    from web.administration.backups.nightly_folder import drop_old, new_place
+    from web.cli.context import become_service, read_settings, tell_database
+    from web.core.config.databases import past_the_pool
+
+    settings = read_settings()
+    folder = None
+    if file is None:
+        folder = settings.backup_dir
+        if folder is None:
+            raise click.UsageError("Expected a FILE, or the folder of the nightly backups in SAANPHAEN_BACKUP_DIR.")
+        become_service(settings)
+        file = new_place(folder, SystemClock().now())
+    url = past_the_pool(settings.database_url, settings.database_server)
+    with stages() as tell:
+        made = make_backup(file.absolute(), database_url=url, data_dir=settings.data_dir, tell=tell)
+    tell_database(url)
+    if as_json:
+        say_json(asdict(made.manifest))
+    else:
+        audit = made.manifest.audit
+        files = sum(member.name.startswith("files/") for member in made.manifest.members)
+        rows = sum(made.manifest.counts.values())
+        say(f"{file}: {made.size:,} bytes, {rows:,} rows, {files} uploaded files, revision {made.manifest.revision}.")
+        say(f"Audit trail: {audit.lines} lines in {audit.chains} chains, heads {audit.heads}.")
+    for finding in made.findings:
+        _say_problem(f"chain {finding.instance_id}, line {finding.seq}: {finding.reason}")
+    for name in made.manifest.missing:
+        _say_problem(f"uploaded file {name}: the database names it, but it is not in the data folder.")
+    for name in made.manifest.altered:
+        _say_problem(f"uploaded file {name}: its bytes are not those that were uploaded.")
+    if folder is not None and made.manifest.is_sound:
+        for path in drop_old(folder, keep=settings.backups_kept):
+            click.echo(f"Removed, since {settings.backups_kept} later ones are good: {path}", err=True)
+    ctx.exit(0 if made.manifest.is_sound else 1)
+
+
+def _say_problem(words: str) -> None:
+    """Write what is wrong, to standard error."""
+    click.echo(words, err=True)

@@ -1,0 +1,151 @@
+"""`saanphaen privacy`: what is kept of one person, taking a person out, and what is over its time."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+import click
+
+from web.cli.output import progress, say, table
+
+if TYPE_CHECKING:
+    from sqlalchemy.orm import Session
+
+    from web.administration.privacy.person import Subject
+
+_also = click.option(
+    "--also", multiple=True, metavar="NAME", help="Another spelling of the person's name. May be repeated."
+)
+_named = click.option(
+    "--named", is_flag=True, help="Treat PERSON as a name that appears in plans, instead of the id of a staff member."
+)
+_person = click.argument("person")
+
+
+@click.group("privacy")
+def command() -> None:
+    """Export, anonymise and delete personal data.
+
+    These commands support Thailand's Personal Data Protection Act (PDPA). See docs/administration/privacy.md.
+    """
+
+
+@command.command()
+@_person
+@_named
+@_also
+@click.option("--out", type=click.Path(dir_okay=False, path_type=Path), required=True, help="The JSON file to write.")
+@click.option("--reason", default="", help="Who requested the export and when, for the log of such requests.")
+def export(*, person: str, named: bool, also: tuple[str, ...], out: Path, reason: str) -> None:
+    """Export all data about one person.
+
+    PERSON is the person's id in the staff register. The output file is readable only by you.
+    """
+    import os
+
+    from web.administration.privacy.anonymisation import record_act
+    from web.administration.privacy.exports import counts
+    from web.administration.privacy.exports import export as pieces_of
+    from web.cli.context import opened
+
+    find = _finder(person, also, named=named)
+    with opened() as engine, progress("Exporting") as tell:
+        with engine.unit_of_work() as uow:
+            subject = find(uow.session)
+            found = counts(uow.session, subject)
+            record_act(uow, "export", subject, reason=reason, counts=found)
+        with engine.reading() as read:
+            opening = os.open(out, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
+            with os.fdopen(opening, "w", encoding="utf-8") as file:
+                for piece in pieces_of(read.session, subject, read.now, texts=True, progress=tell):
+                    file.write(piece)
+    say(f"{out}: {sum(found.values())} rows of the person in {len(found)} tables, and the texts that name them.")
+
+
+@command.command()
+@_person
+@_named
+@_also
+@click.option(
+    "--reason",
+    required=True,
+    help="The reason. It stays in the audit log permanently, so do not include the person's name.",
+)
+@click.option("--yes", is_flag=True, help="Do not ask for confirmation.")
+def anonymise(*, person: str, named: bool, also: tuple[str, ...], reason: str, yes: bool) -> None:
+    """Remove a person's identity from the stored data.
+
+    The command first shows what it will remove and what the law requires it to keep. The audit log still verifies
+    afterwards. A person who holds a position or has open tasks cannot be anonymised.
+    """
+    from web.administration.privacy.anonymisation import anonymise as take_out
+    from web.administration.privacy.anonymisation import preview
+    from web.cli.context import opened
+
+    find = _finder(person, also, named=named)
+    with opened() as engine:
+        with engine.reading() as read:
+            found = preview(read, find(read.session))
+        _show(found)
+        if not yes:
+            click.confirm("Take the person out? This cannot be undone", abort=True)
+        with progress("Taking out") as tell, engine.unit_of_work() as uow:
+            done = take_out(uow, find(uow.session), reason=reason, progress=tell)
+    say(f"Done: the name gave way to {done.reference} in {sum(done.counts.values())} rows.")
+
+
+@command.command()
+@click.option("--apply", is_flag=True, help="Delete the listed data. Without this option nothing is changed.")
+def sweep(*, apply: bool) -> None:
+    """List or delete expired data and unused files.
+
+    The SAANPHAEN_KEEP_* settings define when data expires. A file is unused if no plan refers to it.
+    """
+    from web.administration.privacy import retention
+    from web.cli.context import opened, read_settings
+    from web.core.composition import file_store
+
+    settings = read_settings()
+    store = file_store(settings)
+    with opened() as engine, progress("Sweeping") as tell:
+        swept = (
+            retention.sweep(engine, settings, store, progress=tell)
+            if apply
+            else retention.look(engine, settings, store)
+        )
+    table(
+        "",
+        ("what", "removed" if apply else "over its time"),
+        [(each.kind, each.count) for each in swept],
+        right=("removed", "over its time"),
+    )
+    if not apply and any(each.count for each in swept):
+        say("Nothing was removed: saanphaen privacy sweep --apply does it; the worker does it once a day.")
+
+
+@command.command()
+def inventory() -> None:
+    """List the kinds of personal data that are stored.
+
+    The output is a Markdown table with the purpose and retention period of each kind.
+    """
+    from web.administration.privacy.inventory_page import as_markdown
+
+    say(as_markdown())
+
+
+def _finder(person: str, also: tuple[str, ...], *, named: bool) -> Callable[[Session], Subject]:
+    from web.administration.privacy.person import find_subject, named_subject
+
+    if named:
+        return lambda _session: named_subject(person, also=also)
+    return lambda session: find_subject(session, person, also=also)
+
+
+def _show(found: Any) -> None:
+    rows = [(share.table, share.rows, "stays by law" if share in found.stays else share.way) for share in found.shares]
+    table("", ("table", "rows", "what becomes of them"), rows, right=("rows",))
+    if found.subject.names:
+        say(f"Names looked for: {'; '.join(found.subject.names)}")

@@ -1,0 +1,75 @@
+"""`saanphaen scope`: show or change whom the installation serves."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+import click
+
+from web.cli.language import language_option, speaking
+from web.cli.output import say, say_json
+
+if TYPE_CHECKING:
+    from engine import ProcessEngine
+
+
+@click.command("scope", short_help="Show or change the area the installation serves.")
+@click.option(
+    "--serves",
+    metavar="UNIT",
+    help="The new area: a province (TH-55), a cluster of provinces (NU2) or the nation (TH).",
+)
+@click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
+@language_option
+def command(*, serves: str | None, as_json: bool, language: str | None) -> None:
+    """Show the area that the installation serves, or change it with --serves.
+
+    A change does not affect open tasks. Auditors can see each change and the name of the operator who made it.
+    """
+    from web.cli.context import opened
+
+    with speaking(language):
+        try:
+            wanted = None if serves is None else read_scope(serves)
+        except ValueError as error:
+            raise click.BadParameter(str(error), param_hint="--serves") from error
+        with opened() as engine:
+            unit = apply_scope(engine, wanted)
+        if as_json:
+            say_json({"serves": unit})
+        else:
+            say(describe_scope(unit))
+
+
+def read_scope(text: str) -> str:
+    """Return the code of the unit with this code or name. Raises `ValueError` if no installation can serve it."""
+    from flask_babel import gettext as _
+
+    from web.core.text.areas import find_area
+    from workflows.organization.geography import regions
+
+    unit = find_area(text)
+    if unit is None or unit in regions():
+        raise ValueError(_("Expected the code or name of a province (TH-55), a cluster (NU2) or the nation (TH)."))
+    return unit
+
+
+def apply_scope(engine: ProcessEngine, unit: str | None) -> str:
+    """Change the scope as the operator if a unit is given, and return whom the installation now serves."""
+    from engine import SYSTEM, Actor
+    from web.organization.accounts.account_log import operator_name
+    from workflows.organization.structure.installation_scope import serve, served
+
+    with engine.unit_of_work() as uow:
+        if unit is not None:
+            serve(uow.session, unit, actor=Actor(SYSTEM.id, operator_name()), now=uow.now)
+        return served(uow.session)
+
+
+def describe_scope(unit: str) -> str:
+    """Return the line that says whom the installation serves."""
+    from flask_babel import gettext as _
+
+    from web.core.text.areas import area_name
+
+    return f"{_('Unit that this installation serves')}: {area_name(unit)} ({unit})"

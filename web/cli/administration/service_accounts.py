@@ -1,0 +1,117 @@
+"""`saanphaen service-accounts`: the accounts with which other systems use the HTTP API."""
+
+from __future__ import annotations
+
+import datetime as dt
+from typing import TYPE_CHECKING, Any
+
+import click
+
+from web.cli.output import say, say_json, table
+
+if TYPE_CHECKING:
+    from workflows.administration.service_accounts.models import ServiceAccount
+
+_json = click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
+
+
+@click.group("service-accounts")
+def command() -> None:
+    """Manage the accounts of the HTTP API.
+
+    These commands need no second person. The audit pages name the system account that ran them.
+    """
+
+
+@command.command()
+@click.argument("name")
+@click.option("--unit", required=True, help="The unit that the account sees, with those below it: TH, TH-52, ...")
+@click.option(
+    "--scopes",
+    required=True,
+    help="Comma-separated: read, start, jobs, messages, tasks, operate, deploy, plans, submit.",
+)
+@click.option("--responsible", default="", help="The person to contact. The default is your system account.")
+@click.option("--days", type=click.IntRange(1, 730), default=365, show_default=True, help="Days until it expires.")
+@click.option("--processes", default="", help="Allow only these process IDs (comma-separated).")
+@click.option("--job-types", default="", help="Allow only these job types (comma-separated).")
+@click.option("--messages", default="", help="Allow only these messages and signals (comma-separated).")
+@_json
+def add(*, name: str, unit: str, responsible: str, days: int, as_json: bool, **lists: str) -> None:
+    """Create an account and print its token once."""
+    from web.cli.context import opened, read_settings
+    from web.organization.accounts.account_log import operator_name
+    from workflows.administration.service_accounts.commands import AddServiceAccount, add_as_operator, split_names
+    from workflows.core.calendar import day_of
+    from workflows.organization.geography import NATION
+
+    with opened() as engine, engine.unit_of_work() as uow:
+        wanted = AddServiceAccount(
+            name=name.strip(),
+            unit=unit.strip(),
+            responsible=responsible.strip() or operator_name(),
+            last_day=day_of(uow.now) + dt.timedelta(days=days),
+            **{field: split_names(typed) for field, typed in lists.items()},
+        )
+        account, token = add_as_operator(uow, wanted, operator=operator_name())
+        described = _described(account, uow.now)
+    if as_json:
+        say_json({"token": token, **described})
+    else:
+        say(f"Created {wanted.name}, valid through {wanted.last_day}. Store its token now; it is not shown again.")
+        say(token)
+    if "deploy" in wanted.scopes and wanted.unit != NATION:
+        click.echo("This account cannot deploy: all units share the processes, so that needs --unit TH.", err=True)
+    if not ((settings := read_settings()).api or settings.demo):
+        click.echo("The server answers API requests only if it runs with SAANPHAEN_API=1.", err=True)
+
+
+@command.command("list")
+@_json
+def list_all(*, as_json: bool) -> None:
+    """List all accounts, newest first."""
+    from web.cli.context import opened
+    from workflows.administration.service_accounts.queries import list_accounts
+
+    found: list[dict[str, Any]] = []
+    with opened() as engine, engine.reading() as read:
+        while page := list_accounts(read.session, limit=500, before=found[-1]["id"] if found else None):
+            found += (_described(account, read.now) for account in page)
+    if as_json:
+        say_json(found)
+    else:
+        rows = [(one["name"], one["unit"], ", ".join(one["scopes"]), one["last_day"], one["state"]) for one in found]
+        table("", ("name", "unit", "scopes", "last day", "state"), rows)
+
+
+@command.command()
+@click.argument("name")
+@_json
+def revoke(*, name: str, as_json: bool) -> None:
+    """Revoke the account NAME at once."""
+    from web.cli.context import opened
+    from web.organization.accounts.account_log import operator_name
+    from workflows.administration.service_accounts import commands, queries
+
+    with opened() as engine, engine.unit_of_work() as uow:
+        account = queries.active_named(uow.session, name.strip(), uow.now)
+        if account is None:
+            raise click.ClickException(f"No active account is named {name!r}. See `saanphaen service-accounts list`.")
+        commands.revoke(uow, account.id, operator=operator_name())
+        described = _described(account, uow.now)
+    if as_json:
+        say_json(described)
+    else:
+        say(f"Revoked {name}. Its token no longer works.")
+
+
+def _described(account: ServiceAccount, now: dt.datetime) -> dict[str, Any]:
+    from workflows.administration.service_accounts.commands import LISTS
+    from workflows.administration.service_accounts.queries import last_day_of, state_of
+
+    return {
+        **{name: getattr(account, name) for name in ("id", "name", "unit", "responsible", "created_by", "revoked_by")},
+        **{name: getattr(account, name).splitlines() for name in ("scopes", *LISTS)},
+        "last_day": last_day_of(account).isoformat(),
+        "state": state_of(account, now),
+    }

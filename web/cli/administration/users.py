@@ -1,0 +1,333 @@
+"""`saanphaen users`: accounts of people: who may sign in, and by which password."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Callable
+from typing import TYPE_CHECKING
+
+import click
+
+from web.cli.administration.users_invite import invite, send_link
+from web.cli.output import say, table
+
+if TYPE_CHECKING:
+    import datetime as dt
+
+    from sqlalchemy.orm import Session
+
+    from web.organization.accounts.models import Account
+
+_LONGEST_LIST = 1_000
+_LONGEST_HISTORY = 20
+_password = click.option("--password-stdin", "from_stdin", is_flag=True, help="Read the password from standard input.")
+_reason = click.option(
+    "--reason", default="", help="The reason, which is shown to the account's owner and to auditors."
+)
+
+
+@click.group("users")
+def command() -> None:
+    """Manage user accounts and sessions.
+
+    Each account belongs to a person in the staff register (see `saanphaen people`). LOGIN is an account name or the
+    person's email address.
+    """
+
+
+command.add_command(invite)
+command.add_command(send_link)
+
+
+@command.command("list")
+@click.option("--after", default="", help="Continue the list after this account name.")
+def list_accounts(after: str) -> None:
+    """List accounts, their owners and status.
+
+    The list includes the positions that each person holds today.
+    """
+    from web.cli.context import opened
+    from web.core.display.people_directory import OrganizationDirectory
+    from web.organization.accounts import service
+
+    people = OrganizationDirectory()
+    with opened() as engine, engine.reading() as read:
+        accounts = service.list_accounts(read.session, after=after, limit=_LONGEST_LIST)
+        names = people.names_of(read.session, [account.person_id for account in accounts])
+        rows = [
+            (
+                account.login,
+                account.person_id,
+                names.get(account.person_id, "?"),
+                "; ".join(held.title for held in people.capacities_of(read.session, account.person_id, read.now)),
+                _state(account, read.now),
+            )
+            for account in accounts
+        ]
+    table("", ("account", "person", "name", "positions", "state"), rows)
+    if len(rows) == _LONGEST_LIST:
+        say(f"There may be more: saanphaen users list --after {rows[-1][0]}")
+
+
+@command.command()
+@click.argument("login")
+@click.option("--person", "person_id", required=True, help="The person's id in the staff register.")
+@_password
+def add(*, login: str, person_id: str, from_stdin: bool) -> None:
+    """Create the account LOGIN for a person.
+
+    The command prompts for the password.
+    """
+    from web.cli.context import opened
+    from web.core.display.people_directory import OrganizationDirectory
+    from web.organization.accounts import service
+    from web.organization.accounts.account_log import Deed, keep_acts
+    from web.organization.accounts.credentials.password_hashing import hash_password
+    from workflows.organization.positions.capacities import is_active
+
+    with opened() as engine:
+        with engine.reading() as read:
+            if person_id not in OrganizationDirectory().names_of(read.session, [person_id]):
+                raise click.ClickException(f"Expected a person of the organisation, but {person_id!r} is none.")
+            if not is_active(read.session, person_id, read.now):
+                raise click.ClickException(f"Expected somebody who is in office, but {person_id!r} has left.")
+            taken = service.any_account(read.session, login=login, person_id=person_id)
+            if taken is not None:
+                raise click.ClickException(
+                    f"Expected a new account, but {taken.login!r} of person {taken.person_id!r} is there already."
+                )
+        hashed = _checked(hash_password, _ask(from_stdin=from_stdin))
+        with engine.unit_of_work() as uow:
+            account = service.create_account(
+                uow.session, person_id=person_id, login=login, password_hash=hashed, must_choose=True, now=uow.now
+            )
+            keep_acts(uow, [person_id], Deed.MADE, by=uow.actor.id)
+            name = account.login
+    say(f"{name} may sign in.")
+    say("The first sign-in asks for another password.")
+
+
+@command.command("set-password")
+@click.argument("login")
+@_password
+@_reason
+def set_password(*, login: str, from_stdin: bool, reason: str) -> None:
+    """Set a new password for LOGIN.
+
+    All of the account's sessions end. A disabled account stays disabled.
+    """
+    from web.cli.context import opened
+    from web.organization.accounts import service
+    from web.organization.accounts.credentials.password_hashing import hash_password
+    from web.organization.accounts.owner_notifications import note_act
+    from workflows.notifications.kinds import WayIn
+
+    with opened() as engine:
+        with engine.reading() as read:
+            _find(read.session, login)
+        hashed = _checked(hash_password, _ask(from_stdin=from_stdin))
+        with engine.unit_of_work() as uow:
+            account = _find(uow.session, login)
+            note_act(uow, account, WayIn.PASSWORD, by=uow.actor.id, reason=reason)
+            service.change_password(uow.session, account, hashed, must_choose=True, now=uow.now)
+    say(f"{login} has a new password; open sessions have ended.")
+    say("The next sign-in asks for another password.")
+
+
+@command.command()
+@click.argument("login")
+@_reason
+def disable(login: str, reason: str) -> None:
+    """Disable LOGIN and end its sessions."""
+    from web.cli.context import opened, read_settings
+    from web.organization.accounts.owner_notifications import set_closed
+
+    demo = read_settings().demo
+    with opened() as engine, engine.unit_of_work() as uow:
+        set_closed(uow, _find(uow.session, login), closed=True, by=uow.actor.id, reason=reason, demo=demo)
+    say(f"{login} may no longer sign in.")
+
+
+@command.command()
+@click.argument("login")
+@_reason
+def enable(login: str, reason: str) -> None:
+    """Allow a disabled account to sign in again."""
+    from web.cli.context import opened
+    from web.organization.accounts.owner_notifications import set_closed
+
+    with opened() as engine, engine.unit_of_work() as uow:
+        account = _find(uow.session, login)
+        set_closed(uow, account, closed=False, by=uow.actor.id, reason=reason)
+        if not account.is_open(uow.now):
+            raise click.ClickException(
+                f"Expected somebody who is in office, but the person of {login!r} has left: appoint them again first."
+            )
+    say(f"{login} may sign in.")
+
+
+@command.command("make-administrator")
+@click.argument("login")
+@_reason
+def make_administrator(login: str, reason: str) -> None:
+    """Make the owner of LOGIN an administrator.
+
+    If the account is disabled, it is enabled.
+    """
+    from web.cli.context import opened
+    from web.organization.accounts.account_log import Deed, keep_acts
+    from web.organization.accounts.owner_notifications import set_closed
+    from workflows.organization.positions.appointments import appoint
+    from workflows.organization.positions.capacities import holders_of
+    from workflows.organization.positions.start_times import first_today
+    from workflows.organization.roles import ADMIN
+
+    with opened() as engine, engine.unit_of_work() as uow:
+        account = _find(uow.session, login)
+        if account.person_id not in {holder.person for holder in holders_of(uow.session, ADMIN, uow.now)}:
+            start = first_today(uow.session, ADMIN, account.person_id, uow.now)
+            appoint(uow.session, account.person_id, ADMIN, start=start, actor=uow.actor, now=uow.now)
+            keep_acts(uow, [account.person_id], Deed.ADMINISTRATOR, by=uow.actor.id, reason=reason)
+        set_closed(uow, account, closed=False, by=uow.actor.id, reason=reason)
+        begun = account.has_begun
+    say(f"{login} is an administrator.")
+    if not begun:
+        say(f"There is no password yet: saanphaen users set-password {login}")
+
+
+@command.command("sessions")
+@click.argument("login")
+def list_sessions(login: str) -> None:
+    """List the active and recent sessions of LOGIN."""
+    from web.cli.context import opened, read_settings
+    from web.organization.accounts.credentials import sessions
+
+    settings = read_settings()
+    with opened() as engine, engine.reading() as read:
+        account = _find(read.session, login)
+        going_on = sessions.sessions_of(read.session, account.id, now=read.now, settings=settings)
+        over = sessions.ended_sessions_of(
+            read.session, account.id, now=read.now, settings=settings, limit=_LONGEST_HISTORY
+        )
+        rows = [
+            (
+                row.id,
+                f"{row.created_at:%Y-%m-%d %H:%M}Z",
+                f"{row.last_seen_at:%Y-%m-%d %H:%M}Z",
+                row.address,
+                row.browser or "?",
+                sessions.reason_of(row, read.now, settings) or "open",
+            )
+            for row in (*going_on, *over)
+        ]
+    table("", ("session", "since", "last used", "address", "browser", "state"), rows)
+
+
+@command.command("end-sessions")
+@click.argument("login")
+def end_sessions(login: str) -> None:
+    """Sign LOGIN out on all devices."""
+    from web.cli.context import opened
+    from web.organization.accounts.account_log import Deed, keep_acts
+    from web.organization.accounts.credentials import sessions
+
+    with opened() as engine, engine.unit_of_work() as uow:
+        account = _find(uow.session, login)
+        count = sessions.end_all_sessions(uow.session, account.id, sessions.EndReason.BY_ADMINISTRATOR, now=uow.now)
+        keep_acts(uow, [account.person_id] if count else [], Deed.SIGNED_OUT, by=uow.actor.id)
+    say(f"{login} is signed out on {count} device{'' if count == 1 else 's'}.")
+
+
+@command.command("reset-totp")
+@click.argument("login")
+@_reason
+def reset_totp(login: str, reason: str) -> None:
+    """Reset two-factor authentication for LOGIN.
+
+    This also deletes the recovery codes and ends all sessions. Confirm the identity of the person who asks first.
+    """
+    from web.cli.context import opened
+    from web.organization.accounts import service
+    from web.organization.accounts.owner_notifications import tell_owners
+    from workflows.notifications.kinds import WayIn
+
+    with opened() as engine, engine.unit_of_work() as uow:
+        account = _find(uow.session, login)
+        if not service.reset_second_factor(uow.session, account, now=uow.now):
+            raise click.ClickException(f"Expected an account with a second factor, but {login!r} has none.")
+        tell_owners(uow, [account.person_id], WayIn.SECOND_STEP, by=uow.actor.id, reason=reason)
+    say(f"{login} has no second factor any more; open sessions have ended.")
+
+
+@command.command("waiting")
+def list_waiting() -> None:
+    """List sign-in delays caused by failed attempts.
+
+    A delay applies to an account name, an IP address or an account's two-factor code.
+    """
+    from web.cli.context import opened
+    from web.organization.accounts.credentials import lockout as throttle
+
+    with opened() as engine, engine.reading() as read:
+        rows = [
+            (
+                row.key.partition(":")[0],
+                login or ("" if row.address else "(no such account)"),
+                row.address,
+                throttle.minutes_of(row.free_at - read.now),
+            )
+            for row, login in throttle.waiting_now(read.session, read.now)
+        ]
+    table("", ("kind", "account", "address", "minutes left"), rows, right=("minutes left",))
+
+
+@command.command("clear-waiting")
+@click.argument("login", required=False)
+@click.option("--address", help="Clear the delay for an IP address instead of an account.")
+def clear_waiting(*, login: str | None, address: str | None) -> None:
+    """Clear the sign-in delay of LOGIN or an IP address."""
+    from web.cli.context import opened
+    from web.organization.accounts.credentials import lockout as throttle
+
+    if (login is None) == (address is None):
+        raise click.UsageError("Expected an account name or --address, one of them.")
+    with opened() as engine, engine.unit_of_work() as uow:
+        if login is not None:
+            count = throttle.clear(uow.session, account_id=_find(uow.session, login).id)
+        else:
+            count = throttle.clear(uow.session, key=throttle.address_key(address or ""))
+    say(f"{login or address} may try again at once." if count else f"{login or address} had nothing to wait for.")
+
+
+def _find(session: Session, login: str) -> Account:
+    from engine import SystemClock
+    from web.organization.accounts.sign_in_names import find_account
+
+    account = find_account(session, login, now=SystemClock().now())
+    if account is None:
+        raise click.ClickException(f"Expected an account, but there is none with the name {login!r}.")
+    return account
+
+
+def _state(account: Account, now: dt.datetime) -> str:
+    from workflows.core.calendar import day_of
+
+    if account.left_at is not None and account.left_at <= now:
+        return f"left {day_of(account.left_at).isoformat()}"
+    if account.disabled_at is not None:
+        return "disabled"
+    return "may sign in" if account.has_begun else "no password"
+
+
+def _ask(*, from_stdin: bool) -> str:
+    if from_stdin:
+        return sys.stdin.readline().rstrip("\r\n")
+    asked: str = click.prompt("Password", hide_input=True, confirmation_prompt=True)
+    return asked
+
+
+def _checked(make_hash: Callable[[str], str], password: str) -> str:
+    try:
+        return make_hash(password)
+    except ValueError as error:
+        raise click.ClickException(str(error)) from error

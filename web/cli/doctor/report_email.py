@@ -1,0 +1,66 @@
+"""Tells the administrators by mail what the doctor has found, so that somebody hears of it."""
+
+from __future__ import annotations
+
+import datetime as dt
+import socket
+from collections.abc import Mapping, Sequence
+
+from flask_babel import gettext as _
+from flask_babel import ngettext
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from engine import ProcessEngine
+from web.core.config.settings import Settings
+from web.core.outbound.smtp import MailRefused, send
+from web.organization.accounts.models import Account, are_open
+from workflows.organization.models import Holding, Person, covers
+from workflows.organization.roles import ADMIN
+
+
+def addresses_of_administrators(session: Session, now: dt.datetime) -> list[str]:
+    """Return where administrators who may sign in get mail."""
+    query = (
+        select(Person.email)
+        .join(Account, Account.person_id == Person.id)
+        .join(Holding, Holding.person_id == Person.id)
+        .where(Holding.position == ADMIN, covers(Holding, now), are_open(now))
+        .where(Person.email.is_not(None))
+        .distinct()
+        .order_by(Person.email)
+    )
+    return [address for address in session.scalars(query) if address]
+
+
+def read_receivers(settings: Settings) -> list[str]:
+    """Ask the database who gets the doctor's letters.
+
+    Raises:
+        DatabaseUnavailable: It does not answer.
+    """
+    engine = ProcessEngine.open(settings.database_url)
+    try:
+        with engine.reading() as read:
+            return addresses_of_administrators(read.session, read.now)
+    finally:
+        engine.close()
+
+
+def send_findings(settings: Settings, receivers: Sequence[str], lines: Sequence[str]) -> Mapping[str, MailRefused]:
+    """Send what is wrong, a line each; without any it is a letter that tries the way. Returns for whom it was refused.
+
+    Raises:
+        MailUnavailable: The mail server does not take it.
+    """
+    machine = socket.gethostname()
+    count = ngettext("Saanphaen: %(num)d problem to check", "Saanphaen: %(num)d problems to check", len(lines))
+    about = _("`saanphaen doctor` has found this on the machine %(machine)s:", machine=machine)
+    if not lines:
+        count = _("Saanphaen: test email")
+        about = _(
+            "Email from the machine %(machine)s is working. Its problem reports will be sent to this address.",
+            machine=machine,
+        )
+    text = "\n\n".join([about, *lines, settings.site_url]).rstrip() + "\n"
+    return send(settings.mail_server, sender=settings.mail_from, receivers=receivers, subject=count, text=text)

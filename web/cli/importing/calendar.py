@@ -1,0 +1,278 @@
+"""`saanphaen calendar`: the days off by which due dates are counted; open due dates follow every change."""
+
+from __future__ import annotations
+
+import datetime as dt
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, Final
+
+import click
+from typing_extensions import override
+
+from web.cli.day_options import Day
+from web.cli.importing.choice_options import choice_options_without
+from web.cli.output import progress, say, say_json, table
+from workflows.core.fiscal_years import to_buddhist_year
+
+if TYPE_CHECKING:
+    from collections.abc import Callable
+
+    from engine import ProcessEngine, UnitOfWork
+    from workflows.core.calendar import Change
+    from workflows.core.calendar.queries import HeldHoliday
+    from workflows.imports.readers.interpretation.choices import Choices
+
+
+class _Year(click.IntRange):
+    @override
+    def convert(self, value: Any, param: click.Parameter | None, ctx: click.Context | None) -> Any:
+        """Read a year; 69 and 2026 are 2569."""
+        from workflows.core.thai import whole_year
+
+        year = whole_year(click.INT.convert(value, param, ctx))
+        return super().convert(to_buddhist_year(year) if to_buddhist_year(year) in _YEARS else year, param, ctx)
+
+
+_YEARS: Final = range(2500, 2700)  # of the Buddhist era: one of the common era is none of them
+_YEAR: Final = _Year(_YEARS[0], _YEARS[-1])
+_NUMBER: Final = click.IntRange(1, 2**63 - 1)
+_KINDS: Final = ("annual", "substitution", "special", "regional")
+_NOTE = click.option(
+    "--note", required=True, help="The reason, such as an announcement. It is recorded with each due date that moves."
+)
+_DRY = click.option("--dry-run", is_flag=True, help="Show which due dates would move, without changing anything.")
+
+
+@click.group("calendar")
+def command() -> None:
+    """Manage the holidays used to calculate due dates."""
+
+
+@command.command("list")
+@click.option("--year", required=True, type=_YEAR, help="The year, in the Buddhist era (2570) or common era (2027).")
+@click.option("--fiscal", is_flag=True, help="Use the fiscal year, which starts on 1 October of the previous year.")
+@click.option(
+    "--area", default="", help="Only holidays that apply in this area, such as TH, NORTH or TH-52. Default: all areas."
+)
+@click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
+def list_(*, year: int, fiscal: bool, area: str, as_json: bool) -> None:
+    """List the holidays of a year."""
+    found = _read_year(year, area, fiscal=fiscal)
+    if as_json:
+        say_json([_as_json(holiday) for holiday in found])
+        return
+    heads = ("number", "date", "name", "kind", "area", "source")
+    rows = [
+        (day.id, "not announced yet" if day.until else day.date, day.name, day.kind, day.area, day.source or "")
+        for day in found
+    ]
+    table("", heads, rows)
+
+
+@command.command()
+@click.option("--date", "day", required=True, type=Day(), help="The date of the holiday, as YYYY-MM-DD.")
+@click.option("--name", required=True, help="The name of the holiday.")
+@click.option("--kind", type=click.Choice(_KINDS), default="special", show_default=True, help="The kind of holiday.")
+@click.option(
+    "--area",
+    default="TH",
+    show_default=True,
+    help="Where it applies: the nation (TH), a region (NORTH) or a province (TH-52).",
+)
+@click.option("--source", help="The number and date of the resolution or announcement, if known.")
+@click.option("--announced-on", type=Day(), help="The date of the announcement, as YYYY-MM-DD.")
+@_NOTE
+@_DRY
+def add(
+    *,
+    day: dt.date,
+    name: str,
+    kind: str,
+    area: str,
+    source: str | None,
+    announced_on: dt.date | None,
+    note: str,
+    dry_run: bool,
+) -> None:
+    """Add a holiday."""
+    from workflows.core.calendar import Change, Kind, SeedHoliday
+
+    holiday = SeedHoliday(day, name, Kind(kind), area, source, announced_on)
+    _change(Change(add=[holiday]), note, dry_run=dry_run)
+
+
+@command.command()
+@click.argument("number", type=_NUMBER)
+@_NOTE
+@_DRY
+def withdraw(*, number: int, note: str, dry_run: bool) -> None:
+    """Turn a holiday back into a working day.
+
+    Identify the holiday by the number that `saanphaen calendar list` shows.
+    """
+    from workflows.core.calendar import Change
+
+    _change(Change(withdraw=[number]), note, dry_run=dry_run)
+
+
+@command.command()
+@click.argument("day", type=Day())
+@_NOTE
+def announced(*, day: dt.date, note: str) -> None:
+    """Mark the holiday list as complete up to a date.
+
+    Due dates before that date are no longer shown as provisional.
+    """
+    from workflows.core.calendar import Change
+
+    _change(Change(announced_until=day), note, dry_run=False)
+
+
+@command.command("import")
+@click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
+@click.option("--area", default="TH", show_default=True, help="The area for rows that do not specify one.")
+@_NOTE
+@_DRY
+@choice_options_without("area")
+@click.pass_context
+def import_(ctx: click.Context, *, file: Path, area: str, choices: Choices, note: str, dry_run: bool) -> None:
+    """Import holidays from a file.
+
+    The file may be in Excel, LibreOffice, CSV or iCalendar format. Holidays that already exist, and days on which the
+    civil service works, are skipped. If some rows cannot be read, the others are imported and the exit status is 1.
+    """
+    from web.cli.context import opened
+    from web.cli.importing.common import begin_import, read_rows
+    from web.cli.language import speaking
+    from web.core.text.areas import find_area
+    from web.core.text.imports.spreadsheets import notices_of
+    from workflows.core.calendar import Change
+    from workflows.deadlines.holidays.imports import Trouble, open_holidays
+    from workflows.deadlines.holidays.stored_imports import HolidayReader, close_import, load_holidays
+    from workflows.imports.models import ImportKind
+    from workflows.imports.readers.formats.format_detection import load_file
+    from workflows.organization.geography import areas_of_code
+
+    areas_of_code(area)
+    with speaking("en"), opened() as engine, engine.reading() as read:
+        cells = open_holidays(load_file(file))
+        parsed = read_rows(read.session, HolidayReader(find_area, area), cells, choices, dry_run=dry_run)
+    listed = load_holidays(parsed.content)
+    for notice in notices_of(listed.findings):
+        click.echo(notice, err=True)
+    known = _known()
+    new, unread = [], 0
+    for line in listed.lines:
+        day, at = line.holiday, f"{line.sheet}, line {line.number}".lstrip(", ")
+        if day is None or line.trouble is not None:
+            unread += line.trouble not in {Trouble.WORKED, Trouble.REPEATED, Trouble.CANCELLED, Trouble.SOME_HOURS}
+            say(f"{at}: {str(line.trouble).replace('_', ' ')}: {line.text}")
+        elif (day.date, day.area, day.name) in known:
+            say(f"{at}: known already: {day.date} {day.name}")
+        else:
+            say(f"{at}: {day.date} {day.name} ({day.area})")
+            new.append(day)
+
+    def record(uow: UnitOfWork, revision: int) -> None:
+        stored = begin_import(uow, ImportKind.HOLIDAYS, "", file, parsed)
+        close_import(stored, new, revision, uow.now)
+        uow.session.add(stored)
+
+    if new:
+        _change(Change(add=new), note, dry_run=dry_run, record=record)
+    else:
+        say("Nothing new.")
+    ctx.exit(1 if unread else 0)
+
+
+@command.command()
+@click.argument("file", type=click.Path(dir_okay=False, path_type=Path))
+@click.option("--year", required=True, type=_YEAR, help="The year, in the Buddhist era (2570) or common era (2027).")
+@click.option("--fiscal", is_flag=True, help="Use the fiscal year, which starts on 1 October of the previous year.")
+@click.option("--area", default="", help="Only holidays that apply in this area. Default: all areas.")
+def export(*, file: Path, year: int, fiscal: bool, area: str) -> None:
+    """Export the holidays of a year to FILE.
+
+    Use the extension .ics for calendar programs or .csv for spreadsheets.
+    """
+    from engine import SystemClock
+    from workflows.deadlines.holidays.exports import as_csv, as_icalendar
+
+    found = _read_year(year, area, fiscal=fiscal)
+    is_calendar = file.suffix.lower() == ".ics"
+    name = f"วันหยุดราชการ {year}"
+    file.write_bytes(as_icalendar(found, name=name, now=SystemClock().now()) if is_calendar else as_csv(found))
+    say(f"{sum(day.until is None for day in found)} days off in {file}")
+
+
+def _change(
+    change: Change, note: str, *, dry_run: bool, record: Callable[[UnitOfWork, int], None] | None = None
+) -> None:
+    """Change the calendar and let open due dates follow; or only tell what would move."""
+    from web.cli.context import opened
+    from workflows.core.calendar import day_of
+    from workflows.deadlines.recalculation import announce, preview
+    from workflows.organization.structure.calendar_areas import areas_of
+
+    with opened() as engine:
+        if dry_run:
+            with engine.reading() as read:
+                seen = preview(read.session, change, areas_of=areas_of, now=read.now)
+            for clock in seen.moved:
+                say(f"{clock.unit} {clock.name}: {day_of(clock.old_due)} -> {day_of(clock.due)}")
+            say(f"{len(seen.moved)} of {seen.looked_at} open due dates would move; nothing was changed.")
+            return
+        with engine.unit_of_work() as uow:
+            recount = announce(uow, change, note=note)
+            revision, total = recount.revision_id, recount.total
+            if record is not None:
+                record(uow, revision)
+        say(f"{_move(engine, revision, total)} of {total} open due dates moved.")
+
+
+def _move(engine: ProcessEngine, revision: int, total: int) -> int:
+    from workflows.deadlines.recalculation.queries import find_recount
+    from workflows.install import recounting
+
+    duty = recounting()
+    with progress("Counting due dates") as tell:
+        while True:
+            with engine.unit_of_work() as uow:
+                done = duty.run(uow)
+                recount = find_recount(uow.session, revision)
+                seen, moved = (recount.seen, recount.moved) if recount else (0, 0)
+            tell(seen, total)
+            if not done:
+                return moved
+
+
+def _known() -> set[tuple[dt.date, str, str]]:
+    from web.cli.context import opened
+    from workflows.core.calendar.queries import holidays_of
+    from workflows.deadlines.recalculation.commands import FIRST_DAY, LAST_DAY
+
+    with opened() as engine, engine.reading() as read:
+        return {(day.date, day.area, day.name) for day in holidays_of(read.session, FIRST_DAY, LAST_DAY)}
+
+
+def _read_year(year: int, area: str, *, fiscal: bool) -> list[HeldHoliday]:
+    from web.cli.context import opened
+    from workflows.core.calendar import year_of
+    from workflows.core.calendar.queries import holidays_of
+    from workflows.organization.geography import areas_of_place
+
+    first, last = year_of(year, fiscal=fiscal)
+    with opened() as engine, engine.reading() as read:
+        return holidays_of(read.session, first, last, areas_of_place(area) if area else ())
+
+
+def _as_json(holiday: HeldHoliday) -> dict[str, object]:
+    return {
+        "number": holiday.id,
+        "date": None if holiday.until else holiday.date.isoformat(),
+        "name": holiday.name,
+        "kind": str(holiday.kind),
+        "area": holiday.area,
+        "source": holiday.source,
+        "announced_on": holiday.announced_on.isoformat() if holiday.announced_on else None,
+    }

@@ -1,0 +1,117 @@
+"""The options that correct how a file is read. All commands that read or import a list share them."""
+
+from __future__ import annotations
+
+import shlex
+from functools import partial, wraps
+from typing import TYPE_CHECKING, Any, Final
+
+import click
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Collection, Iterator, Sequence
+
+    from workflows.imports.readers.interpretation.choices import Choice
+    from workflows.imports.readers.interpretation.model import Question
+
+_PREFIX: Final = "choice_"
+_OPTIONS: Final = {
+    "sheet": ("NAME", "Read only this sheet. NAME=skip skips it instead."),
+    "range": ("A3:K120", "The cells of the table, including its header."),
+    "header_rows": ("ROWS", "The header rows: 3, 3-4 or none."),
+    "column": ("C=MEANING", "What a column contains, such as C=name, F=2571 or G=ignore."),
+    "row": ("N=ROLE", "What a row is: data, heading, total, note or rejected."),
+    "record_start": ("RULE", "Where a project begins: row, number or amount."),
+    "money_unit": ("UNIT", "The unit of the amounts: baht, thousand or million."),
+    "area": ("AREA", "The area of the values that name none, such as TH or TH-52."),
+    "period": ("YEAR", "The period of the values that name none, such as 2569 or 2569-12."),
+    "date_order": ("ORDER", "The order of day and month: dmy or mdy."),
+    "choose": ("KEY=VALUE", "Any choice by its key, such as mismatch=accept."),
+}
+
+
+def choice_options(function: Callable[..., None], *, without: Collection[str] = ()) -> Callable[..., None]:
+    """Add the options to a command, which receives them together as `choices`."""
+    names = [name for name in _OPTIONS if name not in without]
+
+    @wraps(function)
+    def command(*args: Any, **values: Any) -> None:
+        choices = {key: value for name in names for key, value in values.pop(f"{_PREFIX}{name}")}
+        function(*args, choices=choices, **values)
+
+    for name in reversed(names):
+        metavar, text = _OPTIONS[name]
+        parse = partial(_parse, name)
+        click.option(_flag(name), f"{_PREFIX}{name}", multiple=True, metavar=metavar, help=text, callback=parse)(
+            command
+        )
+    return command
+
+
+def choice_options_without(*names: str) -> Callable[[Callable[..., None]], Callable[..., None]]:
+    """Add the options to a command that uses some of their names itself. `--choose` still sets those choices."""
+    return partial(choice_options, without=names)
+
+
+def answer_option(choice: Choice, value: str) -> str:
+    """Return the option of the running command that gives a choice this value."""
+    context = click.get_current_context(silent=True)
+    if context is not None and choice.subject == "measure" and "measure" in context.params:
+        return f"--measure {shlex.quote(value)}"
+    has_own = context is not None and f"{_PREFIX}{choice.aspect}" in context.params
+    if not has_own or choice.aspect == "sheet":
+        return f"--choose {shlex.quote(f'{choice.key}={value}')}"
+    text = f"{choice.subject}={value}" if choice.subject else value
+    return f"{_flag(choice.aspect)} {shlex.quote(text if choice.sheet is None else f'{text}@{choice.sheet}')}"
+
+
+def question_lines(question: Question, kind: str) -> list[str]:
+    """Return a question, and a line for each answer with the option that gives it."""
+    from flask_babel import gettext as _
+
+    from web.core.text.imports.interpretation import question_text, value_label
+    from web.imports.sheet_summary import figures
+
+    choice = question.choice
+    lines = [f"? {f'{choice.sheet}: ' if choice.sheet else ''}{question_text(question, kind)}"]
+    for value in filter(None, dict.fromkeys([choice.value, *choice.options])):
+        label = value_label(choice.aspect, value, kind)
+        if value == choice.value:
+            label = _("%(value)s (proposed)", value=label)
+        if outcome := question.differing_outcomes.get(value):
+            label = f"{label}: {figures(kind, outcome.count, outcome.baht)}"
+        lines.append(f"    {answer_option(choice, value)}  {label}")
+    if not choice.options or choice.aspect in ("area", "period", "context"):
+        lines.append(f"    {answer_option(choice, _OPTIONS.get(choice.aspect, ['VALUE'])[0])}")
+    return lines
+
+
+def _flag(name: str) -> str:
+    return f"--{name.replace('_', '-')}"
+
+
+def _parse(name: str, _context: click.Context, _option: click.Parameter, texts: Sequence[str]) -> list[tuple[str, str]]:
+    from workflows.imports.readers.pipeline.validation import InvalidChoice, normalize
+
+    try:
+        return [normalize(key, value) for text in texts for key, value in _choices(name, text)]
+    except InvalidChoice as error:
+        raise click.BadParameter(error.message) from error
+
+
+def _choices(name: str, text: str) -> Iterator[tuple[str, str]]:
+    """Yield the keys and values of one option. Most have the form `[SUBJECT=]VALUE[@SHEET]`."""
+    if name == "choose":
+        key, has_value, value = text.rpartition("=")
+        yield (key, value) if has_value else (text, "")
+    elif name == "sheet" and text.endswith(("=skip", "=read")):
+        sheet, _equals, value = text.rpartition("=")
+        yield f"sheet@{sheet}", value
+    elif name == "sheet":
+        yield from (("sheet", "skip"), (f"sheet@{text}", "read"))
+    else:
+        setting, at, sheet = text.partition("@")
+        subject, _equals, value = setting.rpartition("=")
+        if name in ("column", "row") and not subject:
+            raise click.BadParameter(f"Expected {_OPTIONS[name][0]}, but got '{text}'. [invalid_choice]")
+        yield f"{name}{':' if subject else ''}{subject}{at}{sheet}", value

@@ -1,0 +1,56 @@
+"""What the `import` commands share: reading a file with the given choices, and recording the import."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import replace
+from pathlib import Path
+
+import click
+from flask_babel import gettext as _
+from sqlalchemy.orm import Session
+
+from engine import UnitOfWork
+from web.cli.importing.choice_options import question_lines
+from web.core.text.imports.spreadsheets import refusal_words
+from workflows.imports.errors import QuestionsOpen
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.readers.errors import FileUnreadable
+from workflows.imports.readers.interpretation.choices import Choices
+from workflows.imports.readers.sheets import Opened
+from workflows.imports.reading import TableReader, read_table
+from workflows.imports.store import Parsed, new_import
+
+
+@contextmanager
+def refusing(file: Path) -> Iterator[None]:
+    """Turn the refusal of a file into the command's error."""
+    try:
+        yield
+    except FileUnreadable as error:
+        raise click.ClickException(" ".join(refusal_words(error, file.name))) from error
+
+
+def read_rows(
+    session: Session, reader: TableReader, opened: Opened, choices: Choices, *, office: str = "", dry_run: bool
+) -> Parsed:
+    """Read a table. Print its questions with the options that answer them; only a dry run continues after that."""
+    parsed = read_table(session, reader, opened, choices, office=office)
+    if remembered := [f"{key}={value}" for key, value in parsed.choices.items() if key not in choices]:
+        click.echo(_("Remembered from your office's last import: %(choices)s", choices=", ".join(remembered)), err=True)
+    for question in parsed.interpretation.questions:
+        click.echo("\n".join(question_lines(question, parsed.table_kind)), err=True)
+    if parsed.refusal is not None:
+        raise parsed.refusal
+    if parsed.interpretation.questions and not dry_run:
+        refusal = _("Nothing was imported. Answer the question about the file first.")
+        raise click.ClickException(f"{refusal} [{QuestionsOpen.code}]")
+    return parsed
+
+
+def begin_import(uow: UnitOfWork, kind: ImportKind, scope: str, file: Path, parsed: Parsed) -> StoredImport:
+    """Return the record of an import. Add it to the session if it changes anything, so that it can be undone."""
+    sha256 = hashlib.sha256(file.read_bytes()).hexdigest() if file.is_file() else None  # A pipe is read only once.
+    return new_import(uow, kind, scope, file.name, replace(parsed, source=None, sha256=sha256))

@@ -1,0 +1,327 @@
+"""`saanphaen content`: what stands inside a plan: take lists and text in, show it, write it out."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import replace
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+import click
+
+from web.cli.importing.choice_options import choice_options
+from web.cli.language import language_option, speaking
+
+if TYPE_CHECKING:
+    from workflows.imports.readers.interpretation.choices import Choices
+    from workflows.plans.content.imports.chapters import TextProposal
+    from workflows.plans.content.imports.preview import Proposal
+    from workflows.plans.content.queries import EditionContent
+    from workflows.plans.documents.errors import NotPrinted
+
+
+def _plan_key(_context: click.Context, _parameter: click.Parameter, key: str) -> str:
+    if not key.isprintable():
+        raise click.BadParameter(f"Expected the key of a plan, CYCLE/UNIT, but got {key!a}.")
+    return key
+
+
+def _side(context: click.Context, parameter: click.Parameter, text: str) -> tuple[str, int | None]:
+    key, sign, number = _plan_key(context, parameter, text).partition("@")
+    if sign and not re.fullmatch("[1-9][0-9]{0,5}", number):
+        raise click.BadParameter(f"Expected CYCLE/UNIT or CYCLE/UNIT@EDITION, but got {text!r}.")
+    return key, int(number) if sign else None
+
+
+_plan = click.argument("plan", callback=_plan_key)
+_edition = click.option(
+    "--edition",
+    type=click.IntRange(1, 1_000_000),
+    metavar="N",
+    help="The edition (numbered version) of the plan. Default: the newest.",
+)
+_json = click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
+
+
+@click.group("content")
+def command() -> None:
+    """Import, export and compare the content of plans.
+
+    Content means a plan's chapters, projects and indicators. Identify a plan by the key in its URL, CYCLE/UNIT, for
+    example FY2571-NEW/TH-50.
+    """
+
+
+@command.command("import")
+@click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
+@click.option(
+    "--plan",
+    required=True,
+    metavar="KEY",
+    callback=_plan_key,
+    help="The plan whose draft receives the content, as CYCLE/UNIT.",
+)
+@click.option(
+    "--kind",
+    type=click.Choice(["projects", "indicators", "text"]),
+    help="What the file contains. Default: detect it from the file.",
+)
+@click.option("--dry-run", is_flag=True, help="Show what would change, without saving anything.")
+@click.option(
+    "--confirm",
+    multiple=True,
+    metavar="CODE",
+    help="Accept the guess that an earlier run reported under CODE, or `all` guesses.",
+)
+@choice_options
+@_json
+@language_option
+def import_(
+    *, file: Path, plan: str, kind: str | None, dry_run: bool, confirm: tuple[str, ...], as_json: bool,
+    language: str | None, choices: Choices,
+) -> None:  # fmt: skip
+    """Import projects, indicators or text into a plan.
+
+    FILE is a list of projects or indicators, a workbook exported from Saanphaen, or a Word document. Its items are
+    matched with those already in the plan. Items missing from the file, and text that users typed, are kept. A name
+    that only resembles a known name is left as written unless you accept the match with --confirm.
+
+    If part of the file cannot be imported, the rest is imported and the exit status is 1.
+    """
+    from web.cli.importing.common import refusing
+    from web.cli.importing.content_reports import tell_import, tell_text
+    from workflows.imports.readers.formats.format_detection import load_file
+    from workflows.plans.content.document_reader.reader import is_document
+
+    with speaking(language), refusing(file):
+        content = load_file(file)
+        proposal: Proposal | TextProposal
+        if kind == "text" or (kind is None and is_document(content, file.name)):
+            proposal = _import_text(content, file, plan, dry_run=dry_run)
+            tell_text(plan, proposal, done=not dry_run, as_json=as_json)
+        else:
+            proposal = _import(content, file, plan, kind, confirm=confirm, choices=choices, dry_run=dry_run)
+            tell_import(proposal, done=not dry_run, as_json=as_json)
+    click.get_current_context().exit(0 if proposal.is_whole else 1)
+
+
+@command.command()
+@_plan
+@_edition
+@_json
+@language_option
+def show(*, plan: str, edition: int | None, as_json: bool, language: str | None) -> None:
+    """Show a plan's content and check results.
+
+    A submitted edition is shown as it was submitted. A draft is shown in its current state.
+    """
+    from web.cli.context import opened
+    from web.cli.importing.content_reports import tell_edition
+    from workflows.plans.content.checks.blocking_rules import open_findings
+    from workflows.plans.content.queries import edition_content
+    from workflows.plans.registration.queries import find_registered
+
+    with opened() as engine, engine.reading() as read:
+        found, registered = edition_content(read, plan, edition), find_registered(read.session, plan)
+        findings = open_findings(read, found)
+    with speaking(language):
+        tell_edition(found, findings, as_json=as_json, registered=registered)
+
+
+@command.command()
+@click.argument("old", callback=_side)
+@click.argument("new", callback=_side)
+@_json
+@language_option
+def diff(*, old: tuple[str, int | None], new: tuple[str, int | None], as_json: bool, language: str | None) -> None:
+    """Show the differences between two plan editions.
+
+    Write each edition as CYCLE/UNIT@NUMBER. Omit @NUMBER for the newest edition.
+    """
+    from web.cli.context import opened, read_settings
+    from web.cli.importing.content_differences import tell_differences
+    from workflows.plans.content.queries import edition_content
+
+    with opened() as engine, engine.reading() as read:
+        sides = edition_content(read, *old), edition_content(read, *new)
+    with speaking(language):
+        tell_differences(*sides, read_settings(), as_json=as_json)
+
+
+@command.command()
+@_plan
+@click.argument("file", type=click.Path(dir_okay=False, path_type=Path))
+@click.option(
+    "--format",
+    "form",
+    required=True,
+    type=click.Choice(["json", "xlsx", "docx", "pdf", "form-xlsx", "form-pdf", "book-pdf", "book-docx"]),
+    help="The output format.",
+)
+@_edition
+def export(*, plan: str, file: Path, form: str, edition: int | None) -> None:
+    """Export one edition of a plan.
+
+    The format json is the edition's content file. The format xlsx lists its projects and indicators, and can be
+    imported again.
+
+    The formats pdf and docx contain the official forms จ.1 (project list) and จ.1-1 (project briefs). The formats
+    form-xlsx and form-pdf contain only the project list, and book-pdf and book-docx the complete plan book. A document
+    that was already generated for the edition is reused; otherwise it is generated now.
+    """
+    from web.plans.projects.importing.exports import as_sheets
+    from workflows.core.spreadsheets import as_workbook
+    from workflows.plans.content.imports.workbook import tables_of
+
+    if form.startswith("book-"):
+        file.write_bytes(_book(plan, edition, form))
+        return
+    if form not in {"json", "xlsx"}:
+        file.write_bytes(_paper(plan, edition, "xlsx" if form == "form-xlsx" else form))
+        return
+    found = _content(plan, edition)
+    if form == "json":
+        file.write_bytes(found.file)
+    else:
+        file.write_bytes(as_workbook(as_sheets(tables_of(found.content))))
+
+
+@command.command("carry-over")
+@_plan
+@language_option
+def carry_over(*, plan: str, language: str | None) -> None:
+    """Copy the previous plan into an empty plan.
+
+    The content comes from the plan that the same province or cluster announced most recently.
+    """
+    from flask_babel import gettext as _
+
+    from web.cli.context import opened
+    from web.cli.output import say
+    from workflows.plans.content.new_plan import copying
+
+    with opened() as engine, engine.unit_of_work() as uow:
+        count = copying.carry_over(uow, plan)
+    with speaking(language):
+        say(_("Parts that were copied from the last plan: %(count)s", count=count))
+
+
+@command.command()
+@language_option
+def reindex(*, language: str | None) -> None:
+    """Rebuild the index for project search and the map.
+
+    The index is built from the sealed (submitted, read-only) editions of all plans.
+    """
+    from flask_babel import gettext as _
+
+    from web.cli.context import opened
+    from web.cli.output import say
+    from workflows.plans.content.projects.project_index import rebuild
+
+    with opened() as engine, engine.unit_of_work() as uow:
+        count, broken = rebuild(uow.session)
+    with speaking(language):
+        say(_("Searchable projects in sealed editions: %(count)s", count=count))
+    if broken:
+        raise click.ClickException(f"Expected what was sealed, but these differ; restore a backup: {' '.join(broken)}")
+
+
+def _content(plan: str, edition: int | None) -> EditionContent:
+    from web.cli.context import opened
+    from workflows.plans.content.queries import edition_content
+
+    with opened() as engine, engine.reading() as read:
+        return edition_content(read, plan, edition)
+
+
+def _paper(plan: str, edition: int | None, form: str) -> bytes:
+    from web.cli.context import opened, read_settings
+    from workflows.plans.content.queries import content_file
+    from workflows.plans.documents.forms import Format
+    from workflows.plans.documents.queries import paper_or_manuscript
+
+    with opened() as engine, engine.reading() as read:
+        file, site = content_file(read, plan, edition)[1], read_settings().site_on_paper
+        found = paper_or_manuscript(read.session, file, Format(form), site=site, now=read.now)
+    if isinstance(found, bytes):
+        return found
+    return found.print(Format(form), _tell_failed)[0]
+
+
+def _book(plan: str, edition: int | None, form: str) -> bytes:
+    from web.cli.context import opened, read_settings
+    from web.core.composition import file_store
+    from workflows.plans.content.queries import content_file
+    from workflows.plans.documents.book_jobs import book_manuscript, kept_book
+    from workflows.plans.documents.forms import BookFormat
+
+    with opened() as engine, engine.reading() as read:
+        file, site = content_file(read, plan, edition)[1], read_settings().site_on_paper
+        manuscript = book_manuscript(read.session, file, site=site, now=read.now)
+        kept = kept_book(read.session, file, BookFormat(form)) if manuscript.imprint.code else None
+    return kept or manuscript.print_book(_tell_failed, files=file_store(read_settings()))[0][BookFormat(form)]
+
+
+def _tell_failed(version: str, error: NotPrinted) -> None:
+    click.echo(f"{version}: {error.message}" if version else error.message, err=True)
+
+
+def _import_text(content: bytes, file: Path, plan: str, *, dry_run: bool) -> TextProposal:
+    from web.cli.context import opened, read_settings
+    from web.cli.importing.common import begin_import
+    from web.core.composition import file_store
+    from web.core.text.imports.word_documents import refusal_words
+    from web.plans.projects.importing.store import apply_text, store_images
+    from workflows.imports.models import ImportKind
+    from workflows.imports.readers.errors import FileUnreadable
+    from workflows.imports.store import Parsed
+    from workflows.plans.content.document_reader.reader import read_text
+    from workflows.plans.content.imports import chapters
+    from workflows.plans.content.imports.applying import preview_text
+    from workflows.plans.content.storage.working_copy import writable
+
+    try:
+        text = read_text(content)
+    except FileUnreadable as error:
+        raise click.ClickException(" ".join(refusal_words(error, file.name))) from error
+    with opened() as engine, engine.reading() if dry_run else engine.unit_of_work() as unit:
+        if dry_run:
+            return preview_text(unit, plan, text, chapters.Choices())
+        stored = begin_import(unit, ImportKind.TEXT, str(writable(unit, plan).id), file, Parsed())
+        if text.images:
+            text = store_images(unit, file_store(read_settings()), plan, text)
+        proposal = apply_text(unit, stored, plan, text, chapters.Choices())
+        if proposal.changes:
+            unit.session.add(stored)
+        return proposal
+
+
+def _import(
+    content: bytes, file: Path, plan: str, kind: str | None, *, confirm: tuple[str, ...], choices: Choices,
+    dry_run: bool,
+) -> Proposal:  # fmt: skip
+    from web.cli.context import opened
+    from web.cli.importing.common import begin_import, read_rows
+    from web.plans.projects.importing.store import ListReader, apply_list, load_list
+    from workflows.imports.models import ImportKind
+    from workflows.imports.readers.formats.format_detection import open_file
+    from workflows.plans.content.imports.applying import frame_for_list, preview
+    from workflows.plans.content.storage.working_copy import writable
+
+    with opened() as engine:
+        with engine.reading() as read:
+            reader = ListReader(frame := frame_for_list(read, plan), kind)
+            parsed = read_rows(read.session, reader, open_file(content), choices, office=frame.unit, dry_run=dry_run)
+        listed = load_list(parsed.content)
+        with engine.reading() if dry_run else engine.unit_of_work() as unit:
+            if "all" in confirm:
+                confirm = tuple(one.key for one, _lines in preview(unit, plan, listed).guesses())
+            listed = replace(listed, confirmed=confirm)
+            if dry_run:
+                return preview(unit, plan, listed)
+            stored = begin_import(unit, ImportKind.CONTENT, str(writable(unit, plan).id), file, parsed)
+            proposal = apply_list(unit, stored, plan, listed)
+            if proposal.items or proposal.removed:
+                unit.session.add(stored)
+            return proposal

@@ -1,0 +1,98 @@
+"""What `saanphaen content diff` tells of two editions, to people and to machines."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Mapping
+from typing import Final
+
+from flask_babel import gettext as _
+
+from web.cli.output import say, say_json
+from web.core.config.settings import Settings
+from web.core.text.plan_content import ACT_WORDS, KINDS
+from web.plans.checks.comparison.redlines import Redline, redlines
+from web.plans.checks.comparison.substance_changes import proposal
+from web.plans.checks.comparison.summaries import sentences
+from web.plans.editions.object_descriptions import name_of
+from workflows.core.money import format_baht
+from workflows.plans.content.diff.comparison import Change, asked_for
+from workflows.plans.content.diff.file_comparison import Compared, side_by_side
+from workflows.plans.content.diff.word_diff import Edit
+from workflows.plans.content.projects.budget_totals import unread_amounts
+from workflows.plans.content.queries import EditionContent
+from workflows.plans.content.storage.working_copy import Act
+
+_MARKS: Final = {Edit.KEPT: "{}", Edit.REMOVED: "[-{}-]", Edit.ADDED: "{{+{}+}}"}
+
+
+def tell_differences(old: EditionContent, new: EditionContent, settings: Settings, *, as_json: bool) -> None:
+    """Tell the sentences, the proposal on the substance, and each object that differs."""
+    compared = side_by_side(old.file, new.file, known=new.content)
+    proposed = proposal(compared, settings)
+    if as_json:
+        before, after = compared.years
+        years = {str(year): _money(before.get(year), after.get(year)) for year in sorted({*before, *after})}
+        say_json(
+            {
+                "old": _side(old),
+                "new": _side(new),
+                "sentences": sentences(compared),
+                "substance": {"changed": proposed.has_changed, "reasons": proposed.reasons},
+                "satang": {**_money(compared.before, compared.after), "years": years},
+                "changes": [_change(compared, one) for one in compared.changes],
+            }
+        )
+        return
+    if not compared.changes:
+        say(_("Nothing in the content has changed."))
+        return
+    say("\n".join(sentences(compared)))
+    say()
+    say(proposed.headline)
+    for reason in proposed.reasons:
+        say(f"    {reason}")
+    for one in compared.changes:
+        _show(compared, one)
+
+
+def _show(compared: Compared, change: Change) -> None:
+    item, more = change.item, f" ({'+' * (change.satang > 0)}{format_baht(change.satang)})" if change.satang else ""
+    say(f"\n{KINDS[item.body.kind]} · {ACT_WORDS[change.act]}: {' '.join(name_of(item).split())}{more}")
+    for part in redlines(compared.old, compared.new, item.uid) if change.act in {Act.CHANGED, Act.MOVED} else ():
+        of = "" if part.uid == item.uid else f"{' '.join(part.name.split())} · "
+        for line in part.lines:
+            say(f"    {of}{line.title}: {''.join(_MARKS[edit].format(text) for text, edit in line.pieces)}")
+        for title, rows in part.figures:
+            for row in rows:
+                say(f"    {of}{title} {row.year}: {row.old or '–'} → {row.new or '–'} {row.difference}".rstrip())
+
+
+def _side(found: EditionContent) -> Mapping[str, object]:
+    return {
+        "plan": found.content.frame.plan, "edition": found.edition, "sealed": found.sealed,
+        "sha256": hashlib.sha256(found.file).hexdigest(), "unread_amounts": unread_amounts(found.content),
+    }  # fmt: skip
+
+
+def _money(old: int | None, new: int | None) -> Mapping[str, int | None]:
+    return {"old": old, "new": new, "difference": (new or 0) - (old or 0)}
+
+
+def _change(compared: Compared, change: Change) -> Mapping[str, object]:
+    uid, sides = change.item.uid, (compared.old, compared.new)
+    money = [asked_for(side, uid) for side in sides]
+    return {
+        "uid": uid, "kind": change.item.body.kind, "name": change.item.body.name, "act": change.act,
+        "moved": change.is_moved, "satang": _money(*money) if money != [None, None] else None,
+        "redlines": list(map(_redline, redlines(*sides, uid))),
+    }  # fmt: skip
+
+
+def _redline(part: Redline) -> Mapping[str, object]:
+    texts = [
+        {"title": line.title, "pieces": [{"text": text, "edit": edit} for text, edit in line.pieces]}
+        for line in part.lines
+    ]
+    figures = [{"title": title, **row._asdict()} for title, rows in part.figures for row in rows]
+    return {"uid": part.uid, "name": part.name, "act": part.act, "texts": texts, "figures": figures}

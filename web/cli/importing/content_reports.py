@@ -1,0 +1,193 @@
+"""What `saanphaen content` tells of an import and of an edition, to people and to machines."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+from collections import Counter, defaultdict
+from collections.abc import Mapping, Sequence
+
+from flask_babel import gettext as _
+from flask_babel import ngettext
+
+from web.cli.importing.read import finding_as_json, show_findings
+from web.cli.importing.read_documents import note_as_json
+from web.cli.output import say, say_json, table
+from web.core.text.finding_kinds import by_cause
+from web.core.text.imports.spreadsheets import FIELDS_OF_PLANS, place_words, year_words
+from web.core.text.plan_content import KINDS, STATES, cell_words, gap_words, guess_words, lacking_words
+from web.plans.projects.importing.preview import cell_text
+from web.plans.projects.importing.word_preview import CHAPTER_STATES, chapter_words, opening_words, told_of
+from workflows.core.money import format_baht
+from workflows.plans.content.checks.findings import Finding, by_weight, findings_of
+from workflows.plans.content.imports.chapters import TextProposal
+from workflows.plans.content.imports.lines import Doubt, Guess, ListKind, State
+from workflows.plans.content.imports.preview import Proposal, ProposedLine
+from workflows.plans.content.objects.codec import plain
+from workflows.plans.content.objects.tree import Content
+from workflows.plans.content.objects.values import Kind
+from workflows.plans.content.projects.budget_totals import unread_amounts
+from workflows.plans.content.queries import EditionContent
+from workflows.plans.registration.queries import Registered
+from workflows.plans.states import DocumentState
+
+
+def tell_import(proposal: Proposal, *, done: bool, as_json: bool) -> None:
+    """Tell what a list does to each line and cell, and what then is to mend in the plan."""
+    counts = Counter(line.state for line in proposal.lines)
+    counts[State.DOUBTFUL] = sum(cell.state is State.DOUBTFUL for line in proposal.lines for cell in line.cells)
+    if as_json:
+        say_json(
+            {
+                "plan": proposal.after.frame.plan,
+                "done": done,
+                "counts": {str(state): counts[state] for state in State},
+                "lines": [_line(line, done=done) for line in proposal.lines],
+                "guesses": [_guess(one, lines, proposal) for one, lines in proposal.guesses()],
+                "not_in_plan": list(proposal.lacking),
+                "list_findings": list(map(finding_as_json, proposal.findings)),
+                "findings": list(map(_finding, findings_of(proposal.after))),
+            }
+        )
+        return
+    doubts: defaultdict[str, list[ProposedLine]] = defaultdict(list)
+    for line in proposal.lines:
+        if line.state is not State.UNCHANGED:
+            say(f"{place_words(line.at)}: {STATES[line.state]}: {_name(line, proposal.after.frame.unit)}")
+        for cell in line.cells:
+            if cell.doubt is Doubt.GUESSED:
+                continue
+            if cell.doubt is not None:
+                doubts[cell_words(cell, line.kind)].append(line)
+            elif line.state is State.CHANGED and cell.state is not State.UNCHANGED and cell.old != cell.new:
+                say(f"    {cell_words(cell, line.kind)}")
+    for words, lines in doubts.items():
+        say(f"{place_words(lines[0].at)}{f' (+{len(lines) - 1})' if lines[1:] else ''}: {words}")
+    _show_guesses(proposal)
+    if proposal.lacking:
+        say(lacking_words(proposal.lacking))
+    show_findings(len(proposal.lines), proposal.findings)
+    _show_gaps(proposal.after, findings_of(proposal.after))
+    told = ", ".join(f"{words} {counts[state]}" for state, words in STATES.items() if counts[state])
+    say(
+        " · ".join(
+            filter(
+                None, (told, "" if done and (proposal.items or proposal.removed) else _("Nothing has been changed."))
+            )
+        )
+    )
+
+
+def _name(line: ProposedLine, unit: str) -> str:
+    """Indicators of one name differ by their area."""
+    name, place = " ".join(line.name.split()), next((cell.new for cell in line.cells if cell.field == "place"), None)
+    return (
+        f"{name} ({cell_text('place', place)})"
+        if line.kind is ListKind.INDICATORS and place and place != unit
+        else name
+    )
+
+
+def tell_text(plan: str, proposal: TextProposal, *, done: bool, as_json: bool) -> None:
+    """Tell which heading becomes which chapter, what becomes of that chapter's text, and what is left out."""
+    told = told_of(proposal)
+    if as_json:
+        counts = Counter(one.state for one in proposal.chapters)
+        about = {"plan": plan, "done": done, "counts": {str(state): counts[state] for state in CHAPTER_STATES}}
+        chapters = [one | {"uid": None} if one["state"] is State.NEW and not done else one for one in told["chapters"]]
+        notes = list(map(note_as_json, proposal.text.notes))
+        say_json({**about, "chapters": chapters, "opening": told["opening"], "text_findings": notes})
+        return
+    for one in told["chapters"]:
+        chapter = f" → {one['number']} {one['name']}" if one["number"] else ""
+        say(" · ".join((f"{one['heading']}{chapter}: {CHAPTER_STATES[one['state']]}", *chapter_words(one))))
+    for words in (*opening_words(told["opening"]), *told["notices"]):
+        say(words)
+    if not done or not proposal.changes:
+        say(_("Nothing has been changed."))
+
+
+def tell_edition(
+    found: EditionContent, findings: Sequence[Finding], *, as_json: bool, registered: Registered | None = None
+) -> None:
+    """Tell what an edition holds, and what is to mend in it."""
+    content, sha256 = found.content, hashlib.sha256(found.file).hexdigest()
+    if as_json:
+        about = {"plan": content.frame.plan, "edition": found.edition, "sealed": found.sealed, "sha256": sha256}
+        about |= {"registered": _registration(registered)} if registered else {}
+        say_json({**about, "content": json.loads(found.file), "findings": list(map(_finding, findings))})
+        return
+    state = _("Handed in, so it can no longer change.") if found.sealed else _("Working copy")
+    state = registered.document.title if registered else state
+    say(" · ".join((content.frame.plan, _("Edition %(number)s", number=found.edition), state)))
+    say(f"SHA-256 {sha256}")
+    counts = Counter(item.body.kind for item in content.items.values())
+    say(", ".join(f"{KINDS[kind]} {counts[kind]}" for kind in Kind if counts[kind]))
+    if money := content.money():
+        heads = [*map(year_words, money), str(FIELDS_OF_PLANS["total"])]
+        table("", heads, [list(map(format_baht, (*money.values(), sum(money.values()))))], right=heads)
+        if n := unread_amounts(content):
+            say(
+                ngettext(
+                    "excluding %(num)d amount with an unclear number, unit or year",
+                    "excluding %(num)d amounts with an unclear number, unit or year",
+                    n,
+                )
+            )
+    _show_gaps(content, findings)
+
+
+def _registration(registered: Registered) -> Mapping[str, object]:
+    return {
+        "letter": registered.registration.letter,
+        "approved_on": registered.registration.approved_on.isoformat(),
+        "recorded_by": registered.request.asked_by,
+        "operator": registered.request.operator or None,
+        "confirmed_by": registered.request.answered_by,
+        "superseded": registered.document.state == DocumentState.SUPERSEDED,
+    }
+
+
+def _show_guesses(proposal: Proposal) -> None:
+    asked = [(one, lines) for one, lines in proposal.guesses() if one.key not in proposal.confirmed]
+    if not asked:
+        return
+    say(_("Similar names that were not confirmed, and are kept as typed: %(count)s", count=len(asked)))
+    for one, lines in asked:
+        title, typed, proposed = guess_words(one, lines[0].kind)
+        count = ngettext("in %(num)d row", "in %(num)d rows", len(lines))
+        say(f"    {one.key}  {title}: “{typed}” → “{proposed}” · {count}")
+    say(_("To confirm, import the file again with --confirm CODE for each that is right, or with --confirm all."))
+
+
+def _guess(guess: Guess, lines: Sequence[ProposedLine], proposal: Proposal) -> Mapping[str, object]:
+    _title, typed, proposed = guess_words(guess, lines[0].kind)
+    told = {"code": guess.key, "field": guess.field, "typed": typed, "proposed": proposed, "lines": len(lines)}
+    return {**told, "confirmed": guess.key in proposal.confirmed}
+
+
+def _show_gaps(content: Content, found: Sequence[Finding]) -> None:
+    if found:
+        say(_("To fix in the plan:"))
+    for kind in by_cause(sorted((one for one in found if one.is_reported), key=by_weight), lambda one: one):
+        if kind.are_many:
+            say(f"    {kind.words} ({len(kind.lines)}) {kind.remedy}")
+            continue
+        for finding in kind.lines:
+            body = content.items[finding.uid].body
+            say(f"    {' '.join(body.called.split()) or KINDS[body.kind]}: {gap_words(finding)}")
+
+
+def _line(line: ProposedLine, *, done: bool) -> Mapping[str, object]:
+    cells = {
+        cell.field: {"state": cell.state, "old": plain(cell.old), "new": plain(cell.new)}
+        | ({"doubt": cell.doubt, "what": cell_words(cell, line.kind)} if cell.doubt else {})
+        for cell in line.cells
+    }
+    uid = line.uid if done or line.state is not State.NEW else None
+    at = {"sheet": line.at.sheet, "row": line.at.row}
+    return {"at": at, "kind": line.kind, "uid": uid, "name": line.name, "state": line.state, "cells": cells}
+
+
+def _finding(finding: Finding) -> Mapping[str, object]:
+    return {**plain(finding), "what": gap_words(finding)}

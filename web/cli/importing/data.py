@@ -1,0 +1,156 @@
+"""`saanphaen data`: imports statistical tables into a catalogue, and exports its values."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+import click
+
+from web.cli.importing.choice_options import choice_options_without
+from web.cli.language import language_option, speaking
+from web.cli.output import progress
+
+if TYPE_CHECKING:
+    from engine import ProcessEngine
+    from web.cli.importing.data_reports import Report
+    from workflows.data.imports.reading import DataReader
+    from workflows.imports.readers.interpretation.choices import Choices
+
+_json = click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
+
+
+def _area(_context: click.Context, _option: click.Parameter, text: str | None) -> str:
+    from workflows.data.imports.reader.locations import locate, of_code
+    from workflows.imports.readers.values.areas import PROVINCE
+
+    if text is None:
+        return ""
+    named = locate(text, (PROVINCE,), ())
+    if code := of_code(text.strip().upper()).area or (named.is_certain and named.area):
+        return code
+    raise click.BadParameter(f"Expected a code such as TH, TH-52 or 5201, but got '{text}'. [data_area_unknown]")
+
+
+def _catalogue(context: click.Context, option: click.Parameter, text: str | None) -> str:
+    from workflows.data.permissions import is_catalogue
+
+    with suppress(click.BadParameter):
+        code = _area(context, option, text)
+        if not code or is_catalogue(code):
+            return code
+    raise click.BadParameter(f"Expected a province or cluster such as TH-52, but got '{text}'. [data_area_unknown]")
+
+
+@click.group("data")
+def command() -> None:
+    """Import and export the statistics of a province."""
+
+
+@command.command("import")
+@click.argument(
+    "files", metavar="FILE...", nargs=-1, required=True, type=click.Path(exists=True, dir_okay=False, path_type=Path)
+)
+@click.option(
+    "--province", required=True, metavar="CODE", callback=_catalogue, help="The importing province or cluster."
+)
+@click.option("--source", default="", help="The publisher. Default: the file's source column or note, or its name.")
+@click.option("--measure", default="", metavar="NAME", help="The name of the measure in a table that has only one.")
+@click.option("--unit", default="", help="The unit of the values that state none.")
+@click.option("--accept-jumps", is_flag=True, help="Confirm values that differ more than tenfold from stored ones.")
+@click.option("--dry-run", is_flag=True, help="Print the changes, without saving anything.")
+@_json
+@language_option
+@choice_options_without("record_start", "money_unit")
+def import_(
+    *,
+    files: tuple[Path, ...],
+    province: str,
+    accept_jumps: bool,
+    dry_run: bool,
+    as_json: bool,
+    language: str | None,
+    choices: Choices,
+    **texts: str,
+) -> None:
+    """Import statistical tables.
+
+    Importing a table again changes nothing, and a revised figure becomes a new version. Each file is a separate
+    import. The exit status is 1 if a file was not imported or has unreadable cells.
+    """
+    from web.cli.context import opened
+    from web.cli.importing.data_reports import print_json, print_report
+    from workflows.core.thai import tidy
+    from workflows.data.imports.reading import DataOptions, DataReader
+
+    reader = DataReader(province, DataOptions.of({name: tidy(text) for name, text in texts.items()}))
+    reports = []
+    with speaking(language), opened() as engine:
+        for file in files:
+            report = _import(engine, file, reader, choices, confirmed=accept_jumps, dry_run=dry_run)
+            reports.append(report)
+            if not as_json:
+                print_report(report)
+            if report.error:
+                click.echo(f"Error: {file.name}: {report.error} [{report.code}]", err=True)
+            elif as_json and report.has_failed:
+                print_report(report, err=True)
+        if as_json:
+            print_json(province, reports)
+    click.get_current_context().exit(int(any(one.has_failed for one in reports)))
+
+
+def _import(
+    engine: ProcessEngine, file: Path, reader: DataReader, choices: Choices, *, confirmed: bool, dry_run: bool
+) -> Report:
+    from flask_babel import gettext as _
+
+    from web.cli.importing.common import begin_import, read_rows
+    from web.cli.importing.data_reports import Report, refusal
+    from workflows.core.errors import DomainError
+    from workflows.data.errors import UnconfirmedJump
+    from workflows.data.imports.applying import apply_import, compare
+    from workflows.imports.errors import QuestionsOpen, require_answered
+    from workflows.imports.models import ImportKind
+    from workflows.imports.readers.formats.format_detection import load_file, open_file
+
+    report = Report(file.name)
+    try:
+        with engine.reading() as read:
+            parsed = read_rows(read.session, reader, open_file(load_file(file)), choices, dry_run=True)
+        try:
+            require_answered(parsed.interpretation)
+            if not dry_run:
+                with progress(_("Saving …")) as tell, engine.unit_of_work() as uow:
+                    stored = begin_import(uow, ImportKind.DATA, reader.catalogue, file, parsed)
+                    done = apply_import(uow, stored, confirmed=confirmed, progress=tell)
+                    if done.has_changes:
+                        uow.session.add(stored)
+                        uow.session.flush()
+                    return Report(file.name, done, is_done=True, import_id=stored.id)
+        except (QuestionsOpen, UnconfirmedJump) as error:
+            report = refusal(file.name, error)
+        with engine.reading() as read:
+            found = compare(read.session, reader.catalogue, file.name, parsed.content, now=read.now)
+    except DomainError as error:
+        return refusal(file.name, error)
+    return report._replace(comparison=found)
+
+
+@command.command()
+@click.option("--area", metavar="CODE", callback=_area, help="An area such as TH, TH-52 or 5201. Default: all areas.")
+@click.option("--with-districts", is_flag=True, help="Include the districts, tambons and places within the area.")
+@click.option(
+    "--province", metavar="CODE", callback=_catalogue, help="Read only this province's or cluster's catalogue."
+)
+@_json
+def export(*, area: str, with_districts: bool, province: str, as_json: bool) -> None:
+    """Print the current values as CSV, which can be imported again."""
+    from web.cli.context import opened
+    from web.cli.importing.data_reports import print_export
+    from workflows.data.imports.exporting import exported_rows
+
+    with opened() as engine, engine.reading() as read:
+        rows = exported_rows(read.session, area=area, catalogue=province, with_parts=with_districts)
+        print_export(area, rows, as_json=as_json)

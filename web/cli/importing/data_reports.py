@@ -1,0 +1,130 @@
+"""What the `saanphaen data` commands print."""
+
+from __future__ import annotations
+
+import json
+import sys
+from collections.abc import Iterable, Mapping, Sequence
+from decimal import Decimal
+from itertools import chain
+from typing import NamedTuple
+
+import click
+from flask_babel import gettext as _
+
+from web import load_error_messages
+from web.cli.importing.read import finding_as_json
+from web.cli.output import say
+from web.core.error_pages.field_errors import own_words
+from web.core.text.imports.data_imports import COUNT_LABELS, import_notices
+from web.core.text.imports.spreadsheets import period_words, refusal_words
+from web.data.labels import area_label
+from workflows.core.errors import DomainError
+from workflows.core.spreadsheets import csv_lines
+from workflows.data.errors import UnconfirmedJump
+from workflows.data.imports.applying import Comparison
+from workflows.data.imports.exporting import ExportedRow
+from workflows.data.models import number_text
+from workflows.data.observations import Change
+from workflows.data.periods import is_fiscal, kind_of
+from workflows.imports.errors import QuestionsOpen
+from workflows.imports.readers.errors import FileUnreadable
+
+
+class Report(NamedTuple):
+    """What happened to one file."""
+
+    file: str
+    comparison: Comparison | None = None
+    is_done: bool = False
+    import_id: int | None = None
+    code: str | None = None
+    error: str | None = None
+
+    @property
+    def has_failed(self) -> bool:
+        """Whether the file was refused or has unreadable cells."""
+        return bool(self.error or (self.comparison and self.comparison.counts["rejected"]))
+
+
+def refusal(file: str, error: DomainError) -> Report:
+    """Return why a file was not imported, with the remedy."""
+    if isinstance(error, FileUnreadable):
+        words = " ".join(refusal_words(error, file))
+    elif isinstance(error, UnconfirmedJump):
+        words = _("Nothing was imported. Check the unit of the tenfold changes, then repeat with --accept-jumps.")
+    elif isinstance(error, QuestionsOpen):
+        words = _("Nothing was imported. Answer the question about the file first.")
+    else:
+        load_error_messages()
+        words = own_words(error) or error.message
+    return Report(file, code=error.code, error=words)
+
+
+def print_report(report: Report, *, err: bool = False) -> None:
+    """Print the counts, every change to a stored value, and the notices."""
+    if (found := report.comparison) is None or report.code == QuestionsOpen.code:
+        return
+    counts = ", ".join(f"{COUNT_LABELS[key]} {count:,}" for key, count in found.counts.items() if count)
+    result = _("Saved as import %(id)s.", id=report.import_id) if report.import_id else _("Nothing has been changed.")
+    lines = [*map(_change_line, found.to_review), *import_notices(found.table, found.changes), result]
+    click.echo("\n  ".join([f"{report.file}: {counts}", *lines]), err=err)
+
+
+def print_json(catalogue: str, reports: Sequence[Report]) -> None:
+    """Print one object for a file, or a list of them for several files."""
+    for index, report in enumerate(reports):
+        sys.stdout.write("," if index else "[" if reports[1:] else "")
+        found = report.comparison
+        about = {
+            "province": catalogue, "file": report.file, "done": report.is_done, "id": report.import_id,
+            "code": report.code, "error": report.error, "counts": found.counts if found else {},
+            "findings": [*map(finding_as_json, found.table.findings)] if found else [],
+        }  # fmt: skip
+        _print_rows(about, (_change_row(one, report.file) for one in (found.changes.items if found else ())))
+    sys.stdout.write("]\n" if reports[1:] else "")
+
+
+def print_export(area: str, rows: Iterable[ExportedRow], *, as_json: bool) -> None:
+    """Print values as they are read. The CSV has a byte order mark, without which Excel misreads Thai."""
+    if as_json:
+        _print_rows({"area": area or None}, (one._asdict() for one in rows))
+    else:
+        sys.stdout.write("" if sys.stdout.isatty() else "\ufeff")
+        sys.stdout.writelines(csv_lines(chain([ExportedRow._fields], (one.cells() for one in rows))))
+
+
+def _print_rows(about: Mapping[str, object], rows: Iterable[Mapping[str, object]]) -> None:
+    """Print an object with `rows`, one on each line, without holding them in memory."""
+    encode = json.JSONEncoder(ensure_ascii=False, default=_number).encode
+    sys.stdout.write(json.dumps(about, ensure_ascii=False, indent=2).removesuffix("\n}") + ',\n  "rows": [')
+    sys.stdout.writelines(f"{',' if index else ''}\n    {encode(row)}" for index, row in enumerate(rows))
+    say("\n  ]\n}")
+
+
+def _number(number: Decimal) -> int | float:
+    return int(number) if number == int(number) else float(number)
+
+
+def _change_row(change: Change, file: str) -> dict[str, object]:
+    one = change.observation
+    kind = kind_of(one.period, fiscal=one.fiscal)
+    return {
+        "measure": one.label, "area": one.area or None, "period": one.period, "value": one.number, "unit": one.unit,
+        "source": one.source or file, "name": one.name, "dimensions": dict(one.dimensions), "status": one.status,
+        "frequency": kind.removeprefix("fiscal_"), "fiscal": is_fiscal(kind), "place": one.place or None,
+        "missing": one.missing if one.number is None else None, "state": change.outcome, "before": change.before,
+        "before_source": change.before_source or None, "jump_from": change.jump_from,
+    }  # fmt: skip
+
+
+def _change_line(change: Change) -> str:
+    one = change.observation
+    before, after = ("–" if number is None else number_text(number) for number in (change.before, one.number))
+    parts = [one.label, area_label(one.area, one.place), period_words(one.period), f"{before} → {after}"]
+    parts.append(str(COUNT_LABELS[change.outcome]))
+    if change.before_source != one.source and change.before is not None:
+        parts.append(f"{change.before_source or '–'} → {one.source or '–'}")
+    if change.jump_from is not None:
+        parts.append(_("differs more than tenfold from %(number)s", number=number_text(change.jump_from)))
+    return " · ".join(parts)

@@ -1,0 +1,112 @@
+"""`saanphaen imports`: lists the imports of every kind, and undoes one."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+import click
+
+from web import load_error_messages
+from web.cli.language import language_option, speaking
+from web.cli.output import say, say_json, table
+
+if TYPE_CHECKING:
+    from engine import ProcessEngine
+
+_json = click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
+
+
+@click.group("imports")
+def command() -> None:
+    """List and undo imported files.
+
+    Imports from pages and from commands are kept for 30 days.
+    """
+
+
+@command.command("list")
+@click.option("--limit", type=click.IntRange(1, 10_000), default=50, show_default=True, help="How many to list.")
+@_json
+@language_option
+def list_(*, limit: int, as_json: bool, language: str | None) -> None:
+    """List imports and their IDs, newest first."""
+    from flask_babel import gettext as _
+
+    from web.cli.context import opened
+    from web.core.text.formatting import date_time
+    from workflows.administration.import_history import applied_imports
+
+    with opened() as engine, engine.reading() as read:
+        found = applied_imports(read.session, limit=limit)
+    if as_json:
+        say_json([one._asdict() | {"at": one.at.isoformat()} for one in found])
+        return
+    with speaking(language):
+        states = {"applied": _("imported"), "undone": _("import undone")}
+        rows = [(one.id, one.kind, one.target, one.name, date_time(one.at), states[one.state]) for one in found]
+        table("", ["ID", _("Kind"), _("Imported into"), _("File"), _("Time"), _("State")], rows)
+
+
+@command.command()
+@click.argument("import_id", metavar="ID", type=click.IntRange(1, 2**63 - 1))
+@click.option("--dry-run", is_flag=True, help="Check whether it can be undone, without saving anything.")
+@_json
+@language_option
+def undo(*, import_id: int, dry_run: bool, as_json: bool, language: str | None) -> None:
+    """Undo all of an import.
+
+    If later work depends on the import, the command names it, changes nothing and exits with status 1. Like the import
+    commands, it needs no second person. It records your system account.
+    """
+    from flask_babel import gettext as _
+
+    from web.cli.context import opened
+    from web.core.error_pages.field_errors import own_words
+    from workflows.core.errors import DomainError
+    from workflows.imports.undo import ImportInUse
+
+    with speaking(language), opened() as engine:
+        try:
+            count = _undo(engine, import_id, dry_run=dry_run)
+        except DomainError as error:
+            if as_json:
+                found = [one._asdict() for one in error.dependencies] if isinstance(error, ImportInUse) else []
+                say_json({"id": import_id, "done": False, "code": error.code, "dependencies": found})
+            load_error_messages()
+            raise click.ClickException(own_words(error) or error.message) from error
+        if as_json:
+            say_json({"id": import_id, "done": not dry_run, "changes": count})
+        else:
+            say(_("Changes to undo: %(count)s", count=f"{count:,}"))
+            say(_("Nothing has been changed.") if dry_run else _("The import has been undone."))
+
+
+def _undo(engine: ProcessEngine, import_id: int, *, dry_run: bool) -> int:
+    """Undo an import as the operator, and return the number of changes."""
+    from web.cli.context import read_settings
+    from web.organization.accounts.account_log import operator_name
+    from web.organization.accounts.address_changes import StoredAccounts
+    from web.organization.accounts.invites.link_emails import has_mail
+    from workflows.deadlines.holidays.undo import UndoHolidayImport
+    from workflows.imports.models import StoredImport
+    from workflows.install import recounting
+    from workflows.organization.approvals.changes import submit
+    from workflows.organization.approvals.undo import undo_command
+    from workflows.organization.staffing.accounts import connect_accounts
+
+    connect_accounts(engine, StoredAccounts(read_settings(signs=has_mail(read_settings()))))
+    with engine.trying() as trial:
+        stored = trial.session.get(StoredImport, import_id)
+        if stored is None:
+            raise click.ClickException(f"Expected an ID from `saanphaen imports list`, but got {import_id}.")
+        change = undo_command(stored, operator=operator_name())
+        change.check(trial)
+        count = len(change.differences(trial))
+    if not dry_run:
+        with engine.unit_of_work() as uow:
+            submit(uow, change)
+        has_more = isinstance(change, UndoHolidayImport)
+        while has_more:
+            with engine.unit_of_work() as uow:
+                has_more = bool(recounting().run(uow))
+    return count

@@ -1,0 +1,212 @@
+"""`saanphaen opinions`: lists into the register of a round, and the register out."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import asdict
+from pathlib import Path
+from typing import TYPE_CHECKING, Final
+
+import click
+
+from web.cli.importing.choice_options import choice_options
+from web.cli.language import language_option, speaking
+from web.cli.output import say, say_json, stages, table
+
+if TYPE_CHECKING:
+    from collections.abc import Sequence
+
+    from sqlalchemy.orm import Session
+
+    from web.participation.opinions.import_review import Review
+    from workflows.imports.readers.interpretation.choices import Choices
+    from workflows.participation.opinions.intake.exporting import Exported
+    from workflows.participation.opinions.rounds import Round
+
+_FORMS: Final = ("csv", "xlsx", "json")
+_WAYS: Final = ("paper", "meeting", "line", "agency", "invited", "public")
+_NAMED: Final = 20
+_round = click.option(
+    "--round",
+    "key",
+    required=True,
+    metavar="KEY",
+    help="The round, as CYCLE/UNIT/NUMBER. Omit /NUMBER for the plan's newest round.",
+)
+_json = click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
+
+
+@click.group("opinions")
+def command() -> None:
+    """Import and export opinions from consultations.
+
+    A plan is consulted on in numbered rounds. Identify a round by its key, such as FY2571-NEW/TH-50/1. Omit the number
+    for the plan's newest round.
+    """
+
+
+@command.command()
+@_json
+@language_option
+def rounds(*, as_json: bool, language: str | None) -> None:
+    """List consultation rounds and keys, newest first."""
+    from flask_babel import gettext as _
+
+    from web.cli.context import opened
+    from workflows.participation.opinions.listing import progress
+    from workflows.participation.opinions.rounds import all_rounds
+
+    with opened() as engine, engine.reading() as read:
+        found = all_rounds(read.session)
+        done = progress(read.session, [one.id for one in found], [])
+        rows = [(one.key, one.document.title, one.takes_opinions, *done[one.id][::-1]) for one in found]
+    if as_json:
+        say_json([dict(zip(("key", "plan", "open", "opinions", "answered"), row, strict=True)) for row in rows])
+        return
+    with speaking(language):
+        heads = ["KEY", _("Plan"), _("Open for opinions"), _("Opinions"), _("Opinions answered")]
+        table("", heads, [(*row[:2], _("yes") if row[2] else _("no"), *row[3:]) for row in rows], right=heads[3:])
+
+
+@command.command("import")
+@click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
+@_round
+@click.option(
+    "--way",
+    type=click.Choice(_WAYS),
+    default="paper",
+    show_default=True,
+    help="How the opinions were received, for rows that do not say.",
+)
+@click.option("--dry-run", is_flag=True, help="Show what would change, without saving anything.")
+@choice_options
+@_json
+@language_option
+def import_(
+    *, file: Path, key: str, way: str, choices: Choices, dry_run: bool, as_json: bool, language: str | None
+) -> None:
+    """Import opinions into a consultation round.
+
+    FILE may have up to 20,000 rows, which are imported in one transaction. Importing the same file again adds only new
+    rows. Columns with people's names and personal numbers are discarded. If some rows cannot be imported, the others
+    are imported and the exit status is 1.
+    """
+    from flask_babel import gettext as _
+
+    from web.cli.context import opened
+    from web.cli.importing.common import begin_import, read_rows, refusing
+    from web.cli.importing.read import finding_as_json
+    from web.participation.opinions.import_review import Review
+    from web.participation.opinions.import_store import OpinionReader, apply_opinions, load_opinions
+    from workflows.imports.models import ImportKind
+    from workflows.imports.readers.formats.format_detection import load_file, open_file
+    from workflows.participation.opinions.intake.importing import preview
+
+    with speaking(language):
+        with opened() as engine, stages() as tell, refusing(file):
+            tell(_("Reading …"), 0, 0)
+            with engine.reading() as read:
+                cells, office = open_file(load_file(file)), _found(read.session, key).document.unit
+                parsed = read_rows(read.session, OpinionReader(way), cells, choices, office=office, dry_run=dry_run)
+            listed = load_opinions(parsed.content)
+            tell(_("Reading …"), 1, 1)
+            with engine.reading() if dry_run else engine.unit_of_work() as unit:
+                key = (round_ := _found(unit.session, key)).key
+                if dry_run:
+                    review = Review(preview(unit.session, round_, listed.opinions), listed.findings)
+                else:
+                    stored = begin_import(unit, ImportKind.OPINIONS, str(round_.id), file, parsed)
+                    review = apply_opinions(unit, stored, round_, lambda done, total: tell(_("Saving …"), done, total))
+                    if review.counts["new"]:
+                        unit.session.add(stored)
+        if as_json:
+            told = [{"at": asdict(one.line.at), "state": one.fate, "about": one.about} for one in review.lines]
+            findings = [*map(finding_as_json, listed.findings)]
+            say_json({"round": key, "done": not dry_run, "counts": review.counts, "lines": told, "findings": findings})
+        else:
+            _tell(review)
+            say(
+                f"{key}: "
+                + (_("Nothing has been changed.") if dry_run else _("The list has been imported into the register."))
+            )
+    click.get_current_context().exit(1 if review.counts["left"] else 0)
+
+
+@command.command()
+@click.argument("file", required=False, type=click.Path(dir_okay=False, allow_dash=True, path_type=Path))
+@_round
+@click.option(
+    "--format",
+    "form",
+    type=click.Choice(_FORMS),
+    help="The output format. Default: the extension of FILE, or csv without FILE.",
+)
+@_json
+@click.option(
+    "--language",
+    type=click.Choice(["th", "en"]),
+    default="th",
+    show_default=True,
+    help="The language of the table's labels.",
+)
+def export(*, file: Path | None, key: str, form: str | None, as_json: bool, language: str) -> None:
+    """Export a round's opinions with their answers.
+
+    The output goes to FILE, or to standard output. People's names and personal numbers are masked. Opinions that are
+    held for moderation, withheld or withdrawn are exported without their text.
+    """
+    from flask_babel import gettext as _
+
+    from web.cli.context import opened
+    from workflows.participation.opinions.intake.exporting import exported
+
+    form = "json" if as_json else form or (file.suffix[1:].lower() if file else "") or "csv"
+    if form not in _FORMS:
+        raise click.UsageError(f"Expected a FILE that ends in .csv, .xlsx or .json, but got .{form}; or say --format.")
+    with speaking(language), opened() as engine, engine.reading() as read, stages() as tell:
+        round_ = _found(read.session, key)
+        tell(_("Reading …"), 0, 0)
+        content = _written(round_.key, list(exported(read.session, round_)), form)
+        tell(_("Reading …"), 1, 1)
+    with click.open_file(str(file or "-"), "wb") as out:
+        out.write(content)
+
+
+def _written(key: str, opinions: Sequence[Exported], form: str) -> bytes:
+    from web.participation.opinions.exports import as_sheet
+    from workflows.core.spreadsheets import as_csv, as_workbook
+
+    if form != "json":
+        sheet = as_sheet(key, opinions)
+        return as_csv(sheet) if form == "csv" else as_workbook([sheet])
+    rows = [{name: str(said) or None for name, said in asdict(one).items()} for one in opinions]
+    return json.dumps({"round": key, "rows": rows}, ensure_ascii=False, indent=2).encode() + b"\n"
+
+
+def _found(session: Session, key: str) -> Round:
+    from contextlib import suppress
+
+    from workflows.participation.opinions.rounds import all_rounds, get_round
+    from workflows.plans.errors import PlanNotFound
+
+    with suppress(PlanNotFound):
+        if key.isprintable():
+            return get_round(session, key.strip().rstrip("/"))
+    near = sorted(all_rounds(session), key=lambda one: one.document.unit not in key.upper())[:_NAMED]
+    there = (
+        f"`saanphaen opinions rounds` lists them: {', '.join(one.key for one in near)}" if near else "None has begun"
+    )
+    raise click.ClickException(f"Expected the key of a round of consultation, but got {key!r}. {there}.")
+
+
+def _tell(review: Review) -> None:
+    from web.core.text.imports.spreadsheets import place_words
+    from web.participation.opinions.import_review import COUNTS
+
+    for words in review.notices():
+        say(words)
+    for one in review.lines:
+        if remarks := review.remarks(one):
+            say(f"{place_words(one.line.at)}: {' '.join(remarks)}")
+    for kind, count in review.counts.items():
+        say(f"{COUNTS[kind]}: {count}")

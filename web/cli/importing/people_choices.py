@@ -1,0 +1,89 @@
+"""The operator's choices for `saanphaen people import`: people named by flags, and questions asked at a terminal."""
+
+from __future__ import annotations
+
+import sys
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, replace
+
+import click
+
+from web.organization.staffing.staff_import.labels import option_words, question_words
+from workflows.organization.staff_import.names import name_key
+from workflows.organization.staff_import.preview import Choice, Proposal
+from workflows.organization.staff_import.questions import grant
+from workflows.organization.staff_import.reader import StaffLine
+from workflows.organization.staff_import.secretary import SECRETARY
+
+
+def at_terminal() -> bool:
+    """Tell whether somebody can read a question and type its answer."""
+    return sys.stdin.isatty() and sys.stdout.isatty()
+
+
+@dataclass(frozen=True, slots=True)
+class Flags:
+    """The people whom the flags name, each by name or email address, and whether the command may prompt."""
+
+    planners: Sequence[str]
+    left_out: Sequence[str]
+    secretary: str | None
+    prompts: bool
+
+    def choose(self, choice: Choice, lines: Sequence[StaffLine], compare: Callable[[Choice], Proposal]) -> Choice:
+        """Return the earlier `choice` with the flags and the answers to prompts added."""
+        granted = {number for name in self.planners for number in _lines_of(name, lines, "--planner")}
+        left_out = {number for name in self.left_out for number in _lines_of(name, lines, "--leave-out")}
+        answers = dict(choice.answers)
+        for number in granted:
+            answers |= grant(number)
+        choice = replace(choice, answers=answers, left_out=({*choice.left_out} - granted) | left_out)
+        if self.secretary is not None:
+            answers[SECRETARY] = _secretary(self.secretary, compare(choice))
+        while self.prompts:
+            found = compare(choice)
+            asked = next((one for one in found.vacancies if not one.answer and len(one.options) > 1), None)
+            if asked is None:
+                break
+            click.echo(question_words(asked, found))
+            for number, option in enumerate(asked.options, 1):
+                click.echo(f"{number:4}. {option_words(option, found, asked.asked)}")
+            last = len(asked.options)
+            answers[asked.key] = asked.options[click.prompt("#", type=click.IntRange(1, last), default=last) - 1]
+        return choice
+
+
+def _matching(name: str, lines: Sequence[StaffLine]) -> list[int]:
+    key, email = name_key(name), name.strip().casefold()
+    return [number for number, line in enumerate(lines) if line.email == email or name_key(line.name) == key]
+
+
+def _lines_of(name: str, lines: Sequence[StaffLine], flag: str) -> list[int]:
+    numbers = _matching(name, lines)
+    count = len({(name_key(lines[one].name), lines[one].email or lines[one].unit) for one in numbers})
+    if count != 1:
+        raise click.BadParameter(
+            f"Expected one person of the list, but {name!r} matches {count}. Give the full name or the email address.",
+            param_hint=flag,
+        )
+    return numbers
+
+
+def _secretary(name: str, found: Proposal) -> str:
+    """Return the answer that appoints the named person; an empty one if the post is filled."""
+    numbers = {*_matching(name, found.lines)}
+    terms = [term for term in found.terms if not numbers.isdisjoint(term.who.lines)]
+    people = {person for person, known in found.known.items() if name_key(known) == name_key(name)}
+    people |= {term.who.person.id for term in terms if term.who.person}
+    named = {f"person:{person}" for person in people} | {f"line:{one}" for term in terms for one in term.lines}
+    if found.secretary is None:
+        click.echo("The committee already has a secretary, so --secretary changes nothing.", err=True)
+        return ""
+    options = [option for option in found.secretary.options if option in named]
+    if len(options) != 1:
+        raise click.BadParameter(
+            f"Expected one person who is imported or has a role at the provincial office, but {name!r} matches"
+            f" {len(options)}. Give the full name or the email address; --dry-run shows who is imported.",
+            param_hint="--secretary",
+        )
+    return options[0]

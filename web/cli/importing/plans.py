@@ -1,0 +1,165 @@
+"""`saanphaen plans`: register a plan that was approved before its unit adopted the installation."""
+
+from __future__ import annotations
+
+import datetime as dt
+import shlex
+from pathlib import Path
+from typing import TYPE_CHECKING, Final
+
+import click
+
+from web import load_error_messages
+from web.cli.importing.choice_options import choice_options_without, question_lines
+from web.cli.language import speaking
+from workflows.core.fiscal_years import to_common_year
+
+if TYPE_CHECKING:
+    from workflows.core.errors import DomainError
+    from workflows.imports.readers.interpretation.choices import Choices
+    from workflows.organization.approvals.commands import Attachment
+    from workflows.plans.registration.lists import ListFile
+
+_FILE: Final = click.Path(exists=True, dir_okay=False, path_type=Path)
+_BUDDHIST_YEARS: Final = range(2500, 2700)
+
+
+@click.group("plans")
+def command() -> None:
+    """Register a plan that was approved on paper."""
+
+
+@command.command(short_help="Register the plan in force.")
+@click.option("--unit", required=True, metavar="CODE", help="The province or cluster, such as TH-55.")
+@click.option(
+    "--period",
+    required=True,
+    metavar="YEARS",
+    help="The years that the plan covers, in the Buddhist era, such as 2566-2570.",
+)
+@click.option(
+    "--approved-on", required=True, metavar="DATE", help="The approval date in ISO format, such as 2022-04-05."
+)
+@click.option("--letter", required=True, help="The number of the approval letter.")
+@click.option("--projects", type=_FILE, help="The file that lists the plan's projects.")
+@click.option("--indicators", type=_FILE, help="The file that lists the plan's indicators.")
+@click.option("--book", type=_FILE, help="The complete plan document. It becomes public.")
+@click.option("--supersedes", default="", metavar="KEY", help="The mistaken registration that this one replaces.")
+@choice_options_without("period")
+@click.option(
+    "--choose-indicators",
+    multiple=True,
+    metavar="KEY=VALUE",
+    help="Answer a question about the indicator list. The other reading options apply to the project list.",
+)
+@click.option("--json", "as_json", is_flag=True, help='Print {"plan": KEY}.')
+def register(
+    *, unit: str, period: str, approved_on: str, letter: str, projects: Path | None, indicators: Path | None,
+    book: Path | None, supersedes: str, as_json: bool, choices: Choices, choose_indicators: tuple[str, ...],
+) -> None:  # fmt: skip
+    """Register and publish a plan that was approved on paper. Its content becomes read-only.
+
+    The command prints the plan's key, which you can pass to `saanphaen content show`. Counts, totals and notes about
+    the imported lists go to standard error. The audit log records your system account.
+    """
+    from web.cli.context import become_service, opened, read_settings
+    from web.cli.output import say, say_json
+    from web.organization.accounts.account_log import operator_name
+    from web.plans.registration.labels import list_facts, total_facts
+    from workflows.core.errors import DomainError
+    from workflows.core.thai import tidy
+    from workflows.imports.readers.sheets import LARGEST
+    from workflows.organization.approvals.requests import run_as_operator
+    from workflows.plans.content.imports.lines import ListKind
+    from workflows.plans.registration.commands import RegisterPlan
+    from workflows.plans.registration.lists import read_lists
+    from workflows.plans.registration.period import Period
+    from workflows.plans.registration.queries import check_unit, registered_for
+
+    unit, day, operator, settings = unit.strip().upper(), _date(approved_on), operator_name(), read_settings()
+    paths = {ListKind.PROJECTS: projects, ListKind.INDICATORS: indicators}
+    answers = {
+        ListKind.PROJECTS: choices,
+        ListKind.INDICATORS: dict(one.rpartition("=")[::2] for one in choose_indicators),
+    }
+    files = {kind: _read(path, LARGEST)._replace(choices=answers[kind]) for kind, path in paths.items() if path}
+    book_file = _read(book, settings.largest_file) if book else None
+    if book_file:
+        become_service(settings)  # the service must be able to read the stored file
+    with speaking(None), opened() as engine:
+        try:
+            years = Period.parse(period)
+            with engine.reading() as read:
+                check_unit(read, read.actor, unit)
+                lists = read_lists(read.session, unit, years, files)
+            registration = RegisterPlan(
+                unit=unit, period=years, approved_on=day, letter=tidy(letter), lists=lists, supersedes=supersedes,
+                book=_store(book_file.name, book_file.data) if book_file else None,
+            )  # fmt: skip
+            with engine.unit_of_work() as uow:
+                run_as_operator(uow, registration, operator=operator)
+                key = registered_for(uow.session, [unit])[0].document.plan_key
+        except DomainError as error:
+            raise _refusal(error) from error
+        for label, text in (*total_facts(registration), *list_facts(registration)):
+            for line in text.splitlines():
+                click.echo("".join(filter(str.isprintable, f"{label}: {line}")), err=True)
+    if as_json:
+        say_json({"plan": key})
+    else:
+        say(key)
+
+
+def _date(text: str) -> dt.date:
+    if text[:4].isdecimal() and int(text[:4]) in _BUDDHIST_YEARS:
+        meant = f"{to_common_year(int(text[:4]))}{text[4:]}"
+        message = f"Expected a Gregorian year, but {text[:4]} is of the Buddhist era. Write {meant}."
+        raise click.BadParameter(message, param_hint="--approved-on")
+    try:
+        return dt.date.fromisoformat(text)
+    except ValueError as error:
+        raise click.BadParameter("Expected an ISO date, such as 2022-04-05.", param_hint="--approved-on") from error
+
+
+def _read(path: Path, limit: int) -> ListFile:
+    from workflows.plans.registration.lists import ListFile
+
+    with path.open("rb") as file:
+        return ListFile(path.name, file.read(limit + 1))
+
+
+def _store(name: str, data: bytes) -> Attachment:
+    from io import BytesIO
+
+    from web.cli.context import read_settings
+    from web.core.composition import file_store
+    from workflows.core.errors import DomainError
+    from workflows.core.files.kinds import KIND_OF_TYPE
+    from workflows.core.files.names import clean_name
+    from workflows.organization.approvals.commands import Attachment
+
+    try:
+        incoming = file_store(read_settings()).receive(BytesIO(data), name=name)
+    except DomainError as error:
+        error.facts["field"] = "book"
+        raise
+    incoming.keep()
+    return Attachment(clean_name(name, KIND_OF_TYPE[incoming.stored.media_type]), incoming.stored)
+
+
+def _refusal(error: DomainError) -> click.ClickException:
+    from web.plans.registration.labels import error_words
+    from workflows.imports.errors import QuestionsOpen
+
+    field, earlier = str(error.facts.get("field", "")), error.facts.get("registered")
+    for question in error.questions if isinstance(error, QuestionsOpen) else ():
+        lines, choice = question_lines(question, field), question.choice
+        if field == "indicators":
+            answers = (shlex.quote(f"{choice.key}={value}") for value in choice.options or [choice.value])
+            lines = [lines[0], *(f"  --choose-indicators {answer}" for answer in answers)]
+        click.echo("\n".join(lines), err=True)
+    option = f"--{field.replace('_', '-')}: " if field else ""
+    load_error_messages()
+    words = error_words(error) if "file_name" in error.facts else error.message
+    remedy = f" To supersede it, add --supersedes {earlier}" if earlier else ""
+    return click.ClickException(f"{option}{words}{remedy} [{error.code}]")

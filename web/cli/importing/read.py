@@ -1,0 +1,384 @@
+"""`saanphaen read`: what is taken from a list that an office has; nothing is stored."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+import click
+
+from web.cli.importing.choice_options import choice_options, question_lines
+from web.cli.importing.read_tables import row_label, show_indicators, show_projects
+from web.cli.language import language_option, speaking
+from web.cli.output import say, say_json, table
+
+if TYPE_CHECKING:
+    from collections.abc import Callable, Mapping, Sequence
+    from decimal import Decimal
+
+    from workflows.data.imports.reader import IndicatorLine, IndicatorList
+    from workflows.deadlines.holidays.imports import HolidayList
+    from workflows.imports.readers.errors import FileUnreadable
+    from workflows.imports.readers.findings import Finding, Place
+    from workflows.imports.readers.interpretation.choices import Choices
+    from workflows.imports.readers.interpretation.model import Interpretation
+    from workflows.imports.readers.pipeline.driver import Reading
+    from workflows.organization.staff_import.reader import StaffLine, StaffList
+    from workflows.participation.readers.opinions import OpinionLine, OpinionList
+    from workflows.plans.content.project_reader import ProjectLine, ProjectList
+
+
+@click.group("read")
+def command() -> None:
+    """Preview how a list or document would be imported.
+
+    These commands store nothing and need no database. They print warnings together with the rows. The exit status is 1
+    if the file cannot be read.
+
+    They never prompt: each question is printed with the options that answer it. To limit an option to one sheet, add
+    @SHEET to its value.
+    """
+
+
+def _kind(function: Callable[..., None]) -> click.Command:
+    """Make the command of a kind of list."""
+    function = choice_options(function)
+    for option in (
+        language_option,
+        click.option("--json", "as_json", is_flag=True, help="Print the result as JSON."),
+        click.option("--province", required=True, help="The province that the list belongs to, such as TH-52."),
+        click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path)),
+    ):
+        function = option(function)
+    return command.command()(function)
+
+
+@_kind
+def staff(*, file: Path, province: str, **how: Any) -> None:
+    """Preview a staff list (Excel, LibreOffice, CSV or HTML)."""
+    from workflows.organization.staff_import.reader import read_staff
+
+    def read(content: bytes, choices: Choices) -> StaffList:
+        return read_staff(content, province=province, name=file.name, choices=choices)
+
+    _tell("staff", file, province, read=read, fields=_person, show=_show_people, **how)
+
+
+@_kind
+def projects(*, file: Path, province: str, **how: Any) -> None:
+    """Preview a project list with its yearly budgets."""
+    from workflows.organization.geography import provinces_around
+    from workflows.plans.content.project_reader import read_projects
+
+    def read(content: bytes, choices: Choices) -> ProjectList:
+        return read_projects(content, province=province, members=provinces_around(province), choices=choices)
+
+    _tell("projects", file, province, read=read, fields=_project, show=show_projects, **how)
+
+
+@_kind
+def budget(*, file: Path, province: str, **how: Any) -> None:
+    """Preview the lines of a budget bill, act or allotment.
+
+    Only the lines of one fiscal year and one province or cluster (such as NU1) are read. JSON amounts are in satang.
+    """
+    from web.cli.importing.read_budget import line_as_json, show_lines
+    from workflows.budget.readers.budget.reader import read_budget
+
+    def read(content: bytes, choices: Choices) -> Reading[Any]:
+        return read_budget(content, province=province, choices=choices)
+
+    _tell("budget", file, province, read=read, fields=line_as_json, show=show_lines, **how)
+
+
+@_kind
+def progress(*, file: Path, province: str, **how: Any) -> None:
+    """Preview an office's sheet of spending and progress by project.
+
+    JSON amounts are in satang. The field `committed` is as written, and `unpaid` is its part that is not yet paid.
+    """
+    from web.cli.importing.read_progress import line_as_json, show_lines
+    from workflows.budget.readers.progress.reader import read_progress
+
+    def read(content: bytes, choices: Choices) -> Reading[Any]:
+        return read_progress(content, province=province, choices=choices)
+
+    _tell("progress", file, province, read=read, fields=line_as_json, show=show_lines, **how)
+
+
+@_kind
+def indicators(*, file: Path, province: str, **how: Any) -> None:
+    """Preview indicator values by area and year."""
+    from workflows.data.imports.reader import read_indicators
+    from workflows.organization.geography import provinces_around
+
+    def read(content: bytes, choices: Choices) -> IndicatorList:
+        return read_indicators(content, province=province, members=provinces_around(province), choices=choices)
+
+    _tell("indicators", file, province, read=read, fields=_indicator, show=show_indicators, **how)
+
+
+@_kind
+def opinions(*, file: Path, province: str, **how: Any) -> None:
+    """Preview a list of opinions.
+
+    Columns with people's names and personal numbers are discarded.
+    """
+    from workflows.participation.readers.opinions import read_opinions
+
+    def read(content: bytes, choices: Choices) -> OpinionList:
+        return read_opinions(content, choices=choices)
+
+    _tell("opinions", file, province, read=read, fields=_opinion, show=_show_opinions, **how)
+
+
+@command.command()
+@click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
+@click.option("--province", help="The province of the holidays that name no area, such as TH-52.")
+@click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
+@language_option
+@choice_options
+def holidays(*, file: Path, province: str | None, **how: Any) -> None:
+    """Preview a holiday list or an iCalendar file."""
+    from web.cli.importing.read_holidays import holiday_as_json, show_holidays
+    from web.core.text.areas import find_area
+    from workflows.deadlines.holidays.imports import read_holidays
+
+    def read(content: bytes, choices: Choices) -> HolidayList:
+        return read_holidays(content, area_of=find_area, area=province, choices=choices)
+
+    _tell("holidays", file, province, read=read, fields=holiday_as_json, show=show_holidays, **how)
+
+
+@command.command()
+@click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
+@click.option("--province", help="A province code, such as TH-52. It does not affect how the document is read.")
+@click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
+@language_option
+def documents(*, file: Path, province: str | None, as_json: bool, language: str | None) -> None:
+    """Preview a Word document.
+
+    The output shows its headings, paragraphs, lists and tables.
+    """
+    from web.cli.importing.read_documents import as_compared, show_text
+    from web.core.text.imports.word_documents import refusal_words
+    from workflows.imports.readers.errors import FileUnreadable
+    from workflows.imports.readers.sheets import LARGEST
+    from workflows.plans.content.document_reader.reader import read_text
+
+    about = {"kind": "documents", "province": province}
+    with speaking(language), file.open("rb") as given:
+        try:
+            text = read_text(given.read(LARGEST + 1))
+        except FileUnreadable as error:
+            _refuse(error, refusal_words(error, file.name), about, as_json=as_json)
+            click.get_current_context().exit(1)
+        if as_json:
+            say_json({**about, "outcome": "read", **as_compared(text)})
+        else:
+            show_text(text)
+
+
+@command.command()
+@click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
+@click.option("--province", help="A province code, such as TH-52. All units are printed in any case.")
+@click.option("--json", "as_json", is_flag=True, help="Print the result as JSON, with amounts in satang.")
+@language_option
+def spending(*, file: Path, province: str | None, as_json: bool, language: str | None) -> None:
+    """Preview the Comptroller General's weekly spending report."""
+    from web.cli.importing.read_spending import file_as_json, show_file
+    from web.core.text.imports.spreadsheets import refusal_words
+    from workflows.budget.readers.spending.reader import read_spending
+    from workflows.imports.readers.errors import FileUnreadable
+    from workflows.imports.readers.formats.format_detection import load_file
+
+    about = {"kind": "spending", "province": province}
+    with speaking(language):
+        try:
+            found = read_spending(load_file(file))
+        except FileUnreadable as error:
+            _refuse(error, refusal_words(error, file.name), about, as_json=as_json)
+            click.get_current_context().exit(1)
+        if as_json:
+            say_json({**about, "outcome": "read", **file_as_json(found)})
+        else:
+            show_file(found)
+
+
+def _tell(
+    kind: str,
+    file: Path,
+    province: str | None,
+    *,
+    read: Callable[
+        [bytes, Choices], StaffList | ProjectList | IndicatorList | OpinionList | HolidayList | Reading[Any]
+    ],
+    fields: Callable[[Any], Mapping[str, object]],
+    show: Callable[[Any], None],
+    choices: Choices,
+    as_json: bool,
+    language: str | None,
+) -> None:
+    from web.cli.importing.read_interpretation import show_interpretation
+    from web.core.text.imports.spreadsheets import refusal_words
+    from workflows.imports.readers.errors import FileUnreadable
+    from workflows.imports.readers.formats.format_detection import load_file
+    from workflows.organization.geography import areas_of_code
+
+    if province is not None:
+        areas_of_code(province)
+    about = {"kind": kind, "province": province}
+    with speaking(language):
+        try:
+            found = read(load_file(file), choices)
+        except FileUnreadable as error:
+            _refuse(error, refusal_words(error, file.name), about, as_json=as_json)
+            click.get_current_context().exit(1)
+        if as_json:
+            rows = [{"at": _at(line.at), **fields(line)} for line in found.lines]
+            say_json(
+                {**about, "outcome": "read", "rows": rows, **_explained(found.findings, found.interpretation, kind)}
+            )
+        else:
+            show(found.lines)
+            show_findings(len(found.lines), found.findings)
+            show_interpretation(found.interpretation, kind)
+
+
+def _explained(findings: Sequence[Finding], interpretation: Interpretation, kind: str) -> Mapping[str, object]:
+    """Return the JSON fields `findings` and `interpretation`."""
+    from web.cli.importing.read_interpretation import interpretation_as_json, question_as_json
+    from workflows.imports.readers.pipeline.driver import question_finding
+
+    questions = [
+        {**finding_as_json(question_finding(one)), **question_as_json(one, kind)} for one in interpretation.questions
+    ]
+    return {
+        "findings": [*(finding_as_json(one) for one in findings if one.code != "question"), *questions],
+        "interpretation": interpretation_as_json(interpretation, kind),
+    }
+
+
+def _refuse(error: FileUnreadable, says: Sequence[str], about: Mapping[str, object], *, as_json: bool) -> None:
+    guess, kind = error.interpretation, str(about["kind"])
+    if as_json:
+        explained = _explained((), guess, kind) if guess else {"findings": []}
+        refusal = {"reason": str(error.reason), "says": says}
+        say_json({**about, "outcome": "refused", "refusal": refusal, "rows": [], **explained})
+    else:
+        questions = [line for one in (guess.questions if guess else ()) for line in question_lines(one, kind)]
+        click.echo("\n".join([*says, *questions]), err=True)
+
+
+def _show_people(lines: Sequence[StaffLine]) -> None:
+    from flask_babel import gettext as _
+
+    from web.core.text.imports.spreadsheets import FIELDS
+
+    heads = [_("Row"), _("Title before the name"), *map(str, FIELDS.values())]
+    table("", heads, [[cell or "" for cell in (row_label(line.at), *_person(line).values())] for line in lines])
+
+
+def _show_opinions(lines: Sequence[OpinionLine]) -> None:
+    from flask_babel import gettext as _
+
+    from web.core.text.imports.spreadsheets import FIELDS_OF_OPINIONS
+    from web.core.text.labels import SECTORS, WAYS
+
+    def cells(line: OpinionLine) -> list[object]:
+        said = {**_opinion(line), "sector": SECTORS.get(line.sector or ""), "way": WAYS.get(line.way or "")}
+        return [row_label(line.at), *(cell or "" for cell in said.values())]
+
+    table("", [_("Row"), *map(str, FIELDS_OF_OPINIONS.values())], map(cells, lines))
+
+
+def show_findings(count: int, findings: Sequence[Finding]) -> None:
+    """Tell how many lines were read, and what is odd about them."""
+    from flask_babel import gettext as _
+
+    from web.core.text.imports.spreadsheets import finding_words, place_words
+
+    say(_("Rows read: %(count)s", count=count))
+    places: dict[str, list[str | None]] = {}
+    for finding in (one for one in findings if one.code != "question"):
+        places.setdefault(finding_words(finding), []).append(place_words(finding.at) if finding.at else finding.sheet)
+    for words, found in places.items():
+        at = "; ".join(filter(None, dict.fromkeys(found)))
+        say(f"{at}: {words}" if at else words)
+
+
+def _person(line: StaffLine) -> Mapping[str, str | None]:
+    """Return a line in the form in which lists are compared: digits 0 to 9, dates in the common era."""
+    texts = {"title": line.title, "name": line.name, "position": line.position, "unit": line.unit, "email": line.email}
+    return {
+        **_compared(texts),
+        "from": line.told.get("from"),
+        "to": line.told.get("to"),
+    }
+
+
+def _project(line: ProjectLine) -> Mapping[str, object]:
+    texts = ("set", "name", "programme", "issue", "indicator", "unit", "place", "area", "source")
+    return {
+        **_compared({field: getattr(line, field) for field in texts}),
+        "money": {str(year): amount for year, amount in line.money.items()},
+        "total": line.total,
+    }
+
+
+def _indicator(line: IndicatorLine) -> Mapping[str, object]:
+    return {
+        **_compared({"measure": line.measure, "unit": line.unit, "area": line.area, "place": line.place}),
+        "values": {one.period.text: _number(one.value) for one in line.in_order()},
+        "status": {one.period.text: "provisional" for one in line.in_order() if one.is_provisional},
+        **_compared({"name": line.name, "source": line.source}),
+        "dimensions": _compared(line.dimensions),
+        "level": line.location.level,
+        "within": line.location.within,
+        "frequency": line.frequency,
+        "fiscal": line.is_fiscal,
+        "is_total": line.is_total,
+    }
+
+
+def _opinion(line: OpinionLine) -> Mapping[str, str | None]:
+    day = str(line.received or "")
+    return _compared({"received": day, "sector": line.sector, "about": line.about, "text": line.text, "way": line.way})
+
+
+def _number(value: Decimal | None) -> int | float | None:
+    """Return a value as a number of JSON, which keeps its 15 digits."""
+    if value is None:
+        return None
+    return int(value) if value == int(value) else float(value)
+
+
+def _compared(texts: Mapping[str, str | None]) -> Mapping[str, str | None]:
+    from workflows.core.thai import canonical
+
+    return {field: canonical(text) if text else None for field, text in texts.items()}
+
+
+def finding_as_json(finding: Finding) -> Mapping[str, object]:
+    """Return what is odd about a list, for machines."""
+    from web.core.text.imports.spreadsheets import finding_words
+
+    told = {
+        "at": _at(finding.at),
+        "other": _at(finding.other),
+        "sheet": finding.sheet,
+        "column": finding.column,
+        "field": finding.field,
+        "kind": finding.kind,
+        "text": finding.text or None,
+        "difference": finding.difference,
+    }
+    return {
+        "code": str(finding.code),
+        **{key: value for key, value in told.items() if value is not None},
+        "what": finding_words(finding),
+    }
+
+
+def _at(place: Place | None) -> Mapping[str, object] | None:
+    return {"sheet": place.sheet, "row": place.row} if place is not None else None

@@ -1,0 +1,27 @@
+"""The output of `saanphaen read budget`."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+from flask_babel import gettext as _
+
+from web.cli.output import table
+from web.core.text.imports.spreadsheets import place_words
+from workflows.budget.readers.budget.reader import BudgetLine
+from workflows.core.money import format_baht
+from workflows.core.thai import canonical
+
+
+def line_as_json(line: BudgetLine) -> Mapping[str, object]:
+    """Return a line with its amount in satang."""
+    texts = {name: canonical(getattr(line, name)) or None for name in ("text", "project", "category", "code", "office")}
+    return {**texts, "amount": line.amount, "fiscal_year": line.fiscal_year}
+
+
+def show_lines(lines: Sequence[BudgetLine]) -> None:
+    """Print the lines and their total."""
+    headings = [_("Row"), _("Baht"), _("Expense category"), _("Budget line")]
+    rows = [[place_words(one.at), format_baht(one.amount), one.category, one.text] for one in lines]
+    total = format_baht(sum(line.amount for line in lines))
+    table("", headings, [*rows, [_("Total"), total, "", ""]], right=headings[1:2])

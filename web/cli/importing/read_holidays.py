@@ -1,0 +1,29 @@
+"""The output of `saanphaen read holidays`."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+from flask_babel import gettext as _
+
+from web.cli.output import table
+from web.core.text.imports.spreadsheets import place_words
+from workflows.deadlines.holidays.imports import ReadLine
+
+
+def holiday_as_json(line: ReadLine) -> Mapping[str, str | None]:
+    """Return one day, or a row that gives none."""
+    values = {name: getattr(line.holiday, name, None) for name in ("date", "name", "kind", "area", "source")}
+    values |= {"trouble": line.trouble, "text": line.text}
+    return {name: str(value) if value else None for name, value in values.items()}
+
+
+def show_holidays(lines: Sequence[ReadLine]) -> None:
+    """Print the days as a table."""
+
+    def cells(line: ReadLine) -> list[str]:
+        day = line.holiday
+        values = [str(day.date), day.name, day.area] if day else ["", line.text, ""]
+        return [place_words(line.at), *values, (line.trouble or "").replace("_", " ")]
+
+    table("", [_("Row"), _("Date"), _("Name"), _("Area code"), _("Remark")], map(cells, lines))

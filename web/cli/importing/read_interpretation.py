@@ -1,0 +1,110 @@
+"""Prints how a file was read, as text or as JSON."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Mapping
+from decimal import Decimal
+
+from flask_babel import gettext as _
+
+from web.cli.importing.choice_options import answer_option, question_lines
+from web.cli.output import say, table
+from web.core.text.imports.interpretation import choice_label, origin_label, question_text, value_label
+from web.imports.sheet_summary import Summary
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Origin
+from workflows.imports.readers.interpretation.model import Interpretation, Outcome, Question, RowRole
+from workflows.imports.readers.sheets import letters
+
+
+def show_interpretation(interpretation: Interpretation, kind: str) -> None:
+    """Print the choices with their cells, the comparison with the file's own figures, and the questions."""
+    rows = [
+        [
+            choice_label(choice),
+            value_label(choice.aspect, choice.value, kind),
+            origin_label(choice, interpretation.questions),
+            _cell(choice.source or CellRef(choice.sheet)),
+        ]
+        for choice in interpretation.choices
+        if choice.aspect is not Aspect.SHEET or choice.origin is Origin.USER
+    ]
+    say("")
+    table("", [_("Setting"), _("Read as"), _("Source"), _("Cell")], rows)
+    counts = Counter(interpretation.roles.values())
+    roles = ", ".join(f"{value_label(Aspect.ROW, role, kind)} {counts[role]:,}" for role in RowRole if counts[role])
+    say(_("Rows of the file: %(roles)s", roles=roles))
+    summary = Summary(interpretation, kind)
+    say(summary.sentence)
+    for check in summary.other_differences:
+        say(f"{_cell(check.source)}: {summary.difference(check)}")
+    for question in interpretation.questions:
+        for line in question_lines(question, kind):
+            say(line)
+
+
+def interpretation_as_json(interpretation: Interpretation, kind: str) -> Mapping[str, object]:
+    """Return the `interpretation` field."""
+    rows: dict[str | None, dict[str, list[int]]] = {}
+    for at, role in sorted(interpretation.roles.items(), key=lambda item: item[0].row):
+        rows.setdefault(at.sheet, {one: [] for one in RowRole})[role].append(at.row)
+    return {
+        **_outcome(interpretation.outcome),
+        "tables": [
+            {
+                "sheet": one.sheet,
+                "range": f"{letters(one.range.first_column)}{one.range.first_row}:"
+                f"{letters(one.range.last_column)}{one.range.last_row}",
+                "header_rows": list(one.header_rows),
+                "columns": {letters(at): choice.value for at, choice in one.columns.items()},
+            }
+            for one in interpretation.tables
+        ],
+        "choices": [
+            {"key": one.key, "value": one.value, "origin": one.origin, "source": _source(one.source)}
+            for one in interpretation.choices
+        ],
+        "roles": [{"sheet": sheet, **roles} for sheet, roles in rows.items()],
+        "checks": [
+            {
+                "kind": one.kind,
+                "source": _source(one.source),
+                "stated": _number(one.stated),
+                "read": _number(one.read),
+                "agrees": one.agrees,
+                "partial": one.is_partial,
+            }
+            for one in interpretation.checks
+        ],
+        "questions": [question_as_json(one, kind) for one in interpretation.questions],
+    }
+
+
+def question_as_json(question: Question, kind: str) -> Mapping[str, object]:
+    """Return what a script needs to answer a question."""
+    choice = question.choice
+    return {
+        "key": choice.key,
+        "proposal": choice.value,
+        "options": list(choice.options),
+        "outcomes": {value: _outcome(outcome) for value, outcome in question.outcomes.items()},
+        "answers": {value: answer_option(choice, value) for value in (choice.value, *choice.options) if value},
+        "source": _source(choice.source),
+        "what": question_text(question, kind),
+    }
+
+
+def _outcome(outcome: Outcome) -> Mapping[str, object]:
+    return {"count": outcome.count, "baht": None if outcome.baht is None else _number(outcome.baht)}
+
+
+def _number(value: Decimal) -> int | float:
+    return int(value) if value == int(value) else float(value)
+
+
+def _source(cell: CellRef | None) -> Mapping[str, object] | None:
+    return {"sheet": cell.sheet, "cell": cell.address or None} if cell else None
+
+
+def _cell(cell: CellRef) -> str:
+    return " · ".join(filter(None, (cell.sheet, cell.address)))

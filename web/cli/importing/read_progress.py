@@ -1,0 +1,46 @@
+"""The output of `saanphaen read progress`."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+from flask_babel import gettext as _
+
+from web.cli.output import table
+from web.core.text.imports.spreadsheets import place_words
+from workflows.budget.readers.progress.records import ProgressLine
+from workflows.core.money import format_baht
+from workflows.core.numbers import format_trimmed
+from workflows.core.thai import canonical
+
+
+def line_as_json(line: ProgressLine) -> Mapping[str, object]:
+    """Return a row with its amounts in satang."""
+    numbers = ("year", "quarter", "allotted", "committed", "unpaid", "paid", "progress")
+    return {
+        **{name: canonical(getattr(line, name)) or None for name in ("code", "name", "activity", "unit", "note")},
+        **{name: getattr(line, name) for name in numbers},
+        **{name: str(getattr(line, name) or "") or None for name in ("as_of", "expected_end")},
+    }
+
+
+def show_lines(lines: Sequence[ProgressLine]) -> None:
+    """Print the rows."""
+    headings = [
+        _("Row"),
+        _("Allotted"),
+        _("Committed, not yet paid"),
+        _("Paid"),
+        _("Per cent of work done"),
+        _("Project"),
+    ]
+    rows = [
+        [
+            place_words(one.at),
+            *map(format_baht, (one.allotted, one.unpaid, one.paid)),
+            "" if one.progress is None else format_trimmed(one.progress),
+            one.title,
+        ]
+        for one in lines
+    ]
+    table("", headings, rows, right=headings[1:5])

@@ -1,0 +1,57 @@
+"""The output of `saanphaen read spending`."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from flask_babel import gettext as _
+
+from web.cli.output import say, table
+from web.core.text.areas import area_name
+from web.core.text.formatting import short_date
+from web.core.text.imports.spending import spending_message
+from workflows.budget.readers.spending.layout import AMOUNTS
+from workflows.budget.readers.spending.reader import SpendingFile, SpendingLine
+from workflows.core.money import format_baht
+
+
+def file_as_json(file: SpendingFile) -> Mapping[str, object]:
+    """Return a report with its amounts in satang."""
+    return {
+        "as_of": file.as_of.isoformat() if file.as_of else None,
+        "fiscal_year": file.fiscal_year,
+        "rows": list(map(_line_as_json, file.lines)),
+        "total": dict(zip(AMOUNTS, _total(file), strict=True)),
+        "targets": [
+            {"fiscal_month": month, "expense": expense, "measure": measure, "percent": float(percent)}
+            for month, expense, measure, percent in file.targets
+        ],
+        "findings": [{"code": code, "what": spending_message(code, text)} for code, text in file.notices.items()],
+    }
+
+
+def show_file(file: SpendingFile) -> None:
+    """Print the units, their total and the warnings."""
+    headings = [_("Province or cluster"), _("Budget"), _("Committed, not yet paid"), _("Paid")]
+    rows = [[area_name(one.unit), *map(format_baht, one.amounts["all"])] for one in file.lines]
+    table("", headings, [*rows, [_("Total"), *map(format_baht, _total(file))]], right=headings[1:])
+    if file.as_of:
+        say(_("Amounts in baht, as of %(date)s.", date=short_date(file.as_of)))
+    for code, text in file.notices.items():
+        say(spending_message(code, text))
+
+
+def _line_as_json(line: SpendingLine) -> Mapping[str, object]:
+    parts = {expense: dict(zip(AMOUNTS, amounts, strict=True)) for expense, amounts in line.amounts.items()}
+    at = {"sheet": line.at.sheet, "row": line.at.row}
+    return {
+        "at": at,
+        "unit": line.unit,
+        **parts["all"],
+        "current": parts.get("current"),
+        "capital": parts.get("capital"),
+    }
+
+
+def _total(file: SpendingFile) -> list[int]:
+    return [sum(column) for column in zip(*(one.amounts["all"] for one in file.lines), strict=True)]

@@ -1,0 +1,108 @@
+"""`saanphaen references`: imports and lists the trees of national and regional goals."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import click
+
+from web.cli.importing.choice_options import choice_options_without
+from workflows.core.fiscal_years import to_buddhist_year, to_common_year
+
+_MOST_NAMED = 20
+
+
+@click.group("references")
+def command() -> None:
+    """Manage the higher-level goals that plans link to.
+
+    A reference tree is a versioned hierarchy of goals, such as regional targets, the national plan or master plans.
+    """
+
+
+@command.command("import")
+@click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
+@click.option(
+    "--tree", required=True, metavar="CODE", help="The code shared by all versions of the tree, such as region or nesd."
+)
+@click.option("--title", required=True, help="The title shown to plan authors.")
+@click.option(
+    "--from",
+    "year",
+    required=True,
+    type=click.IntRange(2500, 2699),
+    help="The first fiscal year in which it applies, in the Buddhist era.",
+)
+@click.option("--source", required=True, help="The resolution or URL that the tree comes from.")
+@click.option("--region", metavar="CODE", help="The region it applies to, such as NORTH. Default: the whole nation.")
+@click.option("--dry-run", is_flag=True, help="Print the goals that were read, without saving anything.")
+@choice_options_without("record_start", "money_unit", "area", "period", "date_order")
+def import_(
+    *,
+    file: Path,
+    tree: str,
+    title: str,
+    year: int,
+    source: str,
+    region: str | None,
+    dry_run: bool,
+    choices: dict[str, str],
+) -> None:
+    """Import a version of a reference tree.
+
+    The file is a spreadsheet with codes and names, or with one column for each level. It can also be nested JSON, in
+    which each node has id and name, and optionally children, kpi and selectable.
+
+    Earlier versions are kept. An imported tree overrides the built-in tree with the same code (strategy, master or
+    nesd). If a plan links to a goal that the new version lacks, the plan's content checks report it.
+    """
+    from web.cli.context import opened
+    from web.cli.importing.common import begin_import, read_rows, refusing
+    from web.cli.language import speaking
+    from web.cli.output import say
+    from web.core.text.imports.spreadsheets import tree_notices
+    from workflows.imports.models import ImportKind
+    from workflows.imports.readers.formats.format_detection import load_file, open_file
+    from workflows.organization.geography import NATION
+    from workflows.plans.references.importing import Heading, check_heading
+    from workflows.plans.references.stored_imports import TreeReader, apply_tree, load_tree
+
+    heading = Heading(code=tree, title=title, from_year=to_common_year(year), source=source, area=region or NATION)
+    with speaking("en"), refusing(file), opened() as engine:
+        reader, content = TreeReader(heading), load_file(file)
+        with engine.reading() as read:
+            check_heading(read.session, heading)
+            parsed = reader.read_json(file.name, content)
+            parsed = parsed or read_rows(read.session, reader, open_file(content), choices, dry_run=dry_run)
+        listed = load_tree(parsed.content)
+        for notice in tree_notices(listed.findings):
+            click.echo(notice, err=True)
+        if dry_run:
+            for node in listed.nodes:
+                say(" · ".join(filter(None, (node.code, node.name, node.parent and f"below {node.parent}", node.kpi))))
+            say("Nothing has been changed.")
+            return
+        with engine.unit_of_work() as uow:
+            stored = begin_import(uow, ImportKind.REFERENCES, "", file, parsed)
+            done = apply_tree(uow, stored)
+            if done.is_new:
+                uow.session.add(stored)
+    say(f"Imported {done.nodes} nodes." if done.is_new else "This version is there already.")
+    if done.dropped:
+        say(f"Dropped {len(done.dropped)}: {', '.join(done.dropped[:_MOST_NAMED])}")
+
+
+@command.command("list")
+def list_() -> None:
+    """List the built-in and the imported versions of reference trees."""
+    from web.cli.context import opened
+    from web.cli.output import say
+    from workflows.plans.references.shipped import shipped_trees
+    from workflows.plans.references.trees import all_versions
+
+    with opened() as engine, engine.reading() as read:
+        built_in = [
+            (one.version, f" · built in, until {to_buddhist_year(one.last_year)}") for one in shipped_trees().values()
+        ]
+        for one, note in (*built_in, *((one, "") for one in all_versions(read.session))):
+            say(f"{one.code} · {one.area} · {to_buddhist_year(one.from_year)} · {one.title} · {one.source}{note}")

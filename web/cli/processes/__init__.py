@@ -1,0 +1,1 @@
+"""The commands that validate, deploy, start and analyse processes, and evaluate decisions and due dates."""

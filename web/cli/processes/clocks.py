@@ -1,0 +1,92 @@
+"""`saanphaen clocks`: how a statutory due date is counted."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import TYPE_CHECKING, Final
+
+import click
+
+from web.cli.day_options import Day
+from web.cli.output import say, say_json
+
+if TYPE_CHECKING:
+    from sqlalchemy.orm import Session
+
+_UNITS: Final = {"working": "working days", "calendar": "calendar days", "months": "months", "years": "years"}
+
+
+@click.group("clocks")
+def command() -> None:
+    """Calculate due dates in working or calendar days."""
+
+
+@command.command()
+@click.option("--start", required=True, type=Day(), help="The date to count from, as YYYY-MM-DD.")
+@click.option(
+    "--days",
+    "number",
+    required=True,
+    type=int,
+    help="The length of the period, in --unit. A negative number counts backwards.",
+)
+@click.option(
+    "--unit",
+    required=True,
+    type=click.Choice(["working", "calendar", "months", "years"]),
+    help="The unit of the period: working days, calendar days, months or years.",
+)
+@click.option(
+    "--area", default="TH", show_default=True, help="Use the holidays of this province (TH-52) or of the nation (TH)."
+)
+@click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
+def explain(*, start: dt.date, number: int, unit: str, area: str, as_json: bool) -> None:
+    """Calculate a due date and explain the result.
+
+    The output lists every skipped day with its reason and source. The start date is not counted. If the period ends on
+    a non-working day, it is extended to the next working day. Holidays come from the installation's database, or from
+    the built-in list if there is no database.
+    """
+    from workflows.core.calendar.breakdown import lines_of
+    from workflows.core.calendar.errors import PeriodTooLong
+    from workflows.core.calendar.shipped_holidays import FIRST_YEAR
+    from workflows.deadlines.due_dates import explain as explained
+    from workflows.organization.errors import UnknownUnit
+
+    area = area.upper()
+    try:
+        with installed_calendar() as session:
+            found = explained(session, start, number, unit, area)
+    except (UnknownUnit, PeriodTooLong) as error:
+        raise click.UsageError(error.message) from error
+    if as_json:
+        say_json(found.as_json())
+        return
+    say(f"{found.due.isoformat()} is day {found.counted} ({_UNITS[unit]} of {area}, counted from {start.isoformat()})")
+    for line in lines_of(found.start, found.due, found.skipped):
+        if line.day_off is not None:
+            source = f" ({line.day_off.source})" if line.day_off.source else ""
+            say(f"  not counted: {line.first.isoformat()} {line.day_off.name}{source}")
+        elif line.numbers is not None:
+            first, last = line.numbers
+            days = f"day {first}" if first == last else f"days {first}-{last}"
+            say(f"  {days}: {line.first.isoformat()}" + (f" to {line.last.isoformat()}" if last > first else ""))
+    if min(found.start, found.due).year < FIRST_YEAR:
+        say(f"Not certain: the days off before {FIRST_YEAR} are not in the calendar as it is shipped.")
+    if found.provisional:
+        say("Provisional: not all days off of that time are announced yet.")
+
+
+@contextmanager
+def installed_calendar() -> Iterator[Session | None]:
+    """Open the installation's own calendar; None where there is no database yet, so that the shipped one counts."""
+    from web.cli.context import opened, read_settings
+    from web.core.config.databases import revision_at
+
+    if revision_at(read_settings().database_url) is None:
+        yield None
+        return
+    with opened() as engine, engine.reading() as read:
+        yield read.session

@@ -1,0 +1,91 @@
+"""`saanphaen deploy`: diagrams and forms through the gate."""
+
+from __future__ import annotations
+
+from pathlib import Path
+from typing import TYPE_CHECKING, Final
+
+import click
+
+from web.cli.output import say
+
+if TYPE_CHECKING:
+    from engine import Deployment
+    from workflows.processes.shipped.commands import Kept
+
+_NEXT_STEP: Final[dict[str, str]] = {
+    "editing": "They take effect when the draft is proposed and approved.",
+    "proposed": "The draft is waiting for approval.",
+    "approved": "The draft is approved and takes effect on its date.",
+    "deployed": "The draft was approved and later rolled back. To use it, put its version back in force.",
+    "discarded": "The draft was discarded. An administrator can restore it on that page.",
+}
+
+
+@click.command("deploy", short_help="Deploy process diagrams and forms.")
+@click.argument("files", nargs=-1, type=click.Path(exists=True, path_type=Path))
+@click.option("--note", default="", help="The reason for this version, which is stored with it.")
+@click.option("--version-tag", help="A name for the version, such as 2570-rev.")
+@click.pass_context
+def command(ctx: click.Context, *, files: tuple[Path, ...], note: str, version_tag: str | None) -> None:
+    """Deploy FILES (BPMN diagrams and their forms, or folders of them) as one bundle.
+
+    If validation fails, nothing is deployed and the exit status is 1. Each problem is printed on one line as
+    `file:element: rule: what is wrong · remedy`. Deploying unchanged files does not create a new version.
+
+    Without FILES, the command deploys the processes that ship with Saanphaen. A process that your office has customised
+    stays in force. If the shipped process has changed too, the command creates a draft that merges both sets of
+    changes, for administrators to approve.
+    """
+    from engine import DeploymentRejected
+    from web.cli.context import opened
+    from web.cli.processes.validation_problems import write_problems
+    from workflows.install import BINDINGS
+    from workflows.processes.bindings.upgrade import adopt_running_cases
+    from workflows.processes.shipped.commands import Kept, upgrade_all
+    from workflows.simulation.test_runs.scenarios import take_over_scenarios
+
+    with opened() as engine:
+        if not files:
+            if note or version_tag:
+                raise click.UsageError("Expected FILES with --note or --version-tag, but there are none.")
+            for result in upgrade_all(engine, on_draft=take_over_scenarios):
+                if isinstance(result, Kept):
+                    _tell_kept(result)
+                else:
+                    _tell(result)
+            adopt_running_cases(engine, BINDINGS)
+            return
+        try:
+            _tell(engine.deploy(files, note=note, version_tag=version_tag))
+        except DeploymentRejected as rejected:
+            write_problems(rejected.problems)
+            click.echo(f"Nothing was deployed: {rejected.counted}.", err=True)
+            ctx.exit(1)
+
+
+def _tell(deployment: Deployment) -> None:
+    from web.cli.processes.validation_problems import write_problems
+
+    write_problems(deployment.warnings)
+    for definition in deployment.definitions:
+        is_new = definition.id in deployment.new_ids
+        said = "deployed" if is_new else "unchanged, the same bytes are deployed already"
+        say(f"{definition.key} version {definition.version}: {said}")
+    for decision in deployment.decisions:
+        is_new = decision.deployed_at == deployment.at
+        said = "deployed" if is_new else "unchanged, the same bytes are deployed already"
+        say(f"decision {decision.key} version {decision.version}: {said}")
+
+
+def _tell_kept(kept: Kept) -> None:
+    say(
+        f"{kept.definition.key} version {kept.definition.version}: kept, the office's customised version stays in force"
+    )
+    if kept.draft is None:
+        say("  The shipped process has no new changes.")
+        return
+    say(f"  The shipped changes are in draft {kept.draft.id}: /processes/drafts/{kept.draft.id}")
+    if kept.conflicts:
+        say(f"  Resolve the conflicts on that page first: {', '.join(kept.conflicts)}")
+    say(f"  {_NEXT_STEP[kept.draft.state]}")

@@ -1,0 +1,81 @@
+"""`saanphaen start`: a run of one of the installation's own processes."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+import click
+
+from web.cli.output import say
+from web.cli.processes.feel_values import read_variables
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+    from workflows.organization.custom_cases import Matter
+
+
+@click.command("start", short_help="Start a case of a custom process.")
+@click.argument("process")
+@click.option("--subject", required=True, help="The title of the case, shown on all its tasks.")
+@click.option("--unit", default="TH", help="The province, cluster or region whose staff get the tasks, such as TH-52.")
+@click.option("--office", default="", help="The code of the responsible office, if the roles in the process need one.")
+@click.option(
+    "--variables",
+    metavar="FILE.json",
+    callback=read_variables,
+    help="A file with the variables as a JSON object, or `-` for standard input.",
+)
+@click.option(
+    "--once", metavar="KEY", help="An idempotency key. Repeating the command with the same key starts no second case."
+)
+def command(*, process: str, subject: str, unit: str, office: str, variables: dict[str, Any], once: str | None) -> None:
+    """Start the newest version of the process with the id PROCESS, and print the status of the new case."""
+    from web.cli.context import opened
+    from workflows.organization.custom_cases import LONGEST_SUBJECT, Matter, start_matter
+
+    if not 0 < len(subject.strip()) <= LONGEST_SUBJECT:
+        raise click.BadParameter(
+            f"Expected 1 to {LONGEST_SUBJECT} characters, but got {len(subject.strip())}.", param_hint="--subject"
+        )
+    matter = Matter(process, subject, unit, office)
+    with opened() as engine:
+        with engine.unit_of_work() as uow:
+            _check(uow, matter)
+            run = start_matter(uow, matter, once=once, values=variables)
+        run = engine.instance(run.id)
+        say(f"run {run.id} of {run.process_id} version {run.version}: {run.state}")
+        for incident in engine.incidents(instance_id=run.id):
+            say(f"stuck at {incident.element_id}: {incident.message}")
+
+
+def _check(uow: UnitOfWork, matter: Matter) -> None:
+    """Refuse what the pages would not offer an administrator."""
+    from workflows.organization.assignees import UNIT, kinds_of
+    from workflows.organization.custom_cases import areas_for, offices_for
+    from workflows.organization.roles import ADMIN
+
+    process = uow.deployments.process(uow.deployments.latest(matter.process_id).id)
+    areas = areas_for(process, [ADMIN])
+    if not areas:
+        raise click.ClickException(
+            f"Expected a process that people start, but {process.id} begins by an event, or works on plans."
+        )
+    if matter.unit not in areas:
+        kind = kinds_of(process)[UNIT]
+        raise click.BadParameter(
+            f"Expected a {kind} such as {areas[0]}, but got {matter.unit!r}: the roles of {process.id} are at a {kind}."
+            if kind
+            else f"Expected no unit, but got {matter.unit!r}: no role of {process.id} is at the unit of its run. "
+            "Leave --unit out.",
+            param_hint="--unit",
+        )
+    offices = offices_for(uow.session, process, [ADMIN], matter.unit)
+    if offices is None and matter.office:
+        raise click.BadParameter(
+            f"Expected none, but got {matter.office!r}: no role asks for it.", param_hint="--office"
+        )
+    if offices is not None and matter.office not in {one.code for one in offices}:
+        known = (
+            ", ".join(f"{one.code} ({one.name_th})" for one in offices) or "its offices, of which there are none yet"
+        )
+        raise click.BadParameter(f"Expected one of {known}, but got {matter.office!r}.", param_hint="--office")

@@ -1,0 +1,189 @@
+"""`saanphaen validate`: whether files could be deployed, and every reason why not, without a database."""
+
+from __future__ import annotations
+
+import stat
+import sys
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import asdict, dataclass, field, replace
+from enum import IntEnum
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, Final
+
+import click
+
+from web.cli.output import say, say_json
+
+if TYPE_CHECKING:
+    from engine import Definitions, GateResult, Limits, Problem
+
+_STANDARD_INPUT: Final = "-"
+_TOLD: Final = ("file", "element_id", "line", "severity", "rule", "clause", "message", "remedy", "facts")
+_NOTHING_IS_BPMN: Final = "no_process_file"
+
+
+class Verdict(IntEnum):
+    """What is to be said of a file; the number is the exit status."""
+
+    DEPLOYABLE = 0
+    REFUSED = 1
+    UNREADABLE = 2
+
+
+@dataclass(slots=True)
+class _Given:
+    """What the command was given: contents by name, and what is wrong with files that cannot be opened."""
+
+    contents: dict[str, bytes] = field(default_factory=dict)
+    problems: list[Problem] = field(default_factory=list)
+
+
+def _list_rules(ctx: click.Context, _option: click.Parameter, asked: bool) -> None:  # noqa: FBT001
+    if not asked:
+        return
+    from engine import GATE_RULES
+
+    for rule in GATE_RULES.values():
+        clause = f" (BPMN {rule.clause})" if rule.clause else ""
+        milder = f", but warning {rule.only_warns}" if rule.only_warns else ""
+        say(f"{rule.code}: {rule.severity.value}{milder}{clause}: {rule.message} · {rule.remedy}")
+    ctx.exit()
+
+
+@click.command("validate", short_help="Check diagrams without deploying them.")
+@click.argument("files", nargs=-1, required=True)
+@click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
+@click.option(
+    "--together", is_flag=True, help="Check FILES as one bundle, as `deploy` does. Ids must be unique across the files."
+)
+@click.option(
+    "--product", is_flag=True, help="Treat violations of the application's rules as errors, as `deploy` does."
+)
+@click.option(
+    "--rules",
+    is_flag=True,
+    is_eager=True,
+    expose_value=False,
+    callback=_list_rules,
+    help="List the engine's validation rules.",
+)
+@click.pass_context
+def command(ctx: click.Context, *, files: tuple[str, ...], as_json: bool, together: bool, product: bool) -> None:
+    """Check BPMN diagrams, forms and DMN decisions. Use `-` to read standard input.
+
+    Each file is checked separately, together with the processes, forms and decisions in FILES that it refers to. The
+    application has rules about roles, forms and handlers in addition to the engine's rules; these produce only warnings
+    unless you pass --product. Nothing is stored, and no database is needed.
+
+    Each problem is printed on one line as `file:element: rule: what is wrong · remedy`. Warnings have `warning:` before
+    the rule. The exit status is 0 if all files can be deployed (even with warnings), 1 if a file has errors, and 2 if a
+    file is not readable BPMN XML.
+    """
+    from engine import Limits, Severity
+    from web.cli.processes.validation_problems import write_problems
+
+    limits = Limits(max_problems=1_000_000)
+    given = _read(dict.fromkeys(files), limits.max_bytes)
+    result = _judge(given.contents, limits, together=together)
+    asked = list(_asked_by_the_product(result.definitions, given.contents))
+    if not product:
+        asked = [replace(problem, severity=Severity.WARNING) for problem in asked]
+    places = {name: place for place, name in enumerate(files)}
+    repeated = {problem.summary for problem in asked}
+    found = [problem for problem in result.problems if given.contents and problem.summary not in repeated]
+    problems = [*given.problems, *found, *asked]
+    problems.sort(key=lambda problem: places.get(problem.file, -1))
+    verdicts = {name: _verdict(name, result, problems, given) for name in dict.fromkeys(files)}
+    worst = max(*verdicts.values(), _verdict_of_the_bundle(problems))
+    if as_json:
+        say_json(_as_json(verdicts, worst, problems))
+    else:
+        write_problems(problems)
+    ctx.exit(int(worst))
+
+
+def _read(names: Iterable[str], most: int) -> _Given:
+    """Read files as far as the gate needs; what is no file is a problem, not an end."""
+    given = _Given()
+    for name in names:
+        try:
+            given.contents[name] = _bytes_of(name, most + 1)
+        except (OSError, ValueError) as error:
+            given.problems.append(_cannot_be_opened(name, error))
+    return given
+
+
+def _bytes_of(name: str, most: int) -> bytes:
+    if name == _STANDARD_INPUT:
+        return sys.stdin.buffer.read(most)
+    path = Path(name)
+    mode = path.stat().st_mode
+    if stat.S_ISDIR(mode):
+        raise IsADirectoryError("it is a folder")
+    if not stat.S_ISREG(mode):
+        raise OSError("it is no file but a device or pipe")
+    with path.open("rb") as file:
+        return file.read(most)
+
+
+def _cannot_be_opened(name: str, error: OSError | ValueError) -> Problem:
+    from engine import GATE_RULES
+
+    reason = getattr(error, "strerror", None) or str(error)
+    return GATE_RULES["file_missing"].problem(file=name, reason=reason)
+
+
+def _judge(contents: Mapping[str, bytes], limits: Limits, *, together: bool) -> GateResult:
+    from engine import GateResult, validate, validate_each
+
+    each = {} if together else validate_each(contents, limits=limits)
+    if not any(result.definitions or result.unreadable or result.decisions.files for result in each.values()):
+        return validate(contents, limits=limits)  # it also says that there is nothing to deploy
+    return GateResult(
+        definitions=tuple(definitions for result in each.values() for definitions in result.definitions),
+        problems=tuple(problem for result in each.values() for problem in result.problems),
+        not_bpmn=frozenset(name for result in each.values() for name in result.not_bpmn),
+    )
+
+
+def _asked_by_the_product(definitions: Sequence[Definitions], contents: Mapping[str, bytes]) -> Iterator[Problem]:
+    """Apply the application's rules. They know its own tables by bare file name, also without their process."""
+    from workflows.install import rules
+    from workflows.processes.decision_tables.contracts import CONTRACTS, contracts_of
+    from workflows.processes.deploy_rules.table_contracts import contract_problems
+
+    keys = {f"{key}.dmn": key for key in CONTRACTS}
+    paths = {Path(path).name: path for path in contents if Path(path).name in keys}
+    resources = {**contents, **{name: contents[path] for name, path in paths.items()}}
+    problems = [problem for file in definitions for rule in rules() for problem in rule(file, resources)]
+    checked = contracts_of(*(process.id for file in definitions for process in file.processes))
+    for name in paths:
+        if keys[name] not in checked:
+            problems += contract_problems(keys[name], resources[name])
+    return (replace(problem, file=paths.get(problem.file, problem.file)) for problem in problems)
+
+
+def _verdict(name: str, result: GateResult, problems: Iterable[Problem], given: _Given) -> Verdict:
+    if name not in given.contents or name in result.not_bpmn:
+        return Verdict.UNREADABLE
+    return Verdict.REFUSED if any(_refuses(found) and found.file == name for found in problems) else Verdict.DEPLOYABLE
+
+
+def _verdict_of_the_bundle(problems: Iterable[Problem]) -> Verdict:
+    if any(problem.rule == _NOTHING_IS_BPMN for problem in problems):
+        return Verdict.UNREADABLE
+    return Verdict.REFUSED if any(map(_refuses, problems)) else Verdict.DEPLOYABLE
+
+
+def _refuses(problem: Problem) -> bool:
+    return problem.severity == "error"
+
+
+def _as_json(verdicts: Mapping[str, Verdict], worst: Verdict, problems: Sequence[Problem]) -> dict[str, Any]:
+    return {
+        "status": worst.name.lower(),
+        "files": [{"file": name, "status": verdict.name.lower()} for name, verdict in verdicts.items()],
+        "problems": [
+            {"element": told["element_id"], **{key: told[key] for key in _TOLD}} for told in map(asdict, problems)
+        ],
+    }

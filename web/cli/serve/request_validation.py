@@ -1,0 +1,117 @@
+"""What is refused before any page is asked: requests that could be read in two ways, and bodies that nobody takes."""
+
+from __future__ import annotations
+
+import re
+import time
+from collections.abc import Callable
+from http import HTTPStatus
+from typing import Any, Final
+
+import structlog
+from typing_extensions import override
+from waitress.parser import HTTPRequestParser
+from waitress.receiver import FixedStreamReceiver
+from waitress.task import ErrorTask
+from waitress.utilities import Error, RequestHeaderFieldsTooLarge
+
+from web.core.config.settings import MOST_DISCARDED
+from web.core.error_pages.server_errors import server_error
+from web.core.http.oversized_forms import END, Ends
+from web.core.http.request_limits import API_PATHS, MAX_REQUEST_LINE, ORDINARY
+from web.core.http.security_headers import SERVER_ERROR_PAGE, headers_of
+from web.core.runtime.logs import log
+
+LONGEST_HEAD: Final = 64 * 1024  # bytes
+_FIRST_LINE: Final = re.compile(rb"[A-Z-]+ (?:/|\*|https?://)[^\x00-\x20\x7f]* HTTP/1\.[01]\r\n")
+_FOLDED: Final = re.compile(rb"\r\n[ \t]")
+_CODING: Final = re.compile(rb"\r\ntransfer-encoding:[ \t]*([^\r]*)")
+
+
+class Reader(HTTPRequestParser):  # type: ignore[misc]  # waitress has no types
+    """Reads a request as waitress does, but more strictly, and keeps no more of it than a page could take."""
+
+    path = ""  # waitress asks for it also where there is none
+    error: Error | None
+    completed: bool
+    expect_continue: bool
+
+    def __init__(self, most_taken: Callable[[str], int], adjustments: Any) -> None:
+        super().__init__(adjustments)
+        self.begun_at = time.time()  # noqa: TID251 - as waitress keeps it
+        self._most_taken = most_taken  # bytes, of who brings these cookies
+        self._most = ORDINARY
+
+    @override
+    def received(self, data: bytes) -> int:
+        used = len(data)
+        try:
+            used = super().received(data)
+        except ValueError:  # a number or a host that Python does not read
+            self._refuse(HTTPStatus.BAD_REQUEST, "InvalidValue")
+        except OSError:  # large bodies are kept in the temporary folder
+            self._refuse(HTTPStatus.SERVICE_UNAVAILABLE, "NoRoomOnDisk")
+        if not self.headers_finished and b"\n\n" in self.header_plus:
+            self._refuse(HTTPStatus.BAD_REQUEST, "InvalidLineEnd")
+        if isinstance(self.error, RequestHeaderFieldsTooLarge) and b"\n" not in self.header_plus[:MAX_REQUEST_LINE]:
+            self._refuse(HTTPStatus.REQUEST_URI_TOO_LONG, "LongRequestLine")
+        if self.body_bytes_received > self._most:
+            self._refuse(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, "EndlessBody")
+        if self.completed:
+            self.expect_continue = False
+        is_last = self.completed and (self.error or self.headers.get("CONNECTION") == "close")
+        return len(data) if is_last else used
+
+    @override
+    def parse_header(self, header_plus: bytes) -> None:
+        super().parse_header(header_plus)
+        codings = [coding.strip() for coding in _CODING.findall(header_plus.lower())]
+        if len(self.first_line) > MAX_REQUEST_LINE:
+            self._refuse(HTTPStatus.REQUEST_URI_TOO_LONG, "LongRequestLine")
+        elif not _FIRST_LINE.match(header_plus):
+            self._refuse(HTTPStatus.BAD_REQUEST, "InvalidRequestLine")
+        elif _FOLDED.search(header_plus) or "," in self.headers.get("HOST", ""):
+            self._refuse(HTTPStatus.BAD_REQUEST, "InvalidHeader")
+        elif codings and (codings != [b"chunked"] or not self.chunked or "CONTENT_LENGTH" in self.headers):
+            self._refuse(HTTPStatus.BAD_REQUEST, "TwoLengths")
+        elif self.chunked or self.content_length > ORDINARY:
+            self._most = self._most_taken(self.headers.get("COOKIE", ""))
+            if self.content_length > self._most:  # the page sees the length, and says in its words that it is too much
+                self.body_rcv = self._keep_ends() if self._most > ORDINARY and not self.expect_continue else None
+                self.headers["CONNECTION"] = "close"
+
+    def _keep_ends(self) -> FixedStreamReceiver:
+        """Listen to who has signed in and is sending anyway: the page gives back what they have typed."""
+        self._most = self.content_length if self.content_length <= MOST_DISCARDED else END
+        return FixedStreamReceiver(self._most, Ends())
+
+    def _refuse(self, status: HTTPStatus, kind: str) -> None:
+        self.error, self.completed = _Fault(status, kind), True
+
+
+class _Fault(Error):  # type: ignore[misc]  # waitress has no types
+    def __init__(self, status: HTTPStatus, kind: str) -> None:
+        super().__init__("")
+        self.code, self.kind = status.value, kind
+
+
+class Refusal(ErrorTask):  # type: ignore[misc]  # waitress has no types
+    """Says what kind of trouble it is and nothing of what was sent, with the headers of every answer."""
+
+    @override
+    def execute(self) -> None:
+        error = self.request.error
+        structlog.contextvars.clear_contextvars()  # of the request before, which the same thread answered
+        log.info("request_unreadable", kind=getattr(error, "kind", type(error).__name__), status=error.code)
+        self.version, self.status = "1.1", f"{error.code} {HTTPStatus(error.code).phrase}"
+        known, path = server_error(error.code), getattr(self.request, "path", "")
+        body, content_type = known.html.encode(), "text/html; charset=utf-8"
+        if api := API_PATHS.match(path):
+            from web.api.common.problems import ApiProblem
+
+            detail = "The server could not read the request. Send valid HTTP with a body of at most 4 MB."
+            body, content_type = ApiProblem(error.code, known.code, detail).body(api[0]), "application/problem+json"
+        self.response_headers += [("Content-Type", content_type), *headers_of(SERVER_ERROR_PAGE)]
+        self.content_length = len(body)
+        self.set_close_on_finish()
+        self.write(body)

@@ -1,7 +1,0 @@
-"""The clock of a task: until when it is due and why, all that happened to it, who is told next, and orders on it."""
-
-from __future__ import annotations
-
-from web.clocks.views import blueprint
-
-__all__ = ["blueprint"]

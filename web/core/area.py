@@ -1,0 +1,32 @@
+"""Declares the pages and request handling that all areas share to the web application."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from web.core.access import ROUTES as CORE_ACCESS
+from web.core.declarations.web_area import WebArea
+from web.core.display.signers import register as install_signers
+from web.core.form_redisplay import register as install_form_redisplay
+from web.core.forms.change_commands import register as install_changes
+from web.core.forms.confirm_effects import register as install_confirm_effects
+from web.core.forms.confirm_questions import register as install_confirm_questions
+from web.core.forms.people_picker import blueprint as people_picker_blueprint
+from web.core.help import blueprint as help_blueprint
+from web.core.help.access import ROUTES as HELP_ACCESS
+from web.core.http.preferences import install_preferences
+from web.core.navigation import blueprint as navigation_blueprint
+from workflows.core.ordering import Ordered
+
+AREA: Final = WebArea(
+    blueprints=(navigation_blueprint, people_picker_blueprint, help_blueprint),
+    access=(Ordered(10, CORE_ACCESS), Ordered(310, HELP_ACCESS)),
+    set_up=(
+        install_preferences,
+        install_changes,
+        install_signers,
+        install_confirm_effects,
+        install_confirm_questions,
+        install_form_redisplay,
+    ),
+)

@@ -1,0 +1,82 @@
+"""Builds the Flask application from the declarations of its areas."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from flask import Flask
+
+from engine import ProcessEngine
+from web.core.composition import compose
+from web.core.config.settings import Settings
+from web.core.declarations.web_area import WebArea, declared_places, declared_routes, declared_task_panels
+from web.core.display.charts import install_charts
+from web.core.error_pages.error_handlers import install_errors
+from web.core.error_pages.other_positions import fitting_positions, refused_page
+from web.core.http.assets import install_assets
+from web.core.http.cookies import install_cookie
+from web.core.http.extensions import babel, csrf
+from web.core.http.post_redirect_get import register as install_kept_pages
+from web.core.http.preferences import babel_locale, select_locale
+from web.core.http.request_limits import install_intake
+from web.core.http.security_headers import install_security_headers
+from web.core.http.submitted_forms import page_of_forms
+from web.core.navigation import install_navigation
+from web.core.permissions.access_expectations import install_access_expectations
+from web.core.permissions.route_guards import enforce_access, opens
+from web.core.runtime.application import configured_application
+from web.core.runtime.logs import follow_requests
+from web.core.task_panels.registry import Panels
+from web.core.text.formatting import install_formatting
+from web.core.users.directory_port import Directory
+
+
+def assemble(areas: Sequence[WebArea], settings: Settings, *, engine: ProcessEngine, people: Directory) -> Flask:
+    """Return the application. Flask runs the request hooks in the order in which these steps add them."""
+    app = configured_application(settings)
+    _install_request_handling(app, settings)
+    parts = compose(app, settings, engine, people)
+    _install_template_globals(app, settings)
+    _install_areas(app, areas, parts.panels)
+    enforce_access(app)
+    install_kept_pages(app)
+    return app
+
+
+def _install_request_handling(app: Flask, settings: Settings) -> None:
+    install_cookie(app, settings)
+    follow_requests(app)
+    install_security_headers(app)
+    install_errors(app)
+    babel.init_app(app, locale_selector=babel_locale)
+    install_intake(app)
+    csrf.init_app(app)
+    install_assets(app)
+    install_charts(app)
+    install_formatting(app)
+
+
+def _install_template_globals(app: Flask, settings: Settings) -> None:
+    app.jinja_env.globals.update(
+        opens=opens,
+        demo_mode=settings.demo,
+        fitting_positions=fitting_positions,
+        refused_page=refused_page,
+        page_of_forms=page_of_forms,
+    )
+    app.context_processor(lambda: {"locale": select_locale()})
+
+
+def _install_areas(app: Flask, areas: Sequence[WebArea], panels: Panels) -> None:
+    install_access_expectations(app, declared_routes(areas))
+    install_navigation(app, declared_places(areas))
+    for install_panels in declared_task_panels(areas):
+        install_panels(panels)
+    for area in areas:
+        for blueprint in area.blueprints:
+            app.register_blueprint(blueprint)
+        for provider in area.provides:
+            provider.hook.connect(provider.implementation)
+    for area in areas:
+        for set_up in area.set_up:
+            set_up(app)

@@ -1,0 +1,60 @@
+"""The form in which an area declares what it contributes to the web application."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any
+
+from flask import Blueprint, Flask
+from flask_babel import LazyString
+
+from web.core.navigation import Place
+from web.core.permissions.access_terms import Route
+from web.core.task_panels.registry import Panels
+from workflows.core.hooks import Provider
+from workflows.core.ordering import Ordered, in_order
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class WebArea:
+    """What one area contributes. A declaration imports only from its own area and from lower ones.
+
+    Importing a declaration loads all pages of its area. Commands and the worker must start without the pages, so they
+    have their own lists in `web.cli` and `web.cli.worker`.
+
+    Attributes:
+        blueprints: The pages.
+        access: The `ROUTES` of each feature's `access.py`. The order is that of the rows under a heading of /rights.
+        navigation: The entries of the main navigation and of "More pages".
+        task_panels: Functions that add to the task page. The order decides between contributions that have the same
+            order in `Panels.contribute`, and between those that have none.
+        error_messages: The `MESSAGES` of each feature's `error_messages.py`.
+        provides: The functions behind the hooks of lower areas.
+        set_up: Functions that add anything else, such as error handlers and template globals. They run after the
+            blueprints of all areas are registered.
+    """
+
+    blueprints: Sequence[Blueprint] = ()
+    access: Sequence[Ordered[Sequence[Route]]] = ()
+    navigation: Sequence[Place] = ()
+    task_panels: Sequence[Ordered[Callable[[Panels], None]]] = ()
+    error_messages: Sequence[Mapping[str, LazyString]] = ()
+    provides: Sequence[Provider[Any]] = ()
+    set_up: Sequence[Callable[[Flask], None]] = ()
+
+
+def declared_routes(areas: Iterable[WebArea]) -> list[Route]:
+    """Return the access expectations of these areas in their order."""
+    features = in_order(entry for area in areas for entry in area.access)
+    return [route for routes in features for route in routes]
+
+
+def declared_places(areas: Iterable[WebArea]) -> list[Place]:
+    """Return the navigation entries of these areas in their order."""
+    return sorted((place for area in areas for place in area.navigation), key=lambda place: place.order)
+
+
+def declared_task_panels(areas: Iterable[WebArea]) -> Sequence[Callable[[Panels], None]]:
+    """Return the functions that add to the task page in their order."""
+    return in_order(entry for area in areas for entry in area.task_panels)

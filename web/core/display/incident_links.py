@@ -1,0 +1,19 @@
+"""The link that lets an administrator rescue a stuck instance with a corrected version of its process."""
+
+from __future__ import annotations
+
+from flask import url_for
+
+from engine import Instance, InstanceState
+from web.core.composition import Reading
+from web.core.permissions.route_guards import opens
+
+
+def rescue_url(read: Reading, run: Instance | None) -> str:
+    """Return the migration preview of this one instance, if a newer version exists and the user may migrate."""
+    if run is None or run.state is not InstanceState.ACTIVE or not opens("processes.migration"):
+        return ""
+    newest = read.deployments.latest(run.process_id).id
+    if newest == run.definition_id:
+        return ""
+    return url_for("processes.migration", definition_id=run.definition_id, to=newest, only=run.id)

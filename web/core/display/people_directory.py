@@ -1,0 +1,159 @@
+"""Who the people are and what their positions are called, as the organisation knows them, in the reader's language."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from functools import cache
+
+from flask import has_request_context
+from flask_babel import gettext as _
+from flask_login import current_user
+from sqlalchemy.orm import Session
+from typing_extensions import override
+
+from web.core.display.acting_orders import order_in_words, order_with_authors
+from web.core.text.formatting import long_date
+from web.core.text.template_texts import language
+from web.core.text.translated_names import translated
+from web.core.users.current_user import Capacity
+from web.core.users.directory_port import Colleague, DayCounter, DemoPerson, DemoUnit, Directory, FoundPeople
+from web.core.users.former_names import NamesThen
+from workflows.administration.service_accounts.names import account_names
+from workflows.core.calendar import DaysOff, WorkingDaysBetween, day_of, read_calendar
+from workflows.organization import people_search
+from workflows.organization.geography import NATION, areas_or_nation, province_of
+from workflows.organization.models import ActingOrder
+from workflows.organization.people_search import Among, Candidate
+from workflows.organization.positions import capacities
+from workflows.organization.positions.acting_orders import signing_kind
+from workflows.organization.positions.capacities import Holder
+from workflows.organization.positions.corrections import Called, called
+from workflows.organization.positions.titles import acting_title, position_title, position_titles, unit_name
+from workflows.organization.roles import split_group
+from workflows.organization.units import unit_names
+
+
+class OrganizationDirectory(Directory):
+    """Answers the pages from the tables of the organisation and the calendar."""
+
+    def __init__(self) -> None:
+        self._between = WorkingDaysBetween(lambda _session, unit: areas_or_nation(unit))
+
+    @override
+    def capacities_of(self, session: Session, person_id: str, at: dt.datetime) -> Sequence[Capacity]:
+        holders = capacities.capacities_of(session, person_id, at)
+        titles = position_titles(session, {holder.position for holder in holders}, language=language())
+        return [_capacity(holder, titles[holder.position]) for holder in holders]
+
+    @override
+    def names_of(self, session: Session, person_ids: Collection[str]) -> dict[str, str]:
+        return dict(capacities.names_of(session, person_ids)) | account_names(session, person_ids)
+
+    @override
+    def names_then(self, session: Session, person_ids: Collection[str]) -> NamesThen:
+        accounts = {key: Called(name) for key, name in account_names(session, person_ids).items()}
+        return NamesThen(called(session, person_ids) | accounts)
+
+    @override
+    def find_people(self, session: Session, text: str, among: Among, at: dt.datetime) -> FoundPeople:
+        found = people_search.find_people(session, text, among, at)
+        return FoundPeople(tuple(_named(session, found.people)), found.more)
+
+    @override
+    def find_choosable(self, session: Session, person_id: str, among: Among, at: dt.datetime) -> Colleague | None:
+        found = people_search.find_choosable(session, person_id, among, at)
+        return next(_named(session, [found])) if found else None
+
+    @override
+    def group_title(self, session: Session, group: str) -> str:
+        return position_title(session, group, language=language())
+
+    @override
+    def group_titles(self, session: Session, groups: Collection[str]) -> dict[str, str]:
+        titles = position_titles(session, groups, language=language())
+        return {group: translated(title) for group, title in titles.items()}  # an office may have no English name
+
+    @override
+    def capacity_title(self, session: Session, capacity: str) -> str:
+        position, order_id = capacities.split_capacity(capacity)
+        if not split_group(position)[1]:
+            return ""  # the engine itself, or an act from outside of the organisation
+        title = position_title(session, position, language=language())
+        order = session.get(ActingOrder, order_id) if order_id is not None else None
+        return title if order is None else f"{title} ({order_with_authors(session, order)})"
+
+    @override
+    def day_counter(self, session: Session, now: dt.datetime) -> DayCounter:
+        today, own = day_of(now), _present_unit()
+
+        @cache
+        def days_off(unit: str) -> DaysOff:
+            return read_calendar(session, areas_or_nation(unit)).days_off
+
+        def count(due: dt.datetime | None, unit: str = "") -> int | None:
+            return abs(days_off(unit or own).between(today, day_of(due))) if due is not None else None
+
+        return count
+
+    @override
+    def working_days(self, session: Session, start: dt.datetime, end: dt.datetime, unit: str) -> int:
+        return self._between(session, start, end, unit)
+
+    @override
+    def demo_people(self, session: Session, at: dt.datetime) -> Sequence[DemoUnit]:
+        from workflows.simulation.replay.people import (
+            people,  # with the replay and all districts: of no use to a real installation
+        )
+
+        order = {person: place for place, person in enumerate(people())}
+        holders = capacities.capacities_of_any(session, order, at)
+        titles = position_titles(session, {holder.position for holder in holders}, language=language())
+        homes: dict[str, list[DemoPerson]] = {}
+        for holder in sorted(holders, key=lambda holder: order[holder.person]):
+            unit = split_group(holder.position)[1]
+            capacity = _capacity(holder, titles[holder.position])
+            title = f"{capacity.title} ({capacity.acting})" if capacity.acting else capacity.title
+            person = DemoPerson(holder.person, holder.name, title, capacity.id)
+            homes.setdefault(province_of(unit) or unit, []).append(person)
+        units = unit_names(session, homes)
+        upwards = sorted(homes, key=lambda home: province_of(home) is None)
+        return [DemoUnit(unit_name(units[home], language=language()), tuple(homes[home])) for home in upwards]
+
+
+def _named(session: Session, people: Sequence[Candidate]) -> Iterator[Colleague]:
+    """Yield people with jobs and positions in words; of two who would look the same, also with their addresses."""
+    titles = position_titles(session, {post.position for one in people for post in one.posts}, language=language())
+    said = [(one.name, " · ".join(_standing(one, titles))) for one in people]
+    for one, (name, title) in zip(people, said, strict=True):
+        same = said.count((name, title)) > 1
+        yield Colleague(one.person, name, " · ".join(filter(None, (title, one.email if same else ""))))
+
+
+def _standing(person: Candidate, titles: Mapping[str, str]) -> Iterator[str]:
+    if person.left_at is not None:
+        yield str(_("left %(when)s", when=long_date(person.left_at)))
+    for post in person.posts:
+        if post.title and not titles[post.position].startswith(post.title):
+            yield post.title
+        yield (
+            acting_title(post.acting, titles[post.position], language=language())
+            if post.acting
+            else titles[post.position]
+        )
+
+
+def _capacity(holder: Holder, title: str) -> Capacity:
+    role, unit = split_group(holder.position)
+    acting = in_place = ""
+    if holder.kind is not None:
+        acting = order_in_words(holder)
+        in_place = acting_title(signing_kind(holder.kind, holder.position), title, language=language())
+    groups = frozenset({holder.position})
+    return Capacity(holder.capacity, role, unit, title, acting, groups, in_place, holder.name)
+
+
+def _present_unit() -> str:
+    """Return the unit in which the signed-in person acts, else the nation."""
+    capacity = current_user.capacity if has_request_context() and current_user.is_authenticated else None
+    return capacity.unit if capacity is not None else NATION

@@ -1,0 +1,249 @@
+"""Submits change commands for the signed-in person, and shows their before and after in the reader's language."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass
+from functools import cache, partial
+from typing import Any, Final, NamedTuple, TypeVar, cast
+
+from flask import Flask, flash, redirect, request, url_for
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from flask_login import current_user
+from werkzeug.wrappers import Response
+
+from engine import ConcurrentUpdate, UnitOfWork
+from web.core.composition import Reading, directory, reading, transact, trying
+from web.core.permissions.route_guards import opens
+from web.core.text.areas import area_name
+from web.core.text.escalation import role_words
+from web.core.text.formatting import long_date
+from workflows.core.errors import DomainError
+from workflows.organization.approvals import changes, commands
+from workflows.organization.approvals.commands import ChangeCommand
+from workflows.organization.approvals.differences import Difference, Value
+from workflows.organization.approvals.models import ChangeRequest
+from workflows.organization.safeguards.two_person_rule import OF_HEADS, Mode, mode_of
+
+Result = TypeVar("Result")
+C = TypeVar("C", bound=ChangeCommand[Any])
+
+ACTS: Final[Mapping[str, LazyString]] = {
+    "repair": _l("Repeat, skip, move or end a step"),
+    "set_variables": _l("Correct data"),
+    "retry_incident": _l("Retry failed work"),
+    "cancel": _l("End a plan permanently"),
+    "appoint": _l("Appoint or extend a term, outside your own office or as an administrator"),
+    "dismiss": _l(
+        "End or shorten a term outside your own office or as an administrator, or close the account of a holder"
+    ),
+    "account_access": _l("Grant access to an account that is in use"),
+    "acting_order": _l("Let somebody act for another without an order of that person or their superior"),
+    "reminders": _l("Remove reminders"),
+    "days_off": _l("Change holidays of more than one province"),
+    "texts": _l("Change message templates"),
+    "enclosures": _l("Change a step's required files"),
+    "findings": _l("Change which findings block a step"),
+    "forms": _l("Put a new version of the forms in force"),
+    "substitutes": _l("Change who may act for whom"),
+    "service_account": _l("Add a service account"),
+    "lower_rule": _l("Reduce two-person approval requirements"),
+}
+"""For what a second person can be asked, as the policy names it."""
+
+
+class WaitsForAnother(Exception):
+    """Expected to apply a command now, but an administrator must approve it first."""
+
+    def __init__(self, asked: ChangeRequest, back: str) -> None:
+        super().__init__(asked.id)
+        self.asked, self.back = asked, back
+
+
+class Row(NamedTuple):
+    """A `Difference` in the reader's language."""
+
+    item: str
+    before: str
+    after: str
+
+
+@dataclass(frozen=True, slots=True, eq=False)
+class Section:
+    """A group of rows on the page of a request."""
+
+    title: LazyString | None = None
+    routine: bool = False  # whether a long table may start collapsed
+
+
+class Overview(NamedTuple):
+    """All rows of a request by section, and the lines of text above them."""
+
+    sections: Mapping[Section, Sequence[Difference]]
+    facts: Sequence[str] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class Presentation:
+    """How the approval pages treat one kind of command. `presents` explains the fields."""
+
+    title: Callable[[Reading, Any], str] | None = None
+    subject: Callable[[Reading, Any], str] | None = None
+    overview: Callable[[Any, Sequence[Difference]], Overview] | None = None
+    done: Callable[[Any, Any], str | None] | None = None
+    refusal: Callable[[DomainError], str] | None = None
+    needs_proof: bool = False
+    action: LazyString | None = None
+
+
+_PRESENTATIONS: Final[dict[str, Presentation]] = {}
+_VALUE_KINDS: Final[dict[str, Callable[[Reading, str], object]]] = {
+    "text": lambda _read, words: words,
+    "day": lambda _read, date: long_date(dt.date.fromisoformat(date)),
+    "area": lambda _read, area: area_name(area),
+    "role": lambda _read, role: role_words(role),
+    "action": lambda _read, action: ACTS[action],
+}
+
+
+def presents(
+    command: type[C],
+    *,
+    title: Callable[[Reading, C], str] | None = None,
+    subject: Callable[[Reading, C], str] | None = None,
+    overview: Callable[[C, Sequence[Difference]], Overview] | None = None,
+    done: Callable[[C, Any], str | None] | None = None,
+    refusal: Callable[[DomainError], str] | None = None,
+    needs_proof: bool = False,
+    action: LazyString | None = None,
+) -> None:
+    """Register a command, and say how the approval pages treat it.
+
+    Args:
+        command: The class of the command.
+        action: Replaces the label of the action that requires approval, where that would mislead.
+        title: Returns a heading that names the action. The default is the label of the action and the subject.
+        subject: Returns what the command changes. The default is the item of the first row.
+        overview: Groups the rows into sections. The default is one table.
+        done: Gets the command and its result after an approval is committed. It may return a page to show.
+        refusal: Returns the message for an error of the command, or an empty string for the usual one.
+        needs_proof: Whether the approver must have confirmed their identity recently.
+    """
+    commands.register(command)
+    _PRESENTATIONS[command.kind] = Presentation(title, subject, overview, done, refusal, needs_proof, action)
+
+
+def presentation_of(kind: str) -> Presentation:
+    """Return how the approval pages treat a kind of command."""
+    return _PRESENTATIONS.get(kind, Presentation())
+
+
+def value_kind(kind: str, words: Callable[[Reading, str], object]) -> None:
+    """Register the function that translates the codes of one kind of `Value`."""
+    _VALUE_KINDS[kind] = words
+
+
+def translate_rows(read: Reading, rows: Sequence[Difference]) -> list[Row]:
+    """Return a before and after in the reader's language."""
+    values = {value for row in rows for cell in row for value in cell}
+    people, positions = ([one.code for one in values if one.kind == kind] for kind in ("person", "position"))
+    names = {
+        "person": directory().names_of(read.session, people),
+        "position": directory().group_titles(read.session, positions),
+    }
+
+    @cache
+    def words(value: Value) -> str:
+        if value.kind in names:
+            return names[value.kind].get(value.code, value.code)
+        return str(_VALUE_KINDS[value.kind](read, value.code))
+
+    return [Row(*(" · ".join(filter(None, map(words, cell))) or "–" for cell in row)) for row in rows]
+
+
+def action_of(asked: ChangeRequest) -> str:
+    """Return the kind of change that a request asks for."""
+    return str(presentation_of(asked.kind).action or ACTS[asked.act])
+
+
+def title_of(read: Reading, command: ChangeCommand[Any], rows: Sequence[Difference]) -> str:
+    """Return the heading of a command in the reader's language. The inbox and notifications also show it."""
+    presentation = presentation_of(command.kind)
+    if presentation.title is not None:
+        return str(presentation.title(read, command))
+    action = str(ACTS[command.covers[0]])
+    if presentation.subject is not None:
+        return f"{action}: {presentation.subject(read, command)}"
+    return f"{action}: {translate_rows(read, rows[:1])[0].item}" if rows else action
+
+
+def overview_of(command: ChangeCommand[Any] | None, rows: Sequence[Difference]) -> Overview:
+    """Return the rows of a command in the sections that its page shows."""
+    overview = presentation_of(command.kind).overview if command is not None else None
+    return overview(command, rows) if overview is not None else Overview({Section(): rows})
+
+
+def submit_change(command: ChangeCommand[Result], *, back: str = "") -> Result:
+    """Submit a command in its own transaction, and return its result if it is applied at once.
+
+    A command that has to wait is tried first, so that the requester sees its errors.
+
+    Raises:
+        WaitsForAnother: The response leads to the request. Heads of offices go to `back`, or to the form's URL.
+    """
+    with suppress(ConcurrentUpdate), trying() as trial:  # a lost race says nothing about the command
+        if command.needs_rehearsal and changes.needs_approval(trial, command):
+            changes.rehearse(trial, command)
+    outcome = transact(lambda uow: submit_in(uow, command))
+    if outcome.request is not None and outcome.waits:
+        raise WaitsForAnother(outcome.request, back)
+    return cast("Result", outcome.result)
+
+
+def submit_in(uow: UnitOfWork, command: ChangeCommand[Result]) -> changes.Outcome[Result]:
+    """Submit a command in an open transaction."""
+    return changes.submit(uow, command, summarize=partial(_summary, uow, command))
+
+
+def will_wait(command: ChangeCommand[Any]) -> bool:
+    """Tell whether a command of the signed-in person would wait for approval."""
+    with trying() as trial:
+        return changes.needs_approval(trial, command)
+
+
+def done_alone(*actions: str, outside: bool = False) -> bool:
+    """Tell a template whether the signed-in person would do one of these actions without a second person.
+
+    With `outside`, the form staffs a position that a head does not staff alone.
+    """
+    of_heads = {"account_access", *(OF_HEADS if outside else ())}
+    mine = actions if opens("operations.answer_act") else of_heads.intersection(actions)
+    if not mine:
+        return False
+    with reading() as read:
+        return any(mode_of(read.session, action, current_user.actor) is not Mode.TWO for action in mine)
+
+
+def register(app: Flask) -> None:
+    """Redirect requesters to their waiting request."""
+    app.register_error_handler(WaitsForAnother, _lead_there)
+    app.jinja_env.globals["done_alone"] = done_alone
+
+
+def _summary(read: Reading, command: ChangeCommand[Any], rows: Sequence[Difference]) -> str:
+    lines = [f"{row.item}: {row.before} → {row.after}" for row in translate_rows(read, rows)]
+    if reason := getattr(command, "reason", ""):
+        lines.append(_("Reason: %(reason)s", reason=reason))
+    return "\n".join([title_of(read, command, rows), *lines])
+
+
+def _lead_there(waits: WaitsForAnother) -> Response:
+    if not opens("operations.asked_act"):  # the head of an office
+        flash(_("Nothing has changed yet. An administrator has been asked to approve it."), "due")
+        return redirect(waits.back or request.script_root + request.path, code=303)
+    flash(_("Nothing has changed yet. Another administrator has been asked to approve it."), "due")
+    return redirect(url_for("operations.asked_act", number=waits.asked.id), code=303)

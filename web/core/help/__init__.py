@@ -1,0 +1,7 @@
+"""The user guide at /help, which anyone can read without signing in."""
+
+from __future__ import annotations
+
+from web.core.help.views import blueprint
+
+__all__ = ["blueprint"]

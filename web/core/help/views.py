@@ -1,0 +1,34 @@
+"""The guide's index, its search and its pages."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask import Blueprint, abort, render_template, request
+
+from web.core.composition import present_user
+from web.core.help.guide import SECTIONS, pages, search
+from web.core.http.preferences import select_locale
+from web.core.permissions.route_guards import public
+
+blueprint = Blueprint("help", __name__)
+MAX_QUERY_LENGTH: Final = 100
+
+
+@blueprint.get("/help")
+@public
+def index() -> str:
+    """List the search results, or else all pages, with those of the user's own roles first."""
+    language, user = select_locale(), present_user()
+    query = request.args.get("q", "").strip()[:MAX_QUERY_LENGTH]
+    shown = search(language, query) if query else list(pages(language).values())
+    roles = {capacity.role for capacity in user.capacities} if user.is_authenticated else set()
+    own = [page for page in shown if page.roles & roles]
+    return render_template("help/index.html", query=query, pages=shown, own=own, sections=SECTIONS)
+
+
+@blueprint.get("/help/<slug>")
+@public
+def show(slug: str) -> str:
+    """Show one page in the user's language."""
+    return render_template("help/page.html", page=pages(select_locale()).get(slug) or abort(404))

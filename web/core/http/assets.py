@@ -1,0 +1,71 @@
+"""Hashed addresses of scripts, styles, fonts and icons, from the manifest that the front-end build writes."""
+
+from __future__ import annotations
+
+import json
+from functools import lru_cache
+from pathlib import Path
+
+from flask import Flask, g
+from markupsafe import Markup, escape
+
+from web.core.http.url_cache import install_addresses, static_address
+
+DIST = Path(__file__).resolve().parents[2] / "static" / "dist"
+_MANIFEST = DIST / "manifest.json"
+
+
+class AssetsMissing(Exception):
+    """Expected the built front end, but it is not there; run `make assets`."""
+
+
+def manifest() -> dict[str, str]:
+    """Return logical name → hashed file name; read again when the front end was built anew.
+
+    Raises:
+        AssetsMissing: The front end has not been built.
+    """
+    try:
+        return _read(_MANIFEST.stat().st_mtime_ns)
+    except FileNotFoundError as error:
+        raise AssetsMissing("Expected the built front end in web/static/dist; run `make assets`.") from error
+
+
+@lru_cache(maxsize=1)
+def _read(_built_at: int) -> dict[str, str]:
+    content = json.loads(_MANIFEST.read_text("utf-8"))
+    return {str(name): str(file) for name, file in content.items()}
+
+
+def asset(name: str) -> str:
+    """Return the address of one asset, e.g. `app.css`; a page asks for each once."""
+    known: dict[str, str] = g.setdefault("assets", {})
+    if name not in known:
+        known[name] = static_address(f"dist/{manifest()[name]}")
+    return known[name]
+
+
+def icon(name: str, label: str = "") -> Markup:
+    """Return an icon of the sprite; without a label it is decoration, hidden from screen readers."""
+    return _icon(asset("icons.svg"), name, str(label))
+
+
+@lru_cache(maxsize=1_000)
+def _icon(sprite: str, name: str, label: str) -> Markup:
+    meaning = Markup('role="img" aria-label="{}"').format(label) if label else Markup('aria-hidden="true"')
+    return Markup('<svg class="icon" {}><use href="{}#{}"/></svg>').format(meaning, sprite, escape(name))
+
+
+@lru_cache(maxsize=100)
+def glyph(name: str) -> Markup:
+    """Return an icon as decoration that stands in the page itself, for pages that do not load the sprite."""
+    sprite = (DIST / manifest()["icons.svg"]).read_text("utf-8")
+    drawn = sprite.split(f'<symbol id="{name}"')[1].partition("</symbol>")[0]
+    return Markup(f'<svg class="icon" aria-hidden="true"{drawn}</svg>')  # noqa: S704 (a file of our own build)
+
+
+def install_assets(app: Flask) -> None:
+    """Offer `asset()` and `icon()` to templates; hashed files may be cached for a year."""
+    install_addresses(app)
+    app.jinja_env.globals.update(asset=asset, icon=icon, glyph=glyph)
+    app.config["SEND_FILE_MAX_AGE_DEFAULT"] = 31_536_000

@@ -1,0 +1,108 @@
+"""Post/redirect/get for pages that answer a form, so that Back, Forward and Reload never resubmit it.
+
+Views answer a POST with their page and status as usual, and programs receive exactly that. For a browser, the page is
+stored and the browser is redirected to it. The user's next POST makes the page out of date and deletes it; its URL
+then leads to the live page. The encryption key comes from the session cookie, so the database alone reveals nothing.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+import re
+import secrets
+from contextlib import suppress
+from http import HTTPStatus
+from typing import Final
+from urllib.parse import quote, urlencode
+
+from flask import Flask, Response, g, make_response, redirect, request, session
+from flask_login import current_user
+from sqlalchemy import delete
+
+from engine import SYSTEM, ConcurrentUpdate, DatabaseUnavailable
+from web.core.composition import reading, unit_of_work
+from web.core.encryption import SealBroken, Sealer
+from web.core.http.models import KeptPage
+from web.core.runtime.context_locals import present_request
+
+LIFETIME: Final = dt.timedelta(hours=1)
+_KEY: Final = "kept_page"  # in the query, the page that is wanted; in the session, the page that was shown last
+_TOKEN: Final = re.compile(r"[0-9a-f]{32}")
+_REFUSALS: Final = frozenset({HTTPStatus.CONFLICT, HTTPStatus.UNPROCESSABLE_ENTITY})
+_DATABASE_ERRORS: Final = (ConcurrentUpdate, DatabaseUnavailable)
+
+
+def register(app: Flask) -> None:
+    """Install the request hooks. Call this after `enforce_access`, so that the route guards run first."""
+    app.before_request(_show)
+    app.after_request(_after_post)
+    app.jinja_env.globals["keep_page"] = keep_page
+
+
+def keep_page() -> str:
+    """Keep this response although it is not a refusal. Never call this for a page that shows a secret once."""
+    g.keeps_page = True
+    return ""
+
+
+def _after_post(response: Response) -> Response:
+    if present_request().method != "POST" or response.status_code >= HTTPStatus.INTERNAL_SERVER_ERROR:
+        return response
+    with suppress(*_DATABASE_ERRORS):  # the direct answer still holds everything that was typed
+        if g.get("csrf_valid") and _KEY in session:
+            with unit_of_work(SYSTEM) as uow:
+                uow.session.execute(delete(KeptPage).where(KeptPage.token == session.pop(_KEY)))
+        if _should_keep(response):
+            return _redirect_to(_store(response))
+    return response
+
+
+def _should_keep(response: Response) -> bool:
+    if not (response.status_code in _REFUSALS or g.get("keeps_page")) or response.mimetype != "text/html":
+        return False
+    # Browsers send the first header only to secure origins, and the second with every navigation.
+    is_navigation = (
+        request.headers.get("Sec-Fetch-Mode") == "navigate" or "Upgrade-Insecure-Requests" in request.headers
+    )
+    return is_navigation and bool(g.get("csrf_valid")) and _has_session()
+
+
+def _has_session() -> bool:
+    return "csrf_token" in session and bool(current_user.is_authenticated)
+
+
+def _store(response: Response) -> str:
+    token = secrets.token_hex(16)
+    sealed = Sealer(session["csrf_token"]).seal(response.get_data(as_text=True), purpose=_reader())
+    with unit_of_work(SYSTEM) as uow:
+        uow.session.execute(delete(KeptPage).where(KeptPage.created_at < uow.now - LIFETIME))
+        uow.session.add(KeptPage(token=token, status=response.status_code, sealed=sealed, created_at=uow.now))
+    return token
+
+
+def _redirect_to(token: str) -> Response:
+    query = urlencode({**request.args.to_dict(flat=False), _KEY: [token]}, doseq=True)
+    path = request.script_root + quote(request.path, safe="/:")
+    return make_response(redirect(f"{path}?{query}", HTTPStatus.SEE_OTHER))
+
+
+def _show() -> Response | None:
+    """Answer with a kept page. Without one, routing continues and leads to the form's live page."""
+    asked = present_request()
+    token = asked.args.get(_KEY, "") if asked.method == "GET" and asked.query_string else ""
+    if not _TOKEN.fullmatch(token) or not _has_session():
+        return None
+    reader = _reader()
+    with reading() as read, suppress(SealBroken):
+        kept = read.session.get(KeptPage, token)
+        if kept is not None and kept.created_at >= read.now - LIFETIME:
+            page = Sealer(session["csrf_token"]).unseal(kept.sealed, purpose=reader)
+            if kept.status != HTTPStatus.CONFLICT:  # a conflict page may hold the only copy of what was typed
+                session[_KEY] = token
+            return make_response(page, kept.status)
+    return None
+
+
+def _reader() -> str:
+    """Bind a page to its URL, and to the person and position for which it was rendered."""
+    return f"{request.path} {current_user.person_id} {current_user.actor.capacity}"

@@ -1,0 +1,246 @@
+"""An open line to a mail server, with the patience that RFC 5321 (4.5.3.2) asks for: who hangs up early sends twice."""
+
+from __future__ import annotations
+
+import base64
+import datetime as dt
+import smtplib
+import socket
+import ssl
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import ExitStack, contextmanager, suppress
+from email.message import EmailMessage
+from typing import TYPE_CHECKING, Final
+
+from typing_extensions import override
+
+from web.core.outbound.host_resolution import addresses_of
+from web.core.outbound.smtp.demo_mailbox import DemoMailbox
+from web.core.outbound.smtp.mime_messages import Attachment, write
+from web.core.outbound.smtp.oauth import cached_token, new_token
+from web.core.outbound.smtp.reply_codes import (
+    MailRefused,
+    MailUnavailable,
+    of_message,
+    of_receiver,
+    of_sender,
+    of_token,
+)
+from web.core.outbound.smtp.servers import Server
+
+if TYPE_CHECKING:
+    from _typeshed import ReadableBuffer
+
+_TO_REACH_IT: Final = 15.0  # seconds, for each address of the host
+_FOR_AN_ANSWER: Final = 300.0
+_AT_THE_END: Final = 600.0  # it may look through the letter before it says that it has it
+_FOR_A_SIGN: Final = 30.0  # where somebody waits for it
+_LONGEST_COMMAND: Final = 512  # bytes, with the line ending
+_SIGNED_IN: Final = 235
+_TAKEN: Final = 250
+_CHALLENGE: Final = 334
+_REFUSED: Final = 500  # below it a server only asks to come again
+
+LONGEST_HAND_IN: Final = dt.timedelta(seconds=3 * _FOR_AN_ANSWER + 2 * _AT_THE_END)
+"""What handing in one letter to one receiver may take."""
+
+
+class Line:
+    """An open line to a mail server."""
+
+    def __init__(self, server: Server, talk: smtplib.SMTP) -> None:
+        self._server, self._talk = server, talk
+
+    def greet(self, sender: str = "", receivers: Sequence[str] = ()) -> Mapping[str, MailRefused]:
+        """Ask for a sign of life, and return for whom letters of this sender would not be taken; none is handed in.
+
+        Raises:
+            MailUnavailable: It takes none of this sender.
+        """
+        self._talk.noop()
+        if not sender:
+            return {}
+        code, text = self._talk.mail(sender)
+        if code != _TAKEN:
+            raise of_sender(code, text)
+        said = {receiver: self._talk.rcpt(receiver) for receiver in receivers if receiver.isascii()}
+        self._talk.rset()
+        return _refusals({receiver: answer for receiver, answer in said.items() if answer[0] >= _REFUSED})
+
+    def hand_in(self, message: EmailMessage) -> Mapping[str, MailRefused]:
+        """Hand in a message; when this returns, the server has taken it, except for the receivers that are returned.
+
+        Raises:
+            MailRefused: It does not take this message, for nobody.
+            MailUnavailable: It takes none at present; `over_letter` says that it may have taken this one.
+        """
+        try:
+            refused = self._talk.send_message(message)
+        except smtplib.SMTPRecipientsRefused as error:
+            raise _gravest([of_receiver(*answer) for answer in error.recipients.values()]) from error
+        except smtplib.SMTPSenderRefused as error:
+            raise of_sender(error.smtp_code, _bytes(error.smtp_error)) from error
+        except smtplib.SMTPDataError as error:
+            raise of_message(error.smtp_code, _bytes(error.smtp_error)) from error
+        except smtplib.SMTPNotSupportedError as error:
+            raise MailRefused("no_address", final=True) from error  # written in letters that the server cannot read
+        except (OSError, smtplib.SMTPException) as error:
+            raise _unavailable(self._server, error, over_letter=True) from error
+        return _refusals(refused)
+
+
+@contextmanager
+def connected(server: Server, *, patience: float = _FOR_AN_ANSWER) -> Iterator[Line | DemoMailbox]:
+    """Open a line to a mail server, signed in where there is a user.
+
+    Raises:
+        MailUnavailable: It does not answer, or not as it should.
+    """
+    if server.demo_dir is not None:
+        yield DemoMailbox(server.demo_dir)
+        return
+    talk = None
+    try:
+        talk = _signed_in(server, patience)
+        yield Line(server, talk)
+        with suppress(OSError, smtplib.SMTPException):  # all is handed in: how it says goodbye matters to nobody
+            talk.quit()
+    except (OSError, smtplib.SMTPException) as error:
+        raise _unavailable(server, error) from error
+    finally:
+        if talk is not None:
+            talk.close()
+
+
+def check(server: Server, sender: str = "", receivers: Sequence[str] = ()) -> Mapping[str, MailRefused]:
+    """Ask the server for a sign of life, signed in where there is a user, and whether it takes letters of a sender.
+
+    Returns those of the receivers for whom it refuses them.
+
+    Raises:
+        MailUnavailable: There is none, or it does not.
+    """
+    with connected(server, patience=_FOR_A_SIGN) as line:
+        return line.greet(sender, receivers)
+
+
+def send(
+    server: Server,
+    *,
+    sender: str,
+    receivers: Sequence[str],
+    subject: str,
+    text: str,
+    attachments: Sequence[Attachment] = (),
+) -> Mapping[str, MailRefused]:
+    """Hand in a message, and return for whom it was not taken.
+
+    Raises:
+        MailUnavailable: The server takes it for nobody.
+    """
+    try:
+        message = write(sender=sender, receivers=receivers, subject=subject, text=text, attachments=attachments)
+        with connected(server) as line:
+            return line.hand_in(message)
+    except MailRefused as error:
+        raise MailUnavailable(
+            f"Expected {server.host} to take a message, but it says {error.answer or 'no'} ({error.code}).",
+            reason=error.code,
+            over_letter=True,
+            answer=error.answer,
+        ) from error
+
+
+class _Talk(smtplib.SMTP):
+    """Talks to one address of a server, and waits as long as the standard says."""
+
+    def __init__(self, server: Server, address: tuple[str, int], patience: float) -> None:
+        self._server, self._address, self._patience = server, address, patience
+        super().__init__(server.host, server.port, timeout=patience)
+
+    def _get_socket(self, _host: str, _port: int, timeout: float) -> socket.socket:
+        sock = socket.create_connection(self._address, min(timeout, _TO_REACH_IT))
+        sock.settimeout(timeout)
+        if self._server.scheme == "smtps":
+            return ssl.create_default_context().wrap_socket(sock, server_hostname=self._server.host)
+        return sock
+
+    @override
+    def send(self, s: ReadableBuffer | str) -> None:
+        if self.sock is not None:  # commands are text, the letter is bytes
+            self.sock.settimeout(self._patience if isinstance(s, str) else _AT_THE_END)
+        super().send(s)
+
+
+def _signed_in(server: Server, timeout: float) -> smtplib.SMTP:
+    """Connect and sign in. A cached token may have been revoked, so a rejected one is replaced once."""
+    if server.oauth is None:
+        return _open(server, timeout)
+    if token := cached_token(server.oauth):
+        try:
+            return _open(server, timeout, token)
+        except MailUnavailable as error:
+            if error.reason != "oauth_rejected":
+                raise
+    return _open(server, timeout, new_token(server.oauth))
+
+
+def _open(server: Server, timeout: float, token: str = "") -> smtplib.SMTP:
+    with ExitStack() as on_failure:
+        smtp = _dial(server, timeout)
+        on_failure.callback(smtp.close)
+        if server.scheme == "smtp+starttls":
+            smtp.starttls(context=ssl.create_default_context())
+        smtp.ehlo_or_helo_if_needed()
+        if token:
+            _xoauth2(smtp, server.user, token)
+        elif server.user:
+            smtp.login(server.user, server.password)
+        on_failure.pop_all()
+    return smtp
+
+
+def _xoauth2(smtp: smtplib.SMTP, user: str, token: str) -> None:
+    if "XOAUTH2" not in smtp.esmtp_features.get("auth", "").upper().split():
+        raise MailUnavailable("Expected the mail server to offer XOAUTH2, but it does not.", reason="oauth_not_offered")
+    credentials = base64.b64encode(f"user={user}\x01auth=Bearer {token}\x01\x01".encode()).decode()
+    if len(f"AUTH XOAUTH2 {credentials}\r\n") <= _LONGEST_COMMAND:
+        code, text = smtp.docmd("AUTH", f"XOAUTH2 {credentials}")
+    else:  # a long token needs a line of its own (RFC 4954, section 4)
+        code, text = smtp.docmd("AUTH", "XOAUTH2")
+        if code == _CHALLENGE:
+            code, text = smtp.docmd(credentials)
+    if code == _CHALLENGE:  # Google describes the error here, and sends the final reply after an empty line
+        code, text = smtp.docmd("")
+    if code != _SIGNED_IN:
+        raise of_token(code, text)
+
+
+def _dial(server: Server, patience: float) -> smtplib.SMTP:
+    """Try every address of the host in order, until one greets (RFC 5321, 5.1)."""
+    *first, last = addresses_of(server.host, server.port)
+    for address in first:
+        with suppress(OSError, smtplib.SMTPException):
+            return _Talk(server, address, patience)
+    return _Talk(server, last, patience)
+
+
+def _refusals(said: Mapping[str, tuple[int, bytes]]) -> Mapping[str, MailRefused]:
+    answers = {receiver: of_receiver(*answer) for receiver, answer in said.items()}
+    return {receiver: answer for receiver, answer in answers.items() if isinstance(answer, MailRefused)}
+
+
+def _gravest(answers: Sequence[MailRefused | MailUnavailable]) -> MailRefused | MailUnavailable:
+    """Return what one says of a letter that nobody was to get: it is over only where it is over for all."""
+    return next((answer for answer in answers if not isinstance(answer, MailRefused) or not answer.final), answers[0])
+
+
+def _bytes(text: bytes | str) -> bytes:
+    return text if isinstance(text, bytes) else text.encode()
+
+
+def _unavailable(server: Server, error: Exception, *, over_letter: bool = False) -> MailUnavailable:
+    # Not what the server said: it may repeat an address or a password.
+    words = f"Expected the mail server {server.host}:{server.port} to take mail, but: {type(error).__name__}."
+    reason = "no_access" if isinstance(error, smtplib.SMTPAuthenticationError) else "no_server"
+    return MailUnavailable(words, reason=reason, over_letter=over_letter)

@@ -1,0 +1,45 @@
+"""Where mail is handed in, as a setting says it."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Final
+from urllib.parse import unquote, urlsplit
+
+from web.core.outbound.smtp.oauth import OAuthClient
+
+_PORTS: Final = {"smtp": 25, "smtps": 465, "smtp+starttls": 587}
+
+
+@dataclass(frozen=True, slots=True)
+class Server:
+    """Where mail is handed in."""
+
+    scheme: str
+    host: str
+    port: int
+    user: str = ""
+    password: str = field(default="", repr=False)
+    demo_dir: Path | None = None  # the demo stores emails there and connects to no server
+    oauth: OAuthClient | None = None  # signs `user` in with XOAUTH2 instead of the password
+
+
+def read_address(url: str, *, allow_demo: bool = True) -> Server:
+    """Read `smtp://[user:password@]host[:port]`; `smtps://` speaks TLS at once, `smtp+starttls://` after a greeting.
+
+    Raises:
+        ValueError: It is no such url.
+    """
+    expected = "smtp://[user:password@]host[:port], smtp+starttls://… or smtps://…"
+    try:
+        parts = urlsplit(url)
+        port = parts.port
+    except ValueError as error:
+        raise ValueError(expected) from error
+    if allow_demo and parts.scheme == "demo":  # written by Settings.with_demo_mailbox
+        return Server("demo", "demo", 0, demo_dir=Path(unquote(parts.path)))
+    if parts.scheme not in _PORTS or not parts.hostname or parts.path.strip("/") or parts.query:
+        raise ValueError(expected)
+    user, password = unquote(parts.username or ""), unquote(parts.password or "")
+    return Server(parts.scheme, parts.hostname, port or _PORTS[parts.scheme], user, password)

@@ -1,0 +1,34 @@
+"""Whom the installation serves, for menus and pickers."""
+
+from __future__ import annotations
+
+from web.core.composition import reading_at_hand
+from web.core.text.areas import area_choices
+from workflows.organization.geography import NATION, areas_of_code, provinces
+from workflows.organization.structure.installation_scope import served, staffed_units
+
+
+def own_unit() -> str:
+    """Return the code of the served province or cluster, or an empty string in a national installation."""
+    with reading_at_hand() as read:
+        unit = served(read.session)
+    return "" if unit == NATION else unit
+
+
+def serves_one_province() -> bool:
+    """Tell whether the installation serves a single province, so that its changes affect no other unit."""
+    return own_unit() in provinces()
+
+
+def served_choices(*, clusters_too: bool = False) -> list[tuple[str, str]]:
+    """Return the areas that a picker offers.
+
+    The nation stays, because administrators belong to it. Pickers without clusters keep the region for its days off.
+    """
+    with reading_at_hand() as read:
+        units = staffed_units(read.session)
+    found = area_choices(clusters_too=clusters_too)
+    if units is None:
+        return found
+    above = {NATION} if clusters_too else {area for unit in units for area in areas_of_code(unit)}
+    return [(code, name) for code, name in found if code in units or code in above]

@@ -1,0 +1,193 @@
+"""Who may open which page: every view declares it; a route without a declaration stops the start."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass
+from enum import StrEnum
+from typing import Any, TypeVar
+
+from flask import Flask, Request, abort, current_app, redirect, request, session, url_for
+from werkzeug.wrappers import Response
+
+from web.core.composition import present_user
+from web.core.runtime.context_locals import present_app, present_request
+from web.core.users.current_user import Capacity
+from workflows.organization.authority import AUDITOR
+from workflows.organization.roles import ADMINISTRATOR
+
+DECLARATION = "saanphaen_access"
+BACKGROUND = "saanphaen_background"
+POLL_HEADER = "X-Saanphaen-Poll"  # sent by polling.js
+WHILE_CHOOSING = "saanphaen_while_choosing"
+WHILE_ENROLLING = "saanphaen_while_enrolling"
+# What somebody may owe before anything else opens, in this order: the mark of what stays open, and where to go.
+_OWED = (
+    ("must_choose", WHILE_CHOOSING, "own_password.show"),
+    ("must_enrol", WHILE_ENROLLING, "own_factor.show"),
+)
+MAX_RETURN_URL = 2_000  # characters of the URL to which a user returns after signing in or sending a form
+_READS = frozenset({"GET", "HEAD"})
+View = TypeVar("View", bound=Callable[..., Any])
+
+
+class Kind(StrEnum):
+    """The three ways to open a page, and that of a page which does not say."""
+
+    PUBLIC = "public"  # anyone, signed in or not
+    SIGNED_IN = "signed_in"  # any person with a capacity; what they see of it is the view's query
+    ROLE = "role"  # persons who act in one of the named roles
+    CLOSED = "closed"  # nobody: the view declares nothing
+
+
+@dataclass(frozen=True, slots=True)
+class Access:
+    """The declaration of one view."""
+
+    kind: Kind
+    roles: frozenset[str] = frozenset()
+    in_any_position: bool = False  # also for those who hold one of the roles, but act in another position now
+
+    def allows(self, user: Any) -> bool:
+        """Tell whether this user may open the view."""
+        if self.kind is Kind.PUBLIC:
+            return True
+        if not user.is_authenticated:
+            return False
+        if self.kind is not Kind.ROLE:
+            return self.kind is Kind.SIGNED_IN
+        return self.fits(user.capacities if self.in_any_position else filter(None, [user.capacity]))
+
+    def fits(self, capacities: Iterable[Capacity]) -> bool:
+        """Tell whether one of these positions is what the declaration asks for."""
+        return self.kind is not Kind.ROLE or any(capacity.role in self.roles for capacity in capacities)
+
+
+class UndeclaredAccess(Exception):
+    """Expected every view to declare its access, but some do not."""
+
+
+def public(view: View) -> View:
+    """Declare a view that anyone may open."""
+    return _declare(view, Access(Kind.PUBLIC))
+
+
+def signed_in(view: View) -> View:
+    """Declare a view for everyone who has signed in."""
+    return _declare(view, Access(Kind.SIGNED_IN))
+
+
+def requires_role(*roles: str) -> Callable[[View], View]:
+    """Declare a view for those who act in one of these roles (codes of workflows.organization)."""
+    if not roles:
+        raise ValueError("Expected at least one role, but none was given.")
+    return lambda view: _declare(view, Access(Kind.ROLE, frozenset(roles)))
+
+
+def concerns_role(*roles: str) -> Callable[[View], View]:
+    """Declare a view for those who hold one of these roles, in whatever position they act at the moment."""
+    return lambda view: _declare(view, Access(Kind.ROLE, frozenset(roles), in_any_position=True))
+
+
+def oversees(view: View) -> View:
+    """Declare a view for administrators, and for auditors, who read the rules of the system and change none."""
+    return requires_role(ADMINISTRATOR, AUDITOR)(view)
+
+
+def background(view: View) -> View:
+    """Mark a view that pages ask by themselves: it is no sign that somebody is there, so no session lives on by it."""
+    setattr(view, BACKGROUND, True)
+    return view
+
+
+def while_choosing(view: View) -> View:
+    """Mark a view that stays open to those who must choose a password of their own before anything else."""
+    setattr(view, WHILE_CHOOSING, True)
+    return view
+
+
+def while_enrolling(view: View) -> View:
+    """Mark a view that stays open to those who must set up their second factor before anything else."""
+    setattr(view, WHILE_ENROLLING, True)
+    return view
+
+
+def is_background(app: Flask, sent: Request) -> bool:
+    """Tell whether a page sent this request without a user action: the request or its view says so."""
+    return POLL_HEADER in sent.headers or getattr(app.view_functions.get(sent.endpoint or ""), BACKGROUND, False)
+
+
+def access_of(app: Flask, endpoint: str) -> Access:
+    """Return the declaration of an endpoint; what declares nothing is closed to everybody."""
+    if endpoint == "static":
+        return Access(Kind.PUBLIC)
+    declared: Access = getattr(app.view_functions[endpoint], DECLARATION, Access(Kind.CLOSED))
+    return declared
+
+
+def may_open(app: Flask, endpoint: str, user: Any) -> bool:
+    """Tell whether navigation may offer this endpoint."""
+    return endpoint in app.view_functions and access_of(app, endpoint).allows(user)
+
+
+def opens(endpoint: str) -> bool:
+    """Tell a template whether the signed-in person may open an endpoint: nothing links to what answers 403."""
+    return may_open(current_app, endpoint, present_user())
+
+
+def enforce_access(app: Flask) -> None:
+    """Check all declarations and guard every request; called once, after all pages are registered.
+
+    Raises:
+        UndeclaredAccess: A route has no declaration.
+    """
+    missing = sorted(
+        rule.endpoint
+        for rule in app.url_map.iter_rules()
+        if rule.endpoint != "static" and not hasattr(app.view_functions[rule.endpoint], DECLARATION)
+    )
+    if missing:
+        raise UndeclaredAccess(
+            f"Expected an access declaration on every view, but these have none: {', '.join(missing)}."
+        )
+    app.before_request(_guard)
+
+
+def _declare(view: View, access: Access) -> View:
+    setattr(view, DECLARATION, access)
+    return view
+
+
+def _guard() -> Response | None:
+    app, endpoint = present_app(), present_request().endpoint
+    if endpoint is None:
+        return None  # an unknown address: 404 by the router
+    access = access_of(app, endpoint)
+    if access.kind is Kind.PUBLIC:
+        return None
+    user = present_user()
+    owed = next((each for each in _OWED if getattr(user, each[0], False)), None)
+    if owed is not None and not getattr(app.view_functions[endpoint], owed[1], False):
+        return _lead_to(owed[2])
+    if access.allows(user):
+        return None
+    if user.is_authenticated:
+        abort(403)
+    if request.headers.get("HX-Request"):
+        abort(401)  # a part of a page: the page stays, with what is typed in it
+    if request.method not in _READS and "_user_id" in session:
+        abort(401)  # was signed in: the answer keeps what was typed
+    wanted = _return_url() if request.method in _READS else None
+    return redirect(url_for("accounts.sign_in", next=wanted), code=303)
+
+
+def _return_url() -> str:
+    """Return the URL to come back to. An overlong query is dropped, because encoding it again makes it longer."""
+    return next(url for url in (request.full_path.rstrip("?"), request.path, "/") if len(url) <= MAX_RETURN_URL)
+
+
+def _lead_to(endpoint: str) -> Response:
+    """Lead somebody to what must be done first; nothing else is answered until then."""
+    if request.method not in _READS or request.headers.get("HX-Request"):
+        abort(403)
+    return redirect(url_for(endpoint, next=_return_url()), code=303)

@@ -1,0 +1,1 @@
+"""The Flask application class, logging, request context access and the limit on CPU-heavy requests."""

@@ -1,0 +1,27 @@
+"""Task forms: the stored form-js schema, read, shown as accessible HTML, and checked on the server."""
+
+from __future__ import annotations
+
+from web.core.task_forms.binding import TaskForm
+from web.core.task_forms.bound_form import BoundForm, Control, FormError
+from web.core.task_forms.descriptions import DifferentLine, differing, told
+from web.core.task_forms.record_search import Hits, Records
+from web.core.task_forms.schema import Field, FieldType, FormSchemaError, Option
+from web.core.task_forms.schema_reader import parse_form
+
+__all__ = [
+    "BoundForm",
+    "Control",
+    "DifferentLine",
+    "Field",
+    "FieldType",
+    "FormError",
+    "FormSchemaError",
+    "Hits",
+    "Option",
+    "Records",
+    "TaskForm",
+    "differing",
+    "parse_form",
+    "told",
+]

@@ -1,0 +1,30 @@
+"""The texts of a form with their expressions filled in, as people read values."""
+
+from __future__ import annotations
+
+import datetime as dt
+import re
+from collections.abc import Mapping
+
+from web.core.task_forms.checks import Evaluate
+from web.core.task_forms.values import clean_text
+from web.core.text.formatting import date_time, long_date
+from workflows.core.numbers import without_exponent
+
+_PLACEHOLDER = re.compile(r"\{\{(.+?)\}\}")
+
+
+def filled_text(evaluate: Evaluate, text: str, variables: Mapping[str, object]) -> str:
+    """Return a text that is an expression, or holds some in double braces."""
+    if text.startswith("="):
+        return spoken(evaluate(text[1:], variables))
+    return _PLACEHOLDER.sub(lambda match: spoken(evaluate(match[1].strip(), variables)), clean_text(text))
+
+
+def spoken(value: object) -> str:
+    """Return a value as people read it: dates in the Buddhist era."""
+    if isinstance(value, dt.datetime):
+        return date_time(value)
+    if isinstance(value, dt.date):
+        return long_date(value)
+    return "" if value is None else str(without_exponent(value))

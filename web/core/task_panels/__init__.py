@@ -1,0 +1,1 @@
+"""The registry and the slots through which features add content to the task page."""

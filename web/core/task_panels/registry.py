@@ -1,0 +1,189 @@
+"""The registry through which features contribute to the task page, its form and its inbox row."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Any, Protocol
+
+from engine import Task, TaskState
+from web.core.task_forms import Option
+from web.core.task_forms.checks import QUESTIONS
+from web.core.task_forms.widgets import Widget
+from web.core.task_panels.slots import Contribution
+from workflows.core.form_values import rows
+
+
+@dataclass(frozen=True, slots=True)
+class Panel:
+    """The format of `add_panel`, kept for extensions. It is shown among the documents of the task."""
+
+    id: str
+    title: str
+    template: str  # empty where it only warns
+    context: Mapping[str, Any] = field(default_factory=dict)
+    open: bool = False
+    first: bool = False  # the same as `open`
+    warns: str = ""  # the template of a concern
+
+
+@dataclass(frozen=True, slots=True)
+class Subject:
+    """What a task is about, in the words of its row: "แผนพัฒนาจังหวัดลำปาง" of "จังหวัดลำปาง"."""
+
+    title: str
+    unit: str = ""
+    url: str = ""
+    history_url: str = ""  # where more has happened to it than one run tells
+
+
+PanelMaker = Callable[[Any, Task], Panel | None]
+Contributor = Callable[[Any, Task], Contribution | None]
+"""Gets the reading (services and session) and the task; answers None where it has nothing to say."""
+
+
+class SubjectFinder(Protocol):
+    """Gets the reading and business keys; answers those it knows."""
+
+    def __call__(self, reading: Any, keys: Sequence[str], /, *, linked: bool) -> Mapping[str, Subject]:
+        """Return the subjects by key; without addresses where nobody asks for them."""
+        ...
+
+
+ReferenceFinder = Callable[[Any, Task], Sequence[Option]]
+"""Gets the reading and the task; answers the records to choose from."""
+
+Proposal = Callable[[Any, Task], str | None]
+"""Gets the reading and the task; answers the record to propose, "" for none, or None where it has nothing to say."""
+
+
+News = Callable[[Any, Task], Mapping[str, object]]
+"""Gets the reading and the task; answers variables of its form as they stand now, and not when the task opened."""
+
+
+Inputs = Callable[[Any, Task, Mapping[str, Sequence[str]]], Mapping[str, Sequence[str]]]
+"""Gets the reading, the task and its draft's inputs; answers the inputs that stored records fill in."""
+
+
+RowNotes = Callable[[Any, Task], Mapping[str, str]]
+"""Gets the reading and the task; answers markup for rows of its form, by the `plan_key` that they have."""
+
+
+@dataclass(slots=True)
+class Panels:
+    """The registrations of one application."""
+
+    _contributors: list[tuple[int, Contributor]] = field(default_factory=list)
+    _subjects: list[SubjectFinder] = field(default_factory=list)
+    _references: dict[str, ReferenceFinder] = field(default_factory=dict)
+    _proposals: dict[str, Proposal] = field(default_factory=dict)
+    _news: dict[tuple[str, str], list[News]] = field(default_factory=dict)
+    _inputs: dict[tuple[str, str], Inputs] = field(default_factory=dict)
+    _widgets: dict[str, Callable[[Any, Task], Widget | None]] = field(default_factory=dict)
+    _follow_ups: dict[tuple[str, str], Callable[[Task], None]] = field(default_factory=dict)
+    _row_notes: list[RowNotes] = field(default_factory=list)
+    _fallbacks: dict[str, Callable[[Any, Task], str | None]] = field(default_factory=dict)
+
+    def contribute(self, contributor: Contributor, *, order: int) -> None:
+        """Let a feature fill slots of the task page (`web.core.task_panels.slots`); lower orders come first."""
+        self._contributors.append((order, contributor))
+        self._contributors.sort(key=lambda entry: entry[0])
+
+    def add_panel(self, maker: PanelMaker, *, order: int) -> None:
+        """Show an extension's panel among the documents of a task. New code uses `contribute`."""
+
+        def contributor(reading: Any, task: Task) -> Contribution | None:
+            panel = maker(reading, task)
+            return Contribution("tasks/slots/legacy_panel.html", {"panel": panel}) if panel else None
+
+        self.contribute(contributor, order=order)
+
+    def add_subjects(self, finder: SubjectFinder) -> None:
+        """Name what business keys stand for."""
+        self._subjects.append(finder)
+
+    def add_reference(self, kind: str, finder: ReferenceFinder) -> None:
+        """Offer records to form fields with `saanphaen.reference` of this kind."""
+        self._references[kind] = finder
+
+    def add_widget(self, kind: str, maker: Callable[[Any, Task], Widget | None]) -> None:
+        """Supply the inputs of form components with `saanphaen.widget` of this kind."""
+        self._widgets[kind] = maker
+
+    def widget(self, reading: Any, task: Task, kind: str) -> Widget | None:
+        """Return a task's widget of a kind, or None if the task has no use for one."""
+        return maker(reading, task) if (maker := self._widgets.get(kind)) else None
+
+    def add_fallback(self, process_id: str, finder: Callable[[Any, Task], str | None]) -> None:
+        """Name the URL that accepts the form of a process's task after the task was cancelled."""
+        self._fallbacks[process_id] = finder
+
+    def fallback(self, reading: Any, task: Task) -> str | None:
+        """Return that URL, if the task is cancelled and has one."""
+        finder = self._fallbacks.get(task.process_id)
+        return finder(reading, task) if finder and task.state == TaskState.CANCELLED else None
+
+    def add_proposal(self, kind: str, finder: Proposal) -> None:
+        """Say which record of a kind a field proposes, while nobody has chosen one."""
+        self._proposals[kind] = finder
+
+    def add_news(self, process_id: str, element_id: str, finder: News) -> None:
+        """Let the form of a step show what has changed since its task opened."""
+        self._news.setdefault((process_id, element_id), []).append(finder)
+
+    def add_inputs(self, process_id: str, element_id: str, finder: Inputs) -> None:
+        """Fill inputs of a step's form from stored records each time it opens, even if it has a draft."""
+        self._inputs[process_id, element_id] = finder
+
+    def inputs(self, reading: Any, task: Task, typed: Mapping[str, Sequence[str]]) -> Mapping[str, Sequence[str]]:
+        """Return the inputs that stored records add to those that were typed."""
+        finder = self._inputs.get((task.process_id, task.element_id))
+        return finder(reading, task, typed) if finder else {}
+
+    def add_follow_up(self, process_id: str, element_id: str, action: Callable[[Task], None]) -> None:
+        """Run an action after a step was completed on its page. The action reports its own failures."""
+        self._follow_ups[process_id, element_id] = action
+
+    def follow_up(self, task: Task, *, is_repeated: bool) -> None:
+        """Run the action of a completed task, outside its transaction. A form that was sent again runs nothing."""
+        if not is_repeated and (action := self._follow_ups.get((task.process_id, task.element_id))):
+            action(task)
+
+    def add_row_notes(self, finder: RowNotes) -> None:
+        """Tell in the rows of a form what each is about."""
+        self._row_notes.append(finder)
+
+    def row_notes(self, reading: Any, task: Task) -> dict[str, str]:
+        """Return what stands in the rows of a task's form."""
+        return {key: note for finder in self._row_notes for key, note in finder(reading, task).items()}
+
+    def variables(self, reading: Any, task: Task) -> Mapping[str, object]:
+        """Return what the form of a task reads."""
+        finders = self._news.get((task.process_id, task.element_id), ())
+        found = [finder(reading, task) for finder in finders]
+        news = {name: value for one in found for name, value in one.items()}
+        if QUESTIONS in news:  # each room may have some
+            news[QUESTIONS] = [asked for one in found for asked in rows(one.get(QUESTIONS))]
+        return {**task.variables, **news} if news else task.variables
+
+    def proposed(self, reading: Any, task: Task) -> dict[str, str]:
+        """Return the records that the fields of a task propose, by kind; an empty one says that none is."""
+        found = {kind: finder(reading, task) for kind, finder in self._proposals.items()}
+        return {kind: record for kind, record in found.items() if record is not None}
+
+    def of(self, reading: Any, task: Task) -> list[Contribution]:
+        """Return what the features contribute to the page of a task."""
+        made = (contributor(reading, task) for _order, contributor in self._contributors)
+        return [one for one in made if one is not None]
+
+    def subjects(self, reading: Any, keys: Sequence[str], *, linked: bool = True) -> dict[str, Subject]:
+        """Return what these business keys stand for, with the address of each if wanted; unknown ones are missing."""
+        found: dict[str, Subject] = {}
+        for finder in self._subjects:
+            found.update(finder(reading, [key for key in keys if key not in found], linked=linked))
+        return found
+
+    def references(self, reading: Any, task: Task, kind: str) -> Sequence[Option]:
+        """Return the records of a kind that a field of this task may name."""
+        finder = self._references.get(kind)
+        return finder(reading, task) if finder else ()

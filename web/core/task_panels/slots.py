@@ -1,0 +1,119 @@
+"""The fixed slots of the task page, and how features fill them.
+
+A feature returns a `Contribution`. Its template calls `fact`, `concern`, `action`, `attachments` and `detail`.
+Any other output of that template is discarded, so a feature cannot add a panel of its own.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable, Mapping
+from dataclasses import dataclass, field
+from typing import Any, Final, NamedTuple
+
+from flask import current_app
+from flask_babel import lazy_gettext as _l
+
+from engine import Task
+from web.core.task_panels.briefing import MAX_FACTS, Concern, Fact, Severity
+
+DETAILS: Final = {
+    "documents": _l("Documents"),
+    "comparison": _l("What has changed"),
+    "remarks": _l("Remarks and opinions"),
+    "history": _l("History"),
+    "diagram": _l("Diagram"),
+    "proof": _l("Evidence"),
+    "about": _l("Assignment, deadline and legal basis"),
+}
+"""The parts that load on demand, in the order of the page."""
+
+Body = Callable[[], str]
+
+
+@dataclass(frozen=True, slots=True)
+class Contribution:
+    """A template that fills slots. It gets `task`, `title` and `context`; the context is masked for partners."""
+
+    template: str
+    context: Mapping[str, Any] = field(default_factory=dict)
+    title: str = ""
+
+
+class Action(NamedTuple):
+    """A link to the page on which part of the work is done."""
+
+    label: str
+    url: str
+    code: str
+    is_main: bool
+
+
+class Section(NamedTuple):
+    """What one feature shows in a detail."""
+
+    title: str
+    code: str
+    body: Body
+
+
+@dataclass(slots=True)
+class Slots:
+    """What all features have contributed to one task page."""
+
+    opened: set[str] = field(default_factory=set)  # Only these details are rendered.
+    facts: list[Fact] = field(default_factory=list)
+    more_facts: list[Fact] = field(default_factory=list)  # The detail "about" shows those that do not fit.
+    concerns: list[Concern] = field(default_factory=list)
+    actions: list[Action] = field(default_factory=list)
+    upload: str = ""
+    replaces_form: bool = False
+    sections: dict[str, list[Section]] = field(default_factory=lambda: {name: [] for name in DETAILS})
+
+    @property
+    def details(self) -> dict[str, str]:
+        """The titles of the details that have content, by name."""
+        return {name: str(title) for name, title in DETAILS.items() if self.sections[name]}
+
+    def fact(self, code: str, url: str = "", *, caller: Body) -> str:
+        """Add a line that the person must know. Of several facts with one code, the first is kept."""
+        if all(one.code != code for one in (*self.facts, *self.more_facts)):
+            (self.facts if len(self.facts) < MAX_FACTS else self.more_facts).append(Fact(caller().strip(), url, code))
+        return ""
+
+    def concern(self, severity: str, code: str, url: str = "", *, caller: Body) -> str:
+        """Add a concern, unless the list already has the same text."""
+        text = caller().strip()
+        if text and all(one.text != text for one in self.concerns):
+            self.concerns.append(Concern(Severity(severity), text, url, code))
+        return ""
+
+    def action(self, label: str, url: str, code: str, *, main: bool = False, replaces_form: bool = False) -> str:
+        """Add a link above the form. Only the first main action is emphasized."""
+        self.actions.append(Action(label, url, code, main and not any(one.is_main for one in self.actions)))
+        self.replaces_form |= replaces_form
+        return ""
+
+    def attachments(self, *, caller: Body) -> str:
+        """Set the upload field for files that are submitted with the form."""
+        self.upload = caller()
+        return ""
+
+    def detail(self, name: str, code: str, title: str = "", *, opened: bool = False, caller: Body) -> str:
+        """Add a section to a detail. Its body runs later, if at all, so do not call this inside a loop or `with`."""
+        self.sections[name].append(Section(title, code, caller))
+        if opened:
+            self.opened.add(name)
+        return ""
+
+
+def fill_slots(
+    task: Task, contributions: Iterable[Contribution], *, opened: Collection[str] = (), **shared: object
+) -> Slots:
+    """Run the templates of the contributions. They may query the database, so the caller keeps its reading open."""
+    slots = Slots(set(opened))
+    calls = (slots.fact, slots.concern, slots.action, slots.attachments, slots.detail)
+    variables: dict[str, Any] = {"task": task, "slots": slots, **{call.__name__: call for call in calls}, **shared}
+    current_app.update_template_context(variables)
+    for one in contributions:
+        current_app.jinja_env.get_template(one.template).render(variables, context=one.context, title=one.title)
+    return slots

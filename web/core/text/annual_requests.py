@@ -1,0 +1,32 @@
+"""A project's annual request in words, for editions, comparisons and the undo list."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from flask_babel import gettext as _
+
+from web.core.text.translated_names import translated
+from workflows.plans.content.objects.annual_values import Request
+from workflows.plans.content.objects.rule_facts import FLAGS
+from workflows.processes.decision_tables.contracts import PROJECT_INPUTS
+
+
+def request_type(request: Request) -> str:
+    """Return the list or part that a request belongs to."""
+    if request.administration:
+        return str(_("Administration budget"))
+    where = request.ministry or _("Part %(number)s", number=request.part)
+    return " · ".join([where, *([_("Flagship project")] if request.flagship else [])])
+
+
+def request_facts(request: Request) -> Iterator[tuple[str, str]]:
+    """Yield headings and texts. A file shows the start of its hash, so that a replaced one differs."""
+    yield _("Type of request"), request_type(request)
+    yield _("From the development plan"), "✓" if request.from_plan else ""
+    answers = [PROJECT_INPUTS["works"].choices[request.facts.works]] if request.facts.works else []
+    answers += [PROJECT_INPUTS[name].label for name in FLAGS if getattr(request.facts, name)]
+    yield _("Answers for the checks"), "\n".join(map(translated, answers))
+    for one in request.evidence:
+        file = f"{one.file_name} ({one.sha256[:8]})" if one.sha256 else ""
+        yield _("Evidence of readiness"), " · ".join(filter(None, (one.note, file)))

@@ -1,0 +1,136 @@
+"""Rungs in words: when, to whom, by which ways, how often, and what else they do."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from flask import g, has_app_context
+from flask_babel import LazyString, ngettext
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from sqlalchemy.orm import Session
+
+from web.core.text.template_texts import language
+from web.core.text.translated_names import translated
+from workflows.deadlines.due_dates.escalation_policy import POSITION, ROLE, Act, Deed, Rung, Until
+from workflows.notifications.kinds import Audience
+from workflows.organization.positions.lane_roles import present_name, with_present_names
+from workflows.organization.positions.role_names import SHIPPED, RoleNames, role_names
+from workflows.organization.translations.sources import translate_diagram
+
+AUDIENCES: Final[dict[str, LazyString]] = {
+    Audience.OWNER: _l("the assignee (all candidates if unclaimed)"),
+    Audience.GROUP: _l("everyone who can claim the task"),
+    Audience.SUPERIOR: _l("the supervising position"),
+    Audience.SECOND_SUPERIOR: _l("the next supervising position"),
+}
+CHANNELS: Final[dict[str, LazyString]] = {
+    "email": _l("email"),
+    "line": _l("LINE"),
+    "push": _l("push message"),
+    "webhook": _l("webhook"),
+}
+UNTIL: Final[dict[str, LazyString]] = {
+    Until.DONE: _l("until the task is done"),
+    Until.TAKEN: _l("until someone claims the task"),
+}
+
+
+@dataclass(frozen=True, slots=True)
+class SaidRung:
+    """A rung as a page shows it."""
+
+    when: str
+    tells: str
+    more: tuple[str, ...]
+
+
+def say_rungs(rungs: Sequence[Rung]) -> list[SaidRung]:
+    """Return the rungs of a ladder in words, the earliest first."""
+    return [
+        SaidRung(
+            when_words(rung.days), ", ".join(audience_words(code) for code in rung.tells) or "–", tuple(_more(rung))
+        )
+        for rung in rungs
+    ]
+
+
+def when_words(days: int) -> str:
+    """Return when a rung stands."""
+    if days < 0:
+        return str(ngettext("%(num)d working day before", "%(num)d working days before", -days))
+    if days > 0:
+        return str(ngettext("%(num)d working day after", "%(num)d working days after", days))
+    return str(_("on the due date"))
+
+
+def audience_words(code: str) -> str:
+    """Return whom a code names."""
+    if code.startswith(ROLE):
+        return role_words(code.removeprefix(ROLE))
+    if code.startswith(POSITION):
+        return code.removeprefix(POSITION)
+    return str(AUDIENCES.get(code, code))
+
+
+def note_role_names(session: Session) -> None:
+    """Keep for this request what the roles are called."""
+    g.role_names = role_names(session)
+
+
+def present_names() -> RoleNames:
+    """Return what the roles are called; as shipped where nobody is signed in."""
+    names: RoleNames = g.get("role_names", SHIPPED) if has_app_context() else SHIPPED
+    return names
+
+
+def lane_words(name: str) -> str:
+    """Return what a lane is called, now that its role may have another name."""
+    return translated(present_name(name, present_names()))
+
+
+def diagram_for_reader(xml: bytes) -> bytes:
+    """Return a diagram for the viewer, with the current role names and in the reader's language."""
+    current = with_present_names(xml, present_names())
+    return current if language() == "th" else translate_diagram(current, translated)
+
+
+def role_words(code: str) -> str:
+    """Return the name of a role."""
+    role = present_names().roles.get(code)
+    if role is None:
+        return code
+    return role.name_en if language() == "en" else role.name_th
+
+
+def act_words(act: Act) -> str:
+    """Return what a rung does beside telling people."""
+    if act.deed is Deed.PRIORITY:
+        return str(_("raises the priority to %(value)s", value=act.value))
+    if act.deed is Deed.RELEASE:
+        return str(_("releases the task to its group"))
+    if act.deed is Deed.OFFER:
+        return str(_("lets others claim the task too: %(whom)s", whom=audience_words(act.value)))
+    return str(_("escalates into the process: %(code)s", code=act.value))
+
+
+def _more(rung: Rung) -> list[str]:
+    said = []
+    if rung.every and rung.times > 1:
+        said.append(
+            str(
+                ngettext(
+                    "again every %(num)d working day, %(times)d times at most",
+                    "again every %(num)d working days, %(times)d times at most",
+                    rung.every,
+                    times=rung.times,
+                )
+            )
+        )
+    if rung.until is Until.TAKEN:
+        said.append(str(_("stop notifying when someone claims the task")))
+    if rung.channels:
+        said.append(str(_("by %(ways)s", ways=", ".join(str(CHANNELS[way]) for way in rung.channels))))
+    return [*said, *(act_words(act) for act in rung.acts)]

@@ -1,0 +1,341 @@
+"""How dates, times, numbers and lateness are written: in the Buddhist era, in Bangkok's time, late in working days."""
+
+from __future__ import annotations
+
+import datetime as dt
+import re
+from collections.abc import Sequence
+from decimal import Decimal
+from enum import StrEnum
+from functools import lru_cache
+from typing import NamedTuple
+from urllib.parse import urlsplit
+
+from babel.dates import format_date as babel_date
+from flask import Flask
+from flask_babel import gettext as _
+from flask_babel import ngettext
+
+from web.core.text import labels
+from web.core.text.form_text import form_text
+from web.core.text.history_folding import repeats
+from web.core.text.template_texts import install_texts, language
+from web.core.text.translated_names import translated
+from web.core.text.typed_text import as_typed, told_too_long, with_whole_places
+from workflows.core import calendar, fiscal_years
+from workflows.core.calendar import BANGKOK, came_late, end_of
+from workflows.core.fiscal_years import buddhist_year
+from workflows.core.form_values import has_marker
+from workflows.core.money import format_baht
+from workflows.core.numbers import format_number, without_exponent
+
+_ONE_WORD = re.compile(r"[^\s\x00-\x1f\x7f\\]+")
+_BARE_HOST = re.compile(r"[\w-]+(?:\.[\w-]+)+(?:/[^\s\\]*)?")
+THAI_DIGITS = str.maketrans("0123456789", "๐๑๒๓๔๕๖๗๘๙")
+
+
+class Urgency(StrEnum):
+    """The groups of the inbox, most pressing first."""
+
+    OVERDUE = "overdue"
+    CAME_LATE = "came_late"  # the date had passed before the task came
+    TODAY = "today"
+    THIS_WEEK = "this_week"
+    LATER = "later"
+
+
+class DueChip(NamedTuple):
+    """A due date in words, with the icon and colour that repeat them."""
+
+    text: str
+    kind: str  # late, due, plain
+    icon: str
+    title: str
+
+
+@lru_cache(maxsize=1_000)  # each row of a list asks for the day of now, and of its own moments again
+def bangkok_date(moment: dt.datetime | dt.date) -> dt.date:
+    """Return the calendar day in Bangkok."""
+    return calendar.day_of(moment) if isinstance(moment, dt.datetime) else moment
+
+
+def year_of(day: dt.date) -> int:
+    """Return the year as a language counts it: in Thai of the Buddhist era, in English of the common one."""
+    return buddhist_year(day) if language() == "th" else day.year
+
+
+def short_date(value: dt.datetime | dt.date | None) -> str:
+    """Return "22 พ.ย. 69", for lists."""
+    if value is None:
+        return "–"
+    day = bangkok_date(value)
+    return f"{babel_date(day, 'd MMM', locale=language())} {year_of(day) % 100:02}"
+
+
+def long_date(value: dt.datetime | dt.date | None) -> str:
+    """Return "22 พฤศจิกายน 2569"."""
+    if value is None:
+        return "–"
+    day = bangkok_date(value)
+    return f"{babel_date(day, 'd MMMM', locale=language())} {year_of(day)}"
+
+
+def weekday_date(value: dt.datetime | dt.date | None) -> str:
+    """Return "วันอาทิตย์ที่ 22 พฤศจิกายน 2569"."""
+    if value is None:
+        return "–"
+    day = bangkok_date(value)
+    pattern = "EEEE'ที่' d MMMM" if language() == "th" else "EEEE d MMMM"
+    return f"{babel_date(day, pattern, locale=language())} {year_of(day)}"
+
+
+def due_day(due: dt.datetime) -> str:
+    """Return the day on which something is due, with the time where that comes before the day is over."""
+    if due >= end_of(bangkok_date(due)):
+        return weekday_date(due)
+    return str(_("%(date)s, %(time)s", date=weekday_date(due), time=clock_time(due)))
+
+
+def date_time(value: dt.datetime | None) -> str:
+    """Return "22 พ.ย. 69 13:30 น."."""
+    if value is None:
+        return "–"
+    return f"{short_date(value)} {clock_time(value)}"
+
+
+def period(start: dt.datetime, end: dt.datetime | None) -> str:
+    """Return "1 ต.ค. 67 – 30 ก.ย. 68"; only what does not begin or end with a day has a time."""
+    last = _("no end date") if end is None else _edge(end, dt.timedelta(days=1))
+    return f"{_edge(start, dt.timedelta())} – {last}"
+
+
+def _edge(moment: dt.datetime, beyond: dt.timedelta) -> str:
+    return short_date(moment - beyond) if moment.astimezone(BANGKOK).time() == dt.time() else date_time(moment)
+
+
+def clock_time(value: dt.datetime | dt.time) -> str:
+    """Return "13:30 น."."""
+    text = f"{value.astimezone(BANGKOK) if isinstance(value, dt.datetime) else value:%H:%M}"
+    return f"{text} น." if language() == "th" else text
+
+
+def number(value: Decimal | float | None, places: int | None = None) -> str:
+    """Return a number with thousands separators; decimals as stored unless `places` is given."""
+    if value is None:
+        return "–"
+    return format_number(value, places)
+
+
+def with_and(words: Sequence[str]) -> str:
+    """Return `a, b and c`."""
+    *first, last = words or [""]
+    return str(_("%(some)s and %(last)s", some=", ".join(first), last=last)) if first else last
+
+
+def file_size(size: int) -> str:
+    """Return "350 kB" or "12.4 MB", in steps of 1,024 as the file manager shows it."""
+    if size < MEGABYTE:
+        return f"{max(1, round(size / 1024)):,} kB"
+    return f"{size / MEGABYTE:,.1f}".removesuffix(".0") + " MB"
+
+
+MEGABYTE = 1024 * 1024
+
+
+def thai_digits(value: object) -> str:
+    """Return text with Thai digits, for documents that ask for them."""
+    return str(without_exponent(value)).translate(THAI_DIGITS)
+
+
+def fiscal_year(value: dt.datetime | dt.date) -> int:
+    """Return the fiscal year in the Buddhist era; it begins on 1 October."""
+    return fiscal_years.fiscal_year(bangkok_date(value))
+
+
+def urgency(due: dt.datetime | None, now: dt.datetime, came: dt.datetime | None = None) -> Urgency:
+    """Return the inbox group of a due moment."""
+    if due is None:
+        return Urgency.LATER
+    if due <= now:
+        return Urgency.CAME_LATE if came_late(due, came) else Urgency.OVERDUE
+    days = (bangkok_date(due) - bangkok_date(now)).days
+    if days == 0:
+        return Urgency.TODAY
+    return Urgency.THIS_WEEK if bangkok_date(due) <= end_of_week(now) else Urgency.LATER
+
+
+def end_of_week(now: dt.datetime) -> dt.date:
+    """Return the Sunday of this week."""
+    today = bangkok_date(now)
+    return today + dt.timedelta(days=6 - today.weekday())
+
+
+def due_chip(
+    due: dt.datetime | None, now: dt.datetime, working_days: int | None = None, came: dt.datetime | None = None
+) -> DueChip:
+    """Return the chip of a due date; `working_days` is the count between today and `late_from`, both ways positive."""
+    if due is None:
+        return DueChip(_("no due date"), "plain", "calendar-event", "")
+    if came_late(due, came):
+        return _came_late_chip(due, working_days or 0, language())
+    return _due_chip(due, (bangkok_date(due) - bangkok_date(now)).days, working_days, language(), late=due <= now)
+
+
+def came_late_words(working_days: int) -> str:
+    """Return that a date had passed before its task came, with the working days since then."""
+    if not working_days:
+        return str(_("overdue on arrival"))
+    return str(
+        ngettext(
+            "arrived overdue, %(num)d working day ago",
+            "arrived overdue, %(num)d working days ago",
+            working_days,
+        )
+    )
+
+
+def came_late_done_words(working_days: int) -> str:
+    """Return that a date had passed before its finished task came, with the working days that it took."""
+    if not working_days:
+        return came_late_words(0)
+    return str(
+        ngettext(
+            "arrived overdue, done in %(num)d working day",
+            "arrived overdue, done in %(num)d working days",
+            working_days,
+        )
+    )
+
+
+def _due_title(due: dt.datetime) -> str:
+    return str(_("due %(date)s", date=f"{weekday_date(due)} {clock_time(due)}"))
+
+
+@lru_cache(maxsize=10_000)  # a list shows few due moments many times
+def _came_late_chip(due: dt.datetime, working_days: int, _language: str) -> DueChip:
+    return DueChip(came_late_words(working_days), "due", "clock", _due_title(due))
+
+
+@lru_cache(maxsize=10_000)
+def _due_chip(due: dt.datetime, days: int, working_days: int | None, _language: str, *, late: bool) -> DueChip:
+    title = _due_title(due)
+    count = abs(days) if working_days is None else working_days
+    if late:
+        if days == 0 or count == 0:
+            return DueChip(_("late since %(time)s", time=clock_time(due)), "late", "exclamation-circle-fill", title)
+        text = (
+            ngettext("%(num)d day late", "%(num)d days late", count)
+            if working_days is None
+            else ngettext("%(num)d working day late", "%(num)d working days late", count)
+        )
+        return DueChip(text, "late", "exclamation-circle-fill", title)
+    if days == 0:
+        return DueChip(_("today"), "due", "clock", title)
+    if days == 1:
+        return DueChip(_("tomorrow"), "due", "clock", title)
+    text = (
+        ngettext("in %(num)d day", "in %(num)d days", count)
+        if working_days is None
+        else ngettext("in %(num)d working day", "in %(num)d working days", count)
+    )
+    near = days <= DUE_SOON
+    return DueChip(text, "due" if near else "plain", "clock" if near else "calendar-event", title)
+
+
+DUE_SOON = 3
+
+
+def ago(value: dt.datetime | None, now: dt.datetime) -> str:
+    """Return how long something has waited, in the words of a list."""
+    if value is None:
+        return "–"
+    days = (bangkok_date(now) - bangkok_date(value)).days
+    if days <= 0:
+        return str(_("today %(time)s", time=clock_time(value)))
+    return _days_ago(days, language())
+
+
+@lru_cache(maxsize=10_000)
+def _days_ago(days: int, _language: str) -> str:
+    return str(_("yesterday")) if days == 1 else str(ngettext("%(num)d day ago", "%(num)d days ago", days))
+
+
+def waited(value: dt.datetime, now: dt.datetime) -> str:
+    """Return for how long something has waited."""
+    days = (bangkok_date(now) - bangkok_date(value)).days
+    if days <= 0:
+        return str(_("arrived today %(time)s", time=clock_time(value)))
+    return _days_waited(days, language())
+
+
+@lru_cache(maxsize=10_000)
+def _days_waited(days: int, _language: str) -> str:
+    return str(ngettext("waiting for %(num)d day", "waiting for %(num)d days", days))
+
+
+def web_address(text: str) -> str:
+    """Return where a link may lead: an address of the web, a bare host made one; empty for anything else."""
+    address = text.strip()
+    try:
+        parts = urlsplit(address)
+    except ValueError:
+        return ""
+    if parts.scheme in {"http", "https"}:
+        return address if parts.hostname and _ONE_WORD.fullmatch(address) else ""
+    return f"https://{address}" if _BARE_HOST.fullmatch(address) else ""
+
+
+def month_names() -> list[str]:
+    """Return the twelve months by name, for date fields."""
+    return [babel_date(dt.date(2000, month, 1), "LLLL", locale=language()) for month in range(1, 13)]
+
+
+def month_name(value: dt.date, style: str = "long") -> str:
+    """Return "ธันวาคม 2569", or "ธ.ค. 69" where it is to be short."""
+    if style == "short":
+        return f"{babel_date(value, 'LLL', locale=language())} {year_of(value) % 100:02}"
+    return f"{babel_date(value, 'LLLL', locale=language())} {year_of(value)}"
+
+
+def weekday_name(value: dt.date, style: str = "wide") -> str:
+    """Return "วันศุกร์", or "ศ." where it is to be `abbreviated`."""
+    return babel_date(value, "EEEE" if style == "wide" else "ccccc" if language() == "th" else "ccc", locale=language())
+
+
+def install_formatting(app: Flask) -> None:
+    """Offer all of this to templates."""
+    install_texts(app)
+    app.jinja_env.filters.update(
+        bangkok_date=bangkok_date,
+        short_date=short_date,
+        long_date=long_date,
+        weekday_date=weekday_date,
+        date_time=date_time,
+        repeats=repeats,
+        clock_time=clock_time,
+        number=number,
+        baht=format_baht,
+        as_typed=as_typed,
+        form_text=form_text,
+        translated=translated,
+        with_whole_places=with_whole_places,
+        has_marker=has_marker,
+        file_size=file_size,
+        thai_digits=thai_digits,
+        fiscal_year=fiscal_year,
+        ago=ago,
+        waited=waited,
+        web_address=web_address,
+        month_name=month_name,
+        weekday_name=weekday_name,
+    )
+    app.jinja_env.globals.update(
+        told_too_long=told_too_long,
+        month_names=month_names,
+        due_chip=due_chip,
+        came_late_words=came_late_words,
+        came_late_done_words=came_late_done_words,
+        period=period,
+        label=labels.label,
+        labels=labels,
+    )

@@ -1,0 +1,1 @@
+"""The labels, questions and error messages for reading and importing files."""

@@ -1,0 +1,83 @@
+"""Describes how a file was read. The preview page and the command line share this wording."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import Final
+
+from flask_babel import gettext as _
+
+from web.core.text.imports.interpretation_labels import (
+    ASPECTS,
+    COLUMNS,
+    COLUMNS_BY_KIND,
+    COMMON_VALUES,
+    ORIGINS,
+    VALUES,
+)
+from web.core.text.imports.interpretation_questions import NUMBERING_QUESTIONS, QUESTIONS
+from web.core.text.imports.spreadsheets import area_words, field_words, year_words
+from workflows.core.fiscal_years import to_buddhist_year
+from workflows.imports.readers.interpretation.choices import Aspect, Choice, Origin
+from workflows.imports.readers.interpretation.model import CheckKind, Question
+from workflows.imports.readers.tables import OF_YEAR
+
+_STATED: Final = (Aspect.MONEY_UNIT, Aspect.AREA, Aspect.PERIOD, Aspect.CONTEXT)
+"""What a cell can state. A reader infers everything else."""
+
+
+def choice_label(choice: Choice) -> str:
+    """Return what a choice decides, such as `Column C`."""
+    label, subject = str(ASPECTS[choice.aspect]), choice.subject
+    if choice.aspect in (Aspect.COLUMN, Aspect.ROW, Aspect.CELL):
+        return f"{label} {subject}".strip()
+    if subject.isdecimal():
+        return str(_("%(label)s (from row %(row)s)", label=label, row=subject))
+    return f"{label} ({_column_label(subject, '')})" if subject else label
+
+
+def origin_label(choice: Choice, questions: Iterable[Question] = ()) -> str:
+    """Return why a choice has its value."""
+    if any(one.choice.key == choice.key for one in questions):
+        return str(_("proposed, awaiting your answer"))
+    if choice.origin is Origin.FILE and choice.aspect not in _STATED:
+        return str(_("inferred from the file"))
+    return str(ORIGINS[choice.origin])
+
+
+def value_label(aspect: Aspect, value: str, kind: str) -> str:
+    """Return the value of a choice about a kind of list, such as `projects`."""
+    if aspect is Aspect.COLUMN:
+        return _column_label(value, kind)
+    if label := VALUES.get(aspect, {}).get(value) or COMMON_VALUES.get(value):
+        return str(label)
+    if aspect is Aspect.PERIOD and value[:4].isdecimal():
+        return f"{to_buddhist_year(int(value[:4]))}{value[4:]}"
+    if aspect is Aspect.MONEY_UNIT and value.isdecimal():
+        return str(_("%(amount)s baht", amount=f"{int(value):,}"))
+    return area_words(value) if aspect is Aspect.AREA else value
+
+
+def question_text(question: Question, kind: str) -> str:
+    """Return a question, without its options."""
+    choice = question.choice
+    facts = {
+        "cell": choice.source.address if choice.source else "",
+        "subject": choice.subject,
+        "label": choice_label(choice),
+        "value": value_label(choice.aspect, choice.value, kind),
+        **question.facts,
+    }
+    if facts.get("check") == CheckKind.RUNNING_NUMBERS and question.reason in NUMBERING_QUESTIONS:
+        return str(NUMBERING_QUESTIONS[question.reason]) % facts
+    if question.reason in QUESTIONS:
+        return str(QUESTIONS[question.reason]) % facts
+    return str(_("Is “%(value)s” right for “%(label)s”?", **facts))
+
+
+def _column_label(field: str, kind: str) -> str:
+    if field.startswith(OF_YEAR) and (year := field.removeprefix(OF_YEAR)).isdecimal():
+        return year_words(int(year))
+    if field.endswith("_tick"):
+        return str(_("%(field)s (tick box)", field=_column_label(field.removesuffix("_tick"), kind)))
+    return str(COLUMNS_BY_KIND.get(kind, {}).get(field) or COLUMNS.get(field) or field_words(field))

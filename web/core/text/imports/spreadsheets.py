@@ -1,0 +1,362 @@
+"""Lists from files in words: why a file cannot be read and how to save it anew, and what is odd about its lines."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import Final
+
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from web.core.text.areas import area_name
+from web.core.text.imports.missing_tables import MISSING_TABLES
+from web.core.text.imports.spending import spending_message
+from workflows.core.fiscal_years import to_buddhist_year
+from workflows.core.money import format_baht
+from workflows.core.personal_data.numbers import Kind
+from workflows.imports.readers.errors import FileUnreadable, Reason
+from workflows.imports.readers.findings import Code, Finding, Place
+from workflows.imports.readers.sheets import LARGEST, MOST_COLUMNS, MOST_ROWS
+from workflows.imports.readers.values.areas import full_name
+
+_SAVE: Final = _l("Open it in Excel or LibreOffice, save it as “Excel Workbook (.xlsx)”, and send that file.")
+_REASONS: Final[Mapping[Reason, tuple[LazyString, LazyString]]] = {
+    Reason.EMPTY: (_l("“%(file)s” is empty."), _l("Check that it was saved completely, and upload it again.")),
+    Reason.OLD_FORMAT: (
+        _l("“%(file)s” is in an old format that cannot be read, such as .doc, .xlsb or XML Spreadsheet 2003."),
+        _l("Save it as .xlsx in Excel or as .docx in Word, and send that file."),
+    ),
+    Reason.ENCRYPTED: (
+        _l("“%(file)s” is locked with a password."),
+        _l("Open it in Excel, save a copy without a password, and send that file."),
+    ),
+    Reason.NOT_A_LIST: (
+        _l("“%(file)s” is not a spreadsheet, but a document, a picture or a program's own file."),
+        _l("Copy the list into an Excel workbook, save it as .xlsx, and send that file."),
+    ),
+    Reason.BROKEN: (_l("“%(file)s” is damaged and cannot be read completely."), _SAVE),
+    Reason.GARBLED: (
+        _l("The Thai letters in “%(file)s” were garbled when it was saved."),
+        _l("Export the list again from its source, as Excel (.xlsx) if there is a choice, and send that file."),
+    ),
+    Reason.TOO_LARGE: (
+        _l("“%(file)s” exceeds the list limits: %(rows)s rows, %(columns)s columns and %(megabytes)s MB."),
+        _l("Copy the list alone into a new workbook, in several files if need be, and send those."),
+    ),
+    Reason.NO_DATA: (
+        _l("“%(file)s” has no data for %(unit)s. It lists: %(text)s."),
+        _l("This does not mean that the budget was cut. Check that it is the right file and volume."),
+    ),
+    Reason.AMBIGUOUS_UNIT: (
+        _l("In “%(file)s”, the name “%(text)s” is ambiguous: it fits %(unit)s and another unit."),
+        _l("Write the full name, including a cluster's number, in those rows and upload the file again."),
+    ),
+    Reason.SPENDING_REPORT: (
+        _l("“%(file)s” is the Comptroller General's spending report for all provinces."),
+        _l("Import it on the Spending tab under Monitoring, or preview it with “saanphaen read spending”."),
+    ),
+    Reason.INVALID_SPENDING: (
+        _l("“%(file)s” cannot be used as the Comptroller General's spending report."),
+        _l("Use the weekly workbook as it was published, without changes."),
+    ),
+    Reason.NO_TABLE: (
+        _l("No people were found in “%(file)s”."),
+        _l("Check that people appear below headings such as name, position, office and email, and send it again."),
+    ),
+}
+_LISTS: Final[Mapping[str, LazyString]] = {
+    "projects": _l("a list of projects"),
+    "indicators": _l("a list of indicators"),
+    "projects or indicators": _l("a list of projects or indicators"),
+    "budget": _l("a budget file (import it under Budget, or preview it with “saanphaen read budget”)"),
+    "staff": _l("a staff list"),
+}
+FIELDS: Final[Mapping[str, LazyString]] = {
+    "name": _l("Name"),
+    "position": _l("Position"),
+    "unit": _l("Office"),
+    "email": _l("Email"),
+    "from": _l("From"),
+    "to": _l("To"),
+}
+"""The columns of a list of staff."""
+FIELDS_OF_PLANS: Final[Mapping[str, LazyString]] = {
+    "set": _l("Project set"),
+    "programme": _l("Programme of work"),
+    "guideline": _l("Development guideline"),
+    "reason": _l("Rationale"),
+    "objectives": _l("Objectives"),
+    "output": _l("Outputs"),
+    "outcome": _l("Expected outcomes"),
+    "target_group": _l("Target group"),
+    "allotted": _l("Allotted"),
+    "committed": _l("Committed, including what is paid"),
+    "open_orders": _l("Committed, not yet paid"),
+    "paid": _l("Paid"),
+    "satang": _l("Satang of the amount on the left"),
+    "on_behalf": _l("Paid by another office on its behalf"),
+    "standby": _l("Y2: on standby"),
+    "progress": _l("Per cent of work done"),
+    "expected_end": _l("Expected end"),
+    "note": _l("Note"),
+    "issue": _l("Development issue"),
+    "indicator": _l("Indicator"),
+    "measure": _l("Indicator"),
+    "place": _l("Project location"),
+    "point": _l("Coordinates"),
+    "area": _l("Area code"),
+    "year": _l("Year"),
+    "quarter": _l("Quarter"),
+    "month": _l("Month"),
+    "total": _l("Total (baht)"),
+    "source": _l("Funding source"),
+}
+"""Further columns of lists of projects and indicators."""
+FIELDS_OF_OPINIONS: Final[Mapping[str, LazyString]] = {
+    "received": _l("Date of receipt"),
+    "sector": _l("Sector"),
+    "about": _l("Part of the draft"),
+    "text": _l("Opinion or suggestion"),
+    "way": _l("Received via"),
+}
+_NUMBERS: Final[Mapping[str, LazyString]] = {
+    "name": _l("names of persons"),
+    "contact": _l("addresses of persons"),
+    Kind.ID_NUMBER: _l("ID numbers"),
+    Kind.PHONE: _l("telephone numbers"),
+}
+_FINDINGS: Final[Mapping[Code, LazyString]] = {
+    Code.AREA_GUESSED: _l("“%(text)s” was matched to the area with the nearest name; please check it."),
+    Code.ASSUMED: _l("The file does not state the area of its values, so %(text)s was assumed."),
+    Code.CHOICE_UNUSED: _l("The choice %(text)s had no effect on this file. Correct it or remove it."),
+    Code.QUESTION: _l("A question about the file must be answered before the import."),
+    Code.ROWS_EXCLUDED: _l("Your choices exclude these rows: %(text)s."),
+    Code.SHEET_SKIPPED: _l("This sheet was skipped, as you chose."),
+    Code.BESIDE_YEAR: _l(
+        "“%(text)s” in column %(column)s was left out, and the values were read as ordinary ones of their year; "
+        "please check them."
+    ),
+    Code.CODE_RESTORED: _l("Excel dropped the last zero of this code. It was read as %(text)s."),
+    Code.CODES_NUMBERED: _l(
+        "Goals without a unique code were numbered, beginning with %(text)s. Keep their order in later files."
+    ),
+    Code.PARENT_MISSING: _l("The file has no goal %(text)s, so this goal is at the top level."),
+    Code.COLUMN_UNUSED: _l("Nothing was imported from column %(column)s (%(text)s)."),
+    Code.DUPLICATE: _l("The same person appears here and in %(other)s."),
+    Code.HEADING_GUESSED: _l(
+        "“%(text)s” was read as the heading of the rows below it; if it is a line of the list, fill in its other cells."
+    ),
+    Code.HIDDEN: _l("Column %(column)s is hidden; it was left out."),
+    Code.HIDDEN_ROWS: _l("Rows %(text)s are hidden, perhaps by a filter; they were read, too."),
+    Code.HIDDEN_SHEET: _l("The sheet “%(sheet)s” is hidden and was left out; if it belongs to the list, unhide it."),
+    Code.HIDDEN_TEXT: _l("Invisible text in %(text)s was skipped."),
+    Code.INCOMPLETE_YEAR: _l("These years are incomplete, so no sum or mean was imported for them: B.E. %(text)s."),
+    Code.JOINED: _l("This row was read as a part of the project in %(other)s."),
+    Code.JUMP: _l("“%(field)s” is %(text)s, many times more or less than the years beside it; check its digits."),
+    Code.MISSING: _l("“%(field)s” is missing."),
+    Code.NO_MONEY: _l("This project has no budget in any year."),
+    Code.OTHER_AREAS: _l(
+        "A plan stores only its own area's values. Other provinces and larger areas left out: %(text)s."
+    ),
+    Code.OTHER_CATALOGUE: _l("This table is about another province: %(text)s. Check that it is the right file."),
+    Code.OTHER_PROVINCE: _l(
+        "Most locations in this list are in %(text)s, outside this plan's area. Check that it is the right file."
+    ),
+    Code.LATE: _l("The expected end has passed, but the work is not complete."),
+    Code.OVERSPENT: _l("More has been paid than was allotted."),
+    Code.WENT_BACK: _l("“%(field)s” is lower than in the period before."),
+    Code.OTHER_UNITS: _l("The lines of other budget units were left out: %(text)s."),
+    Code.OTHER_YEARS: _l("These rows belong to other fiscal years and were left out: %(text)s."),
+    Code.PERIOD_REVERSED: _l("The last day is before the first."),
+    Code.PERSONAL_DATA: _l("Column %(column)s contains %(numbers)s; it was left out."),
+    Code.RATINGS_ONLY: _l("These rows have only ratings and no written opinion, so they were skipped: %(text)s."),
+    Code.REPEATED_SHEET: _l("All rows on this sheet also appear on other sheets, so it was skipped."),
+    Code.ROW_UNUSED: _l("This row was not taken as a line of the list: %(text)s"),
+    Code.SEVERAL_ANSWERS: _l("This row has several answers where one is expected, so none was used: %(text)s."),
+    Code.SHARED_EMAIL: _l("This person and the one in %(other)s have the same email address."),
+    Code.SHEET_UNUSED: _l("No list of this kind was found on this sheet; it was left out."),
+    Code.NO_YEAR: _l("The amount of %(text)s baht has no year, so the yearly totals leave it out."),
+    Code.TINY_AMOUNT: _l("The amount is below 1,000 baht. If millions are meant, type ล้าน after it."),
+    Code.SMALL_AMOUNTS: _l(
+        "The amounts were read as baht, but are very small; if they are millions, say so above them."
+    ),
+    Code.STRUCK_OUT: _l("Struck-out text in %(text)s was skipped."),
+    Code.SUM_MISMATCH: _l("The total differs from the sum of the years by %(difference)s baht."),
+    Code.OTHER_REGION: _l(
+        "In this table, “%(text)s” covers other provinces than the planning region, so it is stored as a separate area."
+    ),
+    Code.REPEATED_LABEL: _l(
+        "The labels of %(other)s recur with another number. Such rows are stored separately as “%(text)s”. "
+        "Check the labels with the source."
+    ),
+    Code.SUSPECT_ZERO: _l("The 0 in “%(field)s” may mean no data (such years: %(text)s). If so, clear these cells."),
+    Code.TOTAL_MISMATCH: _l("This total differs from the sum of its rows by %(difference)s baht."),
+    Code.UNCOMPUTED: _l(
+        "The formulas in %(text)s were saved without their values and read as empty. "
+        "Open the file in Excel, save it, and send it again."
+    ),
+    Code.UNKNOWN_AREA: _l(
+        "It is not clear which district or sub-district “%(text)s” is; check its name and the province."
+    ),
+    Code.UNREADABLE: _l("“%(field)s” cannot be understood: %(text)s"),
+    Code.YEARLY_TOTAL_USED: _l(
+        "A plan stores yearly values, so the file's yearly values were used instead of its months or quarters."
+    ),
+    Code.VACANT: _l("Nobody is named for this position: %(text)s"),
+}
+_TWICE: Final[Mapping[str | None, LazyString]] = {
+    "project": _l("The same project seems to appear here and in %(other)s."),
+    "indicator": _l("The same indicator, area and year appear here and in %(other)s."),
+    "indicators": _l(
+        "%(text)s rows repeat an indicator, area and year, first here and in %(other)s. "
+        "Check for a repeated sheet, or a column or heading that was not read."
+    ),
+}
+_STRUCK_OUT: Final[Mapping[str | None, LazyString]] = {
+    "skip_row": _l("This row is struck out and was skipped."),
+    "read": _l("The text in %(text)s is struck out, but it was read."),
+}
+_ASSUMED_BAHT: Final = _l("The file does not state a unit of money, so the amounts were read as baht.")
+_OF_YEAR: Final = _l("The total of “%(field)s” differs from the sum of its rows by %(text)s.")
+_OF_THE_READ: Final = _l(
+    "This total differs from the sum of its rows by %(difference)s baht; "
+    "amounts of unclear number or unit are not in that sum."
+)
+_IN_MEASURE: Final = _l(
+    "“%(text)s” beside the year in column %(column)s was read as the name of an indicator, or a part of it; if that "
+    "is wrong, remove it from the heading."
+)
+_IN_TITLE: Final = _l(
+    "The title of this list names %(text)s, which is outside this plan's area. Check that it is the right file."
+)
+_OF_OPINION: Final[Mapping[Code, LazyString]] = {
+    Code.PERSONAL_DATA: _l("The text seems to contain %(numbers)s; it will be reviewed before it is published."),
+    Code.JOINED: _l("This row was read as the rest of the opinion in %(other)s."),
+}
+_CONTINUED: Final = _l("This row was read as the continuation of %(other)s.")
+_IN_TEXT: Final = _l("“%(field)s” contained %(numbers)s; they were left out.")
+
+
+def refusal_words(error: FileUnreadable, file: str) -> list[str]:
+    """Return why a file cannot be read, what to do, and that nothing has changed, a sentence each."""
+    wrong, remedy = _REASONS[error.reason]
+    if error.reason is Reason.NO_TABLE:
+        wrong, remedy = MISSING_TABLES.get(error.facts.get("kind"), (wrong, remedy))
+    if other := error.facts.get("looks_like"):
+        return [other_kind_words(file, str(error.facts["kind"]), str(other)), _("Nothing has been changed.")]
+    limits = {"rows": f"{MOST_ROWS:,}", "columns": MOST_COLUMNS, "megabytes": LARGEST // 1_000_000}
+    if error.reason in (Reason.NO_DATA, Reason.AMBIGUOUS_UNIT):
+        limits |= {"unit": area_name(str(error.facts["unit"])), "text": error.facts["text"]}
+    remedies = [*map(_with_place, error.causes), str(remedy)]
+    if problem := error.facts.get("problem"):
+        remedies.insert(0, spending_message(problem, error.facts["text"]))
+    return [str(wrong) % {"file": file, **limits}, *remedies, _("Nothing has been changed.")]
+
+
+def other_kind_words(file: str, asked: str, found: str) -> str:
+    """Return in one sentence that a file is another kind of list than it was sent as."""
+    kinds = {"file": file, "asked": _LISTS[asked], "found": _LISTS[found]}
+    return str(_("“%(file)s” does not look like %(asked)s, but like %(found)s.", **kinds))
+
+
+def notices_of(findings: Iterable[Finding]) -> list[str]:
+    """Return what an import tells of the file as a whole; the rest is told at its line."""
+    of_file = (
+        Code.CHOICE_UNUSED,
+        Code.ROWS_EXCLUDED,
+        Code.ASSUMED,
+        Code.JOINED,
+        Code.ROW_UNUSED,
+        Code.SHEET_UNUSED,
+        Code.SEVERAL_ANSWERS,
+        Code.HIDDEN,
+        Code.HIDDEN_SHEET,
+        Code.HIDDEN_TEXT,
+        Code.STRUCK_OUT,
+        Code.UNCOMPUTED,
+        Code.PERSONAL_DATA,
+        Code.VACANT,
+    )
+    return [_with_place(one) for one in findings if one.code in of_file]
+
+
+def tree_notices(findings: Iterable[Finding], most: int = 20) -> list[str]:
+    """Return the first notices about a reference tree, and how many more there are."""
+    notices = [_with_place(one) for one in findings if one.code is not Code.QUESTION]
+    more = len(notices) - most
+    return [*notices[:most], _("Items not listed here: %(count)s.", count=f"{more:,}")] if more > 0 else notices
+
+
+def _with_place(cause: Finding) -> str:
+    return f"{place_words(cause.at)}: {finding_words(cause)}" if cause.at else finding_words(cause)
+
+
+def finding_words(finding: Finding) -> str:
+    """Return what was found in one sentence, without its place."""
+    names_area = finding.kind == "area" and finding.code in (Code.ASSUMED, Code.OTHER_CATALOGUE)
+    facts = {
+        "other": place_words(finding.other) if finding.other else "",
+        "sheet": finding.sheet or "",
+        "column": finding.column or "",
+        "field": field_words(finding.field or ""),
+        "difference": format_baht(finding.difference),
+        "text": area_words(finding.text) if names_area else finding.text,
+        "numbers": str(_NUMBERS.get(finding.kind or "", "")),
+    }
+    words = _IN_TEXT if finding.code is Code.PERSONAL_DATA and finding.field else _FINDINGS[finding.code]
+    if finding.field == "text":
+        words = _OF_OPINION.get(finding.code, words)
+    elif finding.code in (Code.ASSUMED, Code.DUPLICATE, Code.JOINED, Code.STRUCK_OUT):
+        words = {**_TWICE, **_STRUCK_OUT, "money_unit": _ASSUMED_BAHT, "record": _CONTINUED}.get(finding.kind, words)
+    elif finding.code is Code.TOTAL_MISMATCH and finding.field:
+        words = _OF_YEAR
+    elif finding.code is Code.TOTAL_MISMATCH and finding.kind:
+        words = _OF_THE_READ
+    elif finding.code is Code.BESIDE_YEAR and finding.kind:
+        words = _IN_MEASURE
+    elif finding.code is Code.OTHER_PROVINCE and finding.kind:
+        words = _IN_TITLE
+    if finding.stated:
+        both = _("stated total %(stated)s, sum of the rows %(rows)s", stated=finding.stated, rows=finding.summed)
+        return f"{str(words) % facts} ({both})"
+    if finding.computed is None or finding.difference is None:
+        return str(words) % facts
+    stated, computed = format_baht(finding.computed + finding.difference), format_baht(finding.computed)
+    if finding.code is Code.SUM_MISMATCH:
+        both = _("stated total %(stated)s baht, sum of the years %(years)s baht", stated=stated, years=computed)
+    else:
+        both = _("stated total %(stated)s baht, sum of the rows %(rows)s baht", stated=stated, rows=computed)
+    return f"{str(words) % facts} ({both})"
+
+
+def area_words(code: str) -> str:
+    """Return the name of any area, from the nation to a sub-district."""
+    return full_name(code) if code.isdecimal() else area_name(code)
+
+
+def year_words(year: int) -> str:
+    """Return a year as lists write it, in the Buddhist era."""
+    return str(_("B.E. %(year)s", year=to_buddhist_year(year)))
+
+
+def period_words(period: str) -> str:
+    """Return a period such as `2022`, `2022-12` or `2022-Q4` in the Buddhist era."""
+    year, *parts = period.split("-")
+    if year.isdecimal() and not parts:
+        return year_words(int(year))
+    return "/".join([*reversed(parts), str(to_buddhist_year(int(year))) if year.isdecimal() else _("Year not stated")])
+
+
+def field_words(field: str) -> str:
+    """Return what a column is called."""
+    year = field.partition(".")[2]  # of money.2028
+    called = FIELDS.get(field) or FIELDS_OF_PLANS.get(field) or FIELDS_OF_OPINIONS.get(field, field)
+    return period_words(year) if year.isdecimal() or field.startswith("values.") else str(called)
+
+
+def place_words(place: Place) -> str:
+    """Return where a line stands: “บุคลากร”, row 12."""
+    if place.sheet is None:
+        return str(_("row %(row)s", row=place.row))
+    return str(_("sheet “%(sheet)s”, row %(row)s", sheet=place.sheet, row=place.row))

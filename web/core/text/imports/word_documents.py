@@ -1,0 +1,121 @@
+"""Documents of Word in words: why a file cannot be read, and what is odd about its text or was left out."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import asdict
+from typing import Final
+
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from workflows.core.files.limits import MEGABYTE
+from workflows.core.files.reencoding import MAX_BYTES, MAX_PIXELS
+from workflows.core.thai import shortened
+from workflows.imports.readers.errors import FileUnreadable, Reason
+from workflows.imports.readers.formats.docx.passages import (
+    MOST_CELLS,
+    MOST_HEADINGS,
+    MOST_IMAGES,
+    MOST_PARAGRAPHS,
+    Note,
+    Odd,
+    Text,
+)
+from workflows.imports.readers.sheets import LARGEST
+
+_LONGEST_PLACE: Final = 60
+_SAVE: Final = _l("Open it in Word or LibreOffice, save it as “Word Document (.docx)”, and send that file.")
+_ORIGINAL: Final = _l("Upload the original Word document (.docx).")
+_REFUSALS: Final[Mapping[object, tuple[LazyString, LazyString]]] = {
+    Reason.EMPTY: (_l("“%(file)s” is empty."), _l("Check that it was saved completely, and upload it again.")),
+    Reason.OLD_FORMAT: (_l("“%(file)s” is in an old format (.doc or .rtf), which cannot be read."), _SAVE),
+    Reason.ENCRYPTED: (
+        _l("“%(file)s” is locked with a password."),
+        _l("Open it in Word, save a copy without a password, and send that file."),
+    ),
+    Reason.NOT_A_DOCUMENT: (_l("“%(file)s” is not a Word document."), _ORIGINAL),
+    Reason.BROKEN: (_l("“%(file)s” is damaged and cannot be read completely."), _SAVE),
+    Reason.TOO_LARGE: (
+        _l(
+            "“%(file)s” exceeds the document limits: %(paragraphs)s paragraphs and rows of tables, %(cells)s cells, "
+            "%(headings)s headings and %(megabytes)s MB."
+        ),
+        _l("Save its chapters as files of their own, without pictures, and send those."),
+    ),
+    "pdf": (_l("“%(file)s” is a PDF, whose text cannot be read reliably."), _ORIGINAL),
+    "scan": (_l("“%(file)s” contains only pictures, and no text."), _ORIGINAL),
+    "spreadsheet": (
+        _l("“%(file)s” is a workbook, not a document."),
+        _l("Import it as a list of projects or indicators."),
+    ),
+    "open_document": (_l("“%(file)s” is a LibreOffice file, not a Word document."), _SAVE),
+    "text": (_l("“%(file)s” is plain text or a web page, not a Word document."), _SAVE),
+}
+"""By the kind of the file, else by the reason."""
+_IN_COLUMN: Final = _l(
+    "Column %(column)s “%(heading)s” contains telephone or ID numbers (cells: %(count)s), and "
+    "plans are published: %(text)s"
+)
+_IMAGE_LIMITS: Final = {
+    "megabytes": MAX_BYTES // MEGABYTE, "megapixels": MAX_PIXELS // 1_000_000, "images": MOST_IMAGES,
+    "total": LARGEST // 1_000_000,
+}  # fmt: skip
+_NOTES: Final[Mapping[Odd, LazyString]] = {
+    Odd.CHART: _l("A chart was imported as a table of its data. To keep the chart, paste it into Word as a picture."),
+    Odd.COMMENT: _l("A comment in the margin was left out: %(text)s"),
+    Odd.CONTENTS: _l("The table of contents was left out, up to “%(text)s”."),
+    Odd.DIAGRAM: _l("Only the text of a SmartArt diagram was imported. To keep its look, paste it as a picture."),
+    Odd.EMBEDDED: _l("A file that is embedded here was left out; save the document again in Word to have its text."),
+    Odd.FOOTNOTE: _l("A footnote was left out: %(text)s"),
+    Odd.FORMULA: _l("An equation was imported as a line of text; check it: %(text)s"),
+    Odd.HIDDEN_TEXT: _l("Hidden text was left out: %(text)s"),
+    Odd.IMAGE_FORMAT: _l("An image in a format such as EMF or WMF was left out. Insert it as PNG or JPEG."),
+    Odd.IMAGE_QUOTA: _l("An image was left out, because the plan has reached its upload limit. Add it later."),
+    Odd.LARGE_IMAGE: _l(
+        "An image was left out. The limits are %(megabytes)s MB and %(megapixels)s megapixels for an image, and "
+        "%(images)s images and %(total)s MB for a document."
+    ),
+    Odd.LEVEL_SKIPPED: _l("This heading is two or more levels below the one before."),
+    Odd.LINK: _l("A link that is not a web or email address was imported as plain text: %(text)s"),
+    Odd.NUMBER_FORMAT: _l("A list that Word numbers with words or special signs now has digits: %(text)s"),
+    Odd.PAGE_HEADER: _l("Page headers and footers were left out: %(text)s"),
+    Odd.PAGE_MARK: _l("Typed page numbers and catchwords were left out, starting with “%(text)s”."),
+    Odd.PERSONAL_DATA: _l("A telephone or ID number appears here, and plans are published: %(text)s"),
+    Odd.PICTURE: _l("A picture, chart or shape was left out."),
+    Odd.PRINTED: _l("Not read, because it is printed from the plan's data; change it on the plan's pages: %(text)s"),
+    Odd.STRUCK: _l("Text that is struck through was left out: %(text)s"),
+    Odd.SYMBOL: _l("A special character could not be read, and was left out."),
+    Odd.TABLE_AS_TEXT: _l("A table that is inside another table, or too large, was imported as lines of text."),
+    Odd.TABS: _l("Tabs became spaces, so these lines are no longer aligned. Use a table for columns: %(text)s"),
+    Odd.TEXT_BOX: _l("The text of a box was read as ordinary text; check its place."),
+    Odd.TOTAL_MISMATCH: _l("The total in row %(row)s of table %(table)s differs from the sum of its rows by %(text)s."),
+    Odd.TRACKED: _l("The document has tracked changes; it was read as if all were accepted."),
+}
+
+
+def refusal_words(error: FileUnreadable, file: str) -> list[str]:
+    """Return why a document cannot be read, what to do, and that nothing has changed, a sentence each."""
+    wrong, remedy = _REFUSALS.get(error.facts.get("kind")) or _REFUSALS[error.reason]
+    limits = {"paragraphs": MOST_PARAGRAPHS, "cells": MOST_CELLS, "headings": MOST_HEADINGS}
+    facts = {name: f"{most:,}" for name, most in limits.items()} | {"megabytes": f"{LARGEST // 1_000_000}"}
+    return [str(wrong) % {"file": file, **facts}, str(remedy), _("Nothing has been changed.")]
+
+
+def note_words(note: Note) -> str:
+    """Return what was found in one sentence, without its place."""
+    return str(_IN_COLUMN if note.column else _NOTES[note.code]) % (asdict(note) | _IMAGE_LIMITS)
+
+
+def notices_of(text: Text) -> list[str]:
+    """Return all notes, each after the words by which a person finds its place in the document."""
+    printed = " · ".join(one.text for one in text.notes if one.code is Odd.PRINTED)
+    found = [note_words(Note(code=Odd.PRINTED, block=0, text=printed))] if printed else []
+    for note in (one for one in text.notes if one.code is not Odd.PRINTED):
+        near = text.passages[min(note.block, len(text.passages)) - 1]
+        words = shortened(near.lines[0] if near.lines else near.text, _LONGEST_PLACE)
+        found.append(
+            note_words(note) if note.code in {Odd.CONTENTS, Odd.PAGE_HEADER} else f"“{words}”: {note_words(note)}"
+        )
+    return found

@@ -1,0 +1,27 @@
+"""Shows names that are stored in Thai in the reader's language. See docs/organization/translations.md."""
+
+from __future__ import annotations
+
+from flask import g
+from sqlalchemy.orm import Session
+
+from web.core.text.template_texts import language
+from workflows.organization.translations.catalogue import SHIPPED, Catalogue
+from workflows.organization.translations.custom import current_catalogue
+
+
+def load_translations(session: Session, reader_language: str) -> None:
+    """Make administrators' translations available to this request. A Thai request does not need them."""
+    if reader_language != "th":
+        g.name_catalogue = current_catalogue(session)
+
+
+def translated(name: str | None) -> str:
+    """Return a name in the reader's language, or unchanged if it has no translation.
+
+    Use it for display only, and never for text that a user typed.
+    """
+    if not name or language() == "th":
+        return name or ""
+    catalogue: Catalogue = g.get("name_catalogue", SHIPPED)
+    return catalogue.find(str(name)) or name

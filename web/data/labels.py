@@ -1,0 +1,122 @@
+"""The wording of periods, areas, dimensions, numbers and statuses. Templates know this module as `data_words`."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping
+from decimal import Decimal
+from functools import lru_cache
+from typing import Final
+
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from web.core.text.areas import area_name
+from web.core.text.formatting import long_date
+from web.core.text.periods import period_label as period_label  # noqa: PLC0414 (re-exported)
+from web.core.text.template_texts import language
+from workflows.core.numbers import format_trimmed
+from workflows.data.models import Batch, Series
+from workflows.data.periods import PeriodKind
+from workflows.data.queries.series import dimensions_label as dimensions_label  # noqa: PLC0414 (re-exported)
+from workflows.data.states import Channel, Missing, Status
+from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, full_name
+from workflows.organization.geography import CAPITAL, NATION
+
+STATUSES: Final[Mapping[str, object]] = {
+    Status.FINAL: _l("Final figure"),
+    Status.PROVISIONAL: _l("Provisional figure"),
+    Status.ESTIMATE: _l("Estimate"),
+}
+REASONS: Final[Mapping[str, object]] = {
+    Missing.NO_DATA: _l("No data"),
+    Missing.NOT_COLLECTED: _l("Not collected"),
+    Missing.PENDING: _l("Awaiting data"),
+    Missing.EXPECTED: _l("Expected later"),
+}
+KINDS: Final[Mapping[str, object]] = {
+    PeriodKind.YEAR: _l("By calendar year"),
+    PeriodKind.FISCAL_YEAR: _l("By fiscal year"),
+    PeriodKind.QUARTER: _l("By quarter"),
+    PeriodKind.FISCAL_QUARTER: _l("By fiscal quarter"),
+    PeriodKind.MONTH: _l("By month"),
+    PeriodKind.DAY: _l("By day"),
+}
+CHANNELS: Final[Mapping[str, object]] = {
+    Channel.IMPORT: _l("Imported from a file"),
+    Channel.REQUEST: _l("Answer to a data request"),
+    Channel.SUBSCRIPTION: _l("Received by subscription"),
+    Channel.API: _l("Sent by another system"),
+    Channel.MANUAL: _l("Entered by hand"),
+    Channel.CHOICE: _l("Chosen between sources"),
+    Channel.UNDO: _l("Import undone"),
+    Channel.WITHDRAWAL: _l("Series withdrawn"),
+}
+
+
+def status_label(status: str) -> str:
+    """Return how settled a number is."""
+    return str(STATUSES[status])
+
+
+def reason_label(reason: str | None) -> str:
+    """Return why a period has no number."""
+    return str(REASONS[reason or Missing.NO_DATA])
+
+
+def kind_label(kind: str) -> str:
+    """Return the name of a kind of period."""
+    return str(KINDS[kind])
+
+
+def origin_label(channel: str) -> str:
+    """Return how values reached the catalogue."""
+    return str(CHANNELS[channel])
+
+
+def source_label(batch: Batch) -> str:
+    """Return the publisher of some values, or else the name of their file."""
+    return batch.source or batch.file_name or str(_("Source not stated"))
+
+
+def number_text(number: Decimal | None) -> str:
+    """Return every digit of a number, with thousands separators."""
+    return "–" if number is None else format_trimmed(number)
+
+
+def with_unit(number: Decimal, unit: str) -> str:
+    """Return a number with its unit. Thai writes "per cent" before the number."""
+    return f"{unit} {number_text(number)}" if unit == "ร้อยละ" else f"{number_text(number)} {unit}".rstrip()
+
+
+def value_text(number: Decimal | None, reason: str | None = None, expected_on: dt.date | None = None) -> str:
+    """Return a number, or the reason why there is none."""
+    if number is not None:
+        return number_text(number)
+    return str(_("Expected on %(day)s", day=long_date(expected_on))) if expected_on else reason_label(reason)
+
+
+def area_label(area: str, place: str = "") -> str:
+    """Return the name of an area by its code, or that of a place without a code."""
+    return place or _area_label(area, language())
+
+
+@lru_cache(maxsize=20_000)
+def _area_label(area: str, locale: str) -> str:
+    if area.isdecimal():
+        return _english_name(area) if locale == "en" else full_name(area)
+    names = {NATION: _("Whole country"), CAPITAL: _("Bangkok"), "": _("Area not stated")}
+    return str(names.get(area) or area_name(area))
+
+
+def _english_name(code: str) -> str:
+    from geothai import districts, subdistricts
+
+    names = [one.name_en for one in districts(code[:PROVINCE]) if one.code == code[:DISTRICT]]
+    tambons = [one.name_en for one in subdistricts(code[:DISTRICT]) if one.code == code] if names else []
+    return ", ".join([*tambons, *names]) or code
+
+
+def series_label(series: Series) -> str:
+    """Return the area and dimensions of a series."""
+    return " · ".join(filter(None, (area_label(series.area, series.place), dimensions_label(series.dimensions))))

@@ -1,0 +1,39 @@
+"""The wording that the preview of a release and its public page share."""
+
+from __future__ import annotations
+
+from flask_babel import gettext as _
+
+from web.data.labels import number_text, reason_label, status_label
+from workflows.data.releases.description import Description
+from workflows.data.releases.queries import PublicValue
+from workflows.data.releases.suppression import HIDDEN
+from workflows.data.states import Status
+
+
+def value_note(value: PublicValue) -> str:
+    """Return why there is no number, or that the number is not final."""
+    if value.number is None:
+        return str(_("Hidden for privacy")) if value.status == HIDDEN else reason_label(value.status)
+    return "" if value.status == Status.FINAL else status_label(value.status)
+
+
+def value_text(value: PublicValue) -> str:
+    """Return a number with its note, or only the note."""
+    note = value_note(value)
+    return note if value.number is None else number_text(value.number) + (f" ({note})" if note else "")
+
+
+def facts(about: Description) -> list[tuple[str, str]]:
+    """Return the labels and texts of a description, apart from its title, notes, sources and licence."""
+    fields = about.catalog_fields()
+    pairs = (
+        (_("Unit of measure"), about.unit),
+        (_("How it is measured"), about.method),
+        (_("Contact for this data"), f"{about.maintainer} · {about.terms.contact_email}"),
+        (_("Update frequency"), fields["update_frequency_unit"]),
+        (_("Smallest area"), fields["geo_coverage"]),
+        (_("Purpose of the data"), about.terms.objective),
+        (_("Keywords"), ", ".join(about.terms.tags)),
+    )
+    return [pair for pair in pairs if pair[1]]

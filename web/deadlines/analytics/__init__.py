@@ -1,0 +1,8 @@
+"""The "Slow steps" pages, which show where the time goes in a process."""
+
+from __future__ import annotations
+
+from web.deadlines.analytics import cases, exports  # noqa: F401  # They add their routes to the blueprint.
+from web.deadlines.analytics.views import blueprint
+
+__all__ = ["blueprint"]

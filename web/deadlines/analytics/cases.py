@@ -1,0 +1,78 @@
+"""The paged list of the cases behind a figure."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable
+from dataclasses import dataclass
+from functools import partial
+
+from flask import abort, render_template, request
+from flask_babel import gettext as _
+
+from web.core.composition import Reading, composition, reading, update_analytics
+from web.core.pagination import PAGE_SIZE, offset_page, page_number
+from web.core.permissions.route_guards import signed_in
+from web.core.text.areas import area_name
+from web.core.text.escalation import when_words
+from web.core.text.template_texts import language
+from web.deadlines.analytics import labels
+from web.deadlines.analytics.filters import fields_of, read_filters
+from web.deadlines.analytics.views import blueprint
+from workflows.deadlines.analytics import CasePage, Selection, Subset, escalation_cases, path_cases, step_cases
+from workflows.organization.positions.titles import unit_name
+from workflows.organization.units import unit_names
+
+
+@dataclass(frozen=True, slots=True)
+class Figure:
+    """The number that the user chose: its tab, its description, and the query for its cases."""
+
+    tab: str
+    label: str
+    find: Callable[..., CasePage]
+    is_step: bool = False
+
+
+@blueprint.get("/cases")
+@signed_in
+def cases() -> str:
+    """List the cases of a step, an escalation level or a path, or all cases."""
+    update_analytics()
+    with reading() as read:
+        filters = read_filters(read)
+        figure = _figure(read, filters.selection)
+        found = figure.find(offset=(page_number() - 1) * PAGE_SIZE, limit=PAGE_SIZE)
+        page = offset_page("page", found.total)
+        if page.number != page_number():
+            found = figure.find(offset=page.offset, limit=PAGE_SIZE)
+        keys = {key for row in found.rows if (key := row.plan_key or row.business_key)}
+        offices = unit_names(read.session, {row.office for row in found.rows if row.office})
+        return render_template(
+            "analytics/cases.html",
+            words=labels,
+            filters=filters,
+            fields=fields_of(read, filters),
+            figure=figure,
+            rows=found.rows,
+            page=page,
+            plans=composition().panels.subjects(read, sorted(keys)),
+            offices={code: unit_name(names, language=language()) for code, names in offices.items()},
+            area_name=area_name,
+        )
+
+
+def _figure(read: Reading, selection: Selection) -> Figure:
+    query = request.args
+    if step := query.get("step"):
+        subset = next((one for one in Subset if one == query.get("subset", Subset.MEASURED)), None) or abort(404)
+        find = partial(step_cases, read, selection, query.get("of") or selection.process_id, step, subset=subset)
+        tab = "returns" if subset in {Subset.RETURNS, Subset.REWORK} else "heatmap"
+        return Figure(tab, str(labels.SUBSETS[subset]), find, is_step=True)
+    if text := query.get("level"):
+        level, acted = int(text) if re.fullmatch(r"-?[0-9]{1,6}", text) else abort(404), query.get("acted") == "1"
+        label = f"{when_words(level)} · {_('Followed by action') if acted else _('Times fired')}"
+        return Figure("escalations", label, partial(escalation_cases, read, selection, level, acted=acted))
+    if path := query.get("path"):
+        return Figure("paths", _("Cases that took this path"), partial(path_cases, read, selection, path))
+    return Figure("heatmap", _("All cases"), partial(path_cases, read, selection))

@@ -1,0 +1,47 @@
+"""The files of the analytics pages: the diagram and the event log."""
+
+from __future__ import annotations
+
+from contextlib import ExitStack
+from tempfile import TemporaryFile
+from typing import Final
+
+from flask import Response, abort, request
+
+from web.core.composition import reading, update_analytics
+from web.core.http.downloads import download
+from web.core.permissions.route_guards import signed_in
+from web.core.runtime.cpu_slots import computing
+from web.core.text.escalation import diagram_for_reader
+from web.core.text.translated_names import translated
+from web.deadlines.analytics.filters import read_filters
+from web.deadlines.analytics.views import blueprint
+from workflows.deadlines.analytics import event_log
+
+_MEDIA_TYPES: Final = {"xes": "application/xml", "csv": "text/csv"}
+
+
+@blueprint.get("/diagram.bpmn")
+@signed_in
+def diagram() -> Response:
+    """Return the diagram of the selected version, or of the newest one."""
+    with reading() as read:
+        drawing = read.deployments.drawing(read_filters(read).definition.id)
+        return download(diagram_for_reader(drawing), "diagram.bpmn", "application/xml")
+
+
+@blueprint.get("/export")
+@signed_in
+def export() -> Response:
+    """Return the event log of the selected cases. A temporary file keeps a slow download out of the transaction."""
+    file_format = request.args.get("format", "xes")
+    media_type = _MEDIA_TYPES.get(file_format) or abort(404)
+    with ExitStack() as on_error, computing():
+        update_analytics(batches=None)
+        file = on_error.enter_context(TemporaryFile())
+        with reading() as read:
+            selection = read_filters(read).selection
+            file.writelines(part.encode() for part in event_log(read, selection, file_format, translate=translated))
+        file.seek(0)
+        on_error.pop_all()
+    return download(file, f"{selection.process_id}.{file_format}", media_type)

@@ -1,0 +1,102 @@
+"""Reads the process and the filters from the URL, and builds links that keep them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from functools import cached_property
+from typing import Final
+from urllib.parse import urlencode
+
+from flask import abort, current_app, request
+from flask_babel import gettext as _
+
+from engine import ProcessDefinition
+from web.core.composition import Reading, present_user
+from web.core.http.url_cache import address
+from web.core.pagination import int_cursor
+from web.core.permissions.route_guards import may_open
+from web.core.permissions.visibility import sight
+from web.core.text.areas import area_name, region_name
+from web.core.text.translated_names import translated
+from workflows.deadlines.analytics import Selection, filter_choices, visible_processes
+from workflows.organization.geography import clusters
+from workflows.organization.name_order import name_order
+
+_FILTERS: Final = ("version", "cycle", "region", "unit")
+
+
+@dataclass(frozen=True, slots=True)
+class Field:
+    """One filter, with the label of each value."""
+
+    name: str
+    label: str
+    value: str
+    options: Mapping[str, str]
+
+
+@dataclass(frozen=True)
+class Filters:
+    """The selected history, the version whose diagram shows it, and the names of the processes on offer."""
+
+    selection: Selection
+    definition: ProcessDefinition
+    processes: Mapping[str, str]
+
+    @cached_property
+    def active(self) -> dict[str, str]:
+        """The filters that have a value."""
+        return {name: str(value) for name in _FILTERS if (value := getattr(self.selection, name))}
+
+    def url(self, page: str = "index", **changes: str | int | None) -> str:
+        """Return the URL of an analytics page with these filters. None removes a parameter."""
+        query = {"process": self.selection.process_id, **self.active, **changes}
+        return f"{address(f'analytics.{page}')}?{urlencode({k: v for k, v in query.items() if v is not None})}"
+
+
+def read_filters(read: Reading) -> Filters:
+    """Read the request. A process or version that the user cannot choose gives 404."""
+    seen, query = sight(), request.args
+    own = "cluster-plan" if seen.home in clusters() else "provincial-plan"
+    default = (read.deployments.find(process_id=own, limit=1) or read.deployments.find(limit=1) or abort(404))[0].key
+    offered = {key: read.deployments.latest(key) for key in dict.fromkeys((default, *visible_processes(read, seen)))}
+    process = query.get("process") or default
+    if process not in offered:
+        if not process.isprintable() or not may_open(current_app, "processes.index", present_user()):
+            abort(404)
+        offered[process] = read.deployments.latest(process)
+    # The form names its previous process, whose version numbers mean nothing in another one.
+    version = int_cursor("version") if query.get("previous", process) == process else None
+    definition = offered[process]
+    if version is not None:
+        definition = next((one for one in _versions(read, process) if one.version == version), None) or abort(404)
+    selection = Selection(
+        process, seen, version, cycle=query.get("cycle", ""), region=query.get("region", ""), unit=query.get("unit", "")
+    )
+    return Filters(selection, definition, {key: translated(one.name) or key for key, one in offered.items()})
+
+
+def fields_of(read: Reading, filters: Filters) -> list[Field]:
+    """Return the filters that are set or that offer a choice."""
+    choices, active = filter_choices(read, filters.selection), filters.active
+    units = sorted(((code, area_name(code)) for code in choices.units), key=lambda unit: name_order(unit[1]))
+    fields = []
+    for name, label, options in (
+        ("version", _("Version"), {str(number): str(number) for number in choices.versions}),
+        ("cycle", _("Cycle"), {code: translated(title) for code, title in choices.cycles}),
+        ("region", _("Region"), {code: region_name(code) for code in choices.regions}),
+        ("unit", _("Unit"), dict(units)),
+    ):
+        if value := active.get(name, ""):
+            options.setdefault(value, area_name(value))
+        if value or len(options) > 1:
+            fields.append(Field(name, label, value, options))
+    return fields
+
+
+def _versions(read: Reading, process: str) -> Iterator[ProcessDefinition]:
+    after = None
+    while found := read.deployments.find(process_id=process, after=after):
+        yield from found
+        after = found[-1].id

@@ -1,0 +1,78 @@
+"""Declares due dates, escalation, holidays and analytics to the web application."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.core.declarations.web_area import WebArea
+from web.core.navigation import DATES, PLANNING, Place
+from web.deadlines.analytics import blueprint as analytics_blueprint
+from web.deadlines.analytics.access import ROUTES as ANALYTICS_ACCESS
+from web.deadlines.due_dates import blueprint as due_dates_blueprint
+from web.deadlines.due_dates.access import ROUTES as DUE_DATES_ACCESS
+from web.deadlines.error_messages import MESSAGES as DEADLINES_MESSAGES
+from web.deadlines.escalation import blueprint as escalation_blueprint
+from web.deadlines.escalation.access import ROUTES as ESCALATION_ACCESS
+from web.deadlines.holidays import blueprint as holidays_blueprint
+from web.deadlines.holidays.access import ROUTES as HOLIDAYS_ACCESS
+from web.deadlines.overview import blueprint as deadlines_blueprint
+from web.deadlines.overview.access import ROUTES as DEADLINES_ACCESS
+from workflows.core.ordering import Ordered
+
+AREA: Final = WebArea(
+    blueprints=(
+        deadlines_blueprint,
+        due_dates_blueprint,
+        escalation_blueprint,
+        holidays_blueprint,
+        analytics_blueprint,
+    ),
+    access=(
+        Ordered(90, DUE_DATES_ACCESS),
+        Ordered(100, DEADLINES_ACCESS),
+        Ordered(520, HOLIDAYS_ACCESS),
+        Ordered(540, ESCALATION_ACCESS),
+        Ordered(630, ANALYTICS_ACCESS),
+    ),
+    navigation=(
+        Place(
+            endpoint="deadlines.index",
+            label=_l("Deadlines"),
+            icon="calendar-check",
+            key="KeyT",
+            about=_l("What is late, why, and what may become late"),
+            group=PLANNING,
+            order=80,
+        ),
+        Place(
+            endpoint="analytics.index",
+            label=_l("Slow steps"),
+            icon="graph-up",
+            key="KeyZ",
+            about=_l("See which steps take the longest"),
+            group=PLANNING,
+            order=90,
+        ),
+        Place(
+            endpoint="holidays.index",
+            label=_l("Holidays"),
+            icon="calendar-event",
+            key="KeyH",
+            about=_l("Manage the holidays used to calculate due dates"),
+            group=PLANNING,
+            order=130,
+        ),
+        Place(
+            endpoint="ladders.index",
+            label=_l("Escalation policy"),
+            icon="megaphone",
+            key="KeyE",
+            about=_l("Who is notified before and after a due date"),
+            group=DATES,
+            order=230,
+        ),
+    ),
+    error_messages=(DEADLINES_MESSAGES,),
+)

@@ -1,0 +1,73 @@
+"""A dry run of the ladders: who would be told on a day."""
+
+from __future__ import annotations
+
+import datetime as dt
+from typing import Final
+
+from flask import render_template, request
+
+from web.core.composition import Reading, composition, directory, reading
+from web.core.permissions.installation_scope import served_choices
+from web.core.permissions.route_guards import oversees
+from web.core.text.escalation import audience_words, when_words
+from web.core.text.formatting import bangkok_date
+from web.deadlines.escalation.views import blueprint
+from workflows.core.calendar import read_calendar
+from workflows.deadlines.due_dates import OrganizationPositions
+from workflows.deadlines.due_dates.escalation_forecast import who_is_told
+from workflows.organization.geography import NATION, areas_or_nation
+from workflows.organization.units import unit_names
+
+DAYS_AHEAD: Final = 11
+_FURTHEST: Final = 366
+
+
+@blueprint.get("/ahead")
+@oversees
+def ahead() -> str:
+    """Show who would be told on a day if nothing changed until then; the next working day if none is asked for."""
+    with reading() as read:
+        today, days = bangkok_date(read.now), _working_days(read)
+        day = _day(request.args.get("day", ""), today, next(day for day in days if day > today))
+        unit = request.args.get("unit", "")
+        found = who_is_told(
+            read.session,
+            day,
+            positions=OrganizationPositions(),
+            areas_of=lambda _session, code: areas_or_nation(code),
+            unit=unit,
+        )
+        people = {told.person for expected in found.expected for told in expected.people}
+        names = unit_names(read.session, {expected.unit for expected in found.expected})
+        keys = sorted({expected.business_key for expected in found.expected if expected.business_key})
+        return render_template(
+            "ladders/ahead.html",
+            found=found,
+            day=day,
+            days=days,
+            unit=unit,
+            units=served_choices(clusters_too=True),
+            unit_names=names,
+            names=directory().names_of(read.session, people) if people else {},
+            subjects=composition().panels.subjects(read, keys),
+            when_words=when_words,
+            audience_words=audience_words,
+        )
+
+
+def _working_days(read: Reading) -> list[dt.date]:
+    """Return the working days from today on for which the dry run is offered; on others no ladder speaks."""
+    days_off = read_calendar(read.session, (NATION,)).days_off
+    days = [days_off.next_working(bangkok_date(read.now))]
+    while len(days) < DAYS_AHEAD:
+        days.append(days_off.next_working(days[-1] + dt.timedelta(days=1)))
+    return days
+
+
+def _day(typed: str, today: dt.date, usual: dt.date) -> dt.date:
+    try:
+        day = dt.date.fromisoformat(typed)
+    except ValueError:
+        return usual
+    return min(max(day, today), today + dt.timedelta(days=_FURTHEST))

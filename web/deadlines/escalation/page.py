@@ -1,0 +1,131 @@
+"""What the pages of ladders show: their rungs in words, for whom each is, and the versions of one."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from flask import render_template
+from flask_babel import gettext as _
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from web.core.composition import Reading
+from web.core.display.change_authors import who_did
+from web.core.display.diagrams import steps_of
+from web.core.forms.page_forms import choices
+from web.core.task_forms import BoundForm
+from web.core.text.escalation import SaidRung, role_words, say_rungs
+from web.core.text.translated_names import translated
+from workflows.deadlines.due_dates import read_ladders
+from workflows.deadlines.due_dates.escalation_defaults import DEFAULT
+from workflows.deadlines.due_dates.escalation_policy import Ladder, read_rungs
+from workflows.deadlines.due_dates.escalation_policy_lookup import Book, Use
+from workflows.deadlines.due_dates.models import LadderRevision, LadderVersion
+
+NEW: Final = "new"
+MOST_VERSIONS: Final = 50
+
+
+@dataclass(frozen=True, slots=True)
+class ShownUse:
+    """For whom a ladder is, in words."""
+
+    use: Use
+    process: str
+    element: str
+    role: str
+    title: str
+
+
+@dataclass(frozen=True, slots=True)
+class Version:
+    """A version of a ladder, with who made it and why."""
+
+    number: int
+    title: str
+    rungs: Sequence[SaidRung]
+    at: dt.datetime
+    who: str
+    reason: str
+
+
+def index_page(read: Reading, bound: BoundForm) -> str:
+    """Return the list of ladders, with the form that says for whom one is."""
+    book = read_ladders(read.session)
+    return render_template(
+        "ladders/index.html",
+        ladders=[(ladder, say_rungs(ladder.rungs)) for ladder in book.ladders.values()],
+        default=DEFAULT,
+        uses=_uses(read, book),
+        form=bound,
+    )
+
+
+def ladder_page(read: Reading, name: str, ladder: Ladder | None, bound: BoundForm) -> str:
+    """Return the page of a ladder, or of a new one."""
+    versions = _versions(read.session, name) if ladder else []
+    present = say_rungs(ladder.rungs) if ladder else []
+    return render_template(
+        "ladders/ladder.html", name=name, ladder=ladder, present=present, form=bound, versions=versions
+    )
+
+
+def _versions(session: Session, name: str) -> list[Version]:
+    found = (
+        select(LadderVersion, LadderRevision)
+        .join(LadderRevision, LadderRevision.id == LadderVersion.revision_id)
+        .where(LadderVersion.name == name)
+        .order_by(LadderVersion.version.desc())
+        .limit(MOST_VERSIONS)
+    )
+    rows = session.execute(found).all()
+    names = who_did(
+        session, ["reminders"], ((revision.actor, revision.at, revision.request_id) for _version, revision in rows)
+    )
+    return [
+        Version(
+            version.version, translated(version.title), say_rungs(read_rungs(version.rungs)), revision.at,
+            names[revision.actor, revision.at, revision.request_id], revision.reason,
+        )
+        for version, revision in rows
+    ]  # fmt: skip
+
+
+def _uses(read: Reading, book: Book) -> list[ShownUse]:
+    known = step_titles(read)
+    return [
+        ShownUse(
+            use,
+            known.get(use.process_id, use.process_id),
+            known.get(f"{use.process_id}/{use.element_id}", use.element_id) if use.element_id else "",
+            role_words(use.role) if use.role else "",
+            translated(book.ladders[name].title) if name in book.ladders else name,
+        )
+        for use, name in sorted(
+            book.uses.items(), key=lambda pair: (pair[0].process_id, pair[0].element_id, pair[0].role)
+        )
+    ]
+
+
+def use_choices(read: Reading) -> Mapping[str, object]:
+    """Return the ladders and the steps among which the form of uses chooses."""
+    ladders = [(ladder.name, translated(ladder.title)) for ladder in read_ladders(read.session).ladders.values()]
+    return {
+        "ladders": choices([*ladders, (NEW, str(_("no specific policy")))]),
+        "steps": choices(list(step_titles(read).items())),
+    }
+
+
+def step_titles(read: Reading) -> dict[str, str]:
+    """Return the processes and their steps that people do, in words."""
+    found: dict[str, str] = {}
+    for definition in read.deployments.find(latest_only=True, limit=MOST_VERSIONS):
+        name = translated(definition.name) or definition.key
+        found[definition.key] = name
+        steps = steps_of(read.deployments.xml(definition.id), definition.key)
+        for step in (step for step in steps if step.kind == "userTask"):
+            found[f"{definition.key}/{step.element_id}"] = f"{name} · {translated(step.name)}"
+    return found

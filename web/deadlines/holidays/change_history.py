@@ -1,0 +1,93 @@
+"""Who changed the calendar when and why, and how far the due dates have followed."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Sequence
+
+from flask import abort, render_template
+
+from engine import SYSTEM
+from web.core.composition import Reading, reading
+from web.core.display.change_authors import who_did
+from web.core.pagination import cursor_page, int_cursor
+from web.core.permissions.route_guards import background, opens, requires_role, signed_in
+from web.core.text.areas import area_name
+from web.deadlines.holidays.moved_due_dates import move_on
+from web.deadlines.holidays.views import blueprint
+from workflows.core.calendar import read_calendar
+from workflows.core.calendar.queries import Revision, changed_in, revisions
+from workflows.deadlines.recalculation.queries import find_recount, moved_clocks, moved_units, recounts_of
+from workflows.organization.geography import NATION
+from workflows.organization.roles import ADMINISTRATOR
+
+LISTED = 20
+PAGE = 50
+
+
+@blueprint.get("/changes")
+@signed_in
+def changes() -> str:
+    """List the changes of the calendar, the newest first."""
+    with reading() as read:
+        found = revisions(read.session, before=int_cursor("before"), limit=LISTED + 1)
+        shown, pagination = cursor_page("before", found, LISTED, lambda revision: revision.id)
+        return render_template(
+            "holidays/changes.html",
+            revisions=shown,
+            recounts=recounts_of(read.session, [revision.id for revision in shown]),
+            names=_makers(read, shown),
+            pagination=pagination,
+            may_manage=opens("holidays.change"),
+        )
+
+
+@blueprint.get("/changes/<int:revision>")
+@requires_role(ADMINISTRATOR)
+def change(revision: int) -> str:
+    """Show one change: what it added and withdrew, and each due date that it moved."""
+    with reading() as read:
+        found = revisions(read.session, only=revision, limit=1)
+        if not found:
+            abort(404)
+        recount = find_recount(read.session, revision)
+        after = int_cursor("after") or 0
+        moved = moved_clocks(read.session, recount.id, after=after, limit=PAGE + 1) if recount else []
+        shown, pagination = cursor_page("after", moved, PAGE, lambda one: one.clock_id)
+        holidays = changed_in(read.session, revision)
+        open_from = read_calendar(read.session, (NATION,)).announced_until + dt.timedelta(days=1)
+        return render_template(
+            "holidays/change.html",
+            revision=found[0],
+            holidays=holidays,
+            open_from=open_from if any(day.date.year >= open_from.year for day in holidays) else None,
+            recount=recount,
+            moved=shown,
+            pagination=pagination,
+            units=[(area_name(unit), count) for unit, count in moved_units(read.session, recount.id)]
+            if recount
+            else [],
+            area_name=area_name,
+            by=_makers(read, found).get(found[0].id, ""),
+        )
+
+
+@blueprint.post("/changes/<int:revision>/go-on")
+@requires_role(ADMINISTRATOR)
+@background
+def go_on(revision: int) -> str:
+    """Move further due dates and tell how far it has come; the worker does the same without anybody looking."""
+    with reading() as read:
+        if not revisions(read.session, only=revision, limit=1):
+            abort(404)
+    move_on()
+    with reading() as read:
+        recount = find_recount(read.session, revision)
+        return render_template("holidays/_progress.html", revision_id=revision, recount=recount)
+
+
+def _makers(read: Reading, some: Sequence[Revision]) -> dict[int, str]:
+    """Return who has made each of some revisions; what came with the product nobody has."""
+    made = [one for one in some if one.by != SYSTEM.id]
+    names = who_did(read.session, ["days_off"], ((one.by, one.at, one.request_id) for one in made))
+    return {one.id: names[one.by, one.at, one.request_id] for one in made}

@@ -1,0 +1,308 @@
+"""The import of holidays from a file. One route takes the upload form and the form of the preview.
+
+Compares the rows of a file of holidays with the calendar, and words what is wrong with them.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+import io
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from functools import partial
+from typing import Any, Final, Self
+
+from flask import abort, flash, redirect, request, url_for
+from flask_babel import LazyString, ngettext
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from typing_extensions import override
+from werkzeug.datastructures import MultiDict
+from werkzeug.wrappers import Response
+
+from engine import UnitOfWork
+from web.core.composition import Reading, reading, transact
+from web.core.http.post_redirect_get import keep_page
+from web.core.permissions.installation_scope import served_choices
+from web.core.permissions.route_guards import opens, requires_role
+from web.core.text.areas import area_name, find_area
+from web.core.text.imports.spreadsheets import notices_of
+from web.core.text.typed_text import whole
+from web.deadlines.holidays.moved_due_dates import look, move_on
+from web.deadlines.holidays.views import blueprint
+from web.imports import flow, pages
+from web.imports.importer import TABLE_ENDINGS, Page, TableImporter, own_office
+from workflows.core.calendar import Change, SeedHoliday
+from workflows.core.calendar.errors import HolidayRefused
+from workflows.core.calendar.queries import holidays_of
+from workflows.deadlines.holidays.commands import ChangeCalendar
+from workflows.deadlines.holidays.imports import ReadLine, Trouble, decode, open_holidays, read_lines
+from workflows.deadlines.holidays.stored_imports import HolidayReader, load_holidays
+from workflows.deadlines.recalculation.commands import FIRST_DAY, LAST_DAY, LONGEST_NAME
+from workflows.imports.drafts import draft_of, record_keys, update_draft
+from workflows.imports.errors import PreviewOutdated, QuestionsOpen
+from workflows.imports.models import ImportKind, ImportState, StoredImport
+from workflows.imports.readers.errors import FileUnreadable, Reason
+from workflows.imports.readers.findings import Code
+from workflows.imports.readers.personal_numbers import mask_numbers
+from workflows.imports.reading import read_table
+from workflows.imports.store import Parsed, choices_of, options_of, outcome_of, require_preview
+from workflows.organization.approvals.commands import ChangeCommand
+from workflows.organization.approvals.lifecycle import RequestOutdated
+from workflows.organization.approvals.stored_forms import StoredForm, converts
+from workflows.organization.geography import NATION, areas_of_code
+from workflows.organization.roles import ADMINISTRATOR
+
+TROUBLES: Mapping[Trouble, LazyString] = {
+    Trouble.NO_DATE: _l("No valid date was found. Write it as 13/4/2570 or 2027-04-13."),
+    Trouble.NO_SUCH_DAY: _l("There is no such day: that month is shorter."),
+    Trouble.NO_NAME: _l("The holiday has no name."),
+    Trouble.NO_AREA: _l("The area is not known. Write a province, a region, or nothing for the whole country."),
+    Trouble.NO_KIND: _l("The kind is not known. Write annual, substitution, special or regional, or leave it empty."),
+    Trouble.TOO_LONG: _l("The period is too long for a holiday, or ends before it starts."),
+    Trouble.WORKED: _l("The civil service works on this day. Choose it only if that has changed."),
+    Trouble.REPEATED: _l("This holiday appears earlier in the file."),
+    Trouble.CANCELLED: _l("The file says that this holiday is cancelled."),
+    Trouble.OTHER_WEEKDAY: _l("The file names another day of the week for this date. One of the two is wrong."),
+    Trouble.SOME_HOURS: _l(
+        "It lasts some hours only, as a meeting does. Choose it only if offices are closed all day."
+    ),
+    Trouble.LIMITED: _l("The note limits who it applies to. Select it only if it applies to the whole area."),
+    Trouble.A_PERSON: _l("This looks like a person's name rather than a holiday."),
+}
+
+LARGEST: Final = 1_000_000  # bytes
+LONGEST_NOTE: Final = 1_000
+
+
+@dataclass(frozen=True, slots=True)
+class Line:
+    """A line of the file as the page shows it."""
+
+    read: ReadLine
+    key: str  # names the day, whatever line it stands on
+    is_known: bool  # it stands in the calendar already
+    other: str  # another day off of that day
+    chosen: bool
+    is_unseen: bool = False  # the text was mended or the area changed: it is shown before anything is kept
+
+
+def chosen(lines: Sequence[Line]) -> list[SeedHoliday]:
+    """Return the holidays that are to be added."""
+    return [line.read.holiday for line in lines if line.chosen and line.read.holiday is not None]
+
+
+def compare(
+    read: Reading, lines: Sequence[ReadLine], form: MultiDict[str, str], saved: Mapping[str, bool] | None = None
+) -> list[Line]:
+    """Compare rows with the calendar. The form has the ticks of the days that it shows; `saved` has earlier ones."""
+    ticks = dict.fromkeys(form.get("shown", "").splitlines(), False) | dict.fromkeys(form.getlist("take"), True)
+    days = [line.holiday.date for line in lines if line.holiday is not None]
+    held = holidays_of(read.session, min(days), max(days)) if days else []
+    known = {(holiday.date, holiday.area): holiday.name for holiday in held}
+    exact = {(holiday.date, holiday.area, holiday.name) for holiday in held}
+    found = []
+    for record, line in zip(record_keys(one.at for one in lines), lines, strict=True):
+        holiday = line.holiday
+        if holiday is None:
+            found.append(Line(line, "", is_known=False, other="", chosen=False))
+            continue
+        key = f"{holiday.date}|{holiday.area}|{holiday.name}"
+        is_known = (holiday.date, holiday.area, holiday.name) in exact
+        other = "" if is_known else _off_already(known, holiday)
+        fits = FIRST_DAY <= holiday.date <= LAST_DAY and len(holiday.name) <= LONGEST_NAME
+        usual = line.trouble is None and not other
+        wanted = ticks.get(key, (saved or {}).get(record, usual))
+        may = fits and not is_known and line.trouble is not Trouble.REPEATED
+        found.append(
+            Line(line, key, is_known=is_known, other=other, chosen=may and wanted, is_unseen=may and key not in ticks)
+        )
+    return found
+
+
+def changed_ticks(
+    read: Reading, lines: Sequence[ReadLine], form: MultiDict[str, str], saved: Mapping[str, bool]
+) -> dict[str, bool]:
+    """Return the ticks that the user has changed, on this form or earlier, by record key."""
+    before, after = (compare(read, lines, one, saved) for one in (MultiDict[str, str](), form))
+    rows = zip(record_keys(one.at for one in lines), before, after, strict=True)
+    return {**saved, **{record: new.chosen for record, old, new in rows if new.chosen != old.chosen}}
+
+
+def _off_already(known: Mapping[tuple[dt.date, str], str], holiday: SeedHoliday) -> str:
+    """Return the name of a day off that holds there on that day: its own, of its region or of the nation."""
+    return next(filter(None, (known.get((holiday.date, area)) for area in areas_of_code(holiday.area)[::-1])), "")
+
+
+class HolidayImporter(TableImporter):
+    """Imports holidays, for administrators."""
+
+    kind = ImportKind.HOLIDAYS
+    title = _l("Import holidays")
+    outdated = _l("The calendar changed while you were viewing it. Review it again, then confirm.")
+    endings = (*TABLE_ENDINGS, ".ics")
+    scope = ""
+
+    def __init__(self) -> None:
+        if not opens("holidays.file_submit"):
+            abort(403)
+
+    @classmethod
+    @override
+    def for_scope(cls, _read: Reading, _scope: str, /) -> Self:
+        return cls()
+
+    @override
+    def url(self, import_id: int | None = None, /) -> str:
+        return url_for("imports.show" if import_id else "holidays.file_form", import_id=import_id)
+
+    @override
+    def form(self, _read: Reading, /) -> Page:
+        return Page("holidays/import.html", {"areas": served_choices()})
+
+    @override
+    def reader(self, _name: str, options: Mapping[str, Any], /) -> HolidayReader:
+        return HolidayReader(find_area, _area(options), options["text"])
+
+    @override
+    def read(self, read: Reading, name: str, file: bytes, /) -> Parsed:
+        if len(file) > LARGEST:
+            raise FileUnreadable(f"Expected at most {LARGEST} bytes, but there are more.", reason=Reason.TOO_LARGE)
+        reader = self.reader(name, {"area": _area(request.form), "text": mask_numbers(decode(file))})
+        return read_table(read.session, reader, open_holidays(file), {}, office=own_office())
+
+    @override
+    def refusal(self, error: FileUnreadable, name: str, /) -> list[str]:
+        if error.reason in {Reason.OLD_FORMAT, Reason.ENCRYPTED, Reason.GARBLED}:
+            return super().refusal(error, name)
+        return [
+            _("No holidays were found. Upload a table (Excel or CSV) with dates and names, or a calendar file (.ics)."),
+            *notices_of(error.causes),
+        ]
+
+    @override
+    def preview(self, read: Reading, stored: StoredImport, /) -> Page:
+        listed = load_holidays(stored.content)
+        draft = draft_of(stored)
+        lines = compare(read, listed.lines, request.form, draft.get("ticks"))
+        days = chosen(lines)
+        context = {
+            "lines": lines, "chosen": days, "moves": look(read, Change(add=days)) if days else None, "changed": False,
+            "notices": notices_of(one for one in listed.findings if one.code is not Code.ASSUMED or not stored.source),
+            "note": request.form.get("note", draft.get("note", "")), "troubles": TROUBLES,
+            "areas": served_choices(), "area_name": area_name, "has_rejected": any(one.trouble for one in listed.lines),
+        }  # fmt: skip
+        return Page("holidays/import_preview.html", options_of(stored) | draft | context)
+
+    @override
+    def save_draft(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        form, lines = request.form, load_holidays(stored.content).lines
+        typed = {name: form[name] for name in ("note", "area") if name in form}
+        if "text" in form:
+            typed["text"] = mask_numbers(form["text"])
+        update_draft(stored, ticks=changed_ticks(uow, lines, form, draft_of(stored).get("ticks", {})), **typed)
+
+    @override
+    def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> ChangeCalendar | None:
+        lines = compare(uow, load_holidays(stored.content).lines, request.form)
+        if not chosen(lines) or any(line.is_unseen for line in lines):
+            return None
+        seen = request.form.get("seen", 0, type=int)
+        return ChangeCalendar(Change(add=chosen(lines)), _note(request.form), seen, stored.id, stored.revision)
+
+    @override
+    def submit(self, command: ChangeCommand[Any], /) -> None:
+        try:
+            super().submit(command)
+        except (HolidayRefused, RequestOutdated) as error:
+            raise PreviewOutdated(target=True) from error
+        move_on()
+
+    @override
+    def result(self, _read: Reading, stored: StoredImport, /) -> Page:
+        context = {"outcome": outcome_of(stored), "has_rejected": bool(load_holidays(stored.content).lines)}
+        return Page("holidays/import_result.html", context)
+
+    @override
+    def rejected(self, _read: Reading, stored: StoredImport, /) -> bytes:
+        lines = load_holidays(stored.content).lines
+        return pages.reasons_workbook((one.at, one.text, str(TROUBLES[one.trouble])) for one in lines if one.trouble)
+
+
+@blueprint.get("/import")
+@requires_role(ADMINISTRATOR)
+def file_form() -> str:
+    """Ask for a file."""
+    return pages.upload_page(HolidayImporter())
+
+
+@blueprint.post("/import")
+@requires_role(ADMINISTRATOR)
+def file_submit() -> tuple[str, int] | Response:
+    """Show what a file says and which due dates it would move, or import it."""
+    importer, import_id, errors = HolidayImporter(), request.form.get("import_id", 0, type=int), []
+    try:
+        is_unchanged = False
+        if import_id and not flow.uploaded_file():
+            import_id, is_unchanged = _update(importer, import_id)
+        else:
+            import_id = flow.store_file(importer, flow.uploaded_file() or _typed(_("Text of the file")))
+        if request.form.get("act") == "confirm" and (is_unchanged or "import_id" not in request.form):
+            flow.apply_once(importer, import_id)
+    except flow.ReadingRefused as refused:
+        return pages.upload_page(importer, refused.args), 422
+    except (PreviewOutdated, QuestionsOpen) as error:
+        errors = [flow.refusal_of(importer, error)]
+    with reading() as read:
+        stored = importer.find(read, import_id)
+        if stored.state == ImportState.UNDONE:
+            return redirect(importer.url(import_id), code=303)
+        outcome = outcome_of(stored) if stored.state == ImportState.APPLIED else None
+    if outcome is None:
+        keep_page()
+        return pages.import_page(importer, import_id, errors=errors), 409 if errors else 200
+    count = outcome["added"]
+    flash(ngettext("%(num)d holiday added to the calendar.", "%(num)d holidays added to the calendar.", count), "done")
+    return redirect(url_for("holidays.change", revision=outcome["revision"]), code=303)
+
+
+def _update(importer: HolidayImporter, import_id: int) -> tuple[int, bool]:
+    """Read a preview again if its text or area was edited. Return the id to show, and whether nothing was edited."""
+    flow.save_draft(importer, import_id, request.form.get("revision", type=int))
+    with reading() as read:
+        stored = importer.find(read, import_id)
+        require_preview(stored, request.form.get("revision", type=int))
+        options, name, revision, area = options_of(stored), stored.name, stored.revision, _area(request.form)
+        is_same_text = (
+            request.form.get("text", options["text"]).strip().splitlines() == options["text"].strip().splitlines()
+        )
+        if is_same_text and area == options["area"]:
+            return import_id, True
+        parsed = flow.read_again(read, importer, stored, choices_of(stored), area=area) if is_same_text else None
+    if parsed is None:
+        import_id = flow.store_file(importer, _typed(name))
+        flow.save_draft(importer, import_id)
+        return import_id, False
+    transact(partial(flow.save_reading, importer=importer, import_id=import_id, parsed=parsed, revision=revision))
+    return import_id, False
+
+
+@converts("holidays.file_submit")
+def _from_stored_form(read: Reading, sent: StoredForm) -> ChangeCalendar:
+    form = MultiDict((name, value) for name, values in sent.form.items() for value in values)
+    lines = compare(read, read_lines(form.get("text", ""), area_of=find_area, area=_area(form)), form)
+    if not chosen(lines) or any(line.chosen and line.is_unseen for line in lines):
+        raise RequestOutdated
+    return ChangeCalendar(Change(add=chosen(lines)), _note(form))
+
+
+def _typed(name: str) -> tuple[str, io.BytesIO]:
+    return name, io.BytesIO(request.form.get("text", "").encode())
+
+
+def _area(form: Mapping[str, str]) -> str:
+    return find_area(form.get("area", "")) or NATION
+
+
+def _note(form: Mapping[str, str]) -> str:
+    return whole(form.get("note", "").strip(), LONGEST_NOTE) or str(_("Import holidays"))

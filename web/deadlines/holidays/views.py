@@ -1,0 +1,114 @@
+"""The days off of a year and area as a list, and as files for other programs."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from flask import Blueprint, Response, render_template, request
+from flask_babel import gettext as _
+
+from web.core.composition import reading
+from web.core.http import downloads
+from web.core.permissions.installation_scope import own_unit, served_choices
+from web.core.permissions.route_guards import opens, signed_in
+from web.core.text.areas import area_name
+from web.core.text.formatting import bangkok_date
+from workflows.core.calendar import Kind, read_calendar, year_of
+from workflows.core.calendar.queries import HeldHoliday, holidays_of
+from workflows.core.calendar.shipped_holidays import FIRST_YEAR
+from workflows.core.fiscal_years import fiscal_year, to_buddhist_year
+from workflows.deadlines.holidays.exports import as_csv, as_icalendar
+from workflows.organization.geography import NATION, areas_or_nation, provinces_around
+
+YEARS_AHEAD = 6
+blueprint = Blueprint("holidays", __name__, url_prefix="/holidays")
+
+
+@dataclass(frozen=True, slots=True)
+class Wish:
+    """Which days off are asked for."""
+
+    year: int  # of the Buddhist era
+    fiscal: bool
+    area: str  # empty: of all areas
+
+    @property
+    def first(self) -> dt.date:
+        """The first day of the year."""
+        return year_of(self.year, fiscal=self.fiscal)[0]
+
+    @property
+    def last(self) -> dt.date:
+        """The last one."""
+        return year_of(self.year, fiscal=self.fiscal)[1]
+
+    @property
+    def areas(self) -> Sequence[str]:
+        """The areas whose days off an office there has; without one, those of the served unit, or none for all."""
+        if self.area:
+            return areas_or_nation(self.area)
+        unit = own_unit()
+        return sorted({area for one in provinces_around(unit) for area in areas_or_nation(one)}) if unit else ()
+
+
+@blueprint.get("")
+@signed_in
+def index() -> str:
+    """List the days off of a year."""
+    with reading() as read:
+        today = bangkok_date(read.now)
+        wish = _wish(today)
+        found = holidays_of(read.session, wish.first, wish.last, wish.areas)
+        calendar = read_calendar(read.session, areas_or_nation(wish.area or own_unit() or NATION))
+        off = [holiday for holiday in found if holiday.kind is not Kind.AWAITED]
+        return render_template(
+            "holidays/index.html",
+            wish=wish,
+            months=_by_month(found),
+            count=len({holiday.date for holiday in off if not _is_weekend(holiday.date)}),
+            awaited=[holiday for holiday in found if holiday.kind is Kind.AWAITED],
+            announced_until=calendar.announced_until,
+            open_from=max(wish.first, calendar.announced_until + dt.timedelta(days=1)),
+            hours=calendar.hours_on(today),
+            years=range(to_buddhist_year(FIRST_YEAR), fiscal_year(today) + YEARS_AHEAD),
+            choices=served_choices(),
+            today=today,
+            next_off=next((one for one in off if one.date > today), None) if wish.first <= today <= wish.last else None,
+            area_name=area_name,
+            manages=opens("holidays.new"),
+        )
+
+
+@blueprint.get("/file")
+@signed_in
+def download() -> Response:
+    """Hand out the days off of a year as a file."""
+    kind = "ics" if request.args.get("as") == "ics" else "csv"
+    with reading() as read:
+        wish = _wish(bangkok_date(read.now))
+        found = holidays_of(read.session, wish.first, wish.last, wish.areas)
+        name = _("Holidays %(year)s", year=wish.year)
+        content = as_csv(found) if kind == "csv" else as_icalendar(found, name=name, now=read.now)
+    return downloads.download(content, f"holidays-{wish.year}.{kind}", "text/csv" if kind == "csv" else "text/calendar")
+
+
+def _wish(today: dt.date) -> Wish:
+    fiscal = request.args.get("by") == "fiscal"
+    usual = fiscal_year(today) if fiscal else to_buddhist_year(today.year)
+    year = request.args.get("year", type=int) or usual
+    area = request.args.get("area", "")
+    known = {code for code, _name in served_choices()}
+    return Wish(year if 2500 <= year <= 2699 else usual, fiscal, area if area in known else "")  # noqa: PLR2004
+
+
+def _by_month(holidays: Sequence[HeldHoliday]) -> list[tuple[dt.date, list[HeldHoliday]]]:
+    months: dict[dt.date, list[HeldHoliday]] = {}
+    for holiday in holidays:
+        months.setdefault(holiday.date.replace(day=1), []).append(holiday)
+    return list(months.items())
+
+
+def _is_weekend(day: dt.date) -> bool:
+    return day.weekday() > 4  # noqa: PLR2004 (Friday)

@@ -1,0 +1,9 @@
+"""Deadlines: who is late, why, and what will be late, over all work that a person sees."""
+
+from __future__ import annotations
+
+from web.deadlines.overview import calendar, country_map, due_date, exports  # noqa: F401  # they add their pages to the blueprint
+from web.deadlines.overview import on_time_rates as rates  # noqa: F401
+from web.deadlines.overview.views import blueprint
+
+__all__ = ["blueprint"]

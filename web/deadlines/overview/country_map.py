@@ -1,0 +1,82 @@
+"""The map of provinces by lateness, with the table beside it that says the same."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from flask import render_template, request, url_for
+from flask_babel import gettext as _
+
+from web.core.composition import reading
+from web.core.permissions.route_guards import signed_in
+from web.core.text.areas import cluster_name, region_name
+from web.core.text.formatting import came_late_words
+from web.deadlines.overview.filters import Asked, days_off_of, own_extent
+from web.deadlines.overview.views import blueprint, choices, place_name, place_title
+from workflows.core.charts import Area, AreaMap, Category
+from workflows.deadlines.overview import Extent, Row, deadline_board
+from workflows.organization.roles import UnitKind
+
+WEEK, MONTH = 5, 22
+"""Working days from which a province is late by more than a week, and by more than a month."""
+
+
+@blueprint.get("/map")
+@signed_in
+def country() -> str:
+    """Show which provinces are late, and by how much."""
+    asked = Asked.from_query(request.args)
+    with reading() as read:
+        whole = own_extent(read)
+        extent = asked.cut(whole)
+        board = deadline_board(read.session, extent, now=read.now, days_off_of=days_off_of(read.session))
+        rows = {row.place.code: row for row in board.rows}
+        listed = [row for row in board.rows if row.place.kind is UnitKind.PROVINCE]
+        listed.sort(key=lambda row: (-row.worst, -row.own_late, -row.came_late, row.place.code))
+        return render_template(
+            "deadlines/country.html",
+            asked=asked,
+            choices=choices(whole, asked),
+            lateness=_map(extent, rows),
+            rows=listed,
+            late=[row for row in listed if row.own_late],
+            came_late=sum(1 for row in listed if row.came_late and not row.own_late),
+            place_name=place_name,
+            place_title=place_title,
+            cluster_name=cluster_name,
+            region_name=region_name,
+        )
+
+
+def kind_of(row: Row | None) -> str:
+    """Return how late a province is, in the steps of the map's key."""
+    if row is None or not row.open:
+        return "none"
+    if not row.own_late:
+        return "came-late" if row.came_late else "on-time"
+    if row.worst <= WEEK:
+        return "week"
+    return "month" if row.worst <= MONTH else "longer"
+
+
+def _map(extent: Extent, rows: Mapping[str, Row]) -> AreaMap:
+    categories = (
+        Category("on-time", _("nothing late"), 1, "brand"),
+        Category("came-late", came_late_words(0), 1, "due"),
+        Category("week", _("up to a week"), 2, "late"),
+        Category("month", _("up to a month"), 3, "late"),
+        Category("longer", _("more than a month"), 4, "late"),
+        Category("none", _("no active deadlines"), 0, "edge"),
+    )
+    areas = tuple(
+        Area(
+            place.code,
+            place_name(place),
+            None,
+            url=url_for("deadlines.index", unit=place.code, _anchor="work"),
+            category=kind_of(rows.get(place.code)),
+        )
+        for place in extent.places
+        if place.kind is UnitKind.PROVINCE
+    )
+    return AreaMap(_("Map of Thailand's provinces; the table has the same data"), areas, categories=categories)

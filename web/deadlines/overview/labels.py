@@ -1,0 +1,104 @@
+"""The cells of the board and of the heat map in words; what many cells say alike is said once a page."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from functools import lru_cache
+from typing import Final
+
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from flask_babel import ngettext
+from markupsafe import Markup
+
+from web.core.http.assets import icon
+from web.core.text.formatting import came_late_words
+from web.core.text.template_texts import language
+from workflows.deadlines.overview import Lateness, Rate, Row
+from workflows.plans.rules.steps import Stage
+
+KINDS: Final = {Lateness.LATE: "late", Lateness.SOON: "due-soon", Lateness.ON_TIME: "on-time"}
+_ICONS: Final = {
+    Lateness.LATE: ("exclamation-circle-fill", _l("late")),
+    Lateness.SOON: ("clock", _l("due soon")),
+    Lateness.ON_TIME: ("hourglass-split", _l("on time")),
+}
+HEAT: Final = (50, 70, 85, 95)
+"""Percents from which a cell of the heat map is of the next shade."""
+
+
+@dataclass(frozen=True, slots=True)
+class Said:
+    """A cell of the board: what presses most, how many steps, and what its link asks for."""
+
+    kind: str
+    head: Markup
+    count: str
+    query: str
+
+
+class BoardWords:
+    """Says the cells of one board; what a cell says is made once, not with every page."""
+
+    def __init__(self, columns: Sequence[Stage]) -> None:
+        self._columns = [column.code for column in columns]
+        self._language = language()
+
+    def __call__(self, row: Row) -> Iterator[Said | None]:
+        """Yield the cells of a row in the order of the columns; None where nothing is open."""
+        for column in self._columns:
+            cell = row.cells.get(column)
+            if cell is None:
+                yield None
+            else:
+                count = cell.late if cell.lateness is Lateness.LATE else cell.open
+                yield _say(self._language, column, cell.lateness, cell.working_days, count, cell.after_date)
+
+
+@lru_cache(maxsize=20_000)
+def _say(_language: str, column: str, lateness: Lateness, days: int, count: int, came_late: int) -> Said:
+    own = count - came_late
+    head = (icon(*_ICONS[lateness]) if own else icon("clock")) + _days(lateness, days)
+    query = f"&step={column}" + ("" if lateness is Lateness.LATE else "&show=all")
+    steps = [_steps(own)] if own else []
+    if came_late:
+        steps.append(f"{came_late_words(0)} {_steps(came_late)}")
+    return Said(KINDS[lateness if own else Lateness.SOON], head, " · ".join(steps), query)
+
+
+def _steps(count: int) -> str:
+    return str(ngettext("%(num)d step", "%(num)d steps", count))
+
+
+def _days(lateness: Lateness, days: int) -> str:
+    if lateness is Lateness.LATE:
+        return str(ngettext("%(num)d day", "%(num)d days", days) if days else _("since today"))
+    return str(ngettext("%(num)d day left", "%(num)d days left", days) if days else _("today"))
+
+
+class RateWords:
+    """Says the cells of one heat map."""
+
+    def __init__(self) -> None:
+        self._said: dict[Rate, Markup] = {}
+        self._nothing = Markup('<td class="heat"><span class="visually-hidden">{}</span></td>').format(
+            _("nothing was due")
+        )
+
+    def __call__(self, rate: Rate | None) -> Markup:
+        """Return the cell of a rate."""
+        if rate is None or not rate.due:
+            return self._nothing
+        found = self._said.get(rate)
+        if found is None:
+            words = _("%(met)s of %(due)s", met=rate.met, due=rate.due)
+            shape = '<td class="heat heat-{}" title="{}">{}<span class="visually-hidden">% ({})</span></td>'
+            found = Markup(shape).format(heat(rate), words, rate.percent, words)  # noqa: S704
+            self._said[rate] = found
+        return found
+
+
+def heat(rate: Rate) -> int:
+    """Return the shade of a rate: 0 for the worst, 4 for the best."""
+    return sum(rate.percent >= step for step in HEAT)

@@ -1,7 +1,0 @@
-"""What an administrator does first in an installation in which nothing has begun."""
-
-from __future__ import annotations
-
-from web.first_steps.views import blueprint
-
-__all__ = ["blueprint"]

@@ -1,7 +1,0 @@
-"""The user guide at /help, which anyone can read without signing in."""
-
-from __future__ import annotations
-
-from web.help.views import blueprint
-
-__all__ = ["blueprint"]

@@ -1,0 +1,52 @@
+"""Declares notifications and their delivery settings to the web application."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.core.declarations.web_area import WebArea
+from web.core.navigation import DATES, Place
+from web.notifications.access import ROUTES as NOTIFICATIONS_ACCESS
+from web.notifications.calendar_feeds import blueprint as feeds_blueprint
+from web.notifications.channel_settings import blueprint as addresses_blueprint
+from web.notifications.delivery_log import blueprint as deliveries_blueprint
+from web.notifications.error_messages import MESSAGES as NOTIFICATIONS_MESSAGES
+from web.notifications.preferences import blueprint as settings_blueprint
+from web.notifications.template_editor import blueprint as message_texts_blueprint
+from web.notifications.views import blueprint as notifications_blueprint
+from workflows.core.ordering import Ordered
+
+AREA: Final = WebArea(
+    blueprints=(
+        notifications_blueprint,
+        settings_blueprint,
+        addresses_blueprint,
+        feeds_blueprint,
+        deliveries_blueprint,
+        message_texts_blueprint,
+    ),
+    access=(Ordered(550, NOTIFICATIONS_ACCESS),),
+    navigation=(
+        Place(
+            endpoint="deliveries.index",
+            label=_l("Sent messages"),
+            icon="send",
+            key="KeyM",
+            about=_l("Delivery status of messages"),
+            group=DATES,
+            order=200,
+        ),
+        Place(
+            endpoint="message_texts.index",
+            label=_l("Message templates"),
+            icon="chat-left-text",
+            key="KeyX",
+            about=_l("The wording of emails"),
+            group=DATES,
+            order=210,
+        ),
+    ),
+    error_messages=(NOTIFICATIONS_MESSAGES,),
+)

@@ -1,0 +1,131 @@
+"""A person's due dates as a calendar (RFC 5545) that their own program fetches from a secret address."""
+
+from __future__ import annotations
+
+import datetime as dt
+import hashlib
+import uuid
+from collections.abc import Iterator
+from typing import TYPE_CHECKING, Final
+
+from flask import Blueprint, Response, abort, request, url_for
+from flask_babel import force_locale
+from flask_babel import gettext as _
+from sqlalchemy import select
+
+from engine import SYSTEM, Actor, Task, TaskFilter, UnitOfWork
+from web.core.composition import Reading, reading, transact
+from web.core.http.downloads import download
+from web.core.permissions.route_guards import public
+from web.core.text.formatting import bangkok_date, clock_time, weekday_date
+from web.core.text.template_texts import language
+from web.core.text.translated_names import load_translations, translated
+from workflows.core.calendar import end_of
+from workflows.deadlines.due_dates.revisions import Revision, revisions_of
+from workflows.notifications.models import Address
+from workflows.notifications.preference_commands import wishes_of
+from workflows.organization.positions.capacities import is_active
+from workflows.plans.queries import subjects
+
+if TYPE_CHECKING:
+    from icalendar import Calendar, Event
+
+FEED: Final = "calendar"
+"""The channel under which the secret address of a feed stands among a person's addresses."""
+
+MOST_DATES: Final = 1_000
+_PAGE: Final = 200
+_NAMES: Final = uuid.UUID("b2c4bb0c-5a35-4f0f-8d5c-1f8f1b0a8d10")  # any constant: ids of dates are made under it
+_USED_EVERY: Final = dt.timedelta(hours=1)
+blueprint = Blueprint("feeds", __name__)
+
+
+def lookup_of(secret: str) -> str:
+    """Return under what a secret address is found: whoever reads the database cannot fetch the calendar."""
+    return hashlib.sha256(secret.encode()).hexdigest()
+
+
+@blueprint.get("/feeds/<secret>.ics")
+@public
+def feed(secret: str) -> Response:
+    """Answer the calendar of whoever has this address; a revoked one is not found."""
+    with reading() as read:
+        entry = read.session.scalar(select(Address).where(Address.channel == FEED, Address.lookup == lookup_of(secret)))
+        if entry is None or not is_active(read.session, entry.person_id, read.now):
+            abort(404)
+        person, entry_id, used = entry.person_id, entry.id, entry.used_at
+        with force_locale(wishes_of(read.session, person).language):
+            content = calendar_of(read, person).to_ical()
+        now = read.now
+    if used is None or now - used >= _USED_EVERY:
+        transact(lambda uow: _note_use(uow, entry_id), actor=SYSTEM)
+    answer = download(content, "saanphaen.ics", "text/calendar", inline=True)
+    answer.headers["Cache-Control"] = "private, max-age=900"
+    answer.add_etag()
+    answer.make_conditional(request)
+    return answer
+
+
+def calendar_of(read: Reading, person: str) -> Calendar:
+    """Return the due dates of what a person has, or may take, as days."""
+    from icalendar import Calendar
+
+    calendar = Calendar()
+    calendar.add("prodid", "-//Saanphaen//Due dates//TH")
+    calendar.add("version", "2.0")
+    calendar.add("calscale", "GREGORIAN")
+    calendar.add("method", "PUBLISH")
+    calendar.add("x-wr-calname", _("Due dates in Saanphaen"))
+    calendar.add("refresh-interval", dt.timedelta(hours=1), parameters={"VALUE": "DURATION"})
+    calendar.add("x-published-ttl", "PT1H")
+    tasks = list(_due_tasks(read, person))
+    load_translations(read.session, language())
+    revisions = revisions_of(read.session, [task.id for task in tasks])
+    names = subjects(read.session, sorted({task.business_key for task in tasks if task.business_key}))
+    for task in tasks:
+        about = names.get(task.business_key or "")
+        calendar.add_component(
+            _event(task, translated(about.title) if about is not None else "", revisions.get(task.id))
+        )
+    return calendar
+
+
+def _due_tasks(read: Reading, person: str) -> Iterator[Task]:
+    last: Task | None = None
+    for _page in range(MOST_DATES // _PAGE):
+        found = read.tasks.find(TaskFilter(actor=Actor(person)), order="due", limit=_PAGE, after=last)
+        yield from (task for task in found if task.due_at is not None)
+        if len(found) < _PAGE or found[-1].due_at is None:
+            return
+        last = found[-1]
+
+
+def _event(task: Task, about: str, revision: Revision | None) -> Event:
+    from icalendar import Event
+
+    assert task.due_at is not None
+    day = bangkok_date(task.due_at)
+    event = Event()
+    name = revision.clock if revision is not None else f"{task.id}:{task.created_at.isoformat()}"
+    event.add("uid", f"{uuid.uuid5(_NAMES, name)}@saanphaen")
+    event.add("dtstamp", revision.at if revision is not None else task.created_at)
+    event.add("sequence", revision.number if revision is not None else 0)
+    event.add("dtstart", day)
+    event.add("dtend", day + dt.timedelta(days=1))
+    event.add("summary", _("Due: %(task)s", task=translated(task.name) or task.element_id))
+    until = "" if task.due_at >= end_of(day) else _("Due on %(date)s, until %(time)s.", **_words(task.due_at))
+    if about or until:
+        event.add("description", "\n".join(filter(None, (about, until))))
+    event.add("url", url_for("tasks.show", task_id=task.id, _external=True))
+    event.add("transp", "TRANSPARENT")  # a date to keep in mind takes no time of the day
+    return event
+
+
+def _words(due: dt.datetime) -> dict[str, str]:
+    return {"date": weekday_date(due), "time": clock_time(due)}
+
+
+def _note_use(uow: UnitOfWork, entry_id: int) -> None:
+    entry = uow.session.get(Address, entry_id)
+    if entry is not None:
+        entry.used_at = uow.now

@@ -1,0 +1,1 @@
+"""Sends notifications by email, LINE, webhook and web push."""

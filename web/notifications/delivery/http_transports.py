@@ -1,0 +1,138 @@
+"""Channels over HTTP that carry whole messages: signed webhooks, and LINE's Messaging API."""
+
+from __future__ import annotations
+
+import base64
+import hashlib
+import hmac
+import json
+import secrets
+import uuid
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from functools import partial
+from typing import Any, Final
+
+from engine import Clock, SystemClock
+from web.core.config.settings import Settings
+from web.core.encryption import SealBroken, sealer_of
+from web.core.text.truncation import truncate, utf16_length
+from web.notifications.delivery.http_delivery import LONGEST, Asker, expect_taken, tell_each
+from web.notifications.delivery.line_api import LONGEST_TEXT, LineApi, LineError, in_external_browser
+from web.notifications.delivery.transports import SEALED_FOR, Deliver, Refused, Target, Unreachable
+from web.notifications.messages.email_rendering import Letter
+from web.notifications.messages.new_task_texts import reason_of
+from workflows.notifications.channels import Channel
+from workflows.notifications.delivery.line_quota import QUOTA_EXHAUSTED
+
+_SECRET_BYTES: Final = 32
+_SIGNED_PREFIX: Final = "whsec_"
+
+
+def new_webhook_secret() -> str:
+    """Return a secret in the form that libraries of Standard Webhooks read."""
+    return _SIGNED_PREFIX + base64.b64encode(secrets.token_bytes(_SECRET_BYTES)).decode()
+
+
+def sign(secret: str, message_id: str, timestamp: int, body: bytes) -> str:
+    """Return the signature of a webhook (standardwebhooks.com, version 1), which nobody else can make, or use later."""
+    key = base64.b64decode(secret.removeprefix(_SIGNED_PREFIX))
+    signed = hmac.new(key, f"{message_id}.{timestamp}.".encode() + body, hashlib.sha256)
+    return f"v1,{base64.b64encode(signed.digest()).decode()}"
+
+
+class Webhook:
+    """Letters as signed JSON to addresses that their persons have named."""
+
+    longest = LONGEST
+
+    def __init__(self, settings: Settings, clock: Clock | None = None) -> None:
+        self._allowed = settings.webhook_hosts
+        self._sealer = sealer_of(settings)
+        self._clock = clock or SystemClock()
+
+    @contextmanager
+    def open(self) -> Iterator[Deliver]:
+        """Each letter has a line of its own."""
+        ask = Asker(self._allowed)
+        yield lambda letter, targets: tell_each(targets, partial(self._tell, ask, letter))
+
+    def _tell(self, ask: Asker, letter: Letter, target: Target) -> None:
+        body = json.dumps(as_data(letter), ensure_ascii=False, separators=(",", ":")).encode()
+        key, now = f"msg_{letter.parcel.key.hex}", int(self._clock.now().timestamp())
+        try:
+            secret = self._sealer.unseal(target.secret, purpose=SEALED_FOR[Channel.WEBHOOK])
+        except SealBroken as error:
+            raise Refused("other_key") from error
+        headers = {
+            "Content-Type": "application/json; charset=utf-8",
+            "User-Agent": "Saanphaen",
+            "webhook-id": key,
+            "webhook-timestamp": str(now),
+            "webhook-signature": sign(secret, key, now, body),
+        }
+        expect_taken(ask(target.address, body, headers), target)
+
+
+class Line:
+    """Letters as texts of an official LINE account."""
+
+    longest = LONGEST
+
+    def __init__(self, settings: Settings) -> None:
+        self._api = LineApi(settings)
+        self._is_quota_exhausted = False
+
+    @contextmanager
+    def open(self) -> Iterator[Deliver]:
+        """Start a batch. After the quota has run out, first ask LINE whether messages are available again."""
+        if self._is_quota_exhausted:
+            self._is_quota_exhausted = False
+            with suppress(LineError):  # the first message will show what is wrong
+                self._is_quota_exhausted = self._api.quota().is_exhausted
+        yield lambda letter, targets: tell_each(targets, partial(self._tell, letter))
+
+    def _tell(self, letter: Letter, target: Target) -> None:
+        if self._is_quota_exhausted:
+            raise Refused(QUOTA_EXHAUSTED, final=True)
+        retry_key = str(uuid.uuid5(letter.parcel.key, target.address))
+        try:
+            self._api.push(target.address, _line_text(letter), retry_key=retry_key)
+        except LineError as error:
+            self._is_quota_exhausted = error.reason == QUOTA_EXHAUSTED
+            if error.reason in {QUOTA_EXHAUSTED, "receiver_refused", "redirected"}:
+                raise Refused(error.reason, final=True) from error
+            # Any other failure affects every recipient, so the whole channel waits.
+            raise Unreachable(error.reason, over_letter=error.reason in {"no_answer", "message_refused"}) from error
+
+
+def as_data(letter: Letter) -> dict[str, Any]:
+    """Return a letter for programs; what it says is what the person reads, and the facts behind it."""
+    return {
+        "type": "digest" if letter.parcel.digest else f"message.{letter.parcel.messages[0].kind}",
+        "subject": letter.subject,
+        "url": letter.url or None,
+        "messages": [
+            {
+                "id": str(item.message.id),
+                "kind": str(item.message.kind),
+                "at": item.message.created_at.isoformat(),
+                "text": item.said.text,
+                "reason": reason_of(item.message.facts) or None,
+                "about": item.said.about or None,
+                "business_key": item.message.facts.get("business_key"),
+                "unit": item.message.facts.get("unit"),
+                "task_id": item.message.facts.get("task_id"),
+                "due": item.message.facts.get("due"),
+                "url": item.url or None,
+            }
+            for item in letter.items
+        ],
+    }
+
+
+def _line_text(letter: Letter) -> str:
+    """Return the subject, as many details as fit, and the complete link."""
+    subject, url = truncate(letter.subject, LONGEST_TEXT // 2), in_external_browser(letter.url)
+    details = letter.details(LONGEST_TEXT - utf16_length(f"{subject}\n\n{url}"))
+    return "\n".join(filter(None, [subject, details, url]))

@@ -1,0 +1,137 @@
+"""Web push: letters as short notices of browsers (RFC 8030, 8291, 8292), encrypted for each."""
+
+from __future__ import annotations
+
+import base64
+import json
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import contextmanager
+from functools import cache, partial
+from http import HTTPStatus
+from pathlib import Path
+from typing import Final
+from urllib.parse import urlsplit
+
+from engine import Clock, SystemClock
+from web.core.config.settings import Settings
+from web.core.encryption import SealBroken, sealer_of
+from web.core.text.truncation import truncate
+from web.notifications.delivery.http_delivery import LONGEST, Asker, expect_taken, tell_each
+from web.notifications.delivery.transports import SEALED_FOR, Deliver, Refused, Target, Unreachable
+from web.notifications.messages.email_rendering import Letter
+from workflows.notifications.channels import Channel
+
+LONGEST_TEXT: Final = 500
+_LONGEST_TITLE: Final = 300  # both fit into the four kilobytes that a push service takes
+Sign = Callable[[dict[str, object]], dict[str, str]]
+_LIVES: Final = 24 * 60 * 60  # seconds that a push service keeps it for a browser that is off
+
+_REASONS: Final[Mapping[int, str]] = {  # what push services say of the sender, not of the browser
+    HTTPStatus.BAD_REQUEST: "push_refused",
+    HTTPStatus.UNAUTHORIZED: "push_refused",
+    HTTPStatus.FORBIDDEN: "push_refused",
+    HTTPStatus.TOO_MANY_REQUESTS: "too_many",
+}
+
+
+class PushNotReady(Exception):
+    """Expected a key with which web push is signed, but there is none that can be used."""
+
+
+class PushNotInstalled(PushNotReady):
+    """Expected the packages that sign and encrypt web push, but they are not installed."""
+
+
+class Push:
+    """Letters as short notices of the person's browsers (RFC 8030, 8291, 8292), encrypted for each."""
+
+    longest = LONGEST
+
+    def __init__(self, settings: Settings, clock: Clock | None = None) -> None:
+        self._key_file = settings.push_key
+        self._contact = settings.push_contact
+        self._allowed = settings.push_hosts
+        self._sealer = sealer_of(settings)
+        self._clock = clock or SystemClock()
+
+    @contextmanager
+    def open(self) -> Iterator[Deliver]:
+        """Each letter has a line of its own."""
+        try:
+            sign = signer(self._key_file or Path())
+        except PushNotReady as error:
+            raise Unreachable("push_not_ready") from error
+        ask = Asker(self._allowed)
+        yield lambda letter, targets: tell_each(targets, partial(self._tell, ask, sign, letter), one_is_enough=True)
+
+    def _tell(self, ask: Asker, sign: Sign, letter: Letter, target: Target) -> None:
+        from pywebpush import WebPusher, WebPushException
+
+        title = truncate(letter.subject, _LONGEST_TITLE)
+        body = letter.details(LONGEST_TEXT) or ("" if title == letter.subject else letter.read_on)
+        notice = {"title": title, "body": body, "url": letter.url, "tag": letter.parcel.key.hex}
+        try:
+            keys = json.loads(self._sealer.unseal(target.secret, purpose=SEALED_FOR[Channel.PUSH]))
+            pusher = WebPusher({"endpoint": target.address, "keys": keys})
+            content = pusher.encode(json.dumps(notice, ensure_ascii=False).encode(), content_encoding="aes128gcm")
+        except SealBroken as error:
+            raise Refused("other_key") from error
+        except (ValueError, WebPushException) as error:
+            raise Refused("gone", final=True, gone=[target]) from error
+        parts = urlsplit(target.address)
+        claims = {
+            "aud": f"{parts.scheme}://{parts.netloc}",
+            **({"sub": self._contact} if self._contact else {}),
+            "exp": int(self._clock.now().timestamp()) + _LIVES // 2,
+        }
+        headers = {
+            **sign(claims),
+            "Content-Encoding": "aes128gcm",
+            "Content-Type": "application/octet-stream",
+            "TTL": str(_LIVES),
+            "Topic": letter.parcel.key.hex,  # a second one takes the place of the first
+            "Urgency": "low" if letter.parcel.digest else "high",
+        }
+        answer = ask(target.address, content["body"], headers)
+        if answer.status == HTTPStatus.NOT_FOUND:  # so say some push services of a browser that has ended it
+            raise Refused("gone", final=True, gone=[target])
+        if answer.status in _REASONS:
+            raise Refused(_REASONS[answer.status])
+        expect_taken(answer, target)
+
+
+def signer(key: Path) -> Sign:
+    """Return what signs claims with the key in a file (RFC 8292).
+
+    Raises:
+        PushNotInstalled: The extra `push` is not installed.
+        PushNotReady: The file cannot be read or holds no such key.
+    """
+    try:
+        from py_vapid import Vapid02, VapidException
+    except ImportError as error:
+        raise PushNotInstalled(error.name) from error
+    try:
+        sign: Sign = Vapid02.from_pem(
+            key.read_bytes().strip()
+        ).sign  # given a name, it would make a key that is not there
+    except (OSError, ValueError, TypeError, VapidException) as error:
+        raise PushNotReady(f"{key}: {type(error).__name__}") from error
+    return sign
+
+
+def public_key(path: Path | None) -> str:
+    """Return the public half of the key of web push, as browsers want it; nothing where it cannot be read."""
+    try:
+        return _public_key(path) if path is not None else ""
+    except (OSError, ValueError, TypeError):  # the doctor says what is wrong with it
+        return ""
+
+
+@cache
+def _public_key(path: Path) -> str:
+    from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat, load_pem_private_key
+
+    private = load_pem_private_key(path.read_bytes(), password=None)
+    point = private.public_key().public_bytes(Encoding.X962, PublicFormat.UncompressedPoint)
+    return base64.urlsafe_b64encode(point).rstrip(b"=").decode()

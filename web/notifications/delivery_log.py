@@ -1,0 +1,218 @@
+"""The page of deliveries: what became of the messages that left, and sending once more what did not arrive."""
+
+from __future__ import annotations
+
+import datetime as dt
+from dataclasses import dataclass
+from functools import cache
+from typing import Any, Final
+
+from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask_babel import LazyString, ngettext
+from flask_babel import gettext as _
+from werkzeug.datastructures import MultiDict
+from werkzeug.wrappers import Response
+
+from engine import UnitOfWork
+from web.core.composition import Reading, composition, directory, reading, transact
+from web.core.forms.page_forms import UNTIL_TODAY, date_field, page_form, schema
+from web.core.forms.people_picker import whole_register
+from web.core.http.preferences import select_locale
+from web.core.pagination import cursor_page, int_cursor
+from web.core.permissions.route_guards import requires_role
+from web.core.task_forms import BoundForm, Hits
+from web.core.task_forms.schema import FormSchema
+from web.core.task_panels.registry import Subject
+from web.core.text.notifications import DELIVERY_STATES, MESSAGE_KINDS, trouble_in_words
+from web.core.text.translated_names import translated
+from web.notifications.messages.sentences import CHANNELS
+from workflows.notifications.channels import OUTWARD, Channel
+from workflows.notifications.delivery.log import (
+    DeliveryNotFound,
+    LogFilter,
+    NothingEnclosed,
+    StillOnItsWay,
+    count_dead,
+    facts_of,
+    find_deliveries,
+    refusals,
+    send_again,
+)
+from workflows.notifications.kinds import OF_ACCOUNTS, MessageKind
+from workflows.notifications.models import Delivery
+from workflows.notifications.states import DeliveryState
+from workflows.organization.roles import ADMINISTRATOR
+
+PAGE: Final = 25
+HELD_UP: Final = dt.timedelta(minutes=5)
+LONGEST_NAME: Final = 100
+LARGEST_ID: Final = 2**63 - 1
+blueprint = Blueprint("deliveries", __name__, url_prefix="/deliveries")
+
+
+@dataclass(frozen=True, slots=True)
+class Wanted:
+    """What the page is asked for."""
+
+    state: str = ""
+    channel: str = ""
+    person: str = ""
+    before: int | None = None
+    day: dt.date | None = None
+
+    @property
+    def kept(self) -> dict[str, Any]:
+        """What addresses of other pages of the same list say."""
+        day = self.day.isoformat() if self.day else ""
+        said = {"state": self.state, "channel": self.channel, "person": self.person, "day": day}
+        return {name: text for name, text in said.items() if text}
+
+    @property
+    def filter(self) -> LogFilter:
+        """What the log is asked for."""
+        return LogFilter(
+            state=DeliveryState(self.state) if self.state else None,
+            channel=Channel(self.channel) if self.channel else None,
+            persons=[self.person] if self.person else None,
+            day=self.day,
+        )
+
+
+@blueprint.get("")
+@requires_role(ADMINISTRATOR)
+def index() -> str:
+    """List deliveries, the newest first."""
+    with reading() as read:
+        day, form = _day(read)
+        return _page(read, _wanted(request.args, day, before=int_cursor("before")), form)
+
+
+@blueprint.post("/find")
+@requires_role(ADMINISTRATOR)
+def find() -> Response | str:
+    """Find a person by name; sent as a form, because a name does not belong into an address."""
+    name = request.form.get("name", "").strip()[:LONGEST_NAME]
+    wanted = _listed()
+    with reading() as read:
+        people = whole_register(read).find(name) if name else Hits()
+        if len(people.options) != 1:
+            return _page(read, wanted, _day(read)[1], people=people, name=name)
+        return redirect(url_for("deliveries.index", **{**wanted.kept, "person": people.options[0].code}), code=303)
+
+
+@blueprint.post("/again")
+@requires_role(ADMINISTRATOR)
+def again() -> Response:
+    """Send once more what was ticked; what is on its way already stays on it."""
+    chosen = [int(text) for text in request.form.getlist("delivery") if text.isascii() and text.isdecimal()]
+
+    def act(uow: UnitOfWork) -> int:
+        count = 0
+        for delivery in [number for number in dict.fromkeys(chosen) if number <= LARGEST_ID][:PAGE]:
+            try:
+                send_again(uow.session, delivery, actor=uow.actor, now=uow.now)
+                count += 1
+            except (DeliveryNotFound, NothingEnclosed, StillOnItsWay):
+                continue
+        return count
+
+    count = transact(act)
+    if count:
+        flash(ngettext("Resending %(num)d message.", "Resending %(num)d messages.", count), "done")
+    else:
+        flash(_("Nothing was sent. Select messages that are not already queued."), "due")
+    return redirect(url_for("deliveries.index", **_listed().kept), code=303)
+
+
+@dataclass(frozen=True, slots=True)
+class Line:
+    """One delivery in words."""
+
+    row: Delivery
+    person: str
+    kind: LazyString | str
+    task: str
+    channel: LazyString
+    state: LazyString
+    trouble: LazyString | str
+    about: Subject | None
+    is_final: bool  # a letter with a link: a new one is sent instead, by whoever looks after accounts
+    is_held_up: bool  # it should have left long ago: no worker runs, or nobody answers it
+
+
+def _wanted(given: MultiDict[str, str], day: dt.date | None, *, before: int | None = None) -> Wanted:
+    return Wanted(
+        state=given.get("state", "") if given.get("state") in set(DeliveryState) else "",
+        channel=given.get("channel", "") if given.get("channel") in set(OUTWARD) else "",
+        person=given.get("person", "")[:LONGEST_NAME],
+        before=before,
+        day=day,
+    )
+
+
+def _listed() -> Wanted:
+    """Return which list a form stands beside, so that one comes back to it."""
+    return _wanted(request.form, _date(request.form.get("day", "")))
+
+
+def _date(text: str) -> dt.date | None:
+    try:
+        return dt.date.fromisoformat(text)
+    except ValueError:
+        return None
+
+
+def _day(read: Reading) -> tuple[dt.date | None, BoundForm]:
+    """Return the day that is asked for, None for all, and the field in which it stands or is wrong."""
+    form = page_form(read, _day_field(select_locale()))
+    typed = request.args.to_dict(flat=False)
+    if any(form.keep_declared(typed).values()):
+        bound = form.submit({}, typed)
+        found = bound.values.get("day")
+        return (found if isinstance(found, dt.date) else None), bound
+    day = _date(request.values.get("day", ""))
+    return day, form.open({"day": day} if day else {})
+
+
+@cache
+def _day_field(_locale: str) -> FormSchema:
+    return schema("day-of-log", date_field("day", _("Sent on this day"), required=False, within=UNTIL_TODAY))
+
+
+def _page(read: Reading, wanted: Wanted, day: BoundForm, *, people: Hits | None = None, name: str = "") -> str:
+    found = find_deliveries(read.session, wanted.filter, limit=PAGE + 1, before=wanted.before)
+    shown, pagination = cursor_page("before", found, PAGE, lambda one: one.id)
+    refused, trouble = refusals(read.session)
+    names = directory().names_of(read.session, {row.person_id for row in shown} | {wanted.person} - {""})
+    facts = facts_of(read.session, shown)
+    subjects = composition().panels.subjects(read, sorted({str(each.get("business_key")) for each in facts.values()}))
+    return render_template(
+        "notifications/log.html",
+        has_mail=bool(composition().settings.smtp_url),
+        lines=[
+            Line(
+                row=row,
+                person=names.get(row.person_id, "–"),
+                kind=MESSAGE_KINDS.get(MessageKind(row.kind), row.kind),
+                task=translated(str(facts[row.notification_id].get("name") or "")),
+                channel=CHANNELS[Channel(row.channel)],
+                state=DELIVERY_STATES[DeliveryState(row.state)],
+                trouble=trouble_in_words(row.trouble),
+                about=subjects.get(str(facts[row.notification_id].get("business_key"))),
+                is_final=row.kind in OF_ACCOUNTS,
+                is_held_up=row.due_at is not None and row.due_at < read.now - HELD_UP,
+            )
+            for row in shown
+        ],
+        wanted=wanted,
+        day=day,
+        dead=count_dead(read.session),
+        refused=refused,
+        refusal=trouble_in_words(trouble),
+        states=DELIVERY_STATES,
+        channels={channel: CHANNELS[channel] for channel in OUTWARD},
+        who=names.get(wanted.person, ""),
+        pagination=pagination,
+        people=people,
+        name=name,
+    )

@@ -1,0 +1,1 @@
+"""The wording of notifications, and the rendering of emails and digests."""

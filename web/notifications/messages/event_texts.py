@@ -1,0 +1,139 @@
+"""Events in words: opinions have their answers, drafts their comments, tasks have gone from their reader."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Final
+
+from flask_babel import LazyString, ngettext
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from web.core.text import labels
+from web.core.text.areas import area_name
+from web.core.text.formatting import weekday_date
+from web.notifications.messages.new_task_texts import in_short
+from workflows.core.form_values import as_day, mapping, number, text
+from workflows.notifications.kinds import Loss
+from workflows.plans.content.offers.queries import State
+from workflows.plans.content.storage.removed_offers import Fate
+from workflows.plans.review.agendas import WHY_UNITED
+
+_LOST: Final[Mapping[str, LazyString]] = {
+    Loss.WITHDRAWN: _l("%(task)s was withdrawn. No further action is needed."),
+    Loss.HANDED_ON: _l("%(task)s was reassigned. No further action is needed."),
+    Loss.RELEASED: _l("%(task)s was released to its group. Claim it again if you want to continue."),
+}
+_OF_OFFERS: Final[Mapping[str, LazyString]] = {
+    State.OPEN: _l("The province %(province)s offers “%(name)s”."),
+    State.WITHDRAWN: _l("The province %(province)s has withdrawn its offer “%(name)s”."),
+    State.TAKEN: _l("The cluster has accepted “%(name)s” into its plan."),
+    State.MERGED: _l("The cluster has merged “%(name)s” into its project “%(into)s”."),
+    State.DECLINED: _l("The cluster has declined “%(name)s”."),
+    Fate.REMOVED: _l("The cluster has removed “%(name)s” from its plan."),
+    Fate.PARTS_REMOVED: _l("The cluster has removed activities of “%(name)s”, with their budget, from “%(into)s”."),
+    Fate.RESTORED: _l("The cluster has restored the parts of “%(name)s” that it had removed."),
+}
+_BARE: Final = _l("The cluster has merged “%(name)s” into its project “%(into)s”, without its activities and budget.")
+_ALL_IN: Final = _l("%(task)s has closed automatically: all plans are in, and those that passed have moved on.")
+_NOT_NEEDED: Final = _l("%(task)s is no longer needed; its page says why.")
+
+
+def say_answered(facts: Mapping[str, object], unit: str) -> str:
+    """Return how the opinions of the reader's office were answered."""
+    if facts.get("withdrawn"):
+        return str(_("%(unit)s has withdrawn its answers to your opinions, and will answer again.", unit=unit))
+    counted = mapping(facts.get("answers"))
+    answers = ", ".join(f"{word} {counted[code]}" for code, word in labels.DISPOSITIONS.items() if code in counted)
+    return str(_("%(unit)s has answered your opinions on its draft: %(answers)s.", unit=unit, answers=answers))
+
+
+def say_unread(facts: Mapping[str, object], _unit: str) -> str:
+    """Return how many opinions wait for the reader, and none of their words."""
+    if lost := number(facts, "lost"):
+        return str(
+            _(
+                "The plan cannot continue until you explain why promised changes were not kept. Topics: %(count)s",
+                count=f"{lost:,}",
+            )
+        )
+    if threats := number(facts, "threats"):
+        return str(_("Opinions that may be threats: %(count)s. Read them now.", count=f"{threats:,}"))
+    count, day = f"{number(facts, 'count') or 0:,}", facts.get("read_by")
+    due = weekday_date(as_day(day)) if day else "–"
+    return str(_("Opinions waiting to be read: %(count)s. The oldest is due on %(day)s.", count=count, day=due))
+
+
+def say_comment(facts: Mapping[str, object], _unit: str) -> str:
+    """Return a comment at a step of a draft, or its answer."""
+    said = {"step": text(facts, "step"), "draft": text(facts, "name"), "note": text(facts, "note")}
+    if facts.get("result") == "answered":
+        return str(_("Your comment at “%(step)s” of “%(draft)s” is answered: %(note)s", **said))
+    return str(_("A comment at “%(step)s” of “%(draft)s” is waiting for an answer: %(note)s", **said))
+
+
+def say_part(facts: Mapping[str, object], _unit: str) -> str:
+    """Return who has handed in a part of a plan, or that the reader's office has it no longer."""
+    office = text(facts, "office")
+    if left := number(facts, "left"):
+        return str(_("%(office)s has returned %(count)s opinion topics unanswered.", office=office, count=left))
+    if facts.get("round"):
+        return str(_("%(office)s has answered the opinions that it was given.", office=office))
+    if office:
+        return str(_("%(office)s has handed in “%(part)s”.", office=office, part=text(facts, "name")))
+    return str(
+        _("“%(part)s” is no longer with your office. What it wrote stays in the plan.", part=text(facts, "name"))
+    )
+
+
+def say_cut(facts: Mapping[str, object], _unit: str) -> str:
+    """Return of which projects of the reader's office somebody else has lowered the money."""
+    if (count := number(facts, "count") or 1) > 1:
+        return str(
+            _("The budget of %(count)s projects of your office was cut. See its project list for details.", count=count)
+        )
+    return str(
+        _("The budget of “%(name)s” was cut. See your project list for details.", name=text(facts, "name") or "–")
+    )
+
+
+def say_subscription(facts: Mapping[str, object], _unit: str) -> str:
+    """Return which subscribed dataset needs the reader's attention."""
+    if facts.get("failed"):
+        return str(_("The dataset “%(name)s” could not be checked. Its page says why.", name=text(facts, "name")))
+    return str(_("The dataset “%(name)s” has changes for you to review.", name=text(facts, "name")))
+
+
+def say_offer(facts: Mapping[str, object], _unit: str) -> str:
+    """Return what a province has offered or withdrawn, or what its cluster has made of an offer."""
+    said = {"province": area_name(text(facts, "province")), "name": text(facts, "name"), "into": text(facts, "into")}
+    if (count := number(facts, "count") or 1) > 1:
+        return str(_("The province %(name)s offers %(count)s projects.", name=said["province"], count=count))
+    told = str(_BARE if facts.get("bare") else _OF_OFFERS.get(text(facts, "how"), _OF_OFFERS[State.OPEN])) % said
+    if origin := text(facts, "into_from"):
+        told += " " + _("That project of the cluster came from the province %(name)s.", name=area_name(origin))
+    return told
+
+
+def say_content_comment(facts: Mapping[str, object], _unit: str) -> str:
+    """Return a comment on an object of a plan, or how it was settled."""
+    said = {"part": text(facts, "name") or "–", "note": in_short(text(facts, "note"))}
+    if facts.get("result") == "answered":
+        return str(_("Your comment on “%(part)s” is resolved with this answer: %(note)s", **said))
+    if facts.get("result"):
+        return str(_("Your comment on “%(part)s” is resolved: “%(note)s”", **said))
+    return str(_("A comment on “%(part)s” has been assigned to you: %(note)s", **said))
+
+
+def say_taken_back(facts: Mapping[str, object], _unit: str) -> str:
+    """Return which tasks are the reader's no longer, and what has become of them."""
+    task, more = f"“{text(facts, 'name')}”", (number(facts, "count") or 1) - 1
+    if more:
+        task = ngettext("%(task)s, with %(num)d more task,", "%(task)s, with %(num)d more tasks,", more, task=task)
+    if text(facts, "reason") == WHY_UNITED:
+        return str(
+            _("%(task)s has become part of one task for the meeting; all its plans are still pending.", task=task)
+        )
+    if text(facts, "how") == Loss.WITHDRAWN and not text(facts, "reason"):  # whoever withdraws one task says why
+        return str(_ALL_IN if facts.get("all_in") else _NOT_NEEDED) % {"task": task}
+    return str(_LOST[text(facts, "how")]) % {"task": task}

@@ -1,0 +1,421 @@
+"""Messages in words, made from their kind and facts in the language of the page."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass
+
+from flask_babel import LazyString, ngettext
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from web.core.display.acting_orders import unsignable_words
+from web.core.display.instance_labels import TROUBLES
+from web.core.task_panels.registry import Subject
+from web.core.text.formatting import bangkok_date, came_late_words, due_day, weekday_date
+from web.core.text.notifications import LINE_QUOTA_ADVICE
+from web.notifications.messages.deputy_texts import say_acted_for, say_way_in
+from web.notifications.messages.event_texts import (
+    say_answered,
+    say_comment,
+    say_content_comment,
+    say_cut,
+    say_offer,
+    say_part,
+    say_subscription,
+    say_taken_back,
+    say_unread,
+)
+from web.notifications.messages.new_task_texts import name_new_task, name_new_tasks, say_new_task, say_reason
+from web.notifications.messages.result_texts import name_result, say_result
+from workflows.notifications.channels import Channel
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Message
+
+OWNER = "owner"
+WITH_A_REASON = frozenset(
+    {
+        MessageKind.NEW_TASK,
+        MessageKind.PLAN_RESULT,
+        MessageKind.OPINION_ANSWERED,
+        MessageKind.TAKEN_BACK,
+        MessageKind.OWN_MATTER,
+        MessageKind.PLAN_PART,
+        MessageKind.PLAN_OFFER,
+    }
+)
+_OF_A_TASK = frozenset(
+    {MessageKind.NEW_TASK, MessageKind.DUE_SOON, MessageKind.DUE_TODAY, MessageKind.OVERDUE, MessageKind.OVERDUE_BELOW},
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Said:
+    """One message in words."""
+
+    id: int
+    text: str
+    about: str  # the plan
+    kind: str  # late, due: what colours the icon
+    icon: str
+    at: dt.datetime
+    unread: bool
+    note: str = ""  # why a task has come
+    brief: str = ""  # for a subject, where the sentence is too long for that
+    many: int = 0  # how many new tasks stand together in this line
+
+
+Sentence = Callable[[Mapping[str, object], str], str]
+"""Makes a sentence of the facts and the name of the unit."""
+
+
+def say(message: Message, subject: Subject | None, *, today: dt.date | None = None) -> Said:
+    """Return a message in words; the subject is the plan or cycle that it is about.
+
+    With `today` it is read on that day, on which days that were counted on another one would be wrong.
+    """
+    is_ahead = message.kind in {MessageKind.DUE_SOON, MessageKind.DUE_TODAY}
+    unit = subject.unit if subject is not None else ""
+    if message.kind is MessageKind.NEW_TASK:
+        text = say_new_task(message, unit)
+    else:
+        text = _say_ahead(message, today) if is_ahead else _TEXTS[message.kind](message.facts, unit)
+    late = message.kind in {MessageKind.OVERDUE, MessageKind.OVERDUE_BELOW} or (is_ahead and _was_over(message))
+    return Said(
+        id=message.id,
+        text=text,
+        about=subject.title if subject is not None else "",
+        kind="late" if late else "due",
+        icon="exclamation-circle-fill" if late else "inbox" if message.kind is MessageKind.NEW_TASK else "clock",
+        at=message.created_at,
+        unread=message.read_at is None,
+        note=say_reason(message.facts) if message.kind in WITH_A_REASON else "",
+        brief=_BRIEF[message.kind](message.facts, unit) if message.kind in _BRIEF else "",
+    )
+
+
+def say_together(messages: Sequence[Message], subjects: Mapping[str, Subject]) -> Said:
+    """Return new tasks that stand together, the newest first, in one line; the subjects are by business key.
+
+    What is done, or somebody else's by now, is left out while others wait.
+    """
+    waiting = still_waiting(messages)
+    subject = subjects.get(_text(waiting[0].facts, "business_key"))
+    if len(waiting) == 1:
+        return say(waiting[0], subject)
+    is_one_plan = subject is not None and len({message.facts.get("business_key") for message in waiting}) == 1
+    return Said(
+        id=waiting[0].id,
+        text=name_new_tasks(waiting, subject.unit if subject is not None and is_one_plan else ""),
+        about=subject.title if subject is not None and is_one_plan else "",
+        kind="due",
+        icon="inbox",
+        at=waiting[0].created_at,
+        unread=waiting[0].read_at is None,
+        many=len(waiting),
+    )
+
+
+def still_waiting(messages: Sequence[Message]) -> Sequence[Message]:
+    """Return those of some new tasks that their line speaks of: the unread ones, else all."""
+    return [message for message in messages if message.read_at is None] or messages
+
+
+def act_of(message: Message) -> str:
+    """Name the act that a message asks for: all that is said of one task asks for the same, others stand alone."""
+    task = message.facts.get("task_id")
+    return f"task:{task}" if task and message.kind in _OF_A_TASK else f"message:{message.id}"
+
+
+def is_owner(message: Message) -> bool:
+    """Tell whether the message is for somebody who may do the task, not for a superior."""
+    return message.facts.get("as", OWNER) == OWNER
+
+
+def due_of(facts: Mapping[str, object]) -> str:
+    """Return the due date of a message in words, empty where it has none."""
+    due = _moment(facts)
+    return due_day(due) if due is not None else ""
+
+
+def _moment(facts: Mapping[str, object]) -> dt.datetime | None:
+    due = facts.get("due")
+    return dt.datetime.fromisoformat(due) if isinstance(due, str) else None
+
+
+def _was_over(message: Message) -> bool:
+    due = _moment(message.facts)
+    return due is not None and message.created_at > due
+
+
+def _say_ahead(message: Message, today: dt.date | None) -> str:
+    """Say when something is due by the day on which it is told, which need not be that of its rung.
+
+    Who gets a task with three days left is told at once, and so is what an outage has held up.
+    """
+    facts, due, told = message.facts, _moment(message.facts), bangkok_date(message.created_at)
+    if _was_over(message):
+        return _overdue(facts, "")
+    is_fresh = today in {None, told}
+    if due is not None and bangkok_date(due) == told and is_fresh:
+        return str(_("“%(task)s” is due today, %(date)s.", task=_text(facts, "name"), date=_date(facts)))
+    days = _number(facts, "working_days_left") if "working_days_left" in facts else abs(_number(facts, "rung"))
+    if not days or not is_fresh:
+        return str(_("“%(task)s” is due on %(date)s.", task=_text(facts, "name"), date=_date(facts)))
+    return str(
+        ngettext(
+            "“%(task)s” is due in %(num)d working day, on %(date)s.",
+            "“%(task)s” is due in %(num)d working days, on %(date)s.",
+            days,
+            task=_text(facts, "name"),
+            date=_date(facts),
+        )
+    )
+
+
+def _overdue(facts: Mapping[str, object], _unit: str) -> str:
+    days = _number(facts, "working_days_late")
+    if facts.get("came_late"):
+        return _came_late(facts, "")
+    if days == 0:
+        return str(_("“%(task)s” is late; it was due on %(date)s.", task=_text(facts, "name"), date=_date(facts)))
+    return str(
+        ngettext(
+            "“%(task)s” is %(num)d working day late; it was due on %(date)s.",
+            "“%(task)s” is %(num)d working days late; it was due on %(date)s.",
+            days,
+            task=_text(facts, "name"),
+            date=_date(facts),
+        )
+    )
+
+
+def _came_late(facts: Mapping[str, object], unit: str) -> str:
+    task = " – ".join(filter(None, (f"“{_text(facts, 'name')}”", unit)))
+    words = came_late_words(_number(facts, "working_days_late"))
+    return str(_("%(task)s: %(came_late)s (it was due on %(date)s).", task=task, came_late=words, date=_date(facts)))
+
+
+def _overdue_below(facts: Mapping[str, object], unit: str) -> str:
+    if facts.get("came_late"):
+        return _came_late(facts, unit or _text(facts, "unit"))
+    days = _number(facts, "working_days_late")
+    return str(
+        ngettext(
+            "“%(task)s” of %(unit)s is %(num)d working day late; it was due on %(date)s.",
+            "“%(task)s” of %(unit)s is %(num)d working days late; it was due on %(date)s.",
+            max(days, 1),
+            task=_text(facts, "name"),
+            unit=unit or _text(facts, "unit"),
+            date=_date(facts),
+        )
+    )
+
+
+def _due_moved(facts: Mapping[str, object], _unit: str) -> str:
+    count = _number(facts, "count")
+    if count > 1:
+        return str(
+            ngettext(
+                "%(num)d of your due dates has changed: %(reason)s. The first is “%(task)s”, now due on %(date)s.",
+                "%(num)d of your due dates have changed: %(reason)s. The first is “%(task)s”, now due on %(date)s.",
+                count,
+                reason=_text(facts, "reason"),
+                task=_text(facts, "name"),
+                date=_date(facts),
+            )
+        )
+    words = _(
+        "“%(task)s” is now due on %(date)s: %(reason)s.",
+        task=_text(facts, "name"),
+        date=_date(facts),
+        reason=_text(facts, "reason"),
+    )
+    return str(words)
+
+
+def _proposal_waits(facts: Mapping[str, object], _unit: str) -> str:
+    if "api" in facts:
+        return str(_("Data from %(system)s is waiting for your confirmation.", system=_text(facts, "name")))
+    if "confirmation" in facts:
+        return str(_("A paper record is waiting for your confirmation: %(plan)s", plan=_text(facts, "name")))
+    if "act" in facts:
+        return str(_("Waiting for your approval: %(act)s", act=_text(facts, "name")))
+    if "request" in facts:
+        return str(
+            _("A repair of a running case is waiting for your approval: %(reason)s", reason=_text(facts, "note"))
+        )
+    said = {"process": _text(facts, "name"), "note": _text(facts, "note")}
+    return str(_("A change to the process “%(process)s” is waiting for your approval: %(note)s", **said))
+
+
+def _proposal_decided(facts: Mapping[str, object], _unit: str) -> str:
+    effective, result, note = (_text(facts, name) for name in ("effective", "result", "note"))
+    if "confirmation" in facts:
+        return str(_CONFIRMATIONS[result]) % {"plan": _text(facts, "name"), "reason": note}
+    if "act" in facts:
+        told = str(_ACTS[result]) % {"act": _text(facts, "name"), "reason": note}
+        return f"{told} ({note})" if note and result == "outdated" else told
+    if "request" in facts:
+        return str(_REPAIRS[result]) % {"reason": note}
+    said = {"process": _text(facts, "name")}
+    if effective:
+        said["day"] = weekday_date(dt.datetime.fromisoformat(effective))
+        result = f"{result}_later"
+    words = str(_RESULTS.get(result, _RESULTS["approved"])) % said
+    return f"{words} ({note})" if note else words
+
+
+_REPAIRS: dict[str, LazyString] = {
+    "approved": _l("Your repair request was approved and applied: %(reason)s"),
+    "refused": _l("Your repair request was rejected: %(reason)s"),
+    "outdated": _l("Your repair request is out of date: %(reason)s"),
+}
+_CONFIRMATIONS: dict[str, LazyString] = {
+    "approved": _l("Your paper record was confirmed: %(plan)s"),
+    "refused": _l("Your paper record was returned for correction: %(plan)s (%(reason)s)"),
+}
+_ACTS: dict[str, LazyString] = {
+    "approved": _l("Your request was approved and applied: %(act)s"),
+    "refused": _l("Your request was rejected: %(act)s (%(reason)s)"),
+    "outdated": _l("Your request is out of date and was not applied: %(act)s"),
+}
+_RESULTS: dict[str, LazyString] = {
+    "approved": _l("Your change to the process “%(process)s” is approved and in force."),
+    "approved_later": _l("Your change to the process “%(process)s” was approved and takes effect on %(day)s."),
+    "returned": _l("Your change to the process “%(process)s” was returned for correction."),
+    "refused": _l("Your change to the process “%(process)s” did not take effect because it now fails validation."),
+    "deployed": _l("Your change to the process “%(process)s” has come into force."),
+    "unchanged": _l("Your change to the process “%(process)s” is the same as the version already in force."),
+}
+
+
+def _left_out(facts: Mapping[str, object], _unit: str) -> str:
+    said = {"task": _text(facts, "name"), "reason": _text(facts, "reason"), "basis": _text(facts, "basis")}
+    told = _("The plan continues without your decision at “%(task)s”: %(reason)s (%(basis)s).", **said)
+    return " ".join(filter(None, [told, _text(facts, "skipped_by")]))
+
+
+def _reaches_nobody(facts: Mapping[str, object], unit: str) -> str:
+    if facts.get("unsignable"):
+        return unsignable_words(_text(facts, "name"), _text(facts, "title"))
+    return _nobodys_task(facts, unit)
+
+
+def _nobodys_task(facts: Mapping[str, object], _unit: str) -> str:
+    said = {"task": _text(facts, "name"), "position": _text(facts, "title")}
+    if facts.get("shut_out") and facts.get("position"):
+        words = _(
+            "“%(task)s” has no assignee: the account of its last %(position)s is closed. Appoint a holder or an "
+            "acting holder.",
+            **said,
+        )
+        return str(words)
+    if facts.get("shut_out"):
+        return str(
+            _(
+                "“%(task)s” has no assignee: the assigned person's account is closed. Reassign it under “Incidents”.",
+                **said,
+            )
+        )
+    if facts.get("by_name"):
+        words = _(
+            "“%(task)s” has no assignee: the named person is unknown or has left. See “Incidents”.", task=said["task"]
+        )
+        return str(words)
+    if facts.get("position") == "":
+        return str(_("“%(task)s” has no assignee: it names no position. Fix it under “Incidents”.", task=said["task"]))
+    if facts.get("exists") is False:
+        return str(_("“%(task)s” has no assignee: there is no position “%(position)s”. Repair the plan.", **said))
+    return str(_("“%(task)s” has no assignee: nobody is in the position %(position)s. Appoint somebody.", **said))
+
+
+def _stuck(facts: Mapping[str, object], _unit: str) -> str:
+    if "line_quota" in facts:
+        return str(LINE_QUOTA_ADVICE)
+    if "seal" in facts:
+        broken = _(
+            "The content of edition %(number)s is no longer the one that was sealed, so nobody can sign it. "
+            "Find out who has changed the database, and restore it from a backup.",
+            number=_text(facts, "edition"),
+        )
+        return str(broken)
+    step, trouble = _text(facts, "name"), str(TROUBLES.get(_text(facts, "code"), ""))
+    words = _("“%(step)s” is stuck.", step=step) if step else _("A process is stuck.")
+    return " ".join(filter(None, (words, trouble, _("Fix it under “Incidents”."))))
+
+
+def _own_matter(facts: Mapping[str, object], _unit: str) -> str:
+    how, step = _text(facts, "how"), ": ".join(filter(None, (_text(facts, "name"), _text(facts, "word"))))
+    if how == "returned":
+        words = _("The case you started was sent back.")
+    elif how == "cancelled":
+        words = _("The case you started was cancelled.")
+    elif how == "applied":
+        words = _("Your change request was approved and applied.")
+    elif how == "rejected":
+        words = _("Your change request was rejected.")
+    else:
+        words = _("The case you started has finished.")
+    return f"{words} ({step})" if step else str(words)
+
+
+def _of_account(facts: Mapping[str, object], _unit: str) -> str:
+    return str(
+        _(
+            "A link for your account was sent to your email address; you sign in as %(name)s.",
+            name=_text(facts, "account"),
+        )
+    )
+
+
+_BRIEF: dict[MessageKind, Sentence] = {MessageKind.NEW_TASK: name_new_task, MessageKind.PLAN_RESULT: name_result}
+_TEXTS: dict[MessageKind, Sentence] = {
+    MessageKind.OVERDUE: _overdue,
+    MessageKind.OVERDUE_BELOW: _overdue_below,
+    MessageKind.DUE_MOVED: _due_moved,
+    MessageKind.PROPOSAL_WAITS: _proposal_waits,
+    MessageKind.PROPOSAL_DECIDED: _proposal_decided,
+    MessageKind.DRAFT_COMMENT: say_comment,
+    MessageKind.LEFT_OUT: _left_out,
+    MessageKind.NOBODYS_TASK: _reaches_nobody,
+    MessageKind.PLAN_RESULT: say_result,
+    MessageKind.OPINION_ANSWERED: say_answered,
+    MessageKind.STUCK: _stuck,
+    MessageKind.PLAN_PART: say_part,
+    MessageKind.PLAN_OFFER: say_offer,
+    MessageKind.OPINIONS_WAIT: say_unread,
+    MessageKind.DATA_SUBSCRIPTION: say_subscription,
+    MessageKind.PLAN_CUT: say_cut,
+    MessageKind.PLAN_COMMENT: say_content_comment,
+    MessageKind.OWN_MATTER: _own_matter,
+    MessageKind.TAKEN_BACK: say_taken_back,
+    MessageKind.ACTED_FOR: say_acted_for,
+    MessageKind.WAY_IN: say_way_in,
+    MessageKind.INVITATION: _of_account,
+    MessageKind.NEW_PASSWORD: _of_account,
+}
+
+
+def _text(facts: Mapping[str, object], name: str) -> str:
+    value = facts.get(name)
+    return "" if value is None else str(value)
+
+
+def _number(facts: Mapping[str, object], name: str) -> int:
+    value = facts.get(name)
+    return value if isinstance(value, int) else 0
+
+
+def _date(facts: Mapping[str, object]) -> str:
+    return due_of(facts) or "–"
+
+
+CHANNELS: dict[Channel, LazyString] = {
+    Channel.IN_APP: _l("In the system"),
+    Channel.EMAIL: _l("Email"),
+    Channel.WEBHOOK: _l("Another system (webhook)"),
+    Channel.LINE: _l("LINE"),
+    Channel.PUSH: _l("This browser"),
+}

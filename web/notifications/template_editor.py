@@ -1,0 +1,336 @@
+"""The pages of message texts, for all processes or in the draft of one: changed, shown as an example, taken back.
+
+What is written in a draft is a file of it, and belongs to the version that comes of it.
+
+Renders an email template with sample data, so that an administrator sees it as its recipients will.
+"""
+
+from __future__ import annotations
+
+import uuid
+import zlib
+from dataclasses import dataclass
+from typing import Final
+
+from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask_babel import LazyString, force_locale
+from flask_babel import gettext as _
+from flask_login import current_user
+from werkzeug.wrappers import Response
+
+from engine import Draft, DraftChanged, DraftNotEditable, DraftState, UnitOfWork
+from web.core.composition import Reading, reading, transact
+from web.core.display.change_authors import who_did
+from web.core.forms.change_commands import presents, submit_change, value_kind
+from web.core.permissions.route_guards import requires_role
+from web.core.task_panels.registry import Subject
+from web.core.text.areas import area_name
+from web.core.text.escalation import role_words
+from web.core.text.notifications import MESSAGE_TEXTS
+from web.core.text.typed_text import whole
+from web.notifications.messages import template_language
+from web.notifications.messages.account_emails import fill_account_letter
+from web.notifications.messages.deputy_texts import IN_ONES_NAME
+from web.notifications.messages.email_rendering import Letter, fill_in
+from web.notifications.messages.template_language import Text
+from workflows.core.calendar import day_of, read_calendar
+from workflows.notifications.channels import Channel
+from workflows.notifications.delivery.dispatch import Parcel
+from workflows.notifications.kinds import OF_ACCOUNTS, OF_PROCESSES, MessageKind, WayIn
+from workflows.notifications.messages import Message
+from workflows.notifications.template_commands import ChangeMessageText
+from workflows.notifications.template_syntax import DIGEST, LANGUAGES, NEW_TASKS, InvalidTemplate, check_template
+from workflows.notifications.templates import (
+    MESSAGE,
+    WordingChanged,
+    lookup_order,
+    newest_wording,
+    wording_versions,
+)
+from workflows.organization.approvals.lifecycle import RequestOutdated
+from workflows.organization.approvals.stored_forms import StoredForm, converts
+from workflows.organization.geography import NATION
+from workflows.organization.roles import ADMIN, ADMINISTRATOR
+
+_SHARED: Final = {MESSAGE: MessageKind.DUE_SOON, DIGEST: MessageKind.DUE_SOON, NEW_TASKS: MessageKind.NEW_TASK}
+_DAYS_LEFT: Final = {MessageKind.OVERDUE: -1, MessageKind.OVERDUE_BELOW: -1, MessageKind.DUE_TODAY: 0}
+_PROVINCE: Final = "TH-52"
+_PLAN_KEY: Final = "preview"
+
+LONGEST_REASON: Final = 500
+_NOT_OF_DRAFTS: Final = OF_PROCESSES | OF_ACCOUNTS | {MessageKind.WAY_IN}  # none is about the work of a process
+SHARED: Final = (MESSAGE, DIGEST, NEW_TASKS)
+blueprint = Blueprint("message_texts", __name__, url_prefix="/message-texts")
+
+presents(ChangeMessageText, subject=lambda _read, command: str(MESSAGE_TEXTS[command.name]))
+value_kind("template_part", lambda _read, part: _("Subject") if part == "subject" else _("Text"))
+value_kind("language", lambda _read, code: _("Thai") if code == "th" else _("English"))
+value_kind("shipped_subject", lambda _read, code: template_language.shipped_text(*code.split("/")).subject)
+value_kind("shipped_body", lambda _read, code: template_language.shipped_text(*code.split("/")).body)
+
+
+@dataclass(slots=True)
+class Typed:
+    """A text as it was typed, with what is wrong with it."""
+
+    subject: str
+    body: str
+    seen: int = 0  # the version that was changed
+    reason: str = ""
+    field: str = ""
+    problem: LazyString | str = ""
+    is_late: bool = False  # somebody else was faster
+
+
+@dataclass(frozen=True, slots=True)
+class Asked:
+    """Which text a page is about; in a draft, if it is that of one process."""
+
+    name: str
+    language: str
+    draft: Draft | None
+
+    @property
+    def file(self) -> str:
+        """In which file of the draft it stands."""
+        return template_language.file_of(self.name, self.language)
+
+    @property
+    def editable(self) -> bool:
+        """Tell whether it can be changed."""
+        return self.draft is None or self.draft.state is DraftState.EDITING
+
+    def address(self, endpoint: str, language: str = "") -> str:
+        """Return where a page about the same text is, or about that of another language."""
+        draft_id = self.draft.id if self.draft is not None else None
+        return url_for(endpoint, name=self.name, language=language or self.language, draft_id=draft_id)
+
+
+@blueprint.get("")
+@requires_role(ADMINISTRATOR)
+def index() -> str:
+    """List the texts with the version that counts."""
+    with reading() as read:
+        draft = _draft(read)
+        rows = [
+            (name, title, [(language, _seen(read, Asked(name, language, draft))) for language in LANGUAGES])
+            for name, title in MESSAGE_TEXTS.items()
+            if draft is None or name not in _NOT_OF_DRAFTS
+        ]
+        can_undo = draft is not None and draft.state is DraftState.EDITING and read.drafts.can_undo(draft.id)
+        return render_template("notifications/texts.html", rows=rows, shared=SHARED, draft=draft, can_undo=can_undo)
+
+
+@blueprint.get("/edit")
+@requires_role(ADMINISTRATOR)
+def edit() -> str:
+    """Show a text for changing, with an example."""
+    with reading() as read:
+        asked = _asked(read)
+        used = _present(read, asked)
+        return _page(read, asked, Typed(used.subject, used.body, _seen(read, asked)))
+
+
+@blueprint.post("/edit")
+@requires_role(ADMINISTRATOR)
+def save() -> Response | str | tuple[str, int]:
+    """Show an example of what was typed, save it, or go back to the text that counts without it."""
+    with reading() as read:
+        asked = _asked(read)
+    form = request.form
+    seen = form.get("seen", "")
+    typed = Typed(
+        subject=form.get("subject", "").strip(),
+        body=form.get("body", "").replace("\r\n", "\n").strip(),
+        seen=int(seen) if seen.isascii() and seen.isdecimal() and len(seen) < 10 else 0,  # noqa: PLR2004 (an INTEGER)
+        reason=whole(form.get("reason", "").strip(), LONGEST_REASON),
+    )
+    is_back = form.get("act") == "shipped"
+    if not is_back:
+        try:
+            check_template(typed.subject, typed.body)
+        except InvalidTemplate as error:
+            typed.field, typed.problem = str(error.facts["field"]), template_language.error_message(error)
+    if form.get("act") == "preview" and not typed.problem:
+        with reading() as read:
+            return _page(read, asked, typed)
+    if not typed.problem and not typed.reason and asked.draft is None:
+        typed.field, typed.problem = "reason", _("Enter a short reason.")
+    if not typed.problem:
+        kept = Typed("", "", typed.seen, typed.reason) if is_back else typed
+        try:
+            _save(asked, kept)
+        except (WordingChanged, DraftChanged):
+            with reading() as read:
+                typed.field, typed.seen, typed.is_late = "body", _seen(read, asked), True
+            typed.problem = _("Somebody saved another version in the meantime. Compare, then save yours again.")
+        except DraftNotEditable:
+            typed.field, typed.problem = "body", _("This draft is not being edited any more. Nothing was changed.")
+        else:
+            general = _("Saved. New messages will use this template.")
+            flash(
+                general
+                if asked.draft is None
+                else _("Saved. It will be part of the version deployed from this draft."),
+                "done",
+            )
+            return redirect(asked.address("message_texts.edit"), code=303)
+    with reading() as read:
+        return _page(read, asked, typed), 422
+
+
+def _save(asked: Asked, typed: Typed) -> None:
+    """Save a text, or an empty one to restore the default. A draft is approved as a whole, later."""
+    if (draft := asked.draft) is None:
+        submit_change(
+            ChangeMessageText(asked.name, asked.language, typed.subject, typed.body, typed.seen, typed.reason)
+        )
+    else:
+        transact(lambda uow: _save_in_draft(uow, draft.id, asked, typed))
+
+
+@converts("message_texts.save")
+def _from_stored_form(read: Reading, sent: StoredForm) -> ChangeMessageText:
+    """Find the template by the title and the old text in the summary, because the form names neither."""
+    title, _label, texts = sent.summary.split("\n", 2)
+    names: set[str] = set()
+    for locale in LANGUAGES:
+        with force_locale(locale):
+            names.update(name for name, words in MESSAGE_TEXTS.items() if str(words) == title)
+    present = {(name, code): _present(read, Asked(name, code, None)) for name in names for code in LANGUAGES}
+    found = [key for key, old in present.items() if texts.startswith(f"{old.subject}\n{old.body}\n")]
+    if len(found) != 1:
+        raise RequestOutdated
+    subject, body = (
+        "" if sent.first("act") == "shipped" else sent.first(part).replace("\r\n", "\n").strip()
+        for part in ("subject", "body")
+    )
+    return ChangeMessageText(*found[0], subject, body, sent.number("seen"), sent.first("reason").strip())
+
+
+def _save_in_draft(uow: UnitOfWork, draft_id: int, asked: Asked, typed: Typed) -> None:
+    """Save a text in a draft, as a change that can be undone.
+
+    Raises:
+        WordingChanged: It is not as it was seen.
+        DraftNotEditable: The draft is proposed, deployed or laid aside.
+    """
+    draft = uow.drafts.get(draft_id)  # before its text: what is saved between the two is found by the revision
+    if (present := _seen(uow, asked)) != typed.seen:
+        raise WordingChanged(f"Expected the text {typed.seen}, but the draft has {present}.", version=present)
+    content = template_language.write_text(typed.subject, typed.body) if typed.body else None
+    uow.drafts.save(draft.id, {asked.file: content}, revision=draft.revision, undoable=True)
+
+
+def _page(read: Reading, asked: Asked, typed: Typed) -> str:
+    versions = wording_versions(read.session, asked.name, asked.language) if asked.draft is None else ()
+    text = Text(typed.subject, typed.body, "")
+    return render_template(
+        "notifications/text.html",
+        asked=asked,
+        title=MESSAGE_TEXTS[asked.name],
+        languages=LANGUAGES,
+        typed=typed,
+        theirs=_present(read, asked) if typed.is_late else None,
+        example=None if typed.problem else preview_email(read, asked.name, asked.language, text),
+        words=template_language.WORDS,
+        blocks=template_language.BLOCKS,
+        versions=versions,
+        authors=who_did(
+            read.session, ["texts"], ((version.saved_by, version.saved_at, version.request_id) for version in versions)
+        ),
+        longest_reason=LONGEST_REASON,
+    )
+
+
+def _asked(read: Reading) -> Asked:
+    """Return the text that is asked for; what there is none of counts as not said."""
+    name, language = request.values.get("name", ""), request.values.get("language", "")
+    known = name if name in MESSAGE_TEXTS else MESSAGE
+    return Asked(known, language if language in LANGUAGES else LANGUAGES[0], _draft(read))
+
+
+def _draft(read: Reading) -> Draft | None:
+    """Return the draft whose texts are asked for, None for those of all processes; 404 where there is no such draft."""
+    draft_id = request.args.get("draft_id", type=int)
+    return None if draft_id is None else read.drafts.get(draft_id)
+
+
+def _seen(read: Reading, asked: Asked) -> int:
+    """Return by what a save tells later which text it was made on: the version, in a draft a mark; 0 where none is."""
+    if asked.draft is not None:
+        content = read.drafts.files(asked.draft.id).get(asked.file)
+        return 0 if content is None else 1 + zlib.crc32(content) % 100_000_000
+    newest = newest_wording(read.session, asked.name, asked.language)
+    return newest.version if newest is not None else 0
+
+
+def _present(read: Reading, asked: Asked) -> Text:
+    """Return the text that counts: in a draft its own, where it has one."""
+    content = None if asked.draft is None else read.drafts.files(asked.draft.id).get(asked.file)
+    if content is not None:
+        return template_language.read_text(content)
+    return template_language.text_of(read, lookup_order(asked.name), asked.language)
+
+
+def preview_email(read: Reading, name: str, language: str, text: Text) -> Letter:
+    """Return the email that the template `name` gives for a sample plan, addressed to the signed-in user."""
+    with force_locale(language):
+        kind = _SHARED.get(name) or MessageKind(name)
+        samples = [_sample_facts(read, kind)]
+        if name in {DIGEST, NEW_TASKS}:
+            samples.append({**samples[0], "name": _("Hold the public hearing"), "task_id": "second"})
+        parcel = Parcel(
+            id=0,
+            key=uuid.UUID(int=0),
+            person=current_user.person_id,
+            channel=Channel.EMAIL,
+            language=language,
+            digest=name == DIGEST,
+            attempts=1,
+            since=read.now,
+            until=read.now,
+            messages=tuple(
+                Message(id=number, kind=kind, facts=facts, created_at=read.now, read_at=None)
+                for number, facts in enumerate(samples)
+            ),
+        )
+        if kind in OF_ACCOUNTS:
+            return fill_account_letter(read, parcel, text, url=url_for("accounts.sign_in", _external=True))
+        unit = _("%(name)s Province", name=area_name(_PROVINCE))
+        plan = Subject(_("Development plan of %(unit)s", unit=unit), unit)
+        return fill_in(read, parcel, text, subjects={_PLAN_KEY: plan})
+
+
+def _sample_facts(read: Reading, kind: MessageKind) -> dict[str, object]:
+    """Return the facts that the sentence of this kind of message needs."""
+    calendar, me = read_calendar(read.session, (NATION,)), current_user.person_id
+    day = calendar.days_off.shift(day_of(read.now), _DAYS_LEFT.get(kind, 3))
+    due, note = calendar.due_moment(day).isoformat(), _("Time for a second reading")
+    if kind in OF_PROCESSES:
+        step = _("Hold the public hearing")
+        return {"name": _("Preparing a provincial plan"), "note": note, "result": "approved", "step": step}
+    if kind in OF_ACCOUNTS:
+        return {"account": current_user.login, "until": due, "by": me}
+    if kind in IN_ONES_NAME:
+        people = {"person": me, "by": me, "approved_by": me}
+        return {"name": "2145/2567", "what": WayIn.SLIP, "group": ADMIN, "from": due, **people}
+    project = _("Community tourism project")
+    by_kind: dict[MessageKind, dict[str, object]] = {
+        MessageKind.OVERDUE_BELOW: {"as": "superior", "group": f"governor@{_PROVINCE}"},
+        MessageKind.DUE_MOVED: {"reason": _("The Cabinet announced an extra holiday")},
+        MessageKind.LEFT_OUT: {"reason": _("The committee could not meet in time"), "basis": _("Order 2145/2567")},
+        MessageKind.NOBODYS_TASK: {"title": role_words("province_office_head")},
+        MessageKind.PLAN_RESULT: {"body": "cabinet", "outcome": "approve", "next": "announce"},
+        MessageKind.OPINION_ANSWERED: {"answers": {"accepted": 2, "declined": 1}},
+        MessageKind.OPINIONS_WAIT: {"count": 3, "read_by": day.isoformat()},
+        MessageKind.PLAN_PART: {"name": project},
+        MessageKind.PLAN_OFFER: {"name": project, "province": _PROVINCE},
+        MessageKind.DATA_SUBSCRIPTION: {"name": _("Registered population")},
+        MessageKind.PLAN_CUT: {"name": project},
+        MessageKind.PLAN_COMMENT: {"name": project, "note": _("Please check the budget.")},
+        MessageKind.OWN_MATTER: {"how": "returned"},
+        MessageKind.TAKEN_BACK: {"how": "withdrawn"},
+    }
+    task = {"name": _("Draft the provincial plan"), "due": due, "rung": -3, "working_days_late": 1}
+    return {"business_key": _PLAN_KEY, **task, **by_kind.get(kind, {})}

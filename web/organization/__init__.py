@@ -1,0 +1,1 @@
+"""The pages for accounts, staff, substitutes and two-person approvals."""

@@ -1,0 +1,104 @@
+"""What follows when the register has another address of somebody: a link that lies at the earlier one is replaced."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections import defaultdict
+from collections.abc import Collection
+from dataclasses import dataclass, replace
+
+from sqlalchemy import select, update
+from sqlalchemy.orm import Session
+
+from engine import UnitOfWork
+from web.core.config.settings import Settings
+from web.organization.accounts.credentials.one_time_links import Purpose, end_links
+from web.organization.accounts.invites.invitations import Admission, admit
+from web.organization.accounts.invites.link_emails import has_mail, post
+from web.organization.accounts.models import Account, OneTimeLink, are_open
+from web.organization.accounts.owner_notifications import note_addresses, owners_among, tell_owners
+from web.organization.accounts.sign_in_names import names_of
+from workflows.notifications.kinds import WayIn
+from workflows.notifications.models import Delivery
+from workflows.organization.staffing.accounts import AccountUpdates, connected_accounts
+
+
+@dataclass(frozen=True, slots=True)
+class StoredAccounts:
+    """Implements the port `workflows.organization.staffing.accounts.Accounts` with the account tables."""
+
+    settings: Settings
+
+    def in_use(self, session: Session, people: Collection[str]) -> set[str]:
+        """Return those people who have started to use an account."""
+        return owners_among(session, people)
+
+    def revoke_links(self, uow: UnitOfWork, people: Collection[str]) -> None:
+        """Revoke the open invitations and sign-in slips of these people."""
+        accounts = uow.session.scalars(select(Account.id).where(Account.person_id.in_(people))).all()
+        end_links(uow.session, accounts, now=uow.now)
+
+    def update(self, uow: UnitOfWork, renamed: Collection[str], readdressed: Collection[str]) -> AccountUpdates:
+        """Notify the owners of new names and addresses, and replace the links that went to earlier addresses."""
+        if renamed:
+            tell_owners(uow, owners_among(uow.session, renamed), WayIn.NAME, by=uow.actor.id)
+        if not readdressed:
+            return AccountUpdates()
+        sent = readdress(uow.session, readdressed, now=uow.now, settings=self.settings, by=uow.actor.id)
+        note_addresses(uow, readdressed, by=uow.actor.id)
+        return AccountUpdates(
+            resent_to=[each.email for each in sent if each.email],
+            unreachable=[each.name for each in sent if not each.email],
+            login=_login_of(uow, readdressed) if len(readdressed) == 1 else "",
+        )
+
+
+def account_settings(session: Session) -> Settings:
+    """Return the settings with which the accounts were connected to the engine."""
+    accounts = connected_accounts(session)
+    assert isinstance(accounts, StoredAccounts), "call connect_accounts(engine, StoredAccounts(settings)) first"
+    return accounts.settings
+
+
+def _login_of(uow: UnitOfWork, persons: Collection[str]) -> str:
+    account = uow.session.scalars(select(Account).where(Account.person_id.in_(persons), are_open(uow.now))).first()
+    return names_of(uow.session, [account], now=uow.now)[account.id] if account else ""
+
+
+def readdress(
+    session: Session, persons: Collection[str], *, now: dt.datetime, settings: Settings, by: str = ""
+) -> list[Admission]:
+    """End the open links that these people got by mail, and send a new letter to the address that each has now.
+
+    Links on paper stay as they are. Who gets no letter is returned without an address.
+    """
+    session.execute(update(Account).where(Account.person_id.in_(persons)).values(address_mark=None))
+    moved = []
+    for purpose, accounts in _lying_elsewhere(session, persons, now).items():
+        admitted = admit(session, accounts, purpose, now=now, settings=settings)
+        reached = [each for each in admitted if each.email and has_mail(settings)]
+        post(session, reached, purpose, now=now, settings=settings, by=by)
+        unreached = [replace(each, email="") for each in admitted if each not in reached]
+        end_links(session, [each.account_id for each in unreached], purpose, now=now)
+        moved += [*reached, *unreached]
+    return moved
+
+
+def _lying_elsewhere(session: Session, persons: Collection[str], now: dt.datetime) -> dict[Purpose, list[Account]]:
+    """Return the accounts whose open link went out by mail, by what it is for."""
+    by_mail = (
+        select(Delivery.id)
+        .where(Delivery.person_id == Account.person_id, Delivery.created_at >= OneTimeLink.created_at)
+        .where(Delivery.kind == OneTimeLink.purpose)  # letters are called as what their link is for
+    )
+    found = (
+        select(OneTimeLink.purpose, Account)
+        .join(Account, Account.id == OneTimeLink.account_id)
+        .where(Account.person_id.in_(persons), are_open(now), by_mail.exists())
+        .where(OneTimeLink.used_at.is_(None), OneTimeLink.replaced_at.is_(None), OneTimeLink.ends_at > now)
+        .order_by(Account.id)
+    )
+    lying: dict[Purpose, list[Account]] = defaultdict(list)
+    for purpose, account in session.execute(found):
+        lying[Purpose(purpose)].append(account)
+    return lying

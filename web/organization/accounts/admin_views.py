@@ -1,0 +1,360 @@
+"""Pages on which administrators look after accounts: end sessions, reset a second step, let somebody try again.
+
+The letters with links that an account was sent: when, to which address, and what became of each.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any, Final
+
+from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
+from flask_babel import LazyString, ngettext
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from flask_login import current_user
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+from werkzeug.wrappers import Response
+
+from engine import UnitOfWork
+from web.core.composition import Reading, composition, directory, reading, transact
+from web.core.forms.change_commands import submit_change
+from web.core.pagination import cursor_page
+from web.core.permissions.route_guards import requires_role
+from web.core.text.notifications import DELIVERY_STATES, MESSAGE_KINDS, trouble_in_words
+from web.organization.accounts import identities, service
+from web.organization.accounts.account_log import Deed, keep_acts
+from web.organization.accounts.command_texts import refusal, report
+from web.organization.accounts.commands import (
+    AccountChangeRefused,
+    AccountCommand,
+    IssueSignInSlip,
+    ResetSecondFactor,
+    SetAccountClosed,
+    UnlinkIdentity,
+    closing_actions,
+)
+from web.organization.accounts.credentials import lockout, sessions, two_factor
+from web.organization.accounts.credentials.permissions_stamp import needs_second_factor
+from web.organization.accounts.credentials.sessions import EndReason
+from web.organization.accounts.invites.invitations import Admission, admit
+from web.organization.accounts.invites.invitees import Invitee, find_invitees
+from web.organization.accounts.invites.link_emails import has_mail, post
+from web.organization.accounts.invites.views import LONGEST_CODE, ask_about_address
+from web.organization.accounts.models import Account
+from web.organization.accounts.my_account.sessions import ENDED_SHOWN, LARGEST_ID, REASONS
+from web.organization.accounts.reauthentication import confirmed
+from web.organization.accounts.security_log import note
+from web.organization.accounts.sign_in_names import address_of_person, names_of
+from workflows.notifications.channels import Channel
+from workflows.notifications.delivery.log import facts_of
+from workflows.notifications.kinds import OF_ACCOUNTS, MessageKind
+from workflows.notifications.models import Delivery
+from workflows.notifications.states import DeliveryState
+from workflows.organization.approvals.stored_forms import converts
+from workflows.organization.errors import AdministratorNeeded
+from workflows.organization.people_search import Among, Others
+from workflows.organization.positions.capacities import capacities_of_any
+from workflows.organization.roles import ADMINISTRATOR
+from workflows.organization.safeguards.last_administrator import is_appointed
+from workflows.organization.search_index import LONGEST
+
+SHOWN: Final = 5
+_REMEDIES: Final[dict[DeliveryState, LazyString]] = {
+    DeliveryState.WAITING: _l(
+        "It will be sent within a few minutes. If not, check the “Health” page: the worker may have stopped."
+    ),
+    DeliveryState.SENT: _l(
+        "The mail server accepted it. If the person cannot find it, check the address and ask them to look in their "
+        "spam folder. Then send a new link or print a slip."
+    ),
+    DeliveryState.DEAD: _l("Correct the address on the person's page, then send a new link, or print a slip."),
+    DeliveryState.DROPPED: _l("Send a new link, or print a slip."),
+}
+
+PAGE: Final = 50
+blueprint = Blueprint("users", __name__, url_prefix="/users")
+
+
+@dataclass(frozen=True, slots=True)
+class SentLetter:
+    """One letter in words."""
+
+    kind: LazyString | str
+    address: str  # empty where it is not known any more
+    at: dt.datetime  # when it left; when it was written, where it has not
+    state: DeliveryState
+    state_words: LazyString
+    trouble: LazyString | str
+
+
+def letters_of(session: Session, person_id: str) -> Sequence[SentLetter]:
+    """Return the last letters with links to the account of a person, the newest first."""
+    of_accounts = Delivery.kind.in_([str(kind) for kind in OF_ACCOUNTS])
+    mine = select(Delivery).where(Delivery.person_id == person_id, Delivery.channel == str(Channel.EMAIL), of_accounts)
+    rows = session.scalars(mine.order_by(Delivery.id.desc()).limit(SHOWN)).all()
+    facts = facts_of(session, rows)
+    return [
+        SentLetter(
+            kind=MESSAGE_KINDS.get(MessageKind(row.kind), row.kind),
+            address=str(facts[row.notification_id].get("to") or ""),
+            at=row.sent_at or row.created_at,
+            state=DeliveryState(row.state),
+            state_words=DELIVERY_STATES[DeliveryState(row.state)],
+            trouble=trouble_in_words(row.trouble),
+        )
+        for row in rows
+    ]
+
+
+def remedy_of(letters: Sequence[SentLetter]) -> LazyString:
+    """Return what to do for somebody who says that no letter has come."""
+    if not letters:
+        return _l("No link has been emailed to this person. Send one now, or print a slip.")
+    return _REMEDIES.get(letters[0].state, _REMEDIES[DeliveryState.DROPPED])
+
+
+@blueprint.get("")
+@requires_role(ADMINISTRATOR)
+def index() -> str | Response:
+    """List accounts by the names of people, a page at a time; a person who is named leads to the own account."""
+    if person := request.args.get("person", "")[:LONGEST_CODE]:
+        return _lead_to(person)
+    with reading() as read:
+        return _list(read)
+
+
+@blueprint.get("/<int:account_id>")
+@requires_role(ADMINISTRATOR)
+def show(account_id: int) -> str:
+    """Show an account: who it is, where it is signed in, its second step, whether it must wait."""
+    return _page(account_id)
+
+
+@blueprint.post("/<int:account_id>/sessions/end")
+@requires_role(ADMINISTRATOR)
+@confirmed
+def end_sessions(account_id: int) -> Response:
+    """End one session of an account, or all of them."""
+    chosen = request.form.get("session", "")
+
+    def end(uow: UnitOfWork, account: Account) -> int:
+        if not chosen:
+            return sessions.end_all_sessions(uow.session, account.id, EndReason.BY_ADMINISTRATOR, now=uow.now)
+        if not chosen.isdecimal() or int(chosen) > LARGEST_ID:
+            return 0
+        return int(sessions.end_session(uow.session, int(chosen), account.id, EndReason.BY_ADMINISTRATOR, now=uow.now))
+
+    def act(uow: UnitOfWork) -> int:
+        account = _account(uow, account_id)
+        if ended := end(uow, account):
+            keep_acts(uow, [account.person_id], Deed.SIGNED_OUT, by=uow.actor.id)
+        return ended
+
+    count = transact(act)
+    note("sessions_ended_by_administrator", account=account_id, by=current_user.account_id, count=count)
+    flash(ngettext("%(num)d device is signed out.", "%(num)d devices are signed out.", count), "done")
+    return _back(account_id)
+
+
+@blueprint.post("/<int:account_id>/second-factor/reset")
+@requires_role(ADMINISTRATOR)
+@confirmed
+def reset_second_factor(account_id: int) -> str | Response | tuple[str, int]:
+    """Forget the second step of somebody who has lost it; all sessions of the account end."""
+    return _submit(ResetSecondFactor(account_id))
+
+
+@blueprint.post("/<int:account_id>/closed")
+@requires_role(ADMINISTRATOR)
+@confirmed
+def set_closed(account_id: int) -> str | Response | tuple[str, int]:
+    """Close an account, which ends all its sessions, or open it again, with a reason; nobody closes the own one."""
+    return _submit(_closing(account_id, request.form))
+
+
+@blueprint.post("/<int:account_id>/office-accounts/take-off")
+@requires_role(ADMINISTRATOR)
+@confirmed
+def take_identity_off(account_id: int) -> str | Response | tuple[str, int]:
+    """Let an account of a provider open this one no longer; all sessions end."""
+    return _submit(_unlinking(account_id, request.form))
+
+
+@blueprint.post("/<int:account_id>/link")
+@requires_role(ADMINISTRATOR)
+@confirmed
+def send_link(account_id: int) -> str | Response | tuple[str, int]:
+    """Give somebody a link for a password, by mail or on paper; the present one stays until it is used."""
+    with reading() as read:
+        _account(read, account_id)
+    if question := ask_about_address():
+        return question
+    if request.form.get("way") != "mail":
+        return _submit(IssueSignInSlip(account_id))
+    settings = composition().settings
+
+    def act(uow: UnitOfWork) -> Admission | None:
+        account = _account(uow, account_id)
+        if not account.is_open(uow.now) or not address_of_person(uow.session, account.person_id):
+            return None
+        purpose = identities.purpose_of_link(account, settings)
+        (admitted,) = admit(
+            uow.session, [account], purpose, now=uow.now, settings=settings, made_by=current_user.account_id
+        )
+        post(uow.session, [admitted], purpose, now=uow.now, settings=settings, by=current_user.person_id)
+        keep_acts(uow, [account.person_id], Deed.LINK_SENT, by=uow.actor.id)
+        return admitted
+
+    admitted = transact(act) if has_mail(settings) else None
+    if admitted is None:
+        flash(_("Email cannot be sent. Print a sign-in slip instead."), "due")
+        return _back(account_id)
+    note("link_given", account=account_id, by=current_user.account_id, way="mail")
+    flash(_("A link is being emailed to %(address)s.", address=admitted.email), "done")
+    return _back(account_id)
+
+
+@blueprint.post("/<int:account_id>/waiting/clear")
+@requires_role(ADMINISTRATOR)
+def clear_waiting(account_id: int) -> Response:
+    """Let somebody who mistyped too often try again at once."""
+    transact(lambda uow: lockout.clear(uow.session, account_id=_account(uow, account_id).id))
+    note("waiting_cleared", account=account_id, by=current_user.account_id)
+    flash(_("The account is unblocked."), "done")
+    return _back(account_id)
+
+
+@blueprint.post("/waiting/clear")
+@requires_role(ADMINISTRATOR)
+def clear_bucket() -> Response:
+    """Let one address or name try again at once."""
+    key = request.form.get("key", "")[:120]
+    transact(lambda uow: lockout.clear(uow.session, key=key))
+    note("waiting_cleared", by=current_user.account_id)
+    flash(_("The block has been removed."), "done")
+    return redirect(url_for("users.index"), code=303)
+
+
+def _page(account_id: int, *, reason: str = "", problem: str = "") -> str:
+    settings = composition().settings
+    with reading() as read:
+        account = _account(read, account_id)
+        capacities = directory().capacities_of(read.session, account.person_id, read.now)
+        letters = letters_of(read.session, account.person_id)
+        ended = sessions.ended_sessions_of(read.session, account.id, now=read.now, settings=settings, limit=ENDED_SHOWN)
+        return render_template(
+            "accounts/user.html",
+            account=account,
+            now=read.now,
+            name=directory().names_of(read.session, [account.person_id]).get(account.person_id, account.login),
+            capacities=capacities,
+            idle=() if capacities else (account.person_id,),
+            sessions=sessions.sessions_of(read.session, account.id, now=read.now, settings=settings)
+            if account.is_open(read.now)
+            else (),
+            ended=[(row, REASONS.get(sessions.reason_of(row, read.now, settings) or EndReason.IDLE)) for row in ended],
+            factor=two_factor.find(read.session, account.id),
+            needed=needs_second_factor(capacities, settings),
+            left=two_factor.recovery_codes_left(read.session, account.id),
+            waiting=_waiting(read, account.id),
+            identities=identities.of_account(read.session, account),
+            passwords=identities.may_use_password(account.login, settings),
+            sign_in_name=names_of(read.session, [account], now=read.now)[account.id],
+            address=address_of_person(read.session, account.person_id),
+            mail=has_mail(settings),
+            letters=letters,
+            remedy=remedy_of(letters),
+            reason=reason,
+            problem=problem,
+            takes_two=bool(closing_actions(read, account, closes=account.disabled_at is None)),
+            is_administrator=is_appointed(read.session, account.person_id, read.now),
+        )
+
+
+def _submit(command: AccountCommand[Any]) -> str | Response | tuple[str, int]:
+    with reading() as read:
+        _account(read, command.account)
+    try:
+        result = submit_change(command)
+    except (AccountChangeRefused, AdministratorNeeded) as error:
+        if isinstance(command, SetAccountClosed) and error.facts.get("why") == "reason":
+            return _page(command.account, reason=command.reason, problem=refusal(error)), 422
+        flash(refusal(error), "due")
+        return _back(command.account)
+    return report(command, result) or _back(command.account)
+
+
+def _closing(account_id: int, form: Mapping[str, str]) -> SetAccountClosed:
+    return SetAccountClosed(account_id, form.get("closed") == "1", form.get("reason", "").strip())
+
+
+def _unlinking(account_id: int, form: Mapping[str, str]) -> UnlinkIdentity:
+    chosen = form.get("identity", "")
+    return UnlinkIdentity(account_id, int(chosen) if chosen.isdecimal() and int(chosen) <= LARGEST_ID else 0)
+
+
+converts("users.set_closed")(lambda _uow, sent: _closing(sent.arguments["account_id"], sent.fields))
+converts("users.take_identity_off")(lambda _uow, sent: _unlinking(sent.arguments["account_id"], sent.fields))
+converts("users.reset_second_factor")(lambda _uow, sent: ResetSecondFactor(sent.arguments["account_id"]))
+converts("users.send_link")(lambda _uow, sent: IssueSignInSlip(sent.arguments["account_id"]))
+
+
+def _list(read: Reading) -> str:
+    text, after = request.args.get("q", "")[:LONGEST], service.clean_login(request.args.get("after", ""))
+    found = service.list_accounts(read.session, after=after, limit=PAGE + 1, text=text)
+    shown, pagination = cursor_page("after", found, PAGE, lambda account: account.login)
+    people = {account.person_id for account in shown}
+    return render_template(
+        "accounts/users.html",
+        accounts=shown,
+        now=read.now,
+        names=directory().names_of(read.session, people),
+        idle=people - {each.person for each in capacities_of_any(read.session, people, read.now)},
+        uninvited=_uninvited(read, text) if text.strip() and not after else (),
+        waiting=_waiting(read),
+        q=text.strip(),
+        pagination=pagination,
+    )
+
+
+def _uninvited(read: Reading, text: str) -> Sequence[Invitee]:
+    """Return those of the first people with these words who have no account yet."""
+    found = directory().find_people(read.session, text, Among(others=Others.EVERYBODY), read.now)
+    return find_invitees(read.session, now=read.now, persons=[each.id for each in found.people])
+
+
+def _account(read: Reading, account_id: int) -> Account:
+    account = service.get_account(read.session, account_id) if account_id <= LARGEST_ID else None
+    if account is None:
+        abort(404)
+    return account
+
+
+def _waiting(read: Reading, account_id: int | None = None) -> list[dict[str, object]]:
+    """Return what must wait now, as the pages tell it."""
+    return [
+        {
+            "key": row.key,
+            "kind": row.key.partition(":")[0],
+            "login": login,
+            "account_id": row.account_id,
+            "address": row.address,
+            "minutes": lockout.minutes_of(row.free_at - read.now),
+        }
+        for row, login in lockout.waiting_now(read.session, read.now, account_id=account_id)
+    ]
+
+
+def _lead_to(person: str) -> Response:
+    """Lead to the account of a person, or to inviting them."""
+    with reading() as read:
+        account = service.any_account(read.session, person_id=person)
+    return redirect(url_for("inviting.show", person=person), code=303) if account is None else _back(account.id)
+
+
+def _back(account_id: int) -> Response:
+    return redirect(url_for("users.show", account_id=account_id), code=303)

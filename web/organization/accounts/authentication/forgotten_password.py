@@ -1,0 +1,92 @@
+"""The page for people who have forgotten their password: a letter with a link, and whom to ask where none comes."""
+
+from __future__ import annotations
+
+import datetime as dt
+import math
+from typing import Final
+
+from flask import Blueprint, make_response, render_template, request
+from sqlalchemy import insert
+from werkzeug.wrappers import Response
+
+from engine import SYSTEM, UnitOfWork
+from web.core.composition import Reading, composition, reading, transact
+from web.core.permissions.route_guards import public
+from web.organization.accounts import service
+from web.organization.accounts.credentials import lockout
+from web.organization.accounts.invites.link_emails import has_mail
+from web.organization.accounts.models import PasswordRequest
+from web.organization.accounts.security_log import note, warn
+from web.organization.accounts.sign_in_names import find_accounts
+from workflows.organization.positions.capacities import holders_of
+from workflows.organization.roles import ADMIN
+
+MOST_LETTERS: Final = 10  # to one address that several people share
+MOST_NAMES: Final = 3
+blueprint = Blueprint("forgotten", __name__, url_prefix="/forgotten")
+
+
+@blueprint.get("")
+@public
+def show() -> str:
+    """Ask for name or address; without mail, say whom to ask."""
+    return _page()
+
+
+@blueprint.post("")
+@public
+def ask() -> str | Response:
+    """Note that somebody wants a new password: the same is read, written and answered whether there is an account.
+
+    The letter is the worker's work. The old password and all sessions stay until the link is used.
+    """
+    typed, settings = request.form.get("login", ""), composition().settings
+    if not typed.strip() or not has_mail(settings) or settings.emergency_account:
+        return _page()
+    with reading() as read:
+        found = find_accounts(read.session, typed, now=read.now, limit=MOST_LETTERS)
+        accounts = [account.id if account.is_open(read.now) else None for account in found] or [None]
+    buckets = lockout.asking_buckets(
+        service.clean_login(typed), request.remote_addr or "", account_id=accounts[0], settings=settings
+    )
+
+    def act(uow: UnitOfWork) -> dt.timedelta | None:
+        wait = lockout.charge(uow.session, buckets, uow.now)
+        if wait is None:
+            asked = [{"account_id": account, "asked_at": uow.now} for account in accounts]
+            uow.session.execute(insert(PasswordRequest).values(asked))  # the same statement with and without an account
+        return wait
+
+    wait = transact(act, actor=SYSTEM)
+    if wait is not None:
+        warn("password_asked_throttled", account=accounts[0])
+        answer = make_response(_page(minutes=lockout.minutes_of(wait)), 429)
+        answer.headers["Retry-After"] = math.ceil(wait.total_seconds())
+        return answer
+    for account in accounts:
+        note("password_asked", account=account)
+    return _page(is_sent=True)
+
+
+def _page(*, is_sent: bool = False, minutes: int = 0) -> str:
+    settings = composition().settings
+    with reading() as read:
+        return render_template(
+            "accounts/forgotten.html",
+            contact=whom_to_ask(read),
+            only_names=not settings.help_contact,
+            passwords=not settings.emergency_account,
+            is_sent=is_sent,
+            login=request.form.get("login", ""),
+            mail=has_mail(settings),
+            minutes=minutes,
+        )
+
+
+def whom_to_ask(read: Reading) -> str:
+    """Return whom the installation names for people who cannot sign in, else some administrators."""
+    if contact := composition().settings.help_contact:
+        return contact
+    names = dict.fromkeys(holder.name for holder in holders_of(read.session, ADMIN, read.now))
+    return ", ".join([*names][:MOST_NAMES])

@@ -1,0 +1,353 @@
+"""Pages of signing in and out: name and password, second step, capacity, the demo's one click.
+
+Why the session of this browser is over, in words: for the page of signing in, and for a form that came too late.
+"""
+
+from __future__ import annotations
+
+import ipaddress
+import math
+from collections.abc import Sequence
+
+from flask import Blueprint, abort, flash, make_response, redirect, render_template, request, session, url_for
+from flask_babel import LazyString, ngettext
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from flask_login import current_user
+from sqlalchemy.exc import DBAPIError
+from werkzeug.wrappers import Response
+
+from engine import SYSTEM, DatabaseUnavailable, UnitOfWork
+from web.core.composition import Reading, composition, directory, reading, transact
+from web.core.encryption import SealBroken, present_sealer
+from web.core.error_pages.error_handlers import WHY_SIGNED_OUT, ErrorText
+from web.core.http.preferences import own_page, settle_language
+from web.core.permissions.route_guards import public, signed_in
+from web.core.runtime.cpu_slots import computing
+from web.core.users.directory_port import DemoUnit
+from web.organization.accounts import browser_session, service
+from web.organization.accounts.browser_session import Entrance
+from web.organization.accounts.credentials import lockout, sessions, two_factor
+from web.organization.accounts.credentials.lockout import Bucket, minutes_of
+from web.organization.accounts.credentials.password_hashing import hash_password, is_outdated, is_password
+from web.organization.accounts.credentials.sessions import EndReason, OpenSession, Stage
+from web.organization.accounts.identities import may_use_password
+from web.organization.accounts.security_log import note, warn
+from web.organization.accounts.sign_in_names import find_account
+
+WHY: dict[EndReason, LazyString] = {
+    EndReason.IDLE: _l("You were signed out due to inactivity. Your saved drafts are kept."),
+    EndReason.ABSOLUTE: _l("You were signed out because your session expired. Your saved drafts are kept."),
+    EndReason.AUTHORITY_CHANGED: _l("Your positions have changed. Sign in again to act in the new ones."),
+    EndReason.PASSWORD_CHANGED: _l("The password of this account was changed. Sign in with the new one."),
+    EndReason.FACTOR_CHANGED: _l("This account's two-factor authentication was changed. Sign in again."),
+    EndReason.IDENTITY_REMOVED: _l("A work account was unlinked from this account. Sign in again."),
+    EndReason.BY_OWNER: _l("This session was ended from another device of yours."),
+    EndReason.BY_ADMINISTRATOR: _l("An administrator has ended this session."),
+    EndReason.DISABLED: _l("This account is closed. If that is not right, ask your administrator."),
+}
+_NOT_CARRIED_OUT = _l("Your last action was not carried out. Your saved drafts are kept.")
+_POSITION_OVER: dict[EndReason | None, ErrorText] = {
+    EndReason.AUTHORITY_CHANGED: ErrorText(
+        _l("A position of yours has ended or changed."),
+        _NOT_CARRIED_OUT,
+        _l("The work of a position that has ended goes to whoever holds it now. Sign in again to see what is yours."),
+    ),
+    EndReason.DISABLED: ErrorText(
+        _l("Your positions have ended, or your account was closed."),
+        _NOT_CARRIED_OUT,
+        _l("Your work goes to whoever holds the position now. If that is not right, ask your administrator."),
+    ),
+}
+
+
+def position_over() -> ErrorText | None:
+    """Return the words for a form that was sent after a position had ended; it is shown, but not sent again."""
+    try:
+        return _POSITION_OVER.get(why_here())
+    except (DatabaseUnavailable, DBAPIError):
+        return None
+
+
+def why_here() -> EndReason | None:
+    """Return why somebody who was signed in has to sign in again; None where nobody was, or somebody is."""
+    token = browser_session.present_token()
+    if token is None or current_user.is_authenticated:
+        return None
+    with reading() as read:
+        return sessions.why_ended(read.session, token, now=read.now, settings=composition().settings)
+
+
+blueprint = Blueprint("accounts", __name__)
+blueprint.record_once(lambda state: state.app.extensions.update({WHY_SIGNED_OUT: position_over}))
+
+
+@blueprint.get("/sign-in")
+@public
+def sign_in() -> str:
+    """Ask for name and password; in demo mode also list the demo people."""
+    return _sign_in_page()
+
+
+@blueprint.post("/sign-in")
+@public
+def sign_in_submit() -> tuple[str, int] | Response:
+    """Check name and password.
+
+    The same is read, written and hashed whether the name is unknown, its account is closed or the password is wrong.
+    """
+    typed, password = request.form.get("login", ""), request.form.get("password", "")
+    with reading() as read:
+        account = find_account(read.session, typed, now=read.now)
+        login = account.login if account is not None else service.clean_login(typed)
+        is_open = account is not None and account.is_open(read.now) and may_use_password(login, composition().settings)
+        stored = account.password_hash if account is not None and is_open else None
+        account_id = account.id if account is not None else None
+        buckets = lockout.sign_in_buckets(
+            login,
+            request.remote_addr or "",
+            account_id=account_id,
+            known=sessions.is_known_address(read.session, login, request.remote_addr or ""),
+            settings=composition().settings,
+        )
+        wait = lockout.waiting(read.session, buckets, read.now)
+    renewed: str | None = None
+    if wait is None:
+        with computing():  # counted in here: of many who come at once, only those count whose turn it is
+            wait = transact(lambda uow: lockout.charge(uow.session, buckets, uow.now), actor=SYSTEM)
+            if wait is None and is_password(stored, password):
+                renewed = hash_password(password) if is_outdated(stored or "") else stored
+    if wait is not None:
+        warn("sign_in_throttled", account=account_id, seconds=math.ceil(wait.total_seconds()))
+        return refused(_too_many(minutes_of(wait)), 429, retry_after=math.ceil(wait.total_seconds()))
+    if renewed is None:
+        warn("sign_in_failed", account=account_id)
+        return refused(_wrong(typed), 422)
+    entrance = transact(lambda uow: _open(uow, login, stored, renewed, buckets), actor=SYSTEM)
+    if entrance is None:  # closed, or the password was changed, while it was being compared
+        return refused(_wrong(typed), 422)
+    return let_in(entrance, account_id)
+
+
+@blueprint.get("/sign-in/code")
+@public
+def second_step() -> str | Response:
+    """Ask for the code of the authenticator."""
+    with reading() as read:
+        if _second_step(read) is None:
+            return _begin_again()
+    return _code_page()
+
+
+@blueprint.post("/sign-in/code")
+@public
+def second_step_submit() -> tuple[str, int] | str | Response:
+    """Check the code of the authenticator, or a recovery code."""
+    settings = composition().settings
+    with reading() as read:
+        opened = _second_step(read)
+        if opened is None:
+            return _begin_again()
+        known = sessions.is_known_address(read.session, opened.login, request.remote_addr or "")
+        buckets = lockout.code_buckets(opened.account_id, request.remote_addr or "", known=known, settings=settings)
+        wait = lockout.waiting(read.session, buckets, read.now)
+    wait = wait or transact(lambda uow: lockout.charge(uow.session, buckets, uow.now), actor=SYSTEM)
+    if wait is not None:
+        warn("second_step_throttled", account=opened.account_id, session=opened.id)
+        return _code_page(_too_many(minutes_of(wait))), 429
+    try:
+        with reading() as read:
+            typed = request.form.get("code", "")
+            proof = two_factor.find_proof(read.session, opened.account_id, typed, present_sealer(), read.now)
+    except SealBroken:
+        warn("second_factor_unreadable", account=opened.account_id)
+        return _code_page(_("The authenticator cannot be checked at the moment. Use a recovery code.")), 422
+    entrance = None
+    if proof is not None:
+        entrance = transact(lambda uow: _pass_second_step(uow, opened, proof, buckets), actor=SYSTEM)
+    if proof is None or entrance is None:
+        warn("second_step_failed", account=opened.account_id, session=opened.id)
+        return _code_page(_("This code is incorrect or has already been used. Enter the one shown now.")), 422
+    if proof.recovery_code is not None:
+        with reading() as read:
+            left = two_factor.recovery_codes_left(read.session, opened.account_id)
+        note("recovery_code_used", account=opened.account_id, left=left)
+        told = ngettext("You have %(num)d recovery code left.", "You have %(num)d recovery codes left.", left)
+        answer = let_in(entrance, opened.account_id)
+        flash(told, "due" if left <= two_factor.FEW_LEFT else "done")
+        return answer
+    return let_in(entrance, opened.account_id)
+
+
+@blueprint.get("/sign-out")
+@public
+def ask_sign_out() -> str:
+    """Offer the button to whoever has typed the address: a link that somebody sends signs nobody out."""
+    return render_template("accounts/sign_out.html")
+
+
+@blueprint.post("/sign-out")
+@public
+def sign_out() -> Response:
+    """End this session."""
+    if current_user.is_authenticated:
+        note("signed_out", account=current_user.account_id, session=current_user.session_id)
+    came_with = session.pop(browser_session.CAME_WITH, None)
+    transact(browser_session.give_up, actor=SYSTEM)
+    flash(_("You have signed out."), "done")
+    return redirect(url_for("accounts.sign_in", left=came_with), code=303)
+
+
+@blueprint.post("/capacity")
+@signed_in
+def capacity() -> Response:
+    """Act in another of one's positions from now on; with its rights the session gets a new token."""
+    chosen = next((held for held in current_user.capacities if held.id == request.form.get("capacity")), None)
+    if chosen is None:
+        abort(403)
+    session_id = current_user.session_id
+
+    def act(uow: UnitOfWork) -> str:
+        sessions.choose_capacity(uow.session, session_id, chosen.id)
+        return sessions.renew(uow.session, session_id, now=uow.now)
+
+    browser_session.give_renewed(transact(act))
+    flash(_("You are now working as %(title)s.", title=chosen.called), "done")
+    return redirect(own_page(request.form.get("next"), "/"), code=303)
+
+
+@blueprint.post("/demo/switch")
+@public
+def demo_switch() -> Response:
+    """Become a demo person; exists in demo mode only, and only on this machine."""
+    if not is_demo_visitor():
+        abort(404)
+
+    def act(uow: UnitOfWork) -> Entrance | None:
+        account = service.find_account_of_person(uow.session, request.form.get("person", ""), now=uow.now)
+        if account is None:
+            return None
+        return browser_session.open_entrance(uow, account, capacity=request.form.get("capacity", ""), is_enough=True)
+
+    entrance = transact(act, actor=SYSTEM)
+    if entrance is None:
+        abort(404)
+    return let_in(entrance, None)
+
+
+def _open(
+    uow: UnitOfWork, login: str, stored: str | None, renewed: str | None, buckets: Sequence[Bucket]
+) -> Entrance | None:
+    account = service.find_account(uow.session, login, now=uow.now)
+    if account is None or account.password_hash != stored:
+        return None
+    lockout.refund(uow.session, buckets)
+    account.password_hash = renewed
+    return browser_session.open_entrance(uow, account)
+
+
+def _pass_second_step(
+    uow: UnitOfWork, opened: OpenSession, proof: two_factor.Proof, buckets: Sequence[Bucket]
+) -> Entrance | None:
+    """Let a sign-in go on with a code that is right, unless it was used up, or the account closed, meanwhile."""
+    settings = composition().settings
+    token = browser_session.second_step_token() or ""
+    if sessions.find_second_step(uow.session, token, now=uow.now, settings=settings) is None:
+        return None
+    if not two_factor.use_up(uow.session, opened.account_id, proof, now=uow.now):
+        return None
+    lockout.refund(uow.session, buckets)
+    renewed = sessions.promote(uow.session, opened.id, Stage.FULL, now=uow.now, settings=settings)
+    return Entrance(opened.id, renewed, Stage.FULL, settle_language(uow, opened.person_id))
+
+
+def let_in(entrance: Entrance, account_id: int | None, *, wanted: str | None = None, **facts: str) -> Response:
+    """Give the browser its session and go where the person wanted to go, as the form says unless given."""
+    wanted = own_page(request.form.get("next") if wanted is None else wanted, "")
+    browser_session.give(entrance)
+    if entrance.stage is Stage.CODE:
+        note("first_step_passed", account=account_id, session=entrance.session_id, **facts)
+        return redirect(url_for("accounts.second_step", next=wanted or None), code=303)
+    note("signed_in", account=account_id, session=entrance.session_id, stage=entrance.stage, **facts)
+    if entrance.stage is Stage.ENROL:
+        return redirect(url_for("own_factor.show", next=wanted or None), code=303)
+    return redirect(wanted or "/", code=303)
+
+
+def _second_step(read: Reading) -> OpenSession | None:
+    token = browser_session.second_step_token()
+    if token is None:
+        return None
+    return sessions.find_second_step(read.session, token, now=read.now, settings=composition().settings)
+
+
+def _begin_again() -> Response:
+    if current_user.is_authenticated:  # came back to the form by the browser's own button
+        return redirect(own_page(request.values.get("next"), "/"), code=303)
+    flash(_("The sign-in timed out or was cancelled. Enter your name and password again."), "due")
+    return redirect(url_for("accounts.sign_in", next=own_page(request.values.get("next"), "") or None), code=303)
+
+
+def _wrong(typed: str) -> str:
+    """Say that name or password is wrong; with an address also what to do where colleagues have the same one."""
+    told = _("Incorrect name or password.")
+    if "@" not in typed:
+        return str(told)
+    shared = _(
+        "If you share an email address with colleagues, sign in with your six-digit account name. To get it, use "
+        "“Forgotten your password?” or ask an administrator."
+    )
+    return f"{told} {shared}"
+
+
+def _too_many(minutes: int) -> str:
+    return str(
+        ngettext(
+            "There were too many attempts. Try again in %(num)d minute.",
+            "There were too many attempts. Try again in %(num)d minutes.",
+            minutes,
+        )
+    )
+
+
+def refused(problem: str, status: int, *, retry_after: int | None = None, wanted: str = "") -> Response:
+    """Return the page for signing in with what went wrong."""
+    answer = make_response(_sign_in_page(problem, wanted), status)
+    if retry_after is not None:
+        answer.headers["Retry-After"] = str(retry_after)
+    return answer
+
+
+def _code_page(problem: str = "") -> str:
+    wanted = own_page(request.values.get("next"), "")
+    return render_template("accounts/second_step.html", problem=problem, wanted=wanted)
+
+
+def _sign_in_page(problem: str = "", wanted: str = "") -> str:
+    groups: Sequence[DemoUnit] = ()
+    demo, settings = is_demo_visitor(), composition().settings
+    if demo:
+        with reading() as read:
+            groups = directory().demo_people(read.session, read.now)
+    return render_template(
+        "accounts/sign_in.html",
+        problem=problem,
+        why=WHY.get(reason, "") if not problem and (reason := why_here()) else "",
+        login=request.form.get("login", ""),
+        wanted=own_page(wanted or request.values.get("next"), ""),
+        providers=settings.sign_in_providers,
+        left=next((each for each in settings.sign_in_providers if each.key == request.args.get("left")), None),
+        only_emergency=bool(settings.emergency_account),
+        demo=demo,
+        groups=groups,
+    )
+
+
+def is_demo_visitor() -> bool:
+    """Tell whether one click may make a visitor somebody: in demo mode, to a browser of this machine."""
+    if not composition().settings.demo:
+        return False
+    try:
+        return ipaddress.ip_address(request.remote_addr or "").is_loopback
+    except ValueError:
+        return False

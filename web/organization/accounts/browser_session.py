@@ -1,0 +1,157 @@
+"""A browser gets its session: opened in the place of an earlier one, renewed when rights grow, given up at the end.
+
+A browser in words, "Chrome, Windows", as far as it tells: enough to know one's own, and no more is kept.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from flask import request, session
+from flask_wtf.csrf import generate_csrf
+
+from engine import UnitOfWork
+from web.core.composition import composition, directory
+from web.core.http.preferences import JUST_CHOSEN, settle_language, speak
+from web.core.permissions.visibility import count_work
+from web.core.users.current_user import Capacity
+from web.organization.accounts.credentials import sessions, two_factor
+from web.organization.accounts.credentials.permissions_stamp import needs_second_factor, stamp_of, usual_of
+from web.organization.accounts.credentials.sessions import EndReason, Stage
+from web.organization.accounts.models import Account
+from web.organization.accounts.sign_in_names import keep_address
+from workflows.organization.authority import administers
+
+# In this order: most browsers also name those whom they descend from.
+_BROWSERS: Final = (
+    ("Edg/", "Edge"),
+    ("EdgA/", "Edge"),
+    ("EdgiOS/", "Edge"),
+    ("OPR/", "Opera"),
+    ("SamsungBrowser/", "Samsung Internet"),
+    ("Line/", "LINE"),
+    ("FxiOS/", "Firefox"),
+    ("Firefox/", "Firefox"),
+    ("CriOS/", "Chrome"),
+    ("Chrome/", "Chrome"),
+    ("Safari/", "Safari"),
+)
+_SYSTEMS: Final = (
+    ("iPhone", "iPhone"),
+    ("iPad", "iPad"),
+    ("Android", "Android"),
+    ("Windows", "Windows"),
+    ("CrOS", "ChromeOS"),
+    ("Mac OS X", "macOS"),
+    ("Linux", "Linux"),
+)
+
+_TOKEN = "_user_id"  # noqa: S105 (where Flask-Login looks for it in the cookie)
+_SECOND_STEP = "second_step"
+CAME_WITH = "provider"  # at which somebody may still be signed in, whoever signs in here
+_KEPT = ("language", JUST_CHOSEN, "shortcuts", CAME_WITH)
+
+
+@dataclass(frozen=True, slots=True)
+class Entrance:
+    """A session that was opened, before the browser has it."""
+
+    session_id: int
+    token: str
+    stage: Stage
+    language: str | None  # None until the second step is passed
+
+
+def open_entrance(uow: UnitOfWork, account: Account, *, capacity: str = "", is_enough: bool = False) -> Entrance:
+    """Open a session for this browser in the place of the one it has.
+
+    `is_enough` says that no second step is asked for: after the demo's one click, or where a provider has seen to it.
+    """
+    settings = composition().settings
+    capacities = directory().capacities_of(uow.session, account.person_id, uow.now)
+    chosen = _begin_in(uow, account, capacities, capacity)
+    stage = Stage.FULL
+    if not is_enough:
+        if two_factor.find(uow.session, account.id) is not None:
+            stage = Stage.CODE
+        elif needs_second_factor(capacities, settings):
+            stage = Stage.ENROL
+    keep_address(uow.session, account, now=uow.now)
+    _end_present(uow, EndReason.REPLACED)
+    session_id, token = sessions.open_session(
+        uow.session,
+        account.id,
+        stage=stage,
+        capacity=chosen.id if chosen else "",
+        authority=stamp_of(capacities, settings),
+        address=request.remote_addr or "",
+        browser=browser_in_words(request.user_agent.string),
+        now=uow.now,
+        settings=settings,
+    )
+    return Entrance(session_id, token, stage, None if stage is Stage.CODE else settle_language(uow, account.person_id))
+
+
+def give(entrance: Entrance) -> None:
+    """Give the browser its session, once that is in the database; nothing of an earlier visitor goes on."""
+    _start_over()
+    if entrance.language is not None:
+        speak(entrance.language)
+    session[_SECOND_STEP if entrance.stage is Stage.CODE else _TOKEN] = entrance.token
+
+
+def give_renewed(token: str) -> None:
+    """Give the browser the new token of the session that it has; the forms of its pages stay usable."""
+    session[_TOKEN] = token
+
+
+def give_up(uow: UnitOfWork) -> None:
+    """End the session that this browser has."""
+    _end_present(uow, EndReason.SIGNED_OUT)
+    _start_over()
+
+
+def present_token() -> str | None:
+    """Return the token in this browser's cookie, whether it still opens anything or not."""
+    token = session.get(_TOKEN)
+    return token if isinstance(token, str) else None
+
+
+def second_step_token() -> str | None:
+    """Return the token of the sign-in in this browser that waits for its second factor."""
+    token = session.get(_SECOND_STEP)
+    return token if isinstance(token, str) else None
+
+
+def _begin_in(uow: UnitOfWork, account: Account, capacities: Sequence[Capacity], wanted: str) -> Capacity | None:
+    """Return the position to begin in: the wanted one, else that of the last time, else where most waits."""
+    usual = usual_of(capacities)
+    if usual is None or len(capacities) == 1:
+        return usual
+    known = {held.id: held for held in capacities}
+    before = known.get(wanted) or known.get(sessions.last_capacity(uow.session, account.id))
+    if before is not None or administers(usual.groups):
+        return before or usual
+    return max(capacities, key=lambda held: count_work(uow, account.person_id, held))
+
+
+def _end_present(uow: UnitOfWork, reason: EndReason) -> None:
+    for token in (present_token(), second_step_token()):
+        if token is not None:
+            sessions.end_by_token(uow.session, token, reason, now=uow.now)
+
+
+def _start_over() -> None:
+    kept = {name: session[name] for name in _KEPT if name in session}
+    session.clear()
+    session.update(kept)
+    session.permanent = True
+    generate_csrf()  # now: two pages that are opened at once must not each make a token of their own
+
+
+def browser_in_words(user_agent: str) -> str:
+    """Return browser and system, empty when neither is known."""
+    known = (next((name for sign, name in table if sign in user_agent), "") for table in (_BROWSERS, _SYSTEMS))
+    return ", ".join(name for name in known if name)

@@ -1,0 +1,108 @@
+"""The headings and messages of the account commands, for the account page and the approval pages."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any, Final
+
+from flask import flash
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from flask_login import current_user
+
+from web.core.composition import Reading
+from web.core.display.people import with_positions
+from web.core.forms.change_commands import presents, value_kind
+from web.core.forms.page_forms import last_administrator_words
+from web.organization.accounts.account_log import LONGEST_REASON
+from web.organization.accounts.commands import (
+    AccountChangeRefused,
+    AccountCommand,
+    IssueSignInSlip,
+    ResetSecondFactor,
+    SetAccountClosed,
+    UnlinkIdentity,
+)
+from web.organization.accounts.invites.invitations import Admission
+from web.organization.accounts.invites.views import slips_page
+from web.organization.accounts.security_log import note
+from web.organization.accounts.service import get_account
+from workflows.core.errors import DomainError
+from workflows.organization.errors import AdministratorNeeded
+
+_LABELS: Final[Mapping[str, LazyString]] = {
+    "account": _l("Account"),
+    "open": _l("Can sign in"),
+    "closed": _l("Cannot sign in"),
+    "second_factor": _l("Two-factor authentication"),
+    "identity": _l("Work account"),
+    "set_up": _l("Enabled"),
+    "removed": _l("Removed from the account"),
+    "sessions": _l("Sessions on all devices"),
+    "earlier_links": _l("Earlier links of the same kind"),
+    "valid": _l("Still valid"),
+    "revoked": _l("No longer valid"),
+    "slip": _l("Sign-in slip"),
+    "slip_effect": _l("Whoever has the slip can sign in as this person. It is shown once, to whoever approves."),
+}
+
+
+def refusal(error: DomainError) -> str:
+    """Return why an account command was refused, or an empty string for the usual message."""
+    if isinstance(error, AdministratorNeeded):
+        return last_administrator_words()
+    messages = {
+        "own": _("This is your own account: another administrator can close it."),
+        "reason": _("Write the reason, in at most %(num)s characters.", num=LONGEST_REASON),
+        "no_factor": _("This account has no two-factor authentication."),
+        "not_linked": _("It has already been unlinked."),
+        "closed": _("The account is closed. Open it before you create a sign-in slip."),
+    }
+    return str(messages.get(str(error.facts["why"]), "")) if isinstance(error, AccountChangeRefused) else ""
+
+
+def report(command: AccountCommand[Any], result: Admission | None) -> str | None:
+    """Log an applied command and confirm it to the user. For a sign-in slip, return the page that shows it."""
+    account, by = command.account, current_user.account_id
+    if result is not None:
+        note("link_given", account=account, by=by, way="paper")
+        return slips_page([result])
+    match command:
+        case SetAccountClosed(closed=True):
+            note("account_closed", account=account, by=by)
+            flash(_("The account is closed, and all devices are signed out."), "done")
+        case SetAccountClosed():
+            note("account_opened", account=account, by=by)
+            flash(_("The account is open."), "done")
+        case ResetSecondFactor():
+            note("second_factor_reset", account=account, by=by)
+            flash(_("Two-factor authentication is reset, and all devices are signed out."), "done")
+        case UnlinkIdentity():
+            note("identity_removed", account=account, by=by)
+            flash(_("The work account is unlinked, and all devices are signed out."), "done")
+    return None
+
+
+def _title(read: Reading, command: AccountCommand[Any]) -> str:
+    account = get_account(read.session, command.account)
+    name = with_positions(read, account.person_id) if account else "–"
+    match command:
+        case SetAccountClosed(closed=True):
+            return str(_("Close the account of %(name)s", name=name))
+        case SetAccountClosed():
+            return str(_("Open the account of %(name)s", name=name))
+        case ResetSecondFactor():
+            return str(_("Reset two-factor authentication for %(name)s", name=name))
+        case UnlinkIdentity():
+            return str(_("Unlink the work account of %(name)s", name=name))
+    return str(_("Create a sign-in slip for %(name)s", name=name))
+
+
+def _present(*commands: type[AccountCommand[Any]]) -> None:
+    for command in commands:
+        presents(command, title=_title, done=report, refusal=refusal, needs_proof=True)
+
+
+value_kind("account_label", lambda _read, code: _LABELS[code])
+_present(SetAccountClosed, ResetSecondFactor, UnlinkIdentity, IssueSignInSlip)

@@ -1,0 +1,195 @@
+"""Commands by which administrators close an account or grant access to it. They need no Flask context."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import ClassVar, TypeVar
+
+from sqlalchemy.orm import Session
+from typing_extensions import override
+
+from engine import UnitOfWork
+from web.organization.accounts import identities, owner_notifications, service
+from web.organization.accounts.account_log import LONGEST_REASON, Deed, keep_acts
+from web.organization.accounts.address_changes import account_settings
+from web.organization.accounts.credentials import two_factor
+from web.organization.accounts.invites.invitations import Admission, admit
+from web.organization.accounts.models import Account
+from workflows.core.errors import DomainError
+from workflows.notifications.kinds import WayIn
+from workflows.organization.approvals.commands import ChangeCommand
+from workflows.organization.approvals.differences import Difference, Value, text
+from workflows.organization.positions.capacities import capacities_of_any
+from workflows.organization.safeguards.last_administrator import is_appointed
+from workflows.organization.safeguards.two_person_rule import guard
+
+Result = TypeVar("Result")
+
+
+class AccountChangeRefused(DomainError):
+    """Expected a change that applies to the account as it is now. The fact `why` names what does not."""
+
+    code = "account_change_refused"
+
+
+def closing_actions(read: UnitOfWork, account: Account, *, closes: bool) -> Sequence[str]:
+    """Closing counts if it locks somebody out of a position. Opening counts if the account has been used."""
+    if closes == (account.disabled_at is not None):
+        return ()
+    if not closes:
+        return ("account_access",) if account.has_begun else ()
+    holds = capacities_of_any(read.session, [account.person_id], read.now)
+    return ("dismiss",) if holds or is_appointed(read.session, account.person_id, read.now) else ()
+
+
+@dataclass(frozen=True)
+class AccountCommand(ChangeCommand[Result]):
+    """Changes one account. Only administrators may submit it."""
+
+    covers: ClassVar[tuple[str, ...]] = ("account_access",)
+
+    account: int
+
+    def row(self, session: Session) -> Account:
+        """Return the account, or raise `AccountChangeRefused`."""
+        found = service.get_account(session, self.account)
+        if found is None:
+            raise AccountChangeRefused(why="unknown")
+        return found
+
+
+@dataclass(frozen=True)
+class SetAccountClosed(AccountCommand[None]):
+    """Close an account and end its sessions, or open it again. Nobody closes their own."""
+
+    kind: ClassVar[str] = "set_account_closed"
+    covers: ClassVar[tuple[str, ...]] = ("dismiss", "account_access")
+
+    closed: bool
+    reason: str
+
+    @override
+    def check(self, uow: UnitOfWork, /) -> None:
+        super().check(uow)
+        if self.closed and self.row(uow.session).person_id == uow.actor.id:
+            raise AccountChangeRefused(why="own")
+        if not 0 < len(self.reason.strip()) <= LONGEST_REASON:
+            raise AccountChangeRefused(why="reason")
+
+    @override
+    def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
+        return closing_actions(uow, self.row(uow.session), closes=self.closed)
+
+    @override
+    def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
+        before = "open" if self.row(uow.session).disabled_at is None else "closed"
+        return [_row("account", before, "closed"), _signed_out()] if self.closed else [_row("account", before, "open")]
+
+    @override
+    def apply(self, uow: UnitOfWork, /) -> None:
+        demo = account_settings(uow.session).demo
+        owner_notifications.set_closed(
+            uow, self.row(uow.session), closed=self.closed, by=uow.actor.id, reason=self.reason, demo=demo
+        )
+
+
+@dataclass(frozen=True)
+class ResetSecondFactor(AccountCommand[None]):
+    """Remove the second factor of an account, and end its sessions."""
+
+    kind: ClassVar[str] = "reset_second_factor"
+
+    @override
+    def check(self, uow: UnitOfWork, /) -> None:
+        super().check(uow)
+        if two_factor.find(uow.session, self.account) is None:
+            raise AccountChangeRefused(why="no_factor")
+
+    @override
+    def differences(self, _uow: UnitOfWork, /) -> Sequence[Difference]:
+        return [_row("second_factor", "set_up", "removed"), _signed_out()]
+
+    @override
+    def apply(self, uow: UnitOfWork, /) -> None:
+        guard(uow.session, uow.actor, *self.actions(uow))
+        account = self.row(uow.session)
+        service.reset_second_factor(uow.session, account, now=uow.now)
+        owner_notifications.tell_owners(uow, [account.person_id], WayIn.SECOND_STEP, by=uow.actor.id)
+
+
+@dataclass(frozen=True)
+class UnlinkIdentity(AccountCommand[None]):
+    """Unlink the account of a sign-in provider, and end all sessions."""
+
+    kind: ClassVar[str] = "unlink_identity"
+
+    identity: int
+
+    @override
+    def check(self, uow: UnitOfWork, /) -> None:
+        super().check(uow)
+        if all(one.id != self.identity for one in identities.of_account(uow.session, self.account)):
+            raise AccountChangeRefused(why="not_linked")
+
+    @override
+    def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
+        (linked,) = (one for one in identities.of_account(uow.session, self.account) if one.id == self.identity)
+        return [Difference(_label("identity"), (text(linked.issuer),), _label("removed")), _signed_out()]
+
+    @override
+    def apply(self, uow: UnitOfWork, /) -> None:
+        guard(uow.session, uow.actor, *self.actions(uow))
+        identities.take_off(uow.session, self.account, self.identity, now=uow.now)
+        owner_notifications.tell_owners(uow, [self.row(uow.session).person_id], WayIn.OFFICE_ACCOUNT, by=uow.actor.id)
+
+
+@dataclass(frozen=True)
+class IssueSignInSlip(AccountCommand[Admission]):
+    """Create a sign-in link for printing. It needs approval if the account is in use."""
+
+    kind: ClassVar[str] = "issue_sign_in_slip"
+
+    @override
+    def check(self, uow: UnitOfWork, /) -> None:
+        super().check(uow)
+        if not self.row(uow.session).is_open(uow.now):
+            raise AccountChangeRefused(why="closed")
+
+    @override
+    def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
+        return self.covers if self.row(uow.session).has_begun else ()
+
+    @override
+    def differences(self, _uow: UnitOfWork, /) -> Sequence[Difference]:
+        return [Difference(_label("slip"), (), _label("slip_effect")), _row("earlier_links", "valid", "revoked")]
+
+    @override
+    def apply(self, uow: UnitOfWork, /) -> Admission:
+        guard(uow.session, uow.actor, *self.actions(uow))
+        account, settings = self.row(uow.session), account_settings(uow.session)
+        purpose = identities.purpose_of_link(account, settings)
+        (admitted,) = admit(uow.session, [account], purpose, now=uow.now, settings=settings, made_by=own_account(uow))
+        if account.has_begun:
+            owner_notifications.tell_owners(uow, [account.person_id], WayIn.SLIP, by=uow.actor.id)
+        else:
+            keep_acts(uow, [account.person_id], Deed.INVITED_BY_SLIP, by=uow.actor.id)
+        return admitted
+
+
+def own_account(uow: UnitOfWork) -> int | None:
+    """Return the id of the actor's account, if they have one."""
+    found = service.any_account(uow.session, person_id=uow.actor.id)
+    return found.id if found else None
+
+
+def _label(code: str) -> tuple[Value]:
+    return (Value("account_label", code),)
+
+
+def _row(item: str, before: str, after: str) -> Difference:
+    return Difference(_label(item), _label(before), _label(after))
+
+
+def _signed_out() -> Difference:
+    return _row("sessions", "valid", "revoked")

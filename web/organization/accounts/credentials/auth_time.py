@@ -1,0 +1,43 @@
+"""Decides whether a provider has really authenticated a user again after a request with `max_age=0`."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Sequence
+from typing import Final
+
+from sqlalchemy import delete, select
+from sqlalchemy.orm import Session
+
+from web.core.config.providers import Provider
+from web.organization.accounts.credentials.sessions import CONFIRMED_FOR
+from web.organization.accounts.models import AuthTimeException
+
+REQUIRED_SINCE: Final = "20261231_0941"  # the schema revision
+_LEEWAY: Final = dt.timedelta(minutes=1)
+
+
+def is_fresh(session: Session, provider: Provider, proven_ago: dt.timedelta | None, *, asked_ago: dt.timedelta) -> bool:
+    """Tell whether the user authenticated after the request. Comparing durations needs no synchronised clocks."""
+    if proven_ago is None:
+        return not is_required(session, provider)
+    return -_LEEWAY <= proven_ago <= min(asked_ago + _LEEWAY, CONFIRMED_FOR)
+
+
+def is_required(session: Session, provider: Provider) -> bool:
+    """Tell whether a provider must send `auth_time`. Its setting overrides the exception from an upgrade."""
+    if provider.require_auth_time is not None:
+        return provider.require_auth_time
+    clients = session.scalars(select(AuthTimeException.client_id).filter_by(issuer=provider.issuer))
+    return {None, provider.client_id}.isdisjoint(clients)
+
+
+def record_exceptions(session: Session, providers: Sequence[Provider], *, all_are_older: bool) -> None:
+    """Give the exception to the configured providers that predate the rule. The migration knows only linked issuers."""
+    if not providers:
+        return
+    linked = delete(AuthTimeException).filter_by(client_id=None).returning(AuthTimeException.issuer)
+    issuers = set(session.scalars(linked))
+    older = (one for one in providers if all_are_older or one.issuer in issuers)
+    session.add_all(AuthTimeException(issuer=one.issuer, client_id=one.client_id) for one in older)
+    session.flush()

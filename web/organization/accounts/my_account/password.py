@@ -1,0 +1,109 @@
+"""Pages on which one changes the own password, and proves who one is before something else is changed."""
+
+from __future__ import annotations
+
+from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+from werkzeug.wrappers import Response
+
+from engine import UnitOfWork
+from web.core.composition import composition, reading, transact
+from web.core.http.preferences import own_page
+from web.core.permissions.route_guards import signed_in, while_choosing, while_enrolling
+from web.core.runtime.cpu_slots import computing
+from web.core.task_forms import FormError
+from web.organization.accounts import browser_session, reauthentication, service
+from web.organization.accounts.authentication.password_form import own_words, problems_of, same_as_before
+from web.organization.accounts.credentials import sessions
+from web.organization.accounts.credentials.password_hashing import MAX_LENGTH, MIN_LENGTH, hash_password
+from web.organization.accounts.invites.link_emails import has_mail
+from web.organization.accounts.security_log import note
+
+blueprint = Blueprint("own_password", __name__, url_prefix="/account")
+
+
+@blueprint.get("/password")
+@signed_in
+@while_choosing
+def show() -> str:
+    """Ask for the present and the new password."""
+    return _password_page([])
+
+
+@blueprint.post("/password")
+@signed_in
+@while_choosing
+def change() -> tuple[str, int] | Response:
+    """Change the password: all other sessions end, and this one goes on under a new token.
+
+    Who has just signed in with a password that somebody else has set need not type that one again.
+    """
+    if not reauthentication.has_password():
+        return _password_page([]), 422
+    present, new, again = (request.form.get(name, "") for name in ("password", "new_password", "again"))
+    errors = _problems(present, new, again)
+    if not errors and _asks_present() and (problem := reauthentication.check(password=present)):
+        errors.append(FormError("password", problem))
+    if not errors and current_user.must_choose and reauthentication.is_present_password(new):
+        errors.append(FormError("new_password", same_as_before()))
+    if errors:
+        return _password_page(errors), 422
+    with computing():
+        hashed = hash_password(new)
+    account_id, session_id = current_user.account_id, current_user.session_id
+
+    def act(uow: UnitOfWork) -> str:
+        account = service.get_account(uow.session, account_id)
+        assert account is not None, "the session's account"
+        service.change_password(uow.session, account, hashed, now=uow.now, keeping=session_id)
+        return sessions.renew(uow.session, session_id, now=uow.now, confirmed=True)
+
+    browser_session.give_renewed(transact(act))
+    note("password_changed", account=account_id)
+    flash(_("Your password has been changed. All other devices are signed out."), "done")
+    return redirect(own_page(request.form.get("next"), url_for("own_sessions.show")), code=303)
+
+
+@blueprint.get("/confirm")
+@signed_in
+@while_enrolling
+def confirm() -> str:
+    """Ask somebody to prove who they are."""
+    return reauthentication.confirm_page("", own_page(request.args.get("next"), ""))
+
+
+@blueprint.post("/confirm")
+@signed_in
+@while_enrolling
+def confirm_submit() -> tuple[str, int] | Response:
+    """Check it, and lead back to what they wanted to do."""
+    typed = request.form.get("code") or request.form.get("password", "")
+    if problem := reauthentication.prove(typed):
+        return reauthentication.confirm_page(problem, own_page(request.form.get("next"), "")), 422
+    return redirect(own_page(request.form.get("next"), url_for("own_sessions.show")), code=303)
+
+
+def _asks_present() -> bool:
+    return not (current_user.must_choose and current_user.confirmed)
+
+
+def _problems(present: str, new: str, again: str) -> list[FormError]:
+    missing = [FormError("password", _("Type your current password."))] if _asks_present() and not present else []
+    with reading() as read:
+        account = service.get_account(read.session, current_user.account_id)
+        own = own_words(read.session, account) if account is not None else ()
+    return missing + problems_of(new, again, own=own, present=present)
+
+
+def _password_page(errors: list[FormError]) -> str:
+    return render_template(
+        "accounts/password.html",
+        has_password=reauthentication.has_password(),
+        by_letter=has_mail(composition().settings) and not composition().settings.emergency_account,
+        asks_present=_asks_present(),
+        errors=errors,
+        least=MIN_LENGTH,
+        most=MAX_LENGTH,
+        wanted=own_page(request.values.get("next"), ""),
+    )

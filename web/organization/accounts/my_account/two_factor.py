@@ -1,0 +1,159 @@
+"""Pages on which one sets up an authenticator as second step, gets new recovery codes, or turns it off."""
+
+from __future__ import annotations
+
+from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+from werkzeug.wrappers import Response
+
+from engine import UnitOfWork
+from web.core.composition import composition, reading, transact
+from web.core.display.qr_codes import picture_of
+from web.core.encryption import SealBroken, present_sealer
+from web.core.http.preferences import own_page
+from web.core.permissions.route_guards import signed_in, while_enrolling
+from web.organization.accounts import browser_session
+from web.organization.accounts.credentials import sessions, two_factor
+from web.organization.accounts.credentials.permissions_stamp import needs_second_factor
+from web.organization.accounts.credentials.readable_codes import clean_code, grouped
+from web.organization.accounts.credentials.sessions import EndReason, Stage
+from web.organization.accounts.reauthentication import confirmed
+from web.organization.accounts.security_log import note, warn
+
+blueprint = Blueprint("own_factor", __name__, url_prefix="/account/second-factor")
+
+
+@blueprint.get("")
+@signed_in
+@while_enrolling
+def show() -> str:
+    """Tell whether there is a second step, and what can be done about it."""
+    with reading() as read:
+        found = two_factor.find(read.session, current_user.account_id)
+        left = two_factor.recovery_codes_left(read.session, current_user.account_id)
+        enabled_at = found.enabled_at if found is not None else None
+    return render_template(
+        "accounts/second_factor.html",
+        enabled_at=enabled_at,
+        left=left,
+        few=two_factor.FEW_LEFT,
+        needed=_is_needed(),
+        wanted=_wanted(),
+    )
+
+
+@blueprint.get("/set-up")
+@signed_in
+@while_enrolling
+@confirmed
+def set_up() -> str:
+    """Show a new secret as a picture and as text; nothing is stored before a code of it was typed."""
+    return _set_up_page(two_factor.new_secret())
+
+
+@blueprint.post("/set-up")
+@signed_in
+@while_enrolling
+@confirmed
+def set_up_submit() -> str | tuple[str, int] | Response:
+    """Check the first code; then the second step is on, and the recovery codes are shown, once."""
+    account_id, session_id = current_user.account_id, current_user.session_id
+    try:
+        secret = present_sealer().unseal(request.form.get("secret", ""), purpose=_purpose())
+    except SealBroken:
+        flash(_("This page has expired. Start again with a new QR code."), "due")
+        return redirect(url_for("own_factor.set_up", next=_wanted() or None), code=303)
+    with reading() as read:
+        code = clean_code(request.form.get("code", ""))
+        step = two_factor.matching_step(secret, code, read.now)
+    if step is None:
+        problem = _("This code is incorrect or has expired. Enter the one shown now.")
+        return _set_up_page(secret, problem), 422
+    sealed = present_sealer().seal(secret, purpose=two_factor.purpose_of(account_id))
+    codes, stored = two_factor.new_recovery_codes()
+    settings = composition().settings
+
+    def act(uow: UnitOfWork) -> str:
+        two_factor.enable(uow.session, account_id, sealed, step=step, now=uow.now)
+        two_factor.store_recovery_codes(uow.session, account_id, stored)
+        sessions.end_all_sessions(uow.session, account_id, EndReason.FACTOR_CHANGED, now=uow.now, keeping=session_id)
+        return sessions.promote(uow.session, session_id, Stage.FULL, now=uow.now, settings=settings)
+
+    browser_session.give_renewed(transact(act))
+    note("second_factor_enabled", account=account_id)
+    return _codes_page(codes, new=True)
+
+
+@blueprint.post("/codes")
+@signed_in
+@confirmed
+def new_codes() -> str | Response:
+    """Make new recovery codes in the place of all earlier ones, and show them, once."""
+    account_id = current_user.account_id
+    codes, stored = two_factor.new_recovery_codes()
+
+    def act(uow: UnitOfWork) -> bool:
+        if two_factor.find(uow.session, account_id) is None:
+            return False
+        two_factor.store_recovery_codes(uow.session, account_id, stored)
+        return True
+
+    if not transact(act):
+        return redirect(url_for("own_factor.show"), code=303)
+    note("recovery_codes_made", account=account_id)
+    return _codes_page(codes, new=False)
+
+
+@blueprint.post("/off")
+@signed_in
+@confirmed
+def turn_off() -> Response:
+    """Turn the second step off, unless the role asks for it."""
+    if _is_needed():
+        flash(_("Your position requires two-factor authentication. Set it up on another device instead."), "due")
+        return redirect(url_for("own_factor.show"), code=303)
+    account_id, session_id = current_user.account_id, current_user.session_id
+
+    def act(uow: UnitOfWork) -> str:
+        two_factor.remove(uow.session, account_id)
+        sessions.end_all_sessions(uow.session, account_id, EndReason.FACTOR_CHANGED, now=uow.now, keeping=session_id)
+        return sessions.renew(uow.session, session_id, now=uow.now)
+
+    browser_session.give_renewed(transact(act))
+    warn("second_factor_disabled", account=account_id)
+    flash(_("Two-factor authentication is off. All other devices are signed out."), "done")
+    return redirect(url_for("own_factor.show"), code=303)
+
+
+def _set_up_page(secret: str, problem: str = "") -> str:
+    address = two_factor.address_of(secret, current_user.login)
+    return render_template(
+        "accounts/set_up_factor.html",
+        picture=picture_of(address),
+        address=address,
+        typed=grouped(secret),
+        sealed=present_sealer().seal(secret, purpose=_purpose()),
+        problem=problem,
+        needed=_is_needed(),
+        wanted=_wanted(),
+    )
+
+
+def _codes_page(codes: list[str], *, new: bool) -> str:
+    return render_template(
+        "accounts/recovery_codes.html", codes=codes, new=new, login=current_user.login, wanted=_wanted() or "/"
+    )
+
+
+def _purpose() -> str:
+    """Return what the secret of a page is sealed for: this session of this account."""
+    return f"setting up in session {current_user.session_id} of account {current_user.account_id}"
+
+
+def _is_needed() -> bool:
+    return needs_second_factor(current_user.capacities, composition().settings)
+
+
+def _wanted() -> str:
+    return own_page(request.values.get("next"), "")

@@ -1,0 +1,167 @@
+"""Whoever changes what protects an account proves again who they are, when the last time is more than minutes ago.
+
+The act that was asked for waits in the page that asks, and is carried out with the proof.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Callable
+from functools import wraps
+from typing import Any, TypeVar
+
+from flask import redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_babel import ngettext
+from flask_login import current_user
+
+from engine import SYSTEM, UnitOfWork
+from web.core.composition import composition, reading, transact
+from web.core.encryption import SealBroken, present_sealer
+from web.core.http.preferences import own_page
+from web.core.http.submitted_forms import CARRIED, PROOF, sent_from
+from web.core.runtime.cpu_slots import computing
+from web.organization.accounts import browser_session, identities, service
+from web.organization.accounts.credentials import lockout, sessions, two_factor
+from web.organization.accounts.credentials.lockout import minutes_of
+from web.organization.accounts.credentials.password_hashing import is_password
+from web.organization.accounts.security_log import note, warn
+
+View = TypeVar("View", bound=Callable[..., Any])
+
+
+def confirmed(view: View) -> View:
+    """Guard a view: whoever has not proved lately who they are is asked first, then it opens or is done."""
+
+    @wraps(view)
+    def guarded(*arguments: Any, **named: Any) -> Any:
+        if current_user.confirmed:
+            return view(*arguments, **named)
+        if request.method in {"GET", "HEAD"}:
+            return redirect(url_for("own_password.confirm", next=_page()), code=303)
+        if PROOF not in request.form:
+            return confirm_page("", _page(), holds_act=True)
+        if problem := prove(request.form[PROOF]):
+            return confirm_page(problem, _page(), holds_act=True), 422
+        return view(*arguments, **named)
+
+    return guarded  # type: ignore[return-value]  # the same signature
+
+
+def prove(typed: str) -> str:
+    """Let the session go on as confirmed where the code, or else the password, is right; returns what is wrong."""
+    with reading() as read:
+        has_factor = two_factor.find(read.session, current_user.account_id) is not None
+    if not typed:
+        return str(_("Type the code.") if has_factor else _("Type your password."))
+    problem = check(password="", code=typed) if has_factor else check(password=typed)
+    if not problem:
+        browser_session.give_renewed(renew_confirmed())
+    return problem
+
+
+def confirm_page(problem: str, wanted: str, *, holds_act: bool = False) -> str:
+    """Ask somebody to prove who they are.
+
+    Args:
+        problem: What was wrong with the proof before.
+        wanted: The page to which they come, or go back.
+        holds_act: Whether the form that was sent waits here, and is sent again with the proof.
+    """
+    with reading() as read:
+        has_factor = two_factor.find(read.session, current_user.account_id) is not None
+        tied = {one.issuer for one in identities.of_account(read.session, current_user.account_id)}
+    providers = [each for each in composition().settings.sign_in_providers if each.issuer in tied]
+    return render_template(
+        "accounts/confirm.html",
+        problem=problem,
+        has_factor=has_factor,
+        has_password=has_password(),
+        providers=[] if has_factor else providers,
+        wanted=wanted,
+        act=request.full_path.rstrip("?") if holds_act else "",
+        kept=[one for one in request.form.items(multi=True) if one[0] not in CARRIED] if holds_act else (),
+        proof=PROOF if holds_act else "code" if has_factor else "password",
+    )
+
+
+def has_password() -> bool:
+    """Tell whether the signed-in person has a password that opens something."""
+    with reading() as read:
+        account = service.get_account(read.session, current_user.account_id)
+        stored = account.password_hash if account is not None else None
+    return bool(stored) and identities.may_use_password(current_user.login, composition().settings)
+
+
+def check(*, password: str, code: str = "") -> str:
+    """Check what the signed-in person types to prove who they are; returns what is wrong with it, else nothing.
+
+    With a second factor its code counts, without one the password; both are counted against guessing.
+    """
+    person = current_user
+    buckets = lockout.confirm_buckets(person.account_id, settings=composition().settings)
+    wait = transact(lambda uow: lockout.charge(uow.session, buckets, uow.now), actor=SYSTEM)
+    if wait is not None:
+        warn("confirmation_throttled", account=person.account_id, session=person.session_id)
+        return wait_words(wait)
+    problem = _check_code(person.account_id, code) if code else _check_password(password)
+    if problem:
+        warn("confirmation_failed", account=person.account_id, session=person.session_id)
+        return problem
+    transact(lambda uow: lockout.refund(uow.session, buckets), actor=SYSTEM)
+    note("confirmed", account=person.account_id, session=person.session_id)
+    return ""
+
+
+def wait_words(wait: dt.timedelta) -> str:
+    """Say that there were too many attempts, and how long the next one has to wait."""
+    return str(
+        ngettext(
+            "There were too many attempts. Try again in %(num)d minute.",
+            "There were too many attempts. Try again in %(num)d minutes.",
+            minutes_of(wait),
+        )
+    )
+
+
+def is_present_password(password: str) -> bool:
+    """Tell whether the signed-in person has this password; who may ask that by guessing has to count it."""
+    with reading() as read:
+        account = service.get_account(read.session, current_user.account_id)
+        stored = account.password_hash if account is not None else None
+    with computing():
+        return is_password(stored, password)
+
+
+def renew_confirmed() -> str:
+    """Note in the database that the person has proved who they are; returns the session's new token."""
+    session_id = current_user.session_id
+
+    def act(uow: UnitOfWork) -> str:
+        return sessions.renew(uow.session, session_id, now=uow.now, confirmed=True)
+
+    return transact(act)
+
+
+def _page() -> str:
+    """Return the page on which the person is: the one asked for, or the one that sent the form."""
+    if request.method == "GET":
+        return request.full_path.rstrip("?")
+    return own_page(sent_from(), url_for("own_sessions.show"))
+
+
+def _check_password(password: str) -> str:
+    return "" if is_present_password(password) else str(_("The password is incorrect."))
+
+
+def _check_code(account_id: int, code: str) -> str:
+    try:
+        with reading() as read:
+            proof = two_factor.find_proof(read.session, account_id, code, present_sealer(), read.now)
+    except SealBroken:
+        return str(_("The authenticator cannot be checked at the moment. Use a recovery code."))
+    if proof is None or not transact(
+        lambda uow: two_factor.use_up(uow.session, account_id, proof, now=uow.now), actor=SYSTEM
+    ):
+        return str(_("This code is incorrect or has already been used. Enter the one shown now."))
+    return ""

@@ -1,0 +1,41 @@
+"""How each kind of command is shown to the person who confirms it. Features register their own."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+from typing import Any, Final, TypeVar
+
+from flask_babel import LazyString
+
+from web.core.composition import Reading
+from web.core.task_panels.briefing import Concern
+from workflows.organization.approvals.commands import Command
+
+C = TypeVar("C", bound=Command)
+
+
+@dataclass(frozen=True, slots=True)
+class Description:
+    """Everything that a command will record."""
+
+    facts: Sequence[tuple[str, str]]
+    effect: str  # one sentence on what confirming does
+    result_url: str = ""  # where the result can be seen
+    form_url: str = ""  # the form that sent it; it is opened with `again=<request>` to correct a refused request
+    warnings: Sequence[Concern] = ()  # those of the task that it completes
+    entries: Sequence[str] = ()  # the label of each entry that another system submitted
+
+
+HEADINGS: Final[dict[str, LazyString]] = {}
+_DESCRIBERS: Final[dict[str, Callable[[Reading, Any], Description]]] = {}
+
+
+def describes(command: type[C], heading: LazyString, describer: Callable[[Reading, C], Description]) -> None:
+    """Register the heading and the description of a kind of command."""
+    HEADINGS[command.kind], _DESCRIBERS[command.kind] = heading, describer
+
+
+def describe(read: Reading, command: Command) -> Description:
+    """Return the description of a command."""
+    return _DESCRIBERS[command.kind](read, command)

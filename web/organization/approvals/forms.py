@@ -1,0 +1,160 @@
+"""A form that sends an approval command: its file fields survive an error, and errors appear at their fields."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from dataclasses import astuple, dataclass, field
+from typing import Final, TypeVar
+
+from flask import flash, redirect, request, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+from itsdangerous import BadData, URLSafeSerializer
+from werkzeug.datastructures import FileStorage
+from werkzeug.wrappers import Response
+
+from engine import ConcurrentUpdate
+from web.core.composition import Reading, composition, reading, transact, trying
+from web.core.error_pages.field_errors import UNFIT, fields_of
+from web.core.forms.page_forms import mark
+from web.core.http.uploads import receiving
+from web.core.task_forms import BoundForm, FormError, TaskForm
+from web.organization.approvals.descriptions import describe
+from web.organization.approvals.refusals import MARK_REFUSAL
+from workflows.core.errors import DomainError
+from workflows.core.files.errors import FileGone
+from workflows.core.files.kinds import KIND_OF_TYPE
+from workflows.core.files.names import clean_name
+from workflows.core.files.store import StoredFile
+from workflows.organization.approvals.commands import Attachment, Command, command_of
+from workflows.organization.approvals.models import RequestState
+from workflows.organization.approvals.queries import get_request, may_read
+from workflows.organization.approvals.requests import rehearse, submit
+
+C = TypeVar("C", bound=Command)
+FORM_ID: Final = "command-form"
+
+
+@dataclass(slots=True)
+class FileField:
+    """A file input. A browser cannot fill it in again, so the page carries a signed reference to the stored file."""
+
+    key: str
+    label: str
+    required: bool = True
+    after: str = ""  # the key of the field that it follows; by default it comes last
+    hint: str = ""
+    photographs: bool = True
+    value: Attachment | None = None
+    error: str = ""
+    accept: str = ""  # the endings that the browser offers, if they are not the usual ones
+
+    @property
+    def token(self) -> str:
+        """The reference to the file that was already received."""
+        return _signer(self).dumps([self.value.name, *astuple(self.value.stored)]) if self.value else ""
+
+    def receive(self) -> None:
+        """Store the uploaded file, or keep the one from before. The worker removes files that stay unused."""
+        store, upload = composition().files, request.files.get(self.key)
+        with suppress(BadData, FileGone):
+            name, *stored = _signer(self).loads(request.form.get(f"{self.key}:kept", ""))
+            store.open(stored[0]).close()
+            self.value = Attachment(name, StoredFile(*stored))
+        if upload is not None and upload.filename:
+            self.store(upload)
+        if self.required and self.value is None and not self.error:
+            self.error = _("Attach a file for “%(label)s”.", label=self.label)
+
+    def store(self, upload: FileStorage) -> None:
+        """Check and store a new upload."""
+        with receiving(composition().files, [upload], photographs=self.photographs) as received:
+            self.error = " ".join(problem.message for problem in received.problems)
+            received.keep()
+            received.stay()
+            for name, file in received.files:
+                self.value = Attachment(clean_name(name, KIND_OF_TYPE[file.stored.media_type]), file.stored)
+
+
+@dataclass(slots=True)
+class CommandForm:
+    """What the macro `command_form` of `approvals/_form.html` shows."""
+
+    bound: BoundForm
+    files: Sequence[FileField]
+    problems: list[str] = field(default_factory=list)  # errors that belong to no field
+
+    @property
+    def errors(self) -> tuple[FormError, ...]:
+        """All errors, for the summary."""
+        of_files = (FormError(f"file-{file.key}", file.error) for file in self.files if file.error)
+        return (*self.bound.errors, *of_files, *(FormError(FORM_ID, problem) for problem in self.problems))
+
+    def receive(self) -> bool:
+        """Receive the files of a submitted form, and return whether the whole form is free of errors."""
+        for file in self.files:
+            file.receive()
+        return not self.errors
+
+    def file(self, key: str) -> Attachment | None:
+        """Return the file of a field, if the form has that field and it is filled in."""
+        return next((file.value for file in self.files if file.key == key), None)
+
+    def send(self, command: Command) -> Response | None:
+        """Submit a command and return the redirect. If the domain refuses it, mark the error and return None."""
+        try:
+            with suppress(ConcurrentUpdate), trying() as trial:
+                rehearse(trial, command)
+            number, state = transact(lambda uow: ((sent := submit(uow, command)).id, sent.state))
+        except DomainError as error:
+            self.show(error)
+            return None
+        except UNFIT as error:
+            self.problems += MARK_REFUSAL.get()(error, None)
+            return None
+        if state == RequestState.WAITING:
+            return redirect(url_for("confirmations.show", number=number), code=303)
+        flash(_("The record is saved."), "done")
+        with reading() as read:
+            return redirect(describe(read, command).result_url, code=303)
+
+    def show(self, error: DomainError) -> None:
+        """Put an error of the domain at the field that its fact `field` or its code names."""
+        message = " ".join(MARK_REFUSAL.get()(error, None))
+        files = {file.key: file for file in self.files}
+        controls = {one.field.key: one for one in self.bound.walk() if one.field.has_value and not one.hidden}
+        key = next((key for key in fields_of(error) if key in files or key in controls), "")
+        if key in files:
+            files[key].error = message
+        elif key:
+            mark(self.bound, controls[key], message)
+        else:
+            self.problems += MARK_REFUSAL.get()(error, self.bound)
+
+
+def bind(form: TaskForm, values: Mapping[str, object]) -> BoundForm:
+    """Check a submitted form, or open it with these values."""
+    return form.submit(values, request.form.to_dict(flat=False)) if request.method == "POST" else form.open(values)
+
+
+def unmark_optional(bound: BoundForm, *endings: str) -> BoundForm:
+    """Drop the note "optional" from the fields whose keys end so: they are needed once their section is used."""
+    for control in bound.walk():
+        control.needed = control.needed or control.field.key.endswith(endings)
+    return bound
+
+
+def earlier_command(read: Reading, kind: type[C]) -> C | None:
+    """Return the command of the request that the URL names with `again`, so that its form opens filled in."""
+    number = request.args.get("again", type=int)
+    if number is None:
+        return None
+    earlier = get_request(read.session, number)
+    command = command_of(earlier) if may_read(current_user.actor.groups, earlier.unit) else None
+    return command if isinstance(command, kind) else None
+
+
+def _signer(file: FileField) -> URLSafeSerializer:
+    """Sign for one person and one class of field, because each class checks its uploads differently."""
+    return URLSafeSerializer(composition().settings.secret_key, salt=f"{type(file).__name__}:{current_user.person_id}")

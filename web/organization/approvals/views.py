@@ -1,0 +1,134 @@
+"""Lists approval requests, shows one with its attachments, and lets a second person answer it."""
+
+from __future__ import annotations
+
+from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+from werkzeug.wrappers import Response
+
+from engine import NotAuthorized
+from web.core.composition import Reading, directory, reading, transact
+from web.core.pagination import CursorPage, int_cursor
+from web.core.permissions.route_guards import signed_in
+from web.core.stored_files import not_as_hashed, open_stored, send_bytes
+from web.organization.approvals.descriptions import HEADINGS, describe
+from web.organization.approvals.refusals import MARK_REFUSAL
+from workflows.administration.exchange.submissions import corrected_entries
+from workflows.core.errors import DomainError
+from workflows.core.files.kinds import PDF
+from workflows.organization.approvals import queries, requests
+from workflows.organization.approvals.commands import command_of
+from workflows.organization.approvals.lifecycle import RequestAnswered
+from workflows.organization.approvals.models import ApprovalRequest, RequestState
+from workflows.organization.safeguards.last_administrator import can_sign_in
+
+blueprint = Blueprint("confirmations", __name__, url_prefix="/confirmations")
+blueprint.add_app_template_global(HEADINGS.get, "command_heading")
+blueprint.add_app_template_test(queries.is_from_system, "from_system")
+
+
+@blueprint.get("")
+@signed_in
+def index() -> str:
+    """List the requests that the signed-in person may read."""
+    with reading() as read:
+        found = queries.readable(read.session, current_user.actor.groups, before=int_cursor("before"))
+        return render_template(
+            "approvals/index.html",
+            found=found,
+            names=directory().names_then(read.session, {one.asked_by for one in found}),
+            pagination=CursorPage("before", found[-1].id if len(found) == queries.PAGE else None),
+        )
+
+
+@blueprint.get("/<int:number>")
+@signed_in
+def show(number: int) -> str:
+    """Show everything that a request records."""
+    return _page(number)
+
+
+@blueprint.get("/<int:number>/files/<int:file_id>")
+@signed_in
+def download(number: int, file_id: int) -> Response:
+    """Send an attachment. With `show=1`, a PDF opens in the browser."""
+    with reading() as read:
+        files = queries.files_of(read.session, _readable(read, number))
+    file = next((one for one in files if one.id == file_id), None) or abort(404)
+    opened = open_stored(file)
+    if opened is None:
+        return not_as_hashed(file.sha256)
+    return send_bytes(file, *opened, name=file.name, shown=file.media_type == PDF and request.args.get("show") == "1")
+
+
+@blueprint.post("/<int:number>/confirm")
+@signed_in
+def confirm(number: int) -> Response | tuple[str, int]:
+    """Confirm a request, and go to its result."""
+    with reading() as read:
+        asked = _readable(read, number)
+        if not queries.may_confirm(read.session, asked, current_user.actor, read.now):
+            abort(403)
+    try:
+        transact(lambda uow: requests.confirm(uow, number))
+    except RequestAnswered:
+        raise
+    except NotAuthorized:
+        if queries.is_from_system(asked):
+            return _page(number, problem=_("The sender's service account has expired or was revoked.")), 409
+        return _page(number, problem=_("The person who entered it no longer has the permission to do so.")), 409
+    except DomainError as error:
+        return _page(number, problem=" ".join(MARK_REFUSAL.get()(error, None))), 409
+    flash(_("You have confirmed the record."), "done")
+    with reading() as read:
+        return redirect(describe(read, command_of(asked)).result_url or url_for(".show", number=number), code=303)
+
+
+@blueprint.post("/<int:number>/refuse")
+@signed_in
+def refuse(number: int) -> Response:
+    """Refuse a request with a reason."""
+    with reading() as read:
+        _readable(read, number)
+    transact(lambda uow: requests.refuse(uow, number, request.form.get("note", "")))
+    return redirect(url_for(".show", number=number), code=303)
+
+
+@blueprint.post("/<int:number>/withdraw")
+@signed_in
+def withdraw(number: int) -> Response:
+    """Withdraw one's own request."""
+    with reading() as read:
+        _readable(read, number)
+    transact(lambda uow: requests.withdraw(uow, number))
+    return redirect(url_for(".show", number=number), code=303)
+
+
+def _readable(read: Reading, number: int) -> ApprovalRequest:
+    found = queries.get_request(read.session, number)
+    return found if queries.may_read(current_user.actor.groups, found.unit) else abort(404)
+
+
+def _page(number: int, *, problem: str = "") -> str:
+    with reading() as read:
+        asked = _readable(read, number)
+        waits = asked.state == RequestState.WAITING
+        confirmers = (
+            sorted(can_sign_in(read.session, queries.confirmers(read.session, asked, read.now))) if waits else []
+        )
+        return render_template(
+            "approvals/show.html",
+            asked=asked,
+            heading=HEADINGS[asked.kind],
+            description=describe(read, command_of(asked)),
+            files=queries.files_of(read.session, asked),
+            names=directory().names_then(read.session, {asked.asked_by, asked.answered_by or "", *confirmers}),
+            confirmers=confirmers,
+            from_system=queries.is_from_system(asked),
+            corrected=corrected_entries(read.session, asked) if waits and queries.is_from_system(asked) else [],
+            is_own=asked.asked_by == current_user.person_id,
+            may_confirm=waits and queries.may_confirm(read.session, asked, current_user.actor, read.now),
+            problem=problem,
+            now=read.now,
+        )

@@ -1,0 +1,63 @@
+"""Declares accounts, staffing and two-person approval to the web application."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.core.declarations.web_area import WebArea
+from web.core.navigation import PEOPLE, Place
+from web.organization.accounts import BLUEPRINTS as ACCOUNTS_BLUEPRINTS
+from web.organization.accounts import install_accounts
+from web.organization.accounts.access import ROUTES as ACCOUNTS_ACCESS
+from web.organization.approvals import blueprint as approvals_blueprint
+from web.organization.approvals.access import ROUTES as APPROVALS_ACCESS
+from web.organization.approvals.error_messages import MESSAGES as APPROVALS_MESSAGES
+from web.organization.error_messages import MESSAGES as ORGANIZATION_MESSAGES
+from web.organization.staffing import blueprint as staffing_blueprint
+from web.organization.staffing.access import ROUTES as STAFFING_ACCESS
+from web.organization.substitutes import blueprint as substitutes_blueprint
+from web.organization.substitutes.access import ROUTES as SUBSTITUTES_ACCESS
+from workflows.core.ordering import Ordered
+
+AREA: Final = WebArea(
+    blueprints=(*ACCOUNTS_BLUEPRINTS, staffing_blueprint, substitutes_blueprint, approvals_blueprint),
+    access=(
+        Ordered(20, ACCOUNTS_ACCESS),
+        Ordered(110, APPROVALS_ACCESS),
+        Ordered(600, STAFFING_ACCESS),
+        Ordered(610, SUBSTITUTES_ACCESS),
+    ),
+    navigation=(
+        Place(
+            endpoint="staffing.offices",
+            label=_l("Offices and people"),
+            icon="people",
+            key="KeyO",
+            about=_l("Who works where, who holds which position, and who acts in it"),
+            group=PEOPLE,
+            order=240,
+        ),
+        Place(
+            endpoint="substitutes.index",
+            label=_l("Who may act for whom"),
+            icon="person-check",
+            key="KeyW",
+            about=_l("Who may be named in acting orders and for absences"),
+            group=PEOPLE,
+            order=250,
+        ),
+        Place(
+            endpoint="users.index",
+            label=_l("Accounts"),
+            icon="people",
+            key="KeyU",
+            about=_l("Accounts, sessions and two-factor authentication"),
+            group=PEOPLE,
+            order=280,
+        ),
+    ),
+    error_messages=(APPROVALS_MESSAGES, ORGANIZATION_MESSAGES),
+    set_up=(install_accounts,),
+)

@@ -1,0 +1,249 @@
+"""How the approval pages show the staffing commands: headings, the before and after, and refusals.
+
+Groups the rows of a staff import for its approver, with ending terms and senior positions first.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections import Counter
+from collections.abc import Callable, Mapping, Sequence
+from typing import Any, Final, TypeVar
+
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from web.core.composition import Reading
+from web.core.display.people import with_positions
+from web.core.forms.change_commands import Overview, Section, presents, value_kind
+from web.core.text import labels
+from web.core.text.areas import area_name
+from web.core.text.formatting import long_date, number
+from web.core.text.template_texts import language
+from web.organization.staffing import confirmations
+from web.organization.staffing.confirmations import name_of, title_of
+from web.organization.staffing.edit_conflicts import changed_since_request
+from web.organization.staffing.forms import refusal
+from web.organization.staffing.staff_import.command import ImportStaffList
+from workflows.core.errors import DomainError
+from workflows.organization.approvals.differences import Difference
+from workflows.organization.errors import (
+    AdministratorNeeded,
+    OfficeRefused,
+    OrderRefused,
+    PeriodRefused,
+    PositionTaken,
+    StaffingRefused,
+)
+from workflows.organization.models import Unit
+from workflows.organization.positions.acting_orders import ActingKind
+from workflows.organization.positions.appointments import get_holding
+from workflows.organization.positions.titles import acting_title, unit_name
+from workflows.organization.roles import DECIDING, split_group
+from workflows.organization.staff_import.applying import ListChanged
+from workflows.organization.staffing.appointments import AddMember, AppointPerson, IssueActingOrder, NameSuccessor
+from workflows.organization.staffing.conflicts import ChangedMeanwhile
+from workflows.organization.staffing.people import CorrectPerson, RecordDeparture, UndoDeparture
+from workflows.organization.staffing.preview import Cell, StaffingCommand, label
+from workflows.organization.staffing.term_commands import (
+    CloseOffice,
+    CorrectTerm,
+    EndTerm,
+    HoldingCommand,
+    TransferPerson,
+    UndoAppointment,
+    UndoEnd,
+)
+
+_ENDINGS: Final = Section(_l("Terms and service that end or are shortened"))
+_SENIOR: Final = Section(_l("Heads, deputies and committee secretaries"))
+_CHANGES: Final = Section(_l("Other changes to existing records"))
+_OFFICES: Final = Section(_l("Offices added"), routine=True)
+_APPOINTMENTS: Final = Section(_l("Other appointments"), routine=True)
+_NAMESAKES: Final = Section(_l("New people who share a name"))
+_SENIOR_ROLES: Final = DECIDING | {"deputy_governor", "province_office_head"}
+_NEW_PERSON: Final = label("new_person")
+
+C = TypeVar("C", bound=StaffingCommand[Any])
+
+_LABELS: Final[Mapping[str, LazyString]] = {
+    "office": _l("Office"),
+    "open": _l("In operation"),
+    "closed": _l("Closed down"),
+    "owes_data": _l("Ask this office for data for the provincial plan"),
+    "new_person": _l("New person in the register"),
+    "name": _l("Name"),
+    "email": _l("Email address, which receives sign-in links"),
+    "service": _l("Period of service"),
+    "account_ends": _l("The account and invitation links then stop working"),
+    "absence": _l("Absence"),
+    "substitute": _l("Substitute"),
+    "starts_today": _l("Starts on the day of the change"),
+    "no_end": _l("No last day"),
+    "ends_now": _l("Ends immediately"),
+    "ends_with_term": _l("Ends when the change of position takes effect"),
+    "cancelled": _l("Cancelled from the first day"),
+    "same_name": _l("Already in the register with the same name"),
+    "same_email": _l("Others who use this email address"),
+    "cannot_sign": _l("Helped to write this plan, and cannot sign it"),
+}
+
+
+def import_overview(command: ImportStaffList, rows: Sequence[Difference]) -> Overview:
+    """Return the file name, the number of new people and every row in its section."""
+    order = (_ENDINGS, _SENIOR, _CHANGES, _OFFICES, _APPOINTMENTS, _NAMESAKES)
+    sections: dict[Section, list[Difference]] = {section: [] for section in order}
+    for row in _merge_new_people(rows):
+        sections[_section_of(row)].append(row)
+    facts = [_("Imported file: %(name)s", name=command.file_name)] if command.file_name else []
+    if people := sum(row.item[0] == _NEW_PERSON for row in rows):
+        facts.append(_("New people: %(count)s", count=number(people)))
+    return Overview({section: found for section, found in sections.items() if found}, facts)
+
+
+def _merge_new_people(rows: Sequence[Difference]) -> list[Difference]:
+    """Show a new person's email address in the rows of their terms. Rows link by name, so namesakes stay separate."""
+    people = [row.after for row in rows if row.item[0] == _NEW_PERSON]
+    counts, appointed = Counter(person[0] for person in people), {row.item[0] for row in rows}
+    details = {name: (_NEW_PERSON, *email) for name, *email in people if counts[name] == 1 and name in appointed}
+    return [
+        row._replace(after=(*row.after, *details.get(row.item[0], ())))
+        for row in rows
+        if row.item[0] != _NEW_PERSON or row.after[0] not in details
+    ]
+
+
+def _section_of(row: Difference) -> Section:
+    if row.before and _last_day(row.after) < _last_day(row.before):
+        return _ENDINGS
+    if any(value.kind == "position" and split_group(value.code)[0] in _SENIOR_ROLES for value in row.item):
+        return _SENIOR
+    if row.before or any(value.kind == "person_with_positions" for value in row.item):
+        return _CHANGES
+    return {label("office"): _OFFICES, _NEW_PERSON: _NAMESAKES}.get(row.item[0], _APPOINTMENTS)
+
+
+def _last_day(cell: Cell) -> dt.date:
+    if any(label(code) in cell for code in ("ends_now", "ends_with_term", "cancelled")):
+        return dt.date.min
+    return next((dt.date.fromisoformat(value.code) for value in cell if value.kind == "last_day"), dt.date.max)
+
+
+def _day(code: str) -> str:
+    return long_date(dt.date.fromisoformat(code))
+
+
+def _acting(read: Reading, code: str) -> str:
+    kind, _colon, position = code.partition(":")
+    return acting_title(ActingKind(kind), title_of(read, position), language=language())
+
+
+def _order(_read: Reading, code: str) -> str:
+    dated, _colon, number = code.partition(":")
+    return str(_("Order %(number)s of %(date)s", number=number, date=_day(dated)))
+
+
+def _succeeds(read: Reading, holding: str) -> str:
+    predecessor = get_holding(read.session, int(holding)).person_id
+    return str(_("Takes over the open work of %(name)s", name=name_of(read, predecessor)))
+
+
+def _invited(_read: Reading, sector: str) -> str:
+    invited = _("Invite to consultations as")
+    return f"{invited}: {labels.label(labels.SECTORS, sector)}"
+
+
+value_kind("succeeds", _succeeds)
+value_kind("invited_sector", _invited)
+value_kind("staff_label", lambda _read, code: _LABELS[code])
+value_kind("office_kind", lambda _read, code: labels.label(labels.UNIT_KINDS, code))
+value_kind("first_day", lambda _read, code: _("First day: %(date)s", date=_day(code)))
+value_kind("last_day", lambda _read, code: _("Last day: %(date)s", date=_day(code)))
+value_kind("left_position", lambda read, code: _("Position being left: %(position)s", position=title_of(read, code)))
+value_kind("ending_order", lambda read, code: _("This order ends with it: %(order)s", order=name_of(read, code)))
+value_kind("person_with_positions", with_positions)
+value_kind("acting", _acting)
+value_kind("order", _order)
+
+
+def _appointment_title(read: Reading, command: AppointPerson | AddMember | NameSuccessor | TransferPerson) -> str:
+    if isinstance(command, AddMember | NameSuccessor):
+        who = name_of(read, command.candidate.person) or command.candidate.name
+    else:
+        who = name_of(
+            read, command.person if isinstance(command, AppointPerson) else command.row(read.session).person_id
+        )
+    return str(_("Appoint %(name)s: %(position)s", name=who, position=title_of(read, command.position)))
+
+
+def _order_title(read: Reading, command: IssueActingOrder) -> str:
+    how = acting_title(command.acting, title_of(read, command.position), language=language())
+    return str(_("Record an order for %(name)s: %(position)s", name=name_of(read, command.person), position=how))
+
+
+def _term_title(what: LazyString) -> Callable[[Reading, EndTerm | HoldingCommand[Any]], str]:
+    def title(read: Reading, command: EndTerm | HoldingCommand[Any]) -> str:
+        row = command.row(read.session)
+        return f"{what}: {name_of(read, row.person_id)} · {title_of(read, row.position)}"
+
+    return title
+
+
+def _departure_title(read: Reading, command: RecordDeparture | UndoDeparture) -> str:
+    what = _("Leaves the service") if isinstance(command, RecordDeparture) else _("Undo departure")
+    return f"{what}: {with_positions(read, command.person)}"
+
+
+def _correction_title(read: Reading, command: CorrectPerson) -> str:
+    title = str(_("Correct the name or email address of %(name)s", name=with_positions(read, command.person)))
+    return (
+        title
+        if command.name in {name_of(read, command.person), command.shown.get("name")}
+        else f"{title} → {command.name}"
+    )
+
+
+def _closing_title(read: Reading, command: CloseOffice) -> str:
+    what = _("Close the office")
+    return f"{what}: {unit_name(read.session.get_one(Unit, command.unit), language=language())}"
+
+
+def _import_title(_read: Reading, command: ImportStaffList) -> str:
+    return str(_("Import the staff list of %(province)s", province=area_name(command.province)))
+
+
+def _refusal(error: DomainError) -> str:
+    """Return the message for an approver, who has filled in no form."""
+    if isinstance(error, ChangedMeanwhile) and "closed_at" not in error.theirs:
+        return changed_since_request(error)
+    if isinstance(error, ChangedMeanwhile | ListChanged | PeriodRefused):
+        return str(_("Someone has changed this item since the request was made."))
+    has_message = AdministratorNeeded | OfficeRefused | OrderRefused | PositionTaken | StaffingRefused
+    return refusal(error)[1] if isinstance(error, has_message) else ""
+
+
+def _present(command: type[C], title: Callable[[Reading, C], str], done: Callable[[C, Any], None]) -> None:
+    presents(command, title=title, done=done, refusal=_refusal)
+
+
+_present(AppointPerson, _appointment_title, confirmations.appointed)
+_present(AddMember, _appointment_title, confirmations.appointed)
+_present(NameSuccessor, _appointment_title, confirmations.appointed)
+_present(TransferPerson, _appointment_title, confirmations.appointed)
+_present(IssueActingOrder, _order_title, confirmations.order_issued)
+_present(EndTerm, _term_title(_l("Ends immediately")), confirmations.term_ended)
+_present(CorrectTerm, _term_title(_l("Term dates changed")), confirmations.term_corrected)
+_present(UndoEnd, _term_title(_l("Undo the end of term")), confirmations.end_undone)
+_present(UndoAppointment, _term_title(_l("Undo the appointment")), confirmations.appointment_undone)
+_present(CorrectPerson, _correction_title, confirmations.person_corrected)
+_present(RecordDeparture, _departure_title, confirmations.departure_recorded)
+_present(UndoDeparture, _departure_title, confirmations.departure_undone)
+_present(CloseOffice, _closing_title, confirmations.office_closed)
+presents(
+    ImportStaffList,
+    title=_import_title,
+    overview=import_overview,
+    done=confirmations.accounts_updated,
+    refusal=_refusal,
+)

@@ -1,0 +1,179 @@
+"""The messages that confirm a staffing command, to its requester or to whoever approved it."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Any
+
+from flask import flash
+from flask_babel import gettext as _
+from flask_babel import ngettext
+
+from web.core.composition import Reading, directory, reading
+from web.core.forms.change_commands import presentation_of, submit_change
+from web.core.text.formatting import long_date
+from web.organization.staffing.barred_signers import barred_words
+from workflows.organization.positions.appointments import get_person
+from workflows.organization.staffing.accounts import AccountUpdates
+from workflows.organization.staffing.appointments import (
+    AddMember,
+    Appointed,
+    AppointPerson,
+    IssueActingOrder,
+    NameSuccessor,
+)
+from workflows.organization.staffing.people import (
+    Corrected,
+    CorrectPerson,
+    RecordDeparture,
+    UndoDeparture,
+    leaves_tonight,
+)
+from workflows.organization.staffing.preview import StaffingCommand
+from workflows.organization.staffing.term_commands import (
+    CloseOffice,
+    CorrectTerm,
+    EarlierPositions,
+    EndTerm,
+    TransferPerson,
+    UndoAppointment,
+    UndoEnd,
+)
+
+
+def submit_and_confirm(command: StaffingCommand[Any], *, back: str = "") -> None:
+    """Submit a command as `submit_change` does, and flash its confirmation if it is applied at once."""
+    result = submit_change(command, back=back)
+    if (confirm := presentation_of(command.kind).done) is not None:
+        confirm(command, result)
+
+
+def name_of(read: Reading, person: str) -> str:
+    """Return the name of a person."""
+    return directory().names_of(read.session, [person]).get(person, person)
+
+
+def title_of(read: Reading, *positions: str) -> str:
+    """Return the titles of positions, separated by commas."""
+    return ", ".join(directory().group_titles(read.session, positions).values())
+
+
+def appointed(command: AppointPerson | AddMember | NameSuccessor | TransferPerson, result: Appointed) -> None:
+    """Say from when somebody holds a position, and what happens to their other positions."""
+    date = long_date(result.start)
+    with reading() as read:
+        if isinstance(command, NameSuccessor):
+            flash(_("Saved. From %(date)s on the remaining work transfers automatically.", date=date), "done")
+        else:
+            who, title = name_of(read, result.person), title_of(read, command.position)
+            flash(_("%(who)s: %(position)s from %(date)s on.", who=who, position=title, date=date), "done")
+        if result.kept:
+            kept = title_of(read, *result.kept)
+            flash(_("%(positions)s continues: whoever heads that office ends it.", positions=kept), "due")
+        if result.vacated:
+            vacant = title_of(read, *result.vacated)
+            flash(_("From then on nobody is %(position)s. Name a successor there, too.", position=vacant), "due")
+
+
+def order_issued(command: IssueActingOrder, result: Appointed) -> None:
+    """Say from when somebody acts, and which plans they cannot sign."""
+    with reading() as read:
+        who, barred = name_of(read, command.person), barred_words(read, [command.position], [command.person])
+    done = _("%(who)s acts by this order from %(date)s on.", who=who, date=long_date(result.start))
+    flash(" ".join([done, *barred]), "done")
+
+
+def term_ended(command: EndTerm, had_begun: object) -> None:
+    """Say that a term has ended or is cancelled."""
+    with reading() as read:
+        who = name_of(read, command.row(read.session).person_id)
+    if not had_begun:
+        flash(_("What was entered for %(who)s is cancelled.", who=who), "done")
+    elif command.is_order:
+        flash(_("The order for %(who)s has ended. Open tasks go back to the position.", who=who), "done")
+    else:
+        flash(_("%(who)s no longer holds this position. Open tasks go back to it.", who=who), "done")
+
+
+def term_corrected(_command: CorrectTerm, _result: None) -> None:
+    """Say where the previous values are."""
+    flash(_("Corrected. The previous value is kept in the correction history on the person's page."), "done")
+
+
+def end_undone(command: UndoEnd, _result: None) -> None:
+    """Say who continues in which position."""
+    with reading() as read:
+        row = command.row(read.session)
+        who, title = name_of(read, row.person_id), title_of(read, row.position)
+    flash(_("The end is undone. %(who)s continues as %(position)s.", who=who, position=title), "done")
+
+
+def appointment_undone(command: UndoAppointment, result: EarlierPositions) -> None:
+    """Say to which earlier positions the person returns."""
+    with reading() as read:
+        row = command.row(read.session)
+        who = name_of(read, row.person_id)
+        sentences = [_("The appointment as %(position)s is undone.", position=title_of(read, row.position))]
+        for positions, words in (
+            (result.restored, _("%(who)s continues as %(position)s.")),
+            (result.occupied, _("%(who)s was %(position)s before; somebody else is there by now.")),
+        ):
+            sentences += [words % {"who": who, "position": title_of(read, one)} for one in positions]
+    flash(" ".join(sentences), "done")
+
+
+def person_corrected(command: CorrectPerson, result: Corrected) -> None:
+    """Say which of name and address changed."""
+    if result.name:
+        flash(_("Name and address are corrected.") if result.email else _("The name is corrected."), "done")
+    else:
+        flash(_("The address is corrected.") if result.email else _("Name and address are as they were."), "done")
+    accounts_updated(command, result.accounts)
+
+
+def accounts_updated(_command: StaffingCommand[Any], result: AccountUpdates) -> None:
+    """Say what new email addresses mean for links and sign-in names."""
+    if result.resent_to:
+        resent = ngettext(
+            "The link sent to the previous address no longer works. A new email is being sent to %(addresses)s.",
+            "The links sent to the previous addresses no longer work. New emails are being sent to %(addresses)s.",
+            len(result.resent_to),
+            addresses=", ".join(result.resent_to),
+        )
+        flash(resent, "due")
+    if result.unreachable:
+        revoked = _(
+            "The link sent to the previous address no longer works. No email address is on file for %(names)s. An"
+            " administrator can print a sign-in slip with a new link.",
+            names=", ".join(result.unreachable),
+        )
+        flash(revoked, "due")
+    if result.login:
+        flash(_("From now on this person signs in as: %(name)s", name=result.login), "due")
+
+
+def departure_recorded(command: RecordDeparture, _result: None) -> None:
+    """Say until when somebody can work."""
+    with reading() as read:
+        person = get_person(read.session, command.person)
+        who, tonight = person.name, leaves_tonight(person, read.now)
+    flash(_("%(who)s leaves the service. Last day: %(date)s.", who=who, date=long_date(command.end)), "done")
+    if tonight:
+        flash(_("%(who)s can sign in and work until midnight. You can close the account immediately.", who=who), "due")
+
+
+def departure_undone(command: UndoDeparture, occupied: Sequence[str]) -> None:
+    """Say whether the person has all their positions again."""
+    with reading() as read:
+        who, titles = name_of(read, command.person), title_of(read, *occupied)
+    if occupied:
+        flash(
+            _("%(who)s has not left. Somebody else is there by now: %(positions)s.", who=who, positions=titles), "done"
+        )
+    else:
+        flash(_("%(who)s has not left and is in the same positions as before.", who=who), "done")
+
+
+def office_closed(_command: CloseOffice, _result: None) -> None:
+    """Say what closing means for the office's work."""
+    flash(_("The office is closed. Its tasks go back; nobody is asked or invited there any more."), "done")

@@ -1,0 +1,90 @@
+"""What a form showed goes along with it: what somebody else has changed meanwhile is neither undone nor hidden."""
+
+from __future__ import annotations
+
+import datetime as dt
+import json
+from collections.abc import Mapping
+from typing import Final
+
+from flask import g, request
+from flask_babel import gettext as _
+
+from web.core.composition import Reading, directory, reading_at_hand
+from web.core.forms.page_forms import add_error
+from web.core.task_forms import BoundForm
+from web.core.text.formatting import long_date
+from workflows.organization.staffing.conflicts import ChangedMeanwhile, plain
+
+FIELD: Final = "shown"
+
+
+def carried(act: str, present: Mapping[str, object]) -> str:
+    """Return what the form of an act showed when it was first opened, for its hidden field."""
+    if request.method == "POST" and request.form.get("act") == act and FIELD in request.form:
+        return str(g.get("shown_anew") or request.form[FIELD])
+    return _written({key: plain(value) for key, value in present.items()})
+
+
+def was_shown(form: Mapping[str, str]) -> Mapping[str, str]:
+    """Return what the form showed that was sent; nothing where it does not say so."""
+    try:
+        found = json.loads(form.get(FIELD, "{}"))
+    except ValueError:
+        return {}
+    return {str(key): str(value) for key, value in found.items()} if isinstance(found, dict) else {}
+
+
+def changed_since_request(refused: ChangedMeanwhile) -> str:
+    """Tell an approver who has changed which value since the request was made."""
+    with reading_at_hand() as read:
+        authors = _authors(read, refused)
+    return " ".join(
+        _("Since this was requested, %(who)s has changed it to “%(value)s”.", who=authors[key], value=_in_words(value))
+        for key, value in refused.theirs.items()
+    )
+
+
+def tell_changes(read: Reading, bound: BoundForm, refused: ChangedMeanwhile) -> None:
+    """Say beside each field who has changed it to what; sent once more, what was typed counts.
+
+    A text that was not touched in the form shows what stands there now.
+    """
+    taken = {key for key, value in refused.theirs.items() if isinstance(value, str) and key not in refused.mine}
+    for control in bound.walk():
+        if control.field.key in taken:
+            control.shown = {**control.shown, control.field.name: [str(refused.theirs[control.field.key])]}
+    authors = _authors(read, refused)
+    for key, value in refused.theirs.items():
+        if key in taken:
+            continue
+        options = next((control.options for control in bound.walk() if control.field.key == key), ())
+        said = {
+            "who": authors[key],
+            "value": next((one.label for one in options if one.code == value), _in_words(value)),
+        }
+        words = (
+            _("%(who)s has changed this in the meantime to “%(value)s”. Save again if what you typed is right.", **said)
+            if key in refused.mine
+            else _("%(who)s has changed this in the meantime to “%(value)s”. That stays as it is.", **said)
+        )
+        add_error(bound, key, words)
+    seen = {key: plain(value) for key, value in refused.theirs.items() if key in refused.mine | taken}
+    g.shown_anew = _written({**was_shown(request.form), **seen})
+
+
+def _authors(read: Reading, refused: ChangedMeanwhile) -> dict[str, str]:
+    names = directory().names_of(read.session, {person for person in refused.authors.values() if person})
+    return {key: names.get(person or "", str(_("Somebody else"))) for key, person in refused.authors.items()}
+
+
+def _written(values: Mapping[str, str]) -> str:
+    return json.dumps(values, ensure_ascii=False)
+
+
+def _in_words(value: object) -> str:
+    if isinstance(value, dt.date):
+        return long_date(value)
+    if isinstance(value, bool):
+        return str(_("yes") if value else _("no"))
+    return str(value or "–")

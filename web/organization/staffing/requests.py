@@ -1,0 +1,82 @@
+"""What the head of an office has asked for and an administrator has not answered yet: shown, and taken back."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Collection
+from typing import Final
+
+from flask import abort, flash, redirect, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+from werkzeug.wrappers import Response
+
+from engine import UnitOfWork
+from web.core.composition import Reading, reading_at_hand, transact
+from web.core.http.preferences import own_page
+from web.core.http.submitted_forms import sent_from
+from web.core.permissions.route_guards import opens, signed_in
+from web.organization.staffing.views import LONGEST_ID, blueprint
+from workflows.organization.approvals.change_queries import find_changes, get_change
+from workflows.organization.approvals.changes import close
+from workflows.organization.approvals.commands import command_of
+from workflows.organization.approvals.lifecycle import RequestAnswered, RequestNotFound
+from workflows.organization.approvals.models import ChangeRequest, RequestState
+from workflows.organization.approvals.stored_forms import StoredForm
+from workflows.organization.models import ActingOrder, Holding
+
+_NAMING: Final = ("v:person", "v:same", "v:position")
+_TERMS: Final = ("which", "after", "v:holding")
+
+
+@blueprint.app_template_global()
+def own_requests(about: str = "") -> list[ChangeRequest]:
+    """Return what the signed-in person waits for, of one person or position where that is named.
+
+    Nothing for those who read it among the approvals.
+    """
+    if opens("operations.asked_acts"):
+        return []
+    with reading_at_hand() as read:
+        waiting = find_changes(read.session, waiting=True, of=current_user.person_id)
+        return [one for one in waiting if not about or about in _subjects(read, one)]
+
+
+def _subjects(read: Reading, request: ChangeRequest) -> Collection[str]:
+    """Return the people and positions that a request is about."""
+    if request.kind:
+        return command_of(request).subjects(read.session)
+    sent = StoredForm(*json.loads(request.payload))  # from an earlier release
+    typed = sent.fields
+    found = {*map(str, sent.arguments.values()), *(typed.get(name, "") for name in _NAMING)}
+    for name in _TERMS:
+        kind, _colon, number = typed.get(name, "").rpartition(":")
+        if number.isascii() and number.isdecimal() and len(number) < LONGEST_ID:
+            term = (
+                read.session.get(ActingOrder, int(number))
+                if kind == "order"
+                else read.session.get(Holding, int(number))
+            )
+            found |= {term.person_id, term.position} if term is not None else set()
+    return found
+
+
+@blueprint.post("/offices/requests/<int:number>/withdrawn")
+@signed_in
+def withdraw(number: int) -> Response:
+    """Take a request of one's own back; those of others are as good as none."""
+
+    def act(uow: UnitOfWork) -> None:
+        if get_change(uow.session, number).asked_by != current_user.person_id:
+            abort(404)
+        close(uow, number, RequestState.WITHDRAWN, note="")
+
+    try:
+        transact(act)
+    except RequestNotFound:
+        abort(404)
+    except RequestAnswered:
+        flash(_("Someone else has already acted on this. Check the current status."), "due")
+    else:
+        flash(_("Request withdrawn."), "done")
+    return redirect(own_page(sent_from(), url_for("staffing.offices")), code=303)

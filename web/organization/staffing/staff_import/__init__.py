@@ -1,0 +1,1 @@
+"""Imports people and offices from a staff list."""

@@ -1,0 +1,97 @@
+"""The command that imports an uploaded staff list. It needs no Flask context."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import ClassVar
+
+from typing_extensions import override
+
+from engine import UnitOfWork
+from web.organization.staffing.staff_import.store import close, load_staff
+from workflows.core.calendar import day_of
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.store import find_import, require_ready
+from workflows.organization.staff_import.applying import ListChanged, Seen, compare, take
+from workflows.organization.staff_import.preview import Choice
+from workflows.organization.staffing.accounts import AccountUpdates, update_accounts
+from workflows.organization.staffing.preview import StaffingCommand
+from workflows.organization.staffing.rules import StaffingRules
+from workflows.organization.staffing.undo_record import recording_staff
+
+
+@dataclass(frozen=True, slots=True)
+class Selection:
+    """A `Choice` in a form that can be stored."""
+
+    answers: Mapping[str, str] = field(default_factory=dict)
+    left_out: frozenset[int] = frozenset()
+    ending: frozenset[int] = frozenset()
+
+    @classmethod
+    def of(cls, choice: Choice) -> Selection:
+        """Convert a choice."""
+        return cls(choice.answers, frozenset(choice.left_out), frozenset(choice.ending))
+
+    @property
+    def choice(self) -> Choice:
+        """The choice."""
+        return Choice(self.answers, self.left_out, self.ending)
+
+
+@dataclass(frozen=True, slots=True)
+class Preview:
+    """The preview that the requester saw. Its mark is valid for one day, because undated rows start "today"."""
+
+    selection: Selection
+    mark: str
+    day: dt.date
+
+
+@dataclass(frozen=True, slots=True)
+class ImportStaffList(StaffingCommand[AccountUpdates]):
+    """Import a list with the requester's answers. Later answers to the stored list do not change the command."""
+
+    kind: ClassVar[str] = "import_staff_list"
+    covers: ClassVar[tuple[str, ...]] = ("appoint", "dismiss", "account_access")
+
+    province: str
+    list_id: int
+    selection: Selection = field(default_factory=Selection)
+    reason: str = ""
+    preview: Preview | None = None
+    file_name: str = ""  # for the approver; the request is kept longer than the list
+    revision: int = 0  # of the import; the selection refers to the rows of that reading
+
+    @override
+    def check(self, uow: UnitOfWork, /) -> None:
+        rules = StaffingRules(uow)
+        rules.require(rules.heads(self.province))
+        self._list(uow)
+
+    @override
+    def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
+        rules, content = StaffingRules(uow), load_staff(self._list(uow).content)
+        found = compare(uow.session, content, self.province, self.selection.choice, may=rules.may_staff, now=uow.now)
+        return rules.import_actions(found)
+
+    @override
+    def apply(self, uow: UnitOfWork, /) -> AccountUpdates:
+        kept, preview = self._list(uow), self.preview
+        seen = Seen(preview.selection.choice, preview.mark) if preview and preview.day == day_of(uow.now) else None
+        with recording_staff(uow, kept):
+            taken = take(
+                uow.session, load_staff(kept.content), self.province, self.selection.choice, seen=seen,
+                may=StaffingRules(uow).may_staff, reason=self.reason or kept.name, actor=uow.actor, now=uow.now,
+            )  # fmt: skip
+        close(kept, self.selection.choice, taken, now=uow.now)
+        return update_accounts(uow, renamed=taken.renamed, readdressed=taken.readdressed)
+
+    def _list(self, uow: UnitOfWork) -> StoredImport:
+        kept = find_import(uow.session, ImportKind.STAFF, self.province, self.list_id, lock=True)
+        if kept is None or not kept.is_preview:
+            raise ListChanged("Expected a list that waits to be imported, but it is imported or deleted.", gone=True)
+        require_ready(kept, self.revision)
+        return kept

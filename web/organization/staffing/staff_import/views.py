@@ -1,0 +1,259 @@
+"""The import of people and offices from a staff list."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any, Final, Self
+
+from flask import abort, current_app, flash, request, url_for
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from flask_login import current_user
+from typing_extensions import override
+from werkzeug.datastructures import MultiDict
+from werkzeug.wrappers import Response
+
+from engine import UnitOfWork
+from web.core.composition import Reading, directory, reading
+from web.core.forms.people_picker import heads_country
+from web.core.http.request_limits import takes_files
+from web.core.permissions.installation_scope import served_choices
+from web.core.permissions.route_guards import may_open, signed_in
+from web.core.text.areas import area_name
+from web.core.text.imports.spreadsheets import notices_of, place_words
+from web.core.text.template_texts import language
+from web.core.text.typed_text import whole
+from web.imports import flow, pages
+from web.imports.importer import Page, TableImporter
+from web.organization.staffing.confirmations import submit_and_confirm
+from web.organization.staffing.permissions import own_rules, staffs_province
+from web.organization.staffing.staff_import.command import ImportStaffList, Preview, Selection
+from web.organization.staffing.staff_import.labels import STATES, rejection_words, staffing_words, why_words
+from web.organization.staffing.staff_import.preview import choice_in_form, remark_words, review
+from web.organization.staffing.staff_import.store import (
+    StaffReader,
+    as_options,
+    choice_of,
+    choose,
+    earlier_choice,
+    load_staff,
+    reason_of,
+    stored_report,
+    with_answers,
+)
+from web.organization.staffing.views import blueprint
+from workflows.core.calendar import day_of
+from workflows.imports.drafts import draft_of
+from workflows.imports.errors import PreviewOutdated
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.store import Parsed, find_import, outcome_of
+from workflows.organization.approvals.commands import ChangeCommand
+from workflows.organization.approvals.lifecycle import RequestOutdated
+from workflows.organization.approvals.stored_forms import StoredForm, converts
+from workflows.organization.geography import provinces
+from workflows.organization.staff_import.applying import ListChanged, compare
+from workflows.organization.staff_import.people_matching import written_name
+from workflows.organization.staff_import.preview import Choice, Proposal
+from workflows.organization.staff_import.reader import StaffList
+from workflows.organization.staff_import.rejected_rows import as_workbook
+from workflows.organization.staff_import.report import report_of
+
+LONGEST_REASON: Final = 1_000
+MOST_NAMED: Final = 100
+"""People who are named below the sum of a list."""
+
+
+class StaffImporter(TableImporter):
+    """Imports staff, for those who may appoint people in the province."""
+
+    kind = ImportKind.STAFF
+    title = _l("Import people")
+    outdated = _l("The register has changed in the meantime. Review the list again, then import it.")
+
+    def __init__(self, read: Reading, province: str) -> None:
+        if not staffs_province(read, province):
+            abort(403)
+        if province not in provinces():
+            abort(404)
+        self.scope = self.province = province
+
+    @classmethod
+    @override
+    def for_scope(cls, read: Reading, scope: str, /) -> Self:
+        return cls(read, scope)
+
+    @override
+    def url(self, import_id: int | None = None, /) -> str:
+        endpoint = "staffing.list_show" if import_id else "staffing.list_form"
+        return url_for(endpoint, province=self.province, list_id=import_id)
+
+    @override
+    def form(self, read: Reading, /) -> Page:
+        others = [one for one in served_choices() if one[0] in provinces()] if heads_country(read) else ()
+        return self._page("staffing/list_form.html", provinces=others)
+
+    @override
+    def reader(self, name: str, _options: Mapping[str, Any], /) -> StaffReader:
+        return StaffReader(self.province, name)
+
+    @override
+    def carry_over(self, read: Reading, parsed: Parsed, previous: StoredImport | None, /) -> Parsed:
+        """Apply the answers about people and offices to the rows that have the same words."""
+        if previous is not None and (previous.content or draft_of(previous) or reason_of(previous)):
+            return with_answers(parsed, previous)
+        if not parsed.content:
+            return parsed
+        listed = load_staff(parsed.content)
+        choice = earlier_choice(read.session, self.province, listed.lines)
+        if choice.left_out or (choice.answers and self._uses_answers(read, listed, choice)):
+            flash(_("Answers from an earlier list have been applied to this one. Check them before you import."), "due")
+        return replace(parsed, options=as_options(choice))
+
+    @override
+    def save_draft(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        choice = choice_in_form(request.form, choice_of(stored))
+        choose(stored, choice, now=uow.now, reason=request.form.get("reason", reason_of(stored)))
+
+    @override
+    def preview(self, read: Reading, stored: StoredImport, /) -> Page:
+        listed = load_staff(stored.content)
+        found = _compare(read, stored, listed)
+        return self._page(
+            "staffing/list_review.html",
+            elsewhere=area_name(found.elsewhere) if found.elsewhere else "",
+            shown=review(found, choice_of(stored), show=request.args.get("show", "")),
+            acts=" ".join(own_rules(read).import_actions(found)),
+            reason=reason_of(stored),
+            states=STATES,
+            staffing=staffing_words(report_of(found)),
+            notices=notices_of(listed.findings),
+            remarks=[
+                f"{place_words(line.at)}, {written_name(line)}: {words}"
+                for line in found.lines
+                if (words := remark_words(line))
+            ],
+        )
+
+    @override
+    def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> ImportStaffList | None:
+        form, before = request.form, choice_of(stored)
+        self.save_draft(uow, stored)
+        choice = choice_of(stored)
+        if form.get("act") != "take":
+            return None
+        if choice.answers != before.answers:
+            flash(_("Your answers are saved. Review their effect, then import the list."), "due")
+            return None
+        preview = Preview(Selection.of(before), form.get("seen", ""), day_of(uow.now))
+        return ImportStaffList(
+            self.province, stored.id, Selection.of(choice), "", preview, stored.name, stored.revision
+        )
+
+    @override
+    def submit(self, command: ChangeCommand[Any], /) -> None:
+        assert isinstance(command, ImportStaffList)
+        try:
+            submit_and_confirm(replace(command, reason=_reason(request.form)))  # The answers are saved by now.
+        except ListChanged as error:
+            raise PreviewOutdated(target=True) from error
+
+    @override
+    def result(self, read: Reading, stored: StoredImport, /) -> Page:
+        outcome = _outcome(stored)
+        total = outcome.get("sum")  # Earlier releases did not count it.
+        named = {*total["over"][:MOST_NAMED], *(who for _row, who in total["again"][:MOST_NAMED])} if total else set()
+        return self._page(
+            "staffing/list_taken.html", outcome=outcome, left=load_staff(stored.content).lines, total=total,
+            names=directory().names_of(read.session, named), most=MOST_NAMED,
+            may_invite=may_open(current_app, "inviting.show", current_user),
+        )  # fmt: skip
+
+    @override
+    def rejected(self, read: Reading, stored: StoredImport, /) -> bytes:
+        listed = load_staff(stored.content)
+        if not stored.is_preview:
+            return as_workbook(listed.lines, dict(enumerate(_outcome(stored)["reasons"])), language=language())
+        found = _compare(read, stored, listed)
+        return as_workbook(found.lines, {one: why_words(one, found) for one in found.whys}, language=language())
+
+    def _uses_answers(self, read: Reading, listed: StaffList, choice: Choice) -> bool:
+        answered, plain = (
+            compare(read.session, listed, self.province, one, may=own_rules(read).may_staff, now=read.now)
+            for one in (choice, Choice())
+        )
+        return (answered.mark, answered.questions, answered.secretary) != (plain.mark, plain.questions, plain.secretary)
+
+    def _page(self, template: str, **context: object) -> Page:
+        return Page(template, {"province": self.province, "province_name": area_name(self.province), **context})
+
+
+@blueprint.get("/people/import/<province>")
+@signed_in
+def list_form(province: str) -> str:
+    """Ask for a staff list."""
+    return pages.upload_page(_importer(province))
+
+
+@blueprint.post("/people/import/<province>")
+@signed_in
+@takes_files
+def list_submit(province: str) -> tuple[str, int] | Response:
+    """Read an uploaded list, for the province of the form or else that of the URL."""
+    importer = _importer(province)
+    return flow.upload(_importer(request.form["province"]) if "province" in request.form else importer)
+
+
+@blueprint.get("/people/import/<province>/<int:list_id>")
+@signed_in
+def list_show(province: str, list_id: int) -> str:
+    """Show what a list would do, or what it has done."""
+    return pages.import_page(_importer(province), list_id)
+
+
+@blueprint.post("/people/import/<province>/<int:list_id>")
+@signed_in
+def list_change(province: str, list_id: int) -> Response:
+    """Save the answers, and import the list if it was previewed with them."""
+    show, page = (request.form.getlist(key)[-1:] for key in ("show", "page"))  # a button comes after what was shown
+    back = url_for("staffing.list_show", province=province, list_id=list_id, show=show, page=page)
+    return flow.apply(_importer(province), list_id, back)
+
+
+@blueprint.get("/people/import/<province>/<int:list_id>/returned")
+@signed_in
+def list_returned(province: str, list_id: int) -> Response:
+    """Send the rejected rows."""
+    return pages.rejected_rows(_importer(province), list_id)
+
+
+@converts("staffing.list_change")
+def _stored_import(uow: UnitOfWork, sent: StoredForm) -> ImportStaffList:
+    kept = find_import(uow.session, ImportKind.STAFF, sent.arguments["province"], sent.arguments["list_id"])
+    if kept is None:
+        raise RequestOutdated
+    form = MultiDict((name, value) for name, values in sent.form.items() for value in values)
+    selection = Selection.of(choice_in_form(form, choice_of(kept)))
+    return ImportStaffList(sent.arguments["province"], kept.id, selection, _reason(form), file_name=kept.name)
+
+
+def _importer(province: str) -> StaffImporter:
+    with reading(hand_on=True) as read:
+        return StaffImporter(read, province)
+
+
+def _reason(form: Mapping[str, str]) -> str:
+    return whole(form.get("reason", "").strip(), LONGEST_REASON)
+
+
+def _outcome(kept: StoredImport) -> Mapping[str, Any]:
+    """Return the outcome of an import with its sentences in the reader's language."""
+    outcome = outcome_of(kept)
+    if (report := stored_report(outcome)) is None:
+        return outcome
+    reasons = [rejection_words(one, report) for one in report.rejections]
+    return {**outcome, "reasons": reasons, "staffing": staffing_words(report)}
+
+
+def _compare(read: Reading, stored: StoredImport, listed: StaffList) -> Proposal:
+    return compare(read.session, listed, stored.scope, choice_of(stored), may=own_rules(read).may_staff, now=read.now)

@@ -1,0 +1,1 @@
+"""The pages that find, add and edit a staff member, and appoint a successor."""

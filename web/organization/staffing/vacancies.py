@@ -1,0 +1,78 @@
+"""Positions that nobody holds or acts in, today or from a coming day on, with the way to fill them."""
+
+from __future__ import annotations
+
+import datetime as dt
+from typing import Final
+
+from flask import render_template, request
+from flask_babel import gettext as _
+from flask_login import current_user
+
+from web.core.composition import Reading, directory, reading
+from web.core.forms.people_picker import heads_country
+from web.core.pagination import PAGE_SIZE, offset_page
+from web.core.permissions.installation_scope import served_choices
+from web.core.permissions.route_guards import signed_in
+from web.core.text.formatting import bangkok_date, long_date
+from web.core.text.template_texts import language
+from web.organization.staffing.offices import get_or_unknown, headed
+from web.organization.staffing.views import blueprint
+from workflows.organization.authority import may
+from workflows.organization.directory.vacancies import count_vacancies, places_of, vacancies
+from workflows.organization.positions.dates import begins
+from workflows.organization.positions.titles import unit_name
+from workflows.organization.staffing.rules import POLICY
+from workflows.organization.structure.installation_scope import is_own_planner
+
+MONTHS_AHEAD: Final = 12
+
+
+@blueprint.get("/offices/<unit>/vacancies")
+@signed_in
+def vacant(unit: str) -> str:
+    """Show the vacant positions of a unit and of what lies in it, on a day; who opens cycles sees those of all."""
+    with reading() as read:
+        opens_cycles = may("start", current_user.actor.groups)
+        area = (
+            get_or_unknown(read, unit)
+            if opens_cycles or is_own_planner(read.session, current_user.actor.groups)
+            else headed(read, unit)
+        )
+        on = _day(read)
+        at = max(begins(on), read.now)
+        places = places_of(read.session, unit, at)
+        ahead = at > read.now
+        counts = count_vacancies(read.session, places, at, ahead=ahead)
+        part = offset_page("page", sum(counts.values()))
+        found = vacancies(read.session, places, at, ahead=ahead, limit=PAGE_SIZE, skip=part.offset)
+        staffs = POLICY.staffing(read.session, current_user.actor, read.now)
+        return render_template(
+            "staffing/vacancies.html",
+            area=unit,
+            area_name=unit_name(area, language=language()),
+            on=on,
+            today=on <= bangkok_date(read.now),
+            days=_days(read),
+            choosing=served_choices(clusters_too=True) if opens_cycles or heads_country(read) else (),
+            found=found,
+            part=part,
+            titles=directory().group_titles(read.session, [one.position for one in found]),
+            may={one.position for one in found if staffs(one.position)},
+        )
+
+
+def _day(read: Reading) -> dt.date:
+    today = bangkok_date(read.now)
+    asked = request.args.get("on", "")
+    return next((day for day, _words in _days(read) if day.isoformat() == asked), today)
+
+
+def _days(read: Reading) -> list[tuple[dt.date, str]]:
+    """Return the days that can be chosen: today, and the first of the months that come."""
+    day = bangkok_date(read.now)
+    days = [(day, str(_("today")))]
+    for _month in range(MONTHS_AHEAD):
+        day = (day.replace(day=1) + dt.timedelta(days=32)).replace(day=1)
+        days.append((day, long_date(day)))
+    return days

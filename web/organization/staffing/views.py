@@ -1,0 +1,247 @@
+"""The positions of an office: who holds them, and the acts of administrators and heads on them.
+
+What the page of a position shows: who is in it, what others have done there, and its forms.
+
+What others have done in a position by acting orders or as substitutes, as its page lists it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Any, Final
+
+from flask import Blueprint, abort, redirect, render_template, request, url_for
+from flask_login import current_user
+from sqlalchemy import func, or_, select
+from werkzeug.wrappers import Response
+
+from engine import UnitOfWork
+from web.core.composition import Reading, composition, directory, reading
+from web.core.display.acting_orders import substitutions
+from web.core.forms.page_forms import (
+    add_error,
+)
+from web.core.forms.people_picker import heads_country
+from web.core.http.preferences import select_locale
+from web.core.pagination import PAGE_SIZE, Page, offset_page
+from web.core.permissions.installation_scope import served_choices
+from web.core.permissions.route_guards import signed_in
+from web.core.task_forms import BoundForm
+from web.core.task_panels.registry import Subject
+from web.core.text.escalation import present_names
+from web.core.text.formatting import bangkok_date
+from web.organization.staffing.barred_signers import barred_choices
+from web.organization.staffing.confirmations import submit_and_confirm
+from web.organization.staffing.forms import position_forms, refusal, stored_values
+from web.organization.staffing.periods import known_days, optional_day
+from web.organization.staffing.permissions import check_position, may_staff, own_rules, staffs_province
+from web.organization.staffing.terms import Term, as_terms
+from workflows.core.errors import DomainError
+from workflows.core.form_values import as_day
+from workflows.organization.approvals.lifecycle import RequestOutdated
+from workflows.organization.approvals.stored_forms import StoredForm, converts
+from workflows.organization.directory.staff import count_terms, present_in, terms_in
+from workflows.organization.geography import NATION, province_of
+from workflows.organization.models import ActingOrder, Holding, Position, Unit
+from workflows.organization.positions.acting_orders import ActingKind
+from workflows.organization.positions.substitutes import holders_at
+from workflows.organization.roles import IN_PROVINCES, role_of, split_group
+from workflows.organization.staffing.appointments import AppointPerson, IssueActingOrder
+from workflows.organization.staffing.preview import StaffingCommand
+from workflows.organization.staffing.rules import POLICY
+from workflows.organization.staffing.term_commands import EndTerm
+from workflows.organization.structure.installation_scope import offered_positions
+from workflows.organization.units import unit_names
+from workflows.plans.queries.acting_steps import DoneByOrder, count_done_by_order, done_by_order
+
+LONGEST_PERSON: Final = 64
+_IN_PLACE: Final = {"kind": str(ActingKind.IN_PLACE)}  # the only kind of order that a vacant position takes
+
+MOST_NAMES: Final = 5
+"""Of those who are in a position now, as the list of positions names them."""
+LONGEST_ID: Final = 19
+blueprint = Blueprint("staffing", __name__)
+
+
+@dataclass(frozen=True, slots=True)
+class DoneLine:
+    """A step with its plan, who did it, and by which order."""
+
+    step: DoneByOrder
+    subject: Subject | None  # none that the reader sees
+    who: str
+    order: str
+    for_whom: str  # where a colleague did it, who needs no order
+
+
+def done_by_others(read: Reading, position: str) -> tuple[Sequence[DoneLine], Page]:
+    """Return the page of that list which the address asks for."""
+    part = offset_page("done", count_done_by_order(read.session, position))
+    if not part.total:
+        return (), part
+    steps = done_by_order(read.session, position, limit=PAGE_SIZE, skip=part.offset)
+    subjects = composition().panels.subjects(read, sorted({one.business_key for one in steps}))
+    names = directory().names_then(read.session, {one.actor for one in steps})
+    orders = {one: directory().capacity_title(read.session, one) for one in {step.capacity for step in steps}}
+    away = substitutions(read, [one.task_id for one in steps])
+    lines = [
+        DoneLine(
+            one,
+            subjects.get(one.business_key),
+            names.shown(one.actor, one.at),
+            orders[one.capacity],
+            away.get(one.task_id, ""),
+        )
+        for one in steps
+    ]
+    return lines, part
+
+
+def position_page(read: Reading, position: str, bound: dict[str, BoundForm] | None = None) -> str:
+    """Return the page of a position; `bound` is the form that was refused, by its act."""
+    forms, bound = position_forms(read, position), bound or {}
+    today = {"start": bangkok_date(read.now).isoformat()}
+    part = offset_page("page", count_terms(read.session, position))
+    terms = as_terms(read, terms_in(read.session, position, read.now, limit=PAGE_SIZE, skip=part.offset))
+    may_appoint, (done, done_part) = may_staff(read, position), done_by_others(read, position)
+    holders = holders_at(read.session, position, read.now)
+    which, rules = request.form.get("which", ""), own_rules(read)
+    return render_template(
+        "staffing/position.html",
+        position=position,
+        title=directory().group_title(read.session, position),
+        terms=terms,
+        part=part,
+        sole=role_of(split_group(position)[0]).sole,
+        done=done,
+        done_part=done_part,
+        may_appoint=may_appoint,
+        outside={
+            "appoint": bool(rules.actions(begins=[position])),
+            "order": bool(rules.actions(orders=[position])),
+            "end": bool(rules.actions(ends=[position])),
+        },
+        barred=barred_choices(read, [position], without=holders),
+        may_order=may_staff(read, position, delegating=True),
+        reads_people=may_appoint or POLICY.audits(read.session, current_user.actor, read.now),
+        may_add=read.session.get_one(Unit, split_group(position)[1]).closed_at is None,
+        appointing=bound.get("appoint") or forms["appoint"].open({**today, **_chosen(read)}),
+        ordering=bound.get("order") or forms["order"].open(today if holders else today | _IN_PLACE),
+        ending=bound.get("end") or forms["end"].open({}),
+        failed=next(iter(bound), ""),
+        which=which,
+        too_late="end" in bound and all(term.over for term in terms if which == f"{term.act}:{term.id}"),
+    )
+
+
+def _chosen(read: Reading) -> dict[str, object]:
+    """Return who is to be appointed, where a link names somebody of the register."""
+    person = request.args.get("appoint", "")[:LONGEST_PERSON]
+    return {"person": person} if person in directory().names_of(read.session, [person]) else {}
+
+
+@blueprint.get("/positions")
+@signed_in
+def index() -> str:
+    """Show the positions of an office with those who are in them; administrators choose any office."""
+    with reading() as read:
+        home = current_user.capacity.unit if current_user.capacity else ""
+        reads_all = POLICY.audits(read.session, current_user.actor, read.now) or heads_country(read)
+        unit = request.args.get("unit", "") if reads_all else ""
+        unit = unit or home or NATION
+        inside = select(Unit.code).where(Unit.parent == unit, Unit.closed_at.is_(None), Unit.kind.in_(IN_PROVINCES))
+        here = or_(Position.unit == unit, Position.unit.in_(inside)) & offered_positions(read.session, read.now)
+        part = offset_page("page", read.session.scalar(select(func.count()).select_from(Position).where(here)) or 0)
+        page = select(Position.code).where(here).order_by(Position.unit, Position.code)  # the unit's own come first
+        codes = read.session.scalars(page.offset(part.offset).limit(PAGE_SIZE)).all()
+        here_now, counts = present_in(read.session, codes, read.now, most=MOST_NAMES)
+        terms: dict[str, list[Term]] = {}
+        for term in as_terms(read, here_now):
+            terms.setdefault(term.position, []).append(term)
+        roles = list(present_names().roles)
+        return render_template(
+            "staffing/index.html",
+            unit=unit,
+            unit_name=_unit_name(read, unit),
+            titles=directory().group_titles(read.session, codes),
+            positions=sorted(codes, key=lambda code: (code.partition("@")[2], roles.index(code.partition("@")[0]))),
+            terms=terms,
+            counts=counts,
+            part=part,
+            may=set(filter(POLICY.reading(read.session, current_user.actor, read.now), codes)),
+            lists_of=home if (home := province_of(unit)) and staffs_province(read, home) else "",
+            runs=POLICY.heads(read.session, unit, current_user.actor, read.now),
+            choosing=served_choices(clusters_too=True) if reads_all else (),
+        )
+
+
+@blueprint.get("/positions/<position>")
+@signed_in
+def show(position: str) -> str:
+    """Show who holds a position and acts in it, now, later and before, with the forms for changing it."""
+    with reading() as read:
+        check_position(read, position, only_reads=True)
+        return position_page(read, position)
+
+
+@blueprint.post("/positions/<position>")
+@signed_in
+def change(position: str) -> str | tuple[str, int] | Response:
+    """Appoint somebody, let somebody act by order, or let either end."""
+    act = _act(request.form)
+    with reading() as read:
+        check_position(read, position)
+        if act in {"appoint", "order"} and not may_staff(read, position, delegating=act == "order"):
+            abort(403)
+        form = position_forms(read, position)[act]
+        bound = form.submit(known_days(read), request.form.to_dict(flat=False))
+        if bound.errors:
+            return position_page(read, position, {act: bound}), 422
+        command = _command(read, position, request.form, bound.values) or abort(404)
+    try:
+        submit_and_confirm(command)
+    except DomainError as refused:
+        add_error(bound, *refusal(refused))
+        with reading() as read:
+            return position_page(read, position, {act: bound}), 422
+    if request.form.get("from") == "away":
+        return redirect(url_for("staffing.away"), code=303)
+    return redirect(url_for("staffing.show", position=position), code=303)
+
+
+@converts("staffing.change")
+def _stored_change(uow: UnitOfWork, sent: StoredForm) -> StaffingCommand[Any]:
+    position = sent.arguments["position"]
+    values = stored_values(position_forms(uow, position)[_act(sent.fields)], known_days(uow), sent.form)
+    if (command := _command(uow, position, sent.fields, values)) is None:
+        raise RequestOutdated
+    return command
+
+
+def _act(form: Mapping[str, str]) -> str:
+    return form["act"] if form.get("act") in {"appoint", "order"} else "end"
+
+
+def _command(
+    read: Reading, position: str, form: Mapping[str, str], values: Mapping[str, object]
+) -> StaffingCommand[Any] | None:
+    """Return the command of a valid form, or None if it names a term that this position does not have."""
+    if _act(form) == "end":
+        what, _colon, number = form.get("which", "").partition(":")
+        key = int(number) if number.isascii() and number.isdecimal() and len(number) < LONGEST_ID else 0
+        row = read.session.get(Holding, key) if what == "holding" else read.session.get(ActingOrder, key)
+        is_here = row is not None and row.position == position
+        return EndTerm(key, str(values["reason"]), is_order=what != "holding") if is_here else None
+    person, start, end = str(values["person"]), as_day(values["start"]), optional_day(values.get("end"))
+    if _act(form) == "appoint":
+        return AppointPerson(position, person, start, end, str(values.get("title") or ""))
+    kind = ActingKind(str(values["kind"]))
+    return IssueActingOrder(position, person, kind, str(values["number"]), as_day(values["dated"]), start, end)
+
+
+def _unit_name(read: Reading, unit: str) -> str:
+    names = unit_names(read.session, {unit})
+    if unit not in names:
+        return unit
+    return names[unit].name_en if str(select_locale()) == "en" else names[unit].name_th

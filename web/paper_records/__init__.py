@@ -1,8 +1,0 @@
-"""Pages on which an office records what happened on paper."""
-
-from __future__ import annotations
-
-from web.paper_records.task_panel import install_panels
-from web.paper_records.views import blueprint
-
-__all__ = ["blueprint", "install_panels"]

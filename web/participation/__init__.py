@@ -1,0 +1,1 @@
+"""The staff pages for opinions, stakeholders, invitations, surveys, committees and partnerships."""

@@ -1,0 +1,73 @@
+"""Downloads a meeting's notice, minutes and pack."""
+
+from __future__ import annotations
+
+from flask import Response, abort, render_template
+
+from web.core.composition import Reading, current_access, reading
+from web.core.http.downloads import download
+from web.core.permissions.route_guards import background, signed_in
+from web.plans.documents.reports import ONE_AT_A_TIME, download_report, requested_format
+from workflows.core.calendar import day_of
+from workflows.participation.committees.agenda import PackJob
+from workflows.participation.committees.models import OPEN, Meeting
+from workflows.participation.committees.permissions import readable_meeting, readable_pack
+from workflows.participation.documents.meetings import minutes as documents
+from workflows.participation.documents.meetings.notice import notice_of
+from workflows.participation.stakeholders.permissions import ParticipationAccess
+from workflows.plans.documents.forms import MEDIA_TYPES
+from workflows.plans.documents.official_letters.printing import SUFFIXES
+from workflows.plans.documents.rendering.letter_kinds import SORTS
+
+
+@signed_in
+def notice(meeting_id: int) -> Response:
+    """Print the notice with the agenda."""
+    with reading() as read:
+        meeting = readable_meeting(read.session, meeting_id, current_access(ParticipationAccess))
+        order, number = notice_of(read, meeting), meeting.number.replace("/", "-")
+    if (suffix := requested_format()) not in SUFFIXES:
+        abort(404)
+    with ONE_AT_A_TIME:
+        body = order.print(suffix)[0][suffix]
+    name = f"{SORTS[order.facts.kind].name} ครั้งที่ {number}.{suffix}"
+    return download(body, name, MEDIA_TYPES[suffix], ascii_name=f"meeting-notice.{suffix}")
+
+
+@signed_in
+def minutes(meeting_id: int) -> Response:
+    """Print the minutes."""
+    with reading() as read:
+        meeting = readable_meeting(read.session, meeting_id, current_access(ParticipationAccess))
+        report = documents.minutes(read.session, meeting, day_of(read.now))
+    return download_report(report)
+
+
+@signed_in
+def pack(meeting_id: int) -> Response:
+    """Download the latest pack."""
+    with reading() as read:
+        meeting = readable_meeting(read.session, meeting_id, current_access(ParticipationAccess))
+        found = readable_pack(read.session, meeting, current_access(ParticipationAccess)) or abort(404)
+        name = f"เอกสารประกอบการประชุม ครั้งที่ {meeting.number.replace('/', '-')}.pdf"
+        return download(found.body, name, "application/pdf", ascii_name="meeting-pack.pdf")
+
+
+@signed_in
+@background
+def progress(meeting_id: int) -> str:
+    """Show how far the pack is."""
+    with reading() as read:
+        meeting = readable_meeting(read.session, meeting_id, current_access(ParticipationAccess))
+        return render_template("committees/_pack.html", meeting=meeting, **pack_state(read, meeting))
+
+
+def pack_state(read: Reading, meeting: Meeting) -> dict[str, object]:
+    """Return the values of the template `_pack.html`."""
+    return {
+        "pack": readable_pack(read.session, meeting, current_access(ParticipationAccess)),
+        "job": PackJob.find(read.session, str(meeting.id)),
+        "may_order": meeting.stage in OPEN
+        and not meeting.has_resolved
+        and current_access(ParticipationAccess).may_write(meeting.unit),
+    }

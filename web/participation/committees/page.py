@@ -1,0 +1,51 @@
+"""Prepares what the pages of a meeting and of its tasks show."""
+
+from __future__ import annotations
+
+from flask import flash, redirect, render_template, url_for
+from flask_babel import gettext as _
+from werkzeug.wrappers import Response
+
+from engine import Task
+from web.core.composition import Reading, current_access
+from web.core.task_panels.registry import Panels
+from web.core.task_panels.slots import Contribution
+from web.participation.committees import labels
+from web.participation.stakeholders.layout import unit_frame
+from workflows.participation.committees.process import CALL, HOLD, MEETING
+from workflows.participation.committees.seats import committee_name
+from workflows.participation.stakeholders.permissions import ParticipationAccess
+
+
+def render(template: str, unit: str, **values: object) -> str:
+    """Render a page under the unit's tab for meetings."""
+    shared = {"frame": unit_frame(unit), "tab": "committees.index", "words": labels, "body": committee_name(unit)}
+    return render_template(f"committees/{template}.html", **shared, **values)
+
+
+def saved(meeting_id: int, message: str = "") -> Response:
+    """Report a change and return to the meeting's page."""
+    flash(message or _("The meeting is saved."), "done")
+    return redirect(url_for("committees.show", meeting_id=meeting_id), 303)
+
+
+def install_panels(panels: Panels) -> None:
+    """Show a meeting on the pages of its tasks."""
+    panels.contribute(_slots, order=10)
+
+
+def _slots(read: Reading, task: Task) -> Contribution | None:
+    meeting = MEETING.of_task(read.session, task)
+    if meeting is None or not current_access(ParticipationAccess).may_read(meeting.unit):
+        return None
+    action = MEETING.action_of(read, task)
+    is_own_work = action in (CALL, HOLD) and current_access(ParticipationAccess).may_write(meeting.unit)
+    context = {
+        "id": meeting.id,
+        "day": meeting.day,
+        "correction": meeting.correction,
+        "is_own_work": is_own_work,
+        "is_held": bool(meeting.chair),
+    }
+    counts = {"total": len(meeting.items), "resolved": sum(bool(one.outcome) for one in meeting.items)}
+    return Contribution("committees/slots/meeting.html", {**context, **counts})

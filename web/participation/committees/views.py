@@ -1,0 +1,173 @@
+"""The pages that list, plan and run a committee's meetings."""
+
+from __future__ import annotations
+
+import datetime as dt
+
+from flask import Blueprint, abort, request
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from sqlalchemy import func, select
+from werkzeug.wrappers import Response
+
+from web.core.composition import current_access, present_user, reading, unit_of_work
+from web.core.pagination import int_cursor, offset_page
+from web.core.permissions.route_guards import signed_in
+from web.participation.committees import agenda_items, documents, forms, seats
+from web.participation.committees.page import render, saved
+from web.participation.stakeholders.layout import add_tab, unit_frame, writable_frame
+from web.processes.tasks.waiting_block import waiting_block
+from workflows.core.calendar import BANGKOK, day_of
+from workflows.core.form_values import text
+from workflows.participation.committees import agenda, meetings
+from workflows.participation.committees.models import OPEN, AgendaSection, Committee, Meeting
+from workflows.participation.committees.pending_items import matters_of, version_of, waiting
+from workflows.participation.committees.permissions import readable_meeting, writable_meeting
+from workflows.participation.committees.process import CALL, HOLD, MEETING
+from workflows.participation.committees.resolutions import Attendance, record_attendance
+from workflows.participation.stakeholders.permissions import ParticipationAccess
+
+blueprint = Blueprint("committees", __name__)
+add_tab("committees.index", _l("Committee meetings"), 40)
+_UNIT, _MEETING, _BOTH = "/participation/<unit>/meetings", "/meetings/<int:meeting_id>", ("GET", "POST")
+blueprint.add_url_rule(f"{_UNIT}/seats", view_func=seats.seats, methods=_BOTH)
+blueprint.add_url_rule(f"{_MEETING}/items/<int:item_id>", view_func=agenda_items.item, methods=_BOTH)
+for _view in (documents.notice, documents.minutes, documents.pack, documents.progress):
+    blueprint.add_url_rule(f"{_MEETING}/{_view.__name__}", view_func=_view)
+
+
+@blueprint.get(_UNIT)
+@signed_in
+def index(unit: str) -> str:
+    """List a unit's meetings and the matters that wait for one."""
+    unit_frame(unit)
+    with reading() as read:
+        page = offset_page("page", read.session.scalar(select(func.count()).where(Meeting.unit == unit)) or 0)
+        wanted = select(Meeting).filter_by(unit=unit).order_by(Meeting.day.desc(), Meeting.id.desc())
+        rows = read.session.scalars(wanted.offset(page.offset).limit(page.size)).all()
+        committee = read.session.get(Committee, unit)
+        return render("index", unit, committee=committee, meetings=rows, page=page, waiting=waiting(read, unit))
+
+
+@blueprint.route(f"{_UNIT}/new", methods=_BOTH)
+@signed_in
+def new(unit: str) -> tuple[str, int] | Response:
+    """Plan a meeting with the waiting matters as its agenda."""
+    writable_frame(unit)
+    with reading() as read:
+        form = forms.schedule_form(read, is_new=True)
+        if request.method == "POST":
+            bound = form.submit({}, request.form.to_dict(flat=False))
+        else:
+            day = day_of(read.now) + dt.timedelta(days=7)
+            place = read.session.scalar(select(Meeting.place).filter_by(unit=unit).order_by(Meeting.id.desc()).limit(1))
+            number = meetings.next_number(read.session, unit, day)
+            bound = form.open({"number": number, "day": day, "starts": "09:30:00", "place": place})
+        if request.method != "POST" or bound.errors:
+            page = render("schedule", unit, form=bound, meeting=None, waiting=waiting(read, unit))
+            return page, 422 if bound.errors else 200
+    with unit_of_work() as uow:
+        meeting_id = meetings.plan_meeting(uow, unit, text(bound.values, "number"), forms.schedule_in(bound.values)).id
+        agenda.add_waiting(uow, meeting_id, request.form.getlist("matter"))
+    return saved(meeting_id)
+
+
+@blueprint.get(_MEETING)
+@signed_in
+def show(meeting_id: int) -> str:
+    """Show a meeting with its agenda, its documents and its next step."""
+    with reading() as read:
+        meeting = readable_meeting(read.session, meeting_id, current_access(ParticipationAccess))
+        is_open = meeting.stage in OPEN
+        block = waiting_block(read, MEETING, meeting)
+        keeps = current_access(ParticipationAccess).may_write(meeting.unit)
+        matters = matters_of(read, meeting) if is_open else {}
+        listed = {one.source for one in meeting.items}
+        return render(
+            "show",
+            meeting.unit,
+            meeting=meeting,
+            is_open=is_open,
+            is_due=meeting.day <= day_of(read.now),
+            versions={key: version_of(read, one) for key, one in matters.items()},
+            waiting=[one for one in waiting(read, meeting.unit) if one.key not in listed] if is_open else [],
+            block=block,
+            may_call=keeps and block.case.offers(CALL, present_user().actor),
+            may_record=keeps and block.case.at(HOLD) is not None,
+            may_close=keeps and block.case.offers(HOLD, present_user().actor),
+            ends=meeting.ends or _time_in_session(meeting, read.now),
+            **documents.pack_state(read, meeting),
+        )
+
+
+def _time_in_session(meeting: Meeting, now: dt.datetime) -> dt.time | None:
+    """Suggest the present time as the closing time, but only on the meeting's day."""
+    time = now.astimezone(BANGKOK).time().replace(second=0, microsecond=0)
+    return time if meeting.day == day_of(now) and time > meeting.starts else None
+
+
+@blueprint.post(_MEETING)
+@signed_in
+def change(meeting_id: int) -> Response:
+    """Change the agenda, or complete the meeting's current step."""
+    form = request.form
+    item_id = int_cursor("item", form) or 0
+    with unit_of_work() as uow:
+        meeting = writable_meeting(uow, meeting_id, *OPEN)
+        match form.get("act"):
+            case "add":
+                agenda.add_waiting(uow, meeting_id, form.getlist("matter"))
+                if form.get("title") or form.get("summary") or "matter" not in form:
+                    section = forms.number("section") or AgendaSection.DECISION
+                    agenda.add_free_item(uow, meeting_id, form.get("title", ""), form.get("summary", ""), section)
+            case "up":
+                agenda.move_up(uow, meeting_id, item_id)
+            case "remove":
+                agenda.remove_item(uow, meeting_id, item_id)
+            case "pack":
+                agenda.order_pack(uow, meeting_id)
+            case "call":
+                meetings.call(uow, meeting_id)
+            case "close":
+                meetings.close(uow, meeting_id, forms.closing_time())
+            case "cancel":
+                meetings.cancel(uow, meeting_id, form.get("reason", ""))
+            case _:
+                abort(422)
+        is_called = form["act"] == "call" and MEETING.open_task(uow, meeting, HOLD) is not None
+    return saved(meeting_id, _("Download the notice and send it to the members.") if is_called else "")
+
+
+@blueprint.route(f"{_MEETING}/schedule", methods=_BOTH)
+@signed_in
+def schedule(meeting_id: int) -> tuple[str, int] | Response:
+    """Postpone or move a meeting."""
+    with reading() as read:
+        meeting = readable_meeting(read.session, meeting_id, current_access(ParticipationAccess))
+        writable_frame(meeting.unit)
+        form = forms.schedule_form(read, is_new=False)
+        known = {"day": meeting.day, "starts": str(meeting.starts), "place": meeting.place, "reason": meeting.reason}
+        bound = form.submit({}, request.form.to_dict(flat=False)) if request.method == "POST" else form.open(known)
+        if request.method != "POST" or bound.errors:
+            return render(
+                "schedule", meeting.unit, form=bound, meeting=meeting, waiting=()
+            ), 422 if bound.errors else 200
+    with unit_of_work() as uow:
+        meetings.reschedule(uow, meeting_id, forms.schedule_in(bound.values))
+    return saved(meeting_id)
+
+
+@blueprint.route(f"{_MEETING}/attendance", methods=_BOTH)
+@signed_in
+def attendance(meeting_id: int) -> str | Response:
+    """Record who attends, in person or through a representative."""
+    with reading() as read:
+        meeting = readable_meeting(read.session, meeting_id, current_access(ParticipationAccess))
+        writable_frame(meeting.unit)
+        if request.method != "POST":
+            return render("attendance", meeting.unit, meeting=meeting)
+        names = {one.seat: request.form.get(f"representative_{one.seat}", "") for one in meeting.members}
+    sent = Attendance(forms.numbers("present"), names, forms.number("chair"), request.form.get("guests", ""))
+    with unit_of_work() as uow:
+        record_attendance(uow, meeting_id, sent, seen=request.form.get("seen", ""))
+    return saved(meeting_id)

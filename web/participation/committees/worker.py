@@ -1,0 +1,75 @@
+"""Makes meeting packs in the background."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+from dataclasses import replace
+from functools import partial
+
+from flask import Flask
+from flask_babel import force_locale
+from typing_extensions import override
+
+from engine import ProcessEngine, UnitOfWork
+from web.budget.evaluation.page import load
+from web.budget.evaluation.report import evaluation_report
+from web.budget.project_changes.reports import request_report
+from web.core.composition import Reading, file_store
+from web.core.config.settings import Settings
+from workflows.budget.ledger.permissions import BudgetAccess
+from workflows.core.calendar import day_of
+from workflows.core.jobs.leases import Save
+from workflows.core.jobs.queue import Progress
+from workflows.participation.committees.agenda import PackJob, PackOrder
+from workflows.participation.committees.errors import ItemChanged
+from workflows.participation.committees.models import Item, Meeting, Pack
+from workflows.participation.committees.pending_items import Matter, matters_of, version_of
+from workflows.participation.documents.meetings.minutes import introduction
+from workflows.participation.documents.meetings.notice import notice_of
+from workflows.participation.documents.meetings.pack import Enclosure, Section, edition_documents, join
+from workflows.plans.documents.reports.model import Report
+from workflows.plans.documents.reports.printing import print_report
+
+
+class PackMaker(PackJob):
+    """Prints the notice and each item's documents, and joins them."""
+
+    def __init__(self, engine: ProcessEngine, settings: Settings, app: Callable[[], Flask]) -> None:
+        super().__init__(engine)
+        self._settings, self._app = settings, app
+
+    @override
+    def run(self, payload: PackOrder, progress: Progress, /) -> Save:
+        with self._app().test_request_context(), force_locale("th"), self._engine.reading() as read:
+            meeting = read.session.get_one(Meeting, payload.meeting_id)
+            mark, sections = meeting.agenda_mark, [*self._sections(read, meeting)]
+            notice = notice_of(read, meeting)
+        body, omitted = join(notice.print("pdf")[0]["pdf"], sections, progress)
+
+        def save(uow: UnitOfWork) -> None:
+            names = "\n".join(omitted)
+            uow.session.merge(
+                Pack(meeting_id=payload.meeting_id, agenda_mark=mark, omitted=names, made_at=uow.now, body=body)
+            )
+
+        return save
+
+    def _sections(self, read: Reading, meeting: Meeting) -> Iterator[Section]:
+        today, matters = day_of(read.now), matters_of(read, meeting)
+        for item in meeting.items:
+            matter, title = matters.get(item.id), f"ระเบียบวาระที่ {meeting.number_of(item)}"
+            blocks = [*introduction(item)] if matter else ["เรื่องนี้มีมติหรือถูกถอนแล้ว"]
+            cover = Report(title=title, subtitle=item.title, day=today, blocks=blocks)
+            yield Section(f"{title} {item.title}", cover, self._documents(read, item, matter) if matter else ())
+
+    def _documents(self, read: Reading, item: Item, matter: Matter) -> list[Enclosure]:
+        if version_of(read, matter) != item.shown:
+            raise ItemChanged
+        if matter.scope:
+            report = evaluation_report(load(read, matter.scope, latest=bool(matter.task)), day_of(read.now))
+        elif matter.change:
+            report = request_report(read, matter.change.id, BudgetAccess(frozenset(), system=True))
+        else:
+            store, site = file_store(self._settings), self._settings.site_on_paper
+            return [*edition_documents(read.session, item, store, site=site, now=read.now)]
+        return [Enclosure(report.title, partial(print_report, replace(report, numbered=False), "pdf"))]

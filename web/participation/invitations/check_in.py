@@ -1,0 +1,119 @@
+"""The check-in desk, and the page on which the printed list is ticked afterwards."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING, Final
+
+from flask import flash, redirect, request, url_for
+from flask_babel import gettext as _
+from werkzeug import Response
+
+from web.core.composition import Reading, composition, reading, transact
+from web.core.http.security_headers import HEADERS
+from web.core.pagination import int_cursor, offset_page
+from web.core.permissions.route_guards import signed_in
+from web.participation.invitations.page import MEETING, Meeting, blueprint, open_meeting
+from workflows.core.calendar import day_of
+from workflows.participation.invitations import check_in, queries
+from workflows.participation.invitations.errors import MeetingClosed
+from workflows.participation.invitations.links import scanned_code
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+_WITH_CAMERA: Final = {"Permissions-Policy": HEADERS["Permissions-Policy"].replace("camera=()", "camera=(self)")}
+_TICK: Final = re.compile(r"presence-([0-9]{1,18})")
+_LIST_PAGE: Final = 500
+_MAX_SEARCH: Final = 300
+
+
+@blueprint.get(f"{MEETING}/door")
+@signed_in
+def door(unit: str, round_id: int) -> Response:
+    """Show the check-in desk."""
+    with reading() as read:
+        return _desk(read, _open(read, unit, round_id))
+
+
+@blueprint.post(f"{MEETING}/door")
+@signed_in
+def arrive(unit: str, round_id: int) -> Response:
+    """Check in by code or button, or search by name. Searches are posted too, so that no code ends up in a URL."""
+    return _arrive(unit, round_id, request.form.get("scan_token", "")[-_MAX_SEARCH:].strip())
+
+
+def _arrive(unit: str, round_id: int, typed: str) -> Response:
+    code, chosen = scanned_code(typed), int_cursor("invitation", request.form)
+    if not (code or chosen):
+        with reading() as read:
+            meeting = _open(read, unit, round_id)
+            return _desk(read, meeting, matches=queries.invitees(read.session, round_id, typed))
+
+    def act(uow: UnitOfWork) -> Response:
+        meeting = open_meeting(uow, unit, round_id)
+        if code:
+            done = check_in.scan(uow, meeting.round, code, composition().settings.secret_key)
+        else:
+            done = check_in.mark(uow, meeting.round, chosen or 0, request.form.get("presence", ""))
+        uow.session.flush()
+        return _desk(uow, meeting, done=done)
+
+    return transact(act)
+
+
+@blueprint.post(f"{MEETING}/walk-ins")
+@signed_in
+def walk_in(unit: str, round_id: int) -> Response:
+    """Add or remove somebody who has no invitation."""
+    if code := scanned_code(request.form.get("name", "")):  # a scanner typed while this field had the focus
+        return _arrive(unit, round_id, code)
+
+    def act(uow: UnitOfWork) -> str:
+        round_, form = open_meeting(uow, unit, round_id).round, request.form
+        if removed := int_cursor("remove", form):
+            check_in.remove_walk_in(uow, round_, removed)
+            return str(_("Check-in undone"))
+        check_in.add_walk_in(uow, round_, form.get("name", ""), form.get("sector", ""))
+        return str(_("Checked in"))
+
+    flash(transact(act), "done")
+    return redirect(url_for("invitations.door", unit=unit, round_id=round_id), 303)
+
+
+@blueprint.get(f"{MEETING}/list")
+@signed_in
+def tick_list(unit: str, round_id: int) -> str:
+    """Show the invitees with the numbers that they have on the printed list."""
+    with reading() as read:
+        meeting, invitees = _open(read, unit, round_id), queries.invitees(read.session, round_id)
+        page = offset_page("page", len(invitees), size=_LIST_PAGE)
+        return meeting.render("list", invitees=page.slice(invitees), page=page, today=day_of(read.now))
+
+
+@blueprint.post(f"{MEETING}/list")
+@signed_in
+def save_list(unit: str, round_id: int) -> Response:
+    """Save the changed rows. The others are skipped, so that they cannot undo another desk's check-in."""
+    sent = ((name, value) for name, value in request.form.items() if value != "unchanged")
+    changes = {int(found[1]): value for name, value in sent if (found := _TICK.fullmatch(name))}
+    numbers = request.form.get("numbers", "")
+    transact(lambda uow: check_in.mark_many(uow, open_meeting(uow, unit, round_id).round, changes, numbers))
+    flash(_("The attendance is saved, and appears in the form for the minutes."), "done")
+    return redirect(url_for("invitations.show", unit=unit, round_id=round_id), 303)
+
+
+def _open(read: Reading, unit: str, round_id: int) -> Meeting:
+    meeting = open_meeting(read, unit, round_id)
+    if not queries.is_open(read.session, meeting.round):
+        raise MeetingClosed
+    return meeting
+
+
+def _desk(read: Reading, meeting: Meeting, **context: object) -> Response:
+    context["count"] = queries.headcount(read.session, meeting.round.id)
+    context["today"] = day_of(read.now)
+    if request.headers.get("X-Fragment"):
+        return Response(meeting.render("_result", **context), mimetype="text/html")
+    page = meeting.render("door", walk_ins=queries.walk_ins(read.session, meeting.round.id), **context)
+    return Response(page, headers=_WITH_CAMERA, mimetype="text/html")

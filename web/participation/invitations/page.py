@@ -1,0 +1,77 @@
+"""What the invitation pages share: the meeting of a URL, personal addresses and the chart."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from decimal import ROUND_HALF_UP, Decimal
+from typing import Any, Final
+
+from flask import Blueprint, render_template, request, url_for
+from flask_babel import gettext as _
+
+from web.core.composition import Reading, composition
+from web.core.config.settings import Settings
+from web.organization.accounts.invites.link_emails import has_mail
+from web.participation.invitations import labels
+from web.participation.stakeholders.layout import UnitFrame, unit_frame, writable_frame
+from workflows.core.charts.specs import Bar, BarChart
+from workflows.participation.invitations.links import code_of
+from workflows.participation.invitations.queries import Invitee, get_meeting
+from workflows.participation.invitations.report import Figures
+from workflows.participation.opinions.rounds import Round
+
+MEETING: Final = "/<int:round_id>"
+LETTERS_PER_FILE: Final = 500
+blueprint = Blueprint("invitations", __name__, url_prefix="/participation/<unit>/invitations")
+
+
+@dataclass(frozen=True, slots=True)
+class Meeting:
+    """A consultation meeting as the user may see it."""
+
+    frame: UnitFrame
+    round: Round
+
+    def url(self, page: str, /, **more: Any) -> str:
+        """Return the URL of one of the meeting's pages."""
+        return url_for(f"invitations.{page}", unit=self.frame.unit, round_id=self.round.id, **more)
+
+    def render(self, template: str, **context: object) -> str:
+        """Render one of the meeting's pages."""
+        shared = {"meeting": self, "frame": self.frame, "words": labels, "emails": sends_email(composition().settings)}
+        return render_template(f"invitations/{template}.html", **shared, **context)
+
+
+def open_meeting(read: Reading, unit: str, round_id: int, *, to_write: bool = True) -> Meeting:
+    """Return the meeting of a URL, by default only to those who keep its records."""
+    return Meeting(writable_frame(unit) if to_write else unit_frame(unit), get_meeting(read.session, unit, round_id))
+
+
+def sends_email(settings: Settings) -> bool:
+    """Tell whether the installation can email links that work."""
+    return has_mail(settings) and settings.public_site
+
+
+def address_of(invitee: Invitee) -> str:
+    """Return an invitee's personal URL, or only the code if the public site is switched off."""
+    settings = composition().settings
+    code = code_of(invitee.link, settings.secret_key)
+    path = url_for("public.invitation", code=code).removeprefix(request.script_root)
+    return (settings.site_url or request.url_root).rstrip("/") + path if settings.public_site else code
+
+
+def chart_of(sectors: Mapping[str, Figures]) -> BarChart:
+    """Draw each sector's share of invitees who came or, before anybody has, who replied."""
+    has_begun = any(one.came for one in sectors.values())
+    bars = tuple(
+        Bar(str(labels.SECTORS[sector]), _percent(one.came if has_begun else one.replied, one.invited))
+        for sector, one in sectors.items()
+        if one.invited
+    )
+    title = _("Share of invitees who came") if has_begun else _("Share of invitees who replied")
+    return BarChart(title, bars, "%", _("Sector"))
+
+
+def _percent(part: int, whole: int) -> Decimal:
+    return (Decimal(100 * part) / whole).to_integral_value(ROUND_HALF_UP)

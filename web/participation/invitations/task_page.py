@@ -1,0 +1,118 @@
+"""Brings late invitees and the check-in into the task that records the minutes."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from itertools import count
+
+from flask import has_request_context, request
+from flask_babel import gettext as _
+
+from engine import Task
+from web.core.composition import Reading, current_access
+from web.core.task_forms.checks import QUESTIONS, question
+from web.core.task_panels.registry import Panels
+from web.core.task_panels.slots import Contribution
+from web.participation.invitations.page import Meeting
+from web.participation.stakeholders.layout import unit_frame
+from web.processes.tasks.form_drafts.store import Typed
+from workflows.core.thai import shortened
+from workflows.participation.invitations.queries import Invitee, headcount, invitees, name_key, walk_ins
+from workflows.participation.opinions.rounds import Round, find_round_of_run
+from workflows.participation.stakeholders.permissions import ParticipationAccess
+from workflows.plans.consultation.consultations import attendance_row
+from workflows.plans.editions.required_files import MINUTES
+from workflows.plans.states import Presence
+
+_ROWS = "v:uninvited:row"
+
+
+def install_panels(panels: Panels) -> None:
+    """Register the contributions to the task for the minutes."""
+    panels.contribute(_slots, order=2)
+    panels.add_news(*MINUTES, _current_invitees)
+    panels.add_inputs(*MINUTES, _checked_in)
+
+
+def _round_of(read: Reading, task: Task) -> Round | None:
+    is_minutes = (task.process_id, task.element_id) == MINUTES and task.ended_at is None
+    return find_round_of_run(read.session, task.instance_id) if is_minutes else None
+
+
+def _slots(read: Reading, task: Task) -> Contribution | None:
+    round_ = _round_of(read, task)
+    if (
+        round_ is None
+        or not round_.consultation.meeting_date
+        or not current_access(ParticipationAccess).may_write(round_.document.unit)
+    ):
+        return None
+    url = Meeting(unit_frame(round_.document.unit), round_).url("show")
+    return Contribution("invitations/slots/minutes.html", {"url": url, **headcount(read.session, round_.id)._asdict()})
+
+
+def _current_invitees(read: Reading, task: Task) -> Mapping[str, object]:
+    """Return the form's rows, and a question if the submitted form contradicts the check-in."""
+    round_ = _round_of(read, task)
+    if round_ is None or not (invited := invitees(read.session, round_.id)):
+        return {}
+    sent = request.form.to_dict(flat=False) if has_request_context() else {}
+    rows = [attendance_row(one.invitation) for one in invited]
+    for index, (row, one) in enumerate(zip(rows, invited, strict=True)):
+        if one.representative and sent.get(_status(index)) in (None, [Presence.REPRESENTED]):
+            row["representative"] = one.representative  # the minutes keep only the names of those who came
+    news: dict[str, object] = {"invited": rows}
+    if _status(0) not in sent:
+        return news
+    differing = [
+        one.invitation.name
+        for one, (name, presence) in zip(invited, _statuses(invited).items(), strict=False)
+        if sent.get(name) != presence
+    ]
+    listed = _uninvited(sent)
+    differing += [one.name for one in walk_ins(read.session, round_.id) if name_key(one.name) not in listed]
+    if differing:
+        say = _(
+            "The attendance differs from the check-in for: %(names)s. Is this form correct?",
+            names=shortened(", ".join(differing), 400),
+        )
+        news[QUESTIONS] = [question("summary", say)]
+    return news
+
+
+def _checked_in(read: Reading, task: Task, typed: Typed) -> Typed:
+    """Return the inputs that the check-in fills. An arrival replaces "absent" in an earlier draft, and nothing else."""
+    round_ = _round_of(read, task)
+    if round_ is None:
+        return {}
+    inputs = {
+        name: presence
+        for name, presence in _statuses(invitees(read.session, round_.id)).items()
+        if set(typed.get(name, ())) <= {"", Presence.ABSENT}
+    }
+    listed = _uninvited(typed)
+    rows = [row for row in typed.get(_ROWS, ()) if any(typed.get(_cell(row, "name"), ()))]
+    free = (f"n{number}" for number in count() if f"n{number}" not in rows)
+    for one in walk_ins(read.session, round_.id):
+        if name_key(one.name) not in listed:
+            rows.append(row := next(free))
+            inputs |= {_ROWS: rows, _cell(row, "name"): [one.name], _cell(row, "sector"): [one.sector]}
+    return inputs
+
+
+def _statuses(invited: Sequence[Invitee]) -> dict[str, list[str]]:
+    """Return each row's input. If nobody was checked in, the office did not use the check-in, and nothing is known."""
+    found = [one.participation.presence for one in invited]
+    return {_status(row): [how or Presence.ABSENT.value] for row, how in enumerate(found)} if any(found) else {}
+
+
+def _uninvited(typed: Typed) -> set[str]:
+    return {name_key(name) for row in typed.get(_ROWS, ()) for name in typed.get(_cell(row, "name"), ())}
+
+
+def _status(row: int) -> str:
+    return f"v:attendance:s{row}:status"
+
+
+def _cell(row: str, key: str) -> str:
+    return f"v:uninvited:{row}:{key}"

@@ -1,0 +1,94 @@
+"""Emails personal links. They bypass notifications, so that no link is stored or appears in the delivery log."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Callable
+from email.message import EmailMessage
+from typing import Final
+
+import structlog
+from flask import Flask
+from flask_babel import force_locale
+from flask_babel import gettext as _
+from typing_extensions import override
+
+from engine import ProcessEngine, UnitOfWork
+from web.core.config.settings import Settings
+from web.core.outbound.smtp import LONGEST_HAND_IN, MailRefused, MailUnavailable, connected, write
+from web.participation.invitations.page import address_of, sends_email
+from workflows.core.jobs.backoff import DEFAULT_BACKOFF
+from workflows.core.jobs.runner import Runner
+from workflows.participation.invitations.contacts import has_due_email, lease_email, settle_email
+from workflows.participation.invitations.queries import Invitee
+from workflows.participation.opinions.public_queries import as_public
+from workflows.participation.opinions.rounds import round_of
+from workflows.plans.documents.official_letters.context import weekday_words, when_words
+from workflows.plans.queries.letters import invitation_of
+
+log = structlog.get_logger("web.invitations")
+_MAX_UNCERTAIN: Final = 3  # attempts at an email that may have arrived each time
+
+
+class InvitationMailer(Runner):
+    """Sends the queued invitation emails."""
+
+    def __init__(self, engine: ProcessEngine, settings: Settings, app: Callable[[], Flask]) -> None:
+        super().__init__(engine)
+        self._settings, self._app = settings, app
+
+    @override
+    def __call__(self, now: dt.datetime, /) -> None:
+        if sends_email(self._settings):
+            with self._engine.reading() as read:
+                if has_due_email(read.session, now):
+                    self._start(self.send_due)
+
+    def send_due(self) -> None:
+        """Send emails until none is due or the mail server stops answering."""
+        with self._app().test_request_context(base_url=self._settings.site_url), force_locale("th"):
+            while not self._stopping.is_set() and self._send_next():
+                pass
+
+    def _send_next(self) -> bool:
+        with self._engine.unit_of_work() as uow:
+            lease = uow.now + 2 * LONGEST_HAND_IN
+            invitee = lease_email(uow.session, uow.now, lease)
+            if invitee is None or invitee.contact is None:
+                return False
+            key, attempt = invitee.invitation.id, invitee.contact.attempts
+            message = self._message(uow, invitee, invitee.contact.email.split(", "))
+        reason, final, is_reachable = "", True, True
+        try:
+            with connected(self._settings.mail_server) as line:
+                for refusal in line.hand_in(message).values():
+                    log.warning("invitee_address_refused", invitation=key, reason=refusal.code)
+        except MailUnavailable as error:
+            reason, final, is_reachable = error.reason, error.over_letter and attempt >= _MAX_UNCERTAIN, False
+        except MailRefused as error:
+            reason, final = error.code, error.final
+        if reason:
+            log.warning("invitee_not_emailed", invitation=key, reason=reason, final=final)
+        with self._engine.unit_of_work() as uow:
+            retry = None if final else uow.now + DEFAULT_BACKOFF.after(attempt)
+            settle_email(uow.session, key, lease, sent=None if reason else uow.now, retry=retry)
+        return is_reachable
+
+    def _message(self, uow: UnitOfWork, invitee: Invitee, receivers: list[str]) -> EmailMessage:
+        round_ = as_public(uow.session, round_of(uow.session, invitee.invitation.consultation_id), now=uow.now)
+        held = round_.consultation
+        subject = _("Invitation to the consultation on the draft of %(plan)s", plan=round_.document.title)
+        time = invitation_of(uow, held).time
+        when = when_words(held.meeting_date, time) if time else weekday_words(held.meeting_date)
+        paragraphs = (
+            _("To the invitee %(name)s", name=invitee.invitation.name),
+            f"{subject}\n{when}\n{held.place}",
+            _("Open your personal link to reply, read the draft, comment and get your QR code for the door."),
+            address_of(invitee),
+            _("Share this link only with your representative. Whoever has it can reply and comment in your name."),
+            round_.unit.name_th,
+        )
+        return write(
+            sender=self._settings.mail_from, name=round_.unit.name_th, receivers=receivers, subject=subject,
+            text="\n\n".join(paragraphs), headers={"Auto-Submitted": "auto-generated"},
+        )  # fmt: skip

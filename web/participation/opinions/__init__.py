@@ -1,0 +1,13 @@
+"""The register of a round of consultation for those who work in it: lists, topics, answers, the report."""
+
+from __future__ import annotations
+
+from web.participation.opinions import announce, exports, imports, register, release, report, views  # noqa: F401  # each adds its pages
+from web.participation.opinions import manual_entry as keying  # noqa: F401
+from web.participation.opinions import moderation as held  # noqa: F401
+from web.participation.opinions import reason_templates as reasons  # noqa: F401
+from web.participation.opinions.task_panels import install_panels
+from web.participation.opinions.topics import actions as topic_acts  # noqa: F401
+from web.participation.opinions.topics import answers, effects, sorting  # noqa: F401  # each adds its pages
+
+__all__ = ["install_panels"]

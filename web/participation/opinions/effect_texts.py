@@ -1,0 +1,57 @@
+"""Describes effects in the reader's language.
+
+Report files use the same Thai, from `workflows.participation.documents.opinion_answers`.
+"""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from workflows.participation.opinions.answers.effect_status import EffectStatus, Standing
+from workflows.participation.opinions.answers.report import Row
+from workflows.plans.states import EffectKind
+
+NO_TOPIC: Final = _l("Opinions on the draft plan")
+EFFECTS: Final = {
+    EffectKind.CHANGED: _l("Changed in the draft plan"),
+    EffectKind.PROJECT: _l("Covered by a project"),
+    EffectKind.BOOK: _l("Changed in the plan book"),
+    EffectKind.OBSERVATION: _l("Promised for next year's plan"),
+}
+
+
+def status_lines(row: Row, status: EffectStatus) -> list[str]:
+    """Describe the status of an effect. A lost effect also gets the reason, and what the edition says instead."""
+    if status.is_approved:
+        plan = _("the final plan") if row.has_skipped_review else _("the plan as approved")
+    else:
+        plan = _("draft edition %(number)s", number=status.edition)
+    lines = [_sentence(status.standing, plan).strip()]
+    if status.needs_reason:
+        lines.append(_("The planners have not given a reason yet."))
+    elif status.loss:
+        lines.append(_("Reason: %(reason)s", reason=status.reason))
+    for one in status.lines:
+        was, now = (f"“{text}”" if text else _("no such entry") for text in (one.was, one.now))
+        lines.append(_("%(label)s: promised %(was)s, now %(now)s", label=one.label, was=was, now=now))
+    return lines
+
+
+def _sentence(standing: Standing, plan: str) -> str:
+    sentences = {
+        Standing.STANDS: _l("This change is in %(plan)s.", plan=plan),
+        Standing.REVERTED: _l("This change was reverted in %(plan)s.", plan=plan),
+        Standing.ALTERED: _l("This item was changed again in %(plan)s, so it differs from the answer.", plan=plan),
+        Standing.GONE: _l("This item is not in %(plan)s.", plan=plan),
+        Standing.REINSTATED: _l("The removed item is back in %(plan)s.", plan=plan),
+        Standing.UNCHANGED: _l("The project had this budget before the consultation, so this is not a change."),
+        Standing.PRESENT: _l("This item is in %(plan)s. The system cannot check whether it is new.", plan=plan),
+        Standing.SAME_BOOK: _l("The cited book is part of %(plan)s. The system has not checked its text.", plan=plan),
+        Standing.OTHER_BOOK: _l("The system cannot check whether this change is still in %(plan)s.", plan=plan),
+        Standing.AWAITED: _l("This is waiting for next year's plan."),
+        Standing.ANSWERED: _l("The planners have answered this in a later plan."),
+    }
+    return str(sentences[standing])

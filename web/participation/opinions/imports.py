@@ -1,0 +1,147 @@
+"""The import of a list of opinions. Its columns of names and personal numbers are never stored."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any, Final, Self
+
+from flask import flash, redirect, request, url_for
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from typing_extensions import override
+from werkzeug.wrappers import Response
+
+from engine import UnitOfWork
+from web.core.composition import Reading, reading, transact
+from web.core.http.request_limits import takes_files
+from web.core.pagination import offset_page
+from web.core.permissions.route_guards import signed_in
+from web.core.text.imports.spreadsheets import place_words
+from web.imports import flow, pages
+from web.imports.importer import Page, TableImporter
+from web.participation.opinions import labels
+from web.participation.opinions.blueprint import ROUND, blueprint
+from web.participation.opinions.current_round import open_to_bring
+from web.participation.opinions.import_review import COUNTS, Review
+from web.participation.opinions.import_store import OpinionReader, apply_opinions, load_opinions
+from web.participation.opinions.topics.forms import sent_number
+from web.plans.working_copy import place_of
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.readers.sheets import MOST_ROWS
+from workflows.imports.store import outcome_of
+from workflows.participation.opinions.intake.importing import NOT_TAKEN, imports_without_file, preview, take_back
+from workflows.participation.opinions.intake.manual_entry import begin_bringing
+from workflows.participation.opinions.rounds import round_of
+
+_LIST: Final = f"{ROUND}/import/<int:sent_id>"
+
+
+class OpinionImporter(TableImporter):
+    """Imports opinions into a round, for the drafters of its plan."""
+
+    kind = ImportKind.OPINIONS
+    title = _l("Import opinions")
+    most_rows = MOST_ROWS
+
+    def __init__(self, read: Reading, cycle: str, unit: str, number: int) -> None:
+        opened = open_to_bring(read, cycle, unit, number)
+        self.scope, self.place = str(opened.round.id), opened.place
+
+    @classmethod
+    @override
+    def for_scope(cls, read: Reading, scope: str, /) -> Self:
+        round_ = round_of(read.session, int(scope))
+        return cls(read, **place_of(round_.document.plan_key), number=round_.consultation.round)
+
+    @override
+    def url(self, import_id: int | None = None, /) -> str:
+        return url_for("opinions.list_show" if import_id else "opinions.bring", sent_id=import_id, **self.place)
+
+    @override
+    def form(self, read: Reading, /) -> Page:
+        opened = open_to_bring(read, **self.place)
+        earlier = imports_without_file(read.session, opened.round)
+        return Page("opinions/bring.html", {"opened": opened, "words": labels, "earlier": earlier})
+
+    @override
+    def reader(self, _name: str, options: Mapping[str, Any], /) -> OpinionReader:
+        return OpinionReader(options.get("way"))
+
+    @override
+    def preview(self, read: Reading, stored: StoredImport, /) -> Page:
+        review, show = self._review(read, stored), request.args.get("show", "")
+        lines = [one for one in review.lines if show not in COUNTS or show in review.kinds(one)]
+        lines.sort(key=lambda one: (one.fate not in NOT_TAKEN, not review.remarks(one)))
+        part = offset_page("page", len(lines))
+        context = {
+            "place": self.place, "review": review, "counts": outcome_of(stored) or review.counts, "kinds": COUNTS,
+            "show": show, "part": part, "lines": part.slice(lines), "place_words": place_words,
+        }  # fmt: skip
+        return Page("opinions/list_review.html", context)
+
+    @override
+    def lock(self, uow: UnitOfWork, /) -> None:
+        begin_bringing(uow, round_of(uow.session, int(self.scope)))
+
+    @override
+    def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        apply_opinions(uow, stored, open_to_bring(uow, **self.place).round)
+
+    @override
+    def result(self, read: Reading, stored: StoredImport, /) -> Page:
+        return self.preview(read, stored)
+
+    @override
+    def rejected(self, read: Reading, stored: StoredImport, /) -> bytes:
+        review = self._review(read, stored)
+        left = (one for one in review.lines if one.fate in NOT_TAKEN)
+        return pages.reasons_workbook((one.line.at, one.line.heard.text, " ".join(review.remarks(one))) for one in left)
+
+    def _review(self, read: Reading, stored: StoredImport) -> Review:
+        listed = load_opinions(stored.content)
+        return Review(preview(read.session, round_of(read.session, int(self.scope)), listed.opinions), listed.findings)
+
+
+@blueprint.get(f"{ROUND}/import")
+@signed_in
+def bring(cycle: str, unit: str, number: int) -> str:
+    """Ask for a list."""
+    return pages.upload_page(_importer(cycle, unit, number))
+
+
+@blueprint.post(f"{ROUND}/import/undo")
+@signed_in
+def list_undo(cycle: str, unit: str, number: int) -> Response:
+    """Take an import back, whether a page or the command made it."""
+    with reading() as read:
+        opened = open_to_bring(read, cycle, unit, number)
+    count = transact(lambda uow: take_back(uow, opened.within(uow), sent_number("act")))
+    flash(_("Withheld as entered by mistake: %(count)s opinions.", count=f"{count:,}"), "done")
+    return redirect(opened.url("bring"), code=303)
+
+
+@blueprint.post(f"{ROUND}/import")
+@signed_in
+@takes_files
+def list_submit(cycle: str, unit: str, number: int) -> tuple[str, int] | Response:
+    """Read an uploaded list."""
+    return flow.upload(_importer(cycle, unit, number))
+
+
+@blueprint.get(_LIST)
+@signed_in
+def list_show(cycle: str, unit: str, number: int, sent_id: int) -> str:
+    """Show what a list would do, or what it has done."""
+    return pages.import_page(_importer(cycle, unit, number), sent_id)
+
+
+@blueprint.post(_LIST)
+@signed_in
+def list_take(cycle: str, unit: str, number: int, sent_id: int) -> Response:
+    """Import the new opinions of a list."""
+    return flow.apply(_importer(cycle, unit, number), sent_id)
+
+
+def _importer(cycle: str, unit: str, number: int) -> OpinionImporter:
+    with reading(hand_on=True) as read:
+        return OpinionImporter(read, cycle, unit, number)

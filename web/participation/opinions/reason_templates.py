@@ -1,0 +1,42 @@
+"""The page on which a unit keeps its own templates for reasons."""
+
+from __future__ import annotations
+
+from flask import flash, redirect, request
+from flask_babel import gettext as _
+from werkzeug.wrappers import Response
+
+from web.core.composition import reading, transact
+from web.core.permissions.route_guards import signed_in
+from web.participation.opinions.blueprint import ROUND, blueprint
+from web.participation.opinions.current_round import open_to_work
+from web.participation.opinions.topics.forms import sent_text
+from workflows.participation.opinions.answers.reason_templates import (
+    LONGEST_TEMPLATE,
+    SHIPPED,
+    add_template,
+    own_templates,
+    remove_template,
+)
+
+
+@blueprint.get(f"{ROUND}/reasons")
+@signed_in
+def reasons(cycle: str, unit: str, number: int) -> str:
+    """List the unit's templates, and those that are shipped."""
+    with reading() as read:
+        opened = open_to_work(read, cycle, unit, number, or_ended=True)
+        own = own_templates(read.session, opened.round)
+        return opened.render("reasons.html", own=own, shipped=SHIPPED, longest=LONGEST_TEMPLATE)
+
+
+@blueprint.post(f"{ROUND}/reasons")
+@signed_in
+def change_reasons(cycle: str, unit: str, number: int) -> Response:
+    """Add a template, or remove one."""
+    with reading() as read:
+        opened = open_to_work(read, cycle, unit, number, or_ended=True)
+    change, field = (remove_template, "remove") if "remove" in request.form else (add_template, "text")
+    transact(lambda uow: change(uow, opened.within(uow), sent_text(field)))
+    flash(_("The templates are saved."), "done")
+    return redirect(opened.url("reasons"), 303)

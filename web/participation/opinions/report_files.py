@@ -1,0 +1,87 @@
+"""The table of a round as a file: each is made once for what it says, by one thread, however many ask."""
+
+from __future__ import annotations
+
+import hashlib
+import threading
+from concurrent.futures import Future, ThreadPoolExecutor, wait
+from typing import Final
+
+import orjson
+import structlog
+from flask import Response, abort, current_app
+
+from engine import Cache
+from web.core.composition import Reading
+from web.core.http.downloads import download, download_sheet
+from workflows.core.calendar import day_of
+from workflows.core.files.kinds import XLSX
+from workflows.core.spreadsheets import Sheet, Value, as_workbook
+from workflows.participation.documents.opinion_answers import CLOSED_EARLY, TITLE, sheet_of
+from workflows.participation.opinions.rounds import Round
+from workflows.plans.documents.rendering.filled_forms import Forms, Imprint
+from workflows.plans.documents.rendering.pdf import as_pdf
+from workflows.plans.documents.rendering.style import Digits, Style
+
+log = structlog.get_logger("web")
+FILE: Final = "report.<any(pdf, xlsx, csv):suffix>"
+PATIENCE: Final = 4  # seconds that the first who asks waits for it
+_MOST_KEPT: Final = 100
+
+
+def forms_of(read: Reading, round_: Round) -> Forms:
+    """Read what the files say, so that no transaction is open while they are made."""
+    held = round_.consultation
+    imprint = Imprint(
+        title=TITLE, unit=round_.document.unit, edition=held.edition_number or 0,
+        day=day_of(held.published_at or read.now), code=round_.key if held.published_at else "",
+    )  # fmt: skip
+    return Forms(imprint=imprint, foot=[round_.document.title], summary=[sheet_of(read.session, round_)], briefs=[])
+
+
+def file_of(forms: Forms, suffix: str) -> Response | None:
+    """Answer with a file; None while it is still being made."""
+    if suffix == "csv":
+        return download_sheet(_rows(forms), suffix)
+    made = current_app.extensions.setdefault(__name__, _Shelf()).get(forms, suffix)
+    if made is None:
+        return None
+    kind = "application/pdf" if suffix == "pdf" else XLSX
+    return download(made, f"{TITLE}.{suffix}", kind)
+
+
+def _rows(forms: Forms) -> Sheet:
+    table = forms.summary[0].tables[0]
+    rows: list[list[Value]] = [[one.text if one.value is None else int(one.value) for one in row] for row in table.rows]
+    padding = [""] * (len(table.head[0]) - 2)
+    rows += [["", f"{label}: {text}", *padding] for label, text in forms.summary[0].lines if label == CLOSED_EARLY]
+    return Sheet(TITLE, [one.text for one in table.head[0]], rows)
+
+
+def _make(forms: Forms, suffix: str) -> bytes:
+    return as_pdf(forms, Style(digits=Digits.ARABIC), b"{}") if suffix == "pdf" else as_workbook([_rows(forms)])
+
+
+class _Shelf:
+    def __init__(self) -> None:
+        self._kept: Cache[bytes, Future[bytes]] = Cache(_MOST_KEPT)
+        self._latest: Future[bytes] | None = None
+        self._thread, self._turn = ThreadPoolExecutor(1, "report"), threading.Lock()
+
+    def get(self, forms: Forms, suffix: str) -> bytes | None:
+        key = hashlib.sha256(orjson.dumps([forms, suffix], default=str)).digest()
+        with self._turn:
+            coming = self._kept.get(key)
+            is_new = coming is None
+            if coming is None:
+                if self._latest is not None and not self._latest.done():
+                    return None
+                coming = self._latest = self._thread.submit(_make, forms, suffix)
+                self._kept.put(key, coming)
+        if not wait([coming], PATIENCE if is_new else 0).done:
+            return None
+        if error := coming.exception():
+            self._kept.discard(key)
+            log.error("notice_not_printed", exc_info=error)
+            abort(503)
+        return coming.result()

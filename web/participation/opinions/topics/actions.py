@@ -1,0 +1,138 @@
+"""What drafters do on the page of a topic beside answering: rename, merge, take out, remove, give, record a reply."""
+
+from __future__ import annotations
+
+import datetime as dt
+
+from flask import flash, make_response, redirect, request
+from flask_babel import gettext as _
+from werkzeug.wrappers import Response
+
+from engine import UnitOfWork
+from web.core.composition import reading, transact
+from web.core.permissions.route_guards import signed_in
+from web.core.text.typed_text import whole
+from web.participation.opinions.blueprint import blueprint
+from web.participation.opinions.current_round import Opened, open_to_work
+from web.participation.opinions.topics.answers import GROUP, group_page
+from web.participation.opinions.topics.forms import (
+    AnswerForm,
+    chosen_group,
+    giving_form,
+    sent_number,
+    sent_text,
+    tell_joined,
+)
+from workflows.participation.opinions.answers import agency_tasks, group_commands, groups, redaction
+from workflows.participation.opinions.register import LONGEST
+from workflows.plans.models import Opinion
+
+
+@blueprint.post(f"{GROUP}/name")
+@signed_in
+def rename(cycle: str, unit: str, number: int, group_id: int) -> Response:
+    """Give a topic another name."""
+    opened = _opened(cycle, unit, number)
+    transact(lambda uow: group_commands.rename(uow, opened.within(uow), group_id, sent_text("topic")))
+    flash(_("The topic has been renamed."), "done")
+    return with_what_is_typed(opened, group_id)
+
+
+@blueprint.post(f"{GROUP}/strike")
+@signed_in
+def strike(cycle: str, unit: str, number: int, group_id: int) -> Response:
+    """Take personal data out of an answer, also out of a published one."""
+    opened = _opened(cycle, unit, number, or_ended=True)
+    transact(lambda uow: redaction.strike(uow, opened.within(uow), group_id, sent_text("words")))
+    flash(_("The words have been redacted. Public pages will update within a minute."), "done")
+    return _to(opened, group_id)
+
+
+@blueprint.post(f"{GROUP}/out")
+@signed_in
+def take_out(cycle: str, unit: str, number: int, group_id: int) -> Response:
+    """Take the opinions of one wording out of a topic."""
+    opened, which = _opened(cycle, unit, number), (Opinion.group_id == group_id, Opinion.digest == sent_text("same"))
+    tell_joined(transact(lambda uow: groups.sort_into(uow, opened.within(uow), None, *which)), None)
+    return with_what_is_typed(opened, group_id)
+
+
+@blueprint.post(f"{GROUP}/merge")
+@signed_in
+def merge(cycle: str, unit: str, number: int, group_id: int) -> Response:
+    """Let a topic go into another."""
+    opened = _opened(cycle, unit, number)
+
+    def act(uow: UnitOfWork) -> tuple[int, int, str, bool]:
+        other = chosen_group(uow, round_ := opened.within(uow))
+        moved = group_commands.dissolve(uow, round_, group_id, into=other.id, revision=sent_number("revision"))
+        return moved, other.id, other.topic, other.disposition is not None
+
+    moved, into, topic, is_answered = transact(act)
+    tell_joined(moved, topic, is_answered=is_answered)
+    return _to(opened, into)
+
+
+@blueprint.post(f"{GROUP}/remove")
+@signed_in
+def remove(cycle: str, unit: str, number: int, group_id: int) -> Response:
+    """Remove a topic; its opinions stay."""
+    opened, shown = _opened(cycle, unit, number), sent_number("revision")
+    moved = transact(lambda uow: group_commands.dissolve(uow, opened.within(uow), group_id, into=None, revision=shown))
+    tell_joined(moved, None)
+    return redirect(opened.url("desk"), 303)
+
+
+@blueprint.post(f"{GROUP}/office")
+@signed_in
+def give(cycle: str, unit: str, number: int, group_id: int) -> Response:
+    """Give a topic to an office to answer."""
+    with reading() as read:
+        opened = open_to_work(read, cycle, unit, number)
+        bound = giving_form(read, opened).submit({}, request.form.to_dict(flat=False))
+        if bound.errors:
+            return make_response(group_page(read, opened, group_id, giving=bound), 422)
+    position, note = str(bound.values["position"]), str(bound.values.get("note") or "")
+    due = dt.date.fromisoformat(str(bound.values["due"]))
+    transact(lambda uow: agency_tasks.give(uow, opened.within(uow), group_id, position=position, due=due, request=note))
+    flash(_("The office has this topic in its task now."), "done")
+    return _to(opened, group_id)
+
+
+@blueprint.post(f"{GROUP}/back")
+@signed_in
+def take_back(cycle: str, unit: str, number: int, group_id: int) -> Response:
+    """Take a topic back from an office."""
+    opened = _opened(cycle, unit, number)
+    transact(lambda uow: agency_tasks.take_back(uow, opened.within(uow), group_id))
+    flash(_("The topic is with the plan's writers again."), "done")
+    return _to(opened, group_id)
+
+
+@blueprint.post(f"{GROUP}/reply")
+@signed_in
+def reply(cycle: str, unit: str, number: int, group_id: int) -> Response:
+    """Record the reply of the office to which a topic was passed on."""
+    opened = _opened(cycle, unit, number, or_ended=True)
+    text, shown = whole(sent_text("reply"), LONGEST), sent_number("revision")
+    transact(lambda uow: group_commands.record_reply(uow, opened.within(uow), group_id, text, revision=shown))
+    flash(_("The office's reply is saved."), "done")
+    return _to(opened, group_id)
+
+
+def _opened(cycle: str, unit: str, number: int, *, or_ended: bool = False) -> Opened:
+    with reading() as read:
+        return open_to_work(read, cycle, unit, number, or_ended=or_ended)
+
+
+def with_what_is_typed(opened: Opened, group_id: int, revision: int | None = None) -> Response:
+    """Return to a topic with the answer that is being typed; `revision` is one that the person has made themselves."""
+    if not (form := AnswerForm.sent()).reason:
+        return _to(opened, group_id)
+    form.revision = revision
+    with reading() as read:
+        return make_response(group_page(read, opened, group_id, form))
+
+
+def _to(opened: Opened, group_id: int) -> Response:
+    return redirect(opened.url("group", group_id=group_id), 303)

@@ -1,0 +1,67 @@
+"""Shows partnerships on their tasks and on a budget project's page."""
+
+from __future__ import annotations
+
+from sqlalchemy import select
+
+from engine import Task
+from web.budget.layout import YearFrame, add_project_section
+from web.core.composition import Reading, current_access, present_user
+from web.core.pagination import PAGE_SIZE
+from web.core.task_panels.registry import Panels
+from web.core.task_panels.slots import Contribution
+from workflows.budget.ledger.models import YearProject
+from workflows.core.calendar import day_of
+from workflows.organization.permissions import PlanningOfficeAccess
+from workflows.participation.partnerships import offers, queries
+from workflows.participation.partnerships.models import Offer, PartnershipEvent
+from workflows.participation.partnerships.process import AGREEMENT
+from workflows.participation.partnerships.states import State
+from workflows.participation.partnerships.tasks import COMMITMENT
+
+
+def install_panels(panels: Panels) -> None:
+    """Register the contributions."""
+    panels.contribute(_slots, order=0)
+    add_project_section("partnerships/_section.html", _section)
+
+
+def _slots(read: Reading, task: Task) -> Contribution | None:
+    session = read.session
+    if offer := offers.OFFER.of_task(session, task):
+        return _offer_slots(read, task, offer)
+    commitment = COMMITMENT.of_task(session, task)
+    partnership = commitment.partnership if commitment else AGREEMENT.of_task(session, task)
+    if partnership is None:
+        return None
+    access = current_access(PlanningOfficeAccess)
+    if not queries.may_read(partnership, access):
+        return None
+    context: dict[str, object] = {"partnership": partnership, "commitment": commitment}
+    action = None if task.ended_at else AGREEMENT.action_of(read, task) or COMMITMENT.action_of(read, task)
+    context |= {"action": action.name if action else "", "access": access, "today": day_of(read.now)}
+    context["is_offered"] = task.is_offered_to(present_user().actor.id, access.groups)
+    if partnership.state == State.RETURNED:
+        events = select(PartnershipEvent).filter_by(partnership_id=partnership.id)
+        latest = session.scalar(events.order_by(PartnershipEvent.id.desc()).limit(1))
+        context["remark"] = latest.detail if latest and latest.action == State.RETURNED else ""
+    return Contribution("partnerships/slots/partnership.html", context)
+
+
+def _offer_slots(read: Reading, task: Task, offer: Offer) -> Contribution | None:
+    """Show an offer to the planners, and without its contact details to those who got a step that the office added."""
+    access = current_access(PlanningOfficeAccess)
+    is_planner = access.may_write(offer.unit)
+    if not is_planner and not task.is_offered_to(present_user().actor.id, access.groups):
+        return None
+    may_accept = is_planner and not task.ended_at and offers.OFFER.action_of(read, task) == offers.REVIEW
+    context = {"offer": offer, "contact": offer.contact if is_planner else "", "may_accept": may_accept}
+    return Contribution("partnerships/slots/offer.html", context)
+
+
+def _section(read: Reading, frame: YearFrame, project: YearProject) -> dict[str, object] | None:
+    wanted = queries.signed(frame.year.unit, [project.uid])
+    if not (totals := queries.totals_of(read.session, wanted)):
+        return None
+    rows = read.session.scalars(queries.commitments(wanted).limit(PAGE_SIZE)).all()
+    return {"totals": totals, "rows": rows, "today": day_of(read.now), "about": project.uid}

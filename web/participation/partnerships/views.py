@@ -1,0 +1,292 @@
+"""The list of a unit's partnerships, their pages and forms, and the offers of support."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Callable
+from typing import Final, TypeVar
+
+from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from sqlalchemy import Select, select
+from sqlalchemy.orm import selectinload
+
+from engine import UnitOfWork
+from web.core.composition import Reading, current_access, directory, present_user, reading, transact
+from web.core.http.request_limits import takes_files
+from web.core.pagination import PAGE_SIZE, CursorPage, cursor_page, int_cursor
+from web.core.permissions.route_guards import signed_in
+from web.core.stored_files import not_as_hashed, open_stored, send_bytes
+from web.core.users.current_user import Capacity
+from web.organization.approvals.forms import CommandForm
+from web.participation.partnerships import forms, labels
+from web.participation.stakeholders.layout import add_tab, unit_frame
+from web.processes.tasks.inbox_page.other_positions import position_for
+from web.processes.tasks.waiting_block import waiting_block, waiting_blocks
+from workflows.core.calendar import day_of
+from workflows.core.fiscal_years import to_common_year
+from workflows.core.form_values import text
+from workflows.organization.permissions import PlanningOfficeAccess
+from workflows.participation.partnerships import commands, deliveries, offers, queries
+from workflows.participation.partnerships.models import Commitment, Offer, Partnership, PartnershipEvent, ProofFile
+from workflows.participation.partnerships.process import AGREEMENT, SETTLE
+from workflows.participation.partnerships.states import OfferState, State
+from workflows.participation.partnerships.tasks import COMMITMENT
+
+Row = TypeVar("Row", Commitment, Offer, Partnership, PartnershipEvent)
+_UNIT: Final = "/participation/<unit>/partnerships"
+_ONE: Final = "/partnerships/<int:partnership_id>"
+
+blueprint = Blueprint("partnerships", __name__)
+blueprint.add_app_template_global(lambda: labels, "partnership_words")
+blueprint.add_app_template_global(queries.may_deliver, "may_deliver")
+add_tab("partnerships.index", _l("Partnerships"), 50)
+
+
+@blueprint.get(_UNIT)
+@signed_in
+def index(unit: str) -> str:
+    """List a unit's agreements, with the totals of the signed ones."""
+    frame = unit_frame(unit)
+    with reading() as read:
+        session, today = read.session, day_of(read.now)
+        query = select(Partnership).filter_by(unit=unit).options(selectinload(Partnership.all_commitments))
+        rows, page = _page(read, Partnership, query)
+        return render_template(
+            "partnerships/index.html", frame=frame, rows=rows, page=page, today=today,
+            totals=queries.totals_of(session, queries.signed(unit)), late=queries.late_count(session, unit, today),
+            offers=sum(offers.count(session, unit, state) for state in (OfferState.WAITING, OfferState.HELD)),
+            may_write=current_access(PlanningOfficeAccess).may_write(unit),
+        )  # fmt: skip
+
+
+@blueprint.get(f"{_UNIT}/commitments")
+@signed_in
+def commitments(unit: str) -> str:
+    """List the commitments behind a total: all, the late ones, or those of a fiscal year or a project."""
+    frame, year = unit_frame(unit), int_cursor("year")
+    if year and not 1 < to_common_year(year) <= dt.MAXYEAR:
+        abort(404)
+    with reading() as read:
+        wanted, today = queries.signed(unit, request.args.getlist("about")[:1] or None), day_of(read.now)
+        if year:
+            wanted &= queries.in_year(unit, year)
+        if request.args.get("late"):
+            wanted &= queries.is_late(today)
+        rows, page = _page(read, Commitment, queries.commitments(wanted))
+        shown = {"rows": rows, "page": page, "totals": queries.totals_of(read.session, wanted)}
+        return render_template("partnerships/commitments.html", frame=frame, today=today, year=year, **shown)
+
+
+@blueprint.route(f"{_UNIT}/new", methods=["GET", "POST"])
+@signed_in
+@takes_files
+def new(unit: str) -> ResponseReturnValue:
+    """Record a signed agreement or, with `propose`, propose a new one."""
+    _require_planner(unit)
+    offer_id, is_signed = request.values.get("offer", type=int), not request.values.get("propose")
+    with reading() as read:
+        offer = (
+            offers.readable_offer(read.session, unit, offer_id, current_access(PlanningOfficeAccess))
+            if offer_id
+            else None
+        )
+        form = forms.new_form(read, unit, offer, is_signed=is_signed)
+
+    def create(uow: UnitOfWork) -> int:
+        signature = forms.proof_in(form) if is_signed else None
+        return commands.create(uow, unit, forms.terms_in(form), signature, offer_id=offer_id).id
+
+    if made := forms.submit(form, create):
+        return _saved(made[0])
+    page = render_template(
+        "partnerships/form.html", form=form, back=(url_for(".index", unit=unit), _("Partnerships")),
+        heading=_("Record a signed agreement") if is_signed else _("Propose a new agreement"), proposes=not is_signed,
+        hidden={"offer": offer_id or "", "propose": "" if is_signed else "1"},
+    )  # fmt: skip
+    return page, 422 if form.errors else 200
+
+
+@blueprint.get(_ONE)
+@signed_in
+def show(partnership_id: int) -> str:
+    """Show an agreement with its commitments, deliveries and history."""
+    with reading() as read:
+        session, access = read.session, current_access(PlanningOfficeAccess)
+        partnership = queries.readable_partnership(session, partnership_id, access)
+        events, page = _page(read, PartnershipEvent, select(PartnershipEvent).filter_by(partnership_id=partnership_id))
+        files = select(ProofFile).filter_by(partnership_id=partnership_id, is_agreement=True).order_by(ProofFile.id)
+        block = waiting_block(read, AGREEMENT, partnership)
+        return render_template(
+            "partnerships/show.html",
+            partnership=partnership,
+            access=access,
+            today=day_of(read.now),
+            events=events,
+            page=page,
+            names=directory().names_of(session, {event.recorded_by for event in events}),
+            files=session.scalars(files).all(),
+            approval=queries.approval_of(session, partnership),
+            block=block,
+            may_close_early=block.case.at(SETTLE) is not None or not block.case.is_running,
+            switch_to=_delivering_position(read, partnership) if block.case.at(SETTLE) else None,
+        )
+
+
+def _delivering_position(read: Reading, partnership: Partnership) -> Capacity | None:
+    """Return the person's other position, if that one follows a commitment."""
+    access = current_access(PlanningOfficeAccess)
+    owed = (row for row in partnership.commitments if row.is_open and not queries.may_deliver(row, access))
+    tasks = next((COMMITMENT.open_tasks(read, commitment) for commitment in owed), [])
+    return position_for(read, present_user(), next(iter(tasks), None))
+
+
+@blueprint.route(f"{_ONE}/edit", methods=["GET", "POST"])
+@signed_in
+@takes_files
+def edit(partnership_id: int) -> ResponseReturnValue:
+    """Correct a signed agreement, or propose changed terms again."""
+    with reading() as read:
+        partnership = _writable(read, partnership_id)
+        form, is_signed = forms.edit_form(read, partnership), partnership.state == State.ACTIVE
+
+    def change(uow: UnitOfWork) -> None:
+        terms, reason = forms.terms_in(form), text(form.bound.values, "reason")
+        if is_signed:
+            commands.correct(uow, partnership_id, terms, forms.proof_in(form), reason, seen=_seen())
+        else:
+            commands.resubmit(uow, partnership_id, terms, seen=_seen())
+
+    return _handle(partnership, form, change, heading=_("Edit the agreement"), proposes=not is_signed)
+
+
+@blueprint.route(f"{_ONE}/signature", methods=["GET", "POST"])
+@signed_in
+@takes_files
+def sign(partnership_id: int) -> ResponseReturnValue:
+    """Record the signature of an approved agreement."""
+    with reading() as read:
+        partnership = queries.readable_partnership(read.session, partnership_id, current_access(PlanningOfficeAccess))
+        if not commands.may_sign(read, partnership, present_user().actor.id, current_access(PlanningOfficeAccess)):
+            current_access(PlanningOfficeAccess).require_write(partnership.unit)
+        form = forms.signature_form(read)
+        approval = queries.approval_of(read.session, partnership)
+
+    def record(uow: UnitOfWork) -> None:
+        commands.sign(uow, partnership_id, forms.proof_in(form))
+
+    return _handle(partnership, form, record, heading=_("Record the signatures"), approval=approval)
+
+
+@blueprint.route(f"{_ONE}/commitments/<int:commitment_id>", methods=["GET", "POST"])
+@signed_in
+@takes_files
+def deliver(partnership_id: int, commitment_id: int) -> ResponseReturnValue:
+    """Record a delivery with its proof."""
+    with reading() as read:
+        partnership = queries.readable_partnership(read.session, partnership_id, current_access(PlanningOfficeAccess))
+        commitment = deliveries.owned_commitment(partnership, commitment_id, current_access(PlanningOfficeAccess))
+        form, seen = forms.delivery_form(read, commitment), commitment.mark
+    if request.method == "POST":
+        seen = request.form.get("seen", "")
+
+    def record(uow: UnitOfWork) -> None:
+        deliveries.deliver(uow, partnership_id, commitment_id, forms.proof_in(form), forms.part_in(form), seen=seen)
+
+    return _handle(partnership, form, record, seen=seen, heading=_("Record a delivery"), commitment=commitment)
+
+
+@blueprint.post(f"{_ONE}/deliveries/<int:entry_id>/withdraw")
+@signed_in
+def withdraw_delivery(partnership_id: int, entry_id: int) -> ResponseReturnValue:
+    """Withdraw a delivery that was recorded wrongly."""
+    transact(lambda uow: deliveries.withdraw_delivery(uow, partnership_id, entry_id, request.form.get("reason", "")))
+    return _saved(partnership_id)
+
+
+@blueprint.post(f"{_ONE}/<any(close, reopen, withdraw):transition>")
+@signed_in
+def change_state(partnership_id: int, transition: str) -> ResponseReturnValue:
+    """Close an agreement with its result, or reopen or withdraw it with a reason."""
+    command = {"close": commands.close, "reopen": commands.reopen, "withdraw": commands.withdraw}[transition]
+    transact(lambda uow: command(uow, partnership_id, request.form.get("reason", "")))
+    return _saved(partnership_id)
+
+
+@blueprint.get(f"{_ONE}/files/<int:proof_id>")
+@signed_in
+def download(partnership_id: int, proof_id: int) -> ResponseReturnValue:
+    """Send the signed agreement or a proof."""
+    with reading() as read:
+        queries.readable_partnership(read.session, partnership_id, current_access(PlanningOfficeAccess))
+        file = read.session.scalar(select(ProofFile).filter_by(id=proof_id, partnership_id=partnership_id)) or abort(
+            404
+        )
+    opened = open_stored(file)
+    return send_bytes(file, *opened, name=file.name, shown=False) if opened else not_as_hashed(file.sha256)
+
+
+@blueprint.route(f"{_UNIT}/offers", methods=["GET", "POST"])
+@signed_in
+def offer_list(unit: str) -> ResponseReturnValue:
+    """List the offers from the public site, and decline the held ones together."""
+    _require_planner(unit)
+    if request.method == "POST":
+        transact(lambda uow: offers.decline_held(uow, unit, request.form.get("up_to", 0, type=int)))
+        flash(_("The record is saved."), "done")
+        return redirect(url_for(".offer_list", unit=unit), code=303)
+    with reading() as read:
+        shown = Offer.decided_at.is_not(None) if request.args.get("decided") else Offer.decided_at.is_(None)
+        rows, page = _page(read, Offer, select(Offer).filter_by(unit=unit).where(shown))
+        return render_template(
+            "partnerships/offers.html", frame=unit_frame(unit), rows=rows, page=page,
+            blocks=waiting_blocks(read, offers.OFFER, rows),
+            held=offers.count(read.session, unit, OfferState.HELD),
+        )  # fmt: skip
+
+
+def _page(read: Reading, model: type[Row], query: Select[Row]) -> tuple[list[Row], CursorPage]:
+    if before := int_cursor("before"):
+        query = query.where(model.id < before)
+    found = read.session.scalars(query.order_by(None).order_by(model.id.desc()).limit(PAGE_SIZE + 1)).all()
+    rows, page = cursor_page("before", found, PAGE_SIZE, lambda one: one.id)
+    return list(rows), page
+
+
+def _require_planner(unit: str) -> None:
+    current_access(PlanningOfficeAccess).require_write(unit_frame(unit).unit)
+
+
+def _writable(read: Reading, partnership_id: int) -> Partnership:
+    partnership = queries.readable_partnership(read.session, partnership_id, current_access(PlanningOfficeAccess))
+    current_access(PlanningOfficeAccess).require_write(partnership.unit)
+    return partnership
+
+
+def _seen() -> int:
+    return request.form.get("seen", 0, type=int)
+
+
+def _handle(
+    partnership: Partnership,
+    form: CommandForm,
+    act: Callable[[UnitOfWork], None],
+    *,
+    seen: str | None = None,
+    **context: object,
+) -> ResponseReturnValue:
+    """Run a form's command, or show the form. An outdated form stays outdated, so that it overwrites nothing."""
+    if forms.submit(form, act):
+        return _saved(partnership.id)
+    if seen is None:
+        seen = str(_seen() if request.method == "POST" else partnership.revision)
+    back = url_for(".show", partnership_id=partnership.id), partnership.title
+    page = render_template("partnerships/form.html", form=form, back=back, hidden={"seen": seen}, **context)
+    return page, 422 if form.errors else 200
+
+
+def _saved(partnership_id: int) -> ResponseReturnValue:
+    flash(_("The record is saved."), "done")
+    return redirect(url_for(".show", partnership_id=partnership_id), code=303)

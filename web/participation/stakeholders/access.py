@@ -1,0 +1,40 @@
+"""A unit's staff and those above it read its participation records. Its planners and committee secretary keep them."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.budget.ledger import access as budget
+from web.core.permissions.access_terms import PROVINCE, Answer, Line, Route, Thing, page_lines, under
+from workflows.participation.stakeholders.permissions import WRITER_ROLES
+
+READERS: Final = budget.READERS
+READ_LINES: Final = budget.READ_LINES
+WRITERS: Final = WRITER_ROLES & PROVINCE
+
+
+def write_lines(answer: Answer = Answer.YES) -> tuple[Line, ...]:
+    """Return the answers to a request that only the province's planners and committee secretary may make."""
+    return (Line(Thing.KNOWN, {answer: WRITERS, Answer.FORBIDDEN: READERS - WRITERS}, Answer.UNKNOWN), READ_LINES[1])
+
+
+ROUTES: Final = under(
+    "participation",
+    Route("GET", "stakeholders.index", _l("Participation"), page_lines(READERS)),
+    Route("GET", "stakeholders.register", _l("Stakeholders"), READ_LINES),
+    Route("GET", "stakeholders.export", _l("Stakeholders"), READ_LINES),
+    Route("GET", "stakeholders.new", _l("Add an organisation"), write_lines()),
+    Route("POST", "stakeholders.create", _l("Add an organisation"), write_lines(Answer.CHECKED)),
+    Route("GET", "stakeholders.edit", _l("Correct the details"), write_lines()),
+    Route("POST", "stakeholders.save", _l("Correct the details"), write_lines(Answer.CHECKED)),
+    Route("POST", "stakeholders.remove", _l("Remove from the register"), write_lines(Answer.CHECKED)),
+    Route("GET", "stakeholders.quotas", _l("Quotas"), write_lines()),
+    Route("POST", "stakeholders.save_quotas", _l("Quotas"), write_lines(Answer.CHECKED)),
+    Route("GET", "stakeholders.upload", _l("Import a stakeholder list"), write_lines()),
+    Route("POST", "stakeholders.read_file", _l("Preview file"), write_lines(Answer.CHECKED)),
+    Route("POST", "stakeholders.apply", _l("Import a stakeholder list"), write_lines()),
+    Route("GET", "stakeholders.invitees", _l("Who is missing"), READ_LINES),
+    Route("POST", "stakeholders.choose", _l("Choose from the register"), write_lines(Answer.CONFLICT)),
+)

@@ -1,0 +1,135 @@
+"""The import of a province's stakeholder list."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any, Self
+
+from flask import Blueprint, abort, request, url_for
+from flask_babel import lazy_gettext as _l
+from typing_extensions import override
+from werkzeug.wrappers import Response
+
+from engine import UnitOfWork
+from web.core.composition import Reading, current_access
+from web.core.http.request_limits import takes_files
+from web.core.pagination import offset_page
+from web.core.permissions.route_guards import signed_in
+from web.core.text.imports.spreadsheets import finding_words, place_words, tree_notices
+from web.imports import flow, pages
+from web.imports.importer import Page, TableImporter
+from web.participation.stakeholders import labels
+from web.participation.stakeholders.layout import writable_frame
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.readers.findings import Code, Finding
+from workflows.imports.store import outcome_of
+from workflows.organization.geography import provinces
+from workflows.participation.stakeholders import imports
+from workflows.participation.stakeholders.import_review import REJECTED, STATUSES, Review
+from workflows.participation.stakeholders.permissions import ParticipationAccess
+from workflows.participation.stakeholders.register import Register
+
+
+class StakeholderImporter(TableImporter):
+    """Imports for those who keep a province's register."""
+
+    kind = ImportKind.STAKEHOLDERS
+    title = _l("Import a stakeholder list")
+    outdated = _l("Nothing was imported. Check the rows below and try again.")
+    most_rows = imports.MAX_ROWS
+
+    def __init__(self, province: str) -> None:
+        if province not in provinces() or not current_access(ParticipationAccess).may_write(province):
+            abort(404)
+        self.scope = self.province = province
+
+    @classmethod
+    @override
+    def for_scope(cls, _read: Reading, scope: str, /) -> Self:
+        return cls(scope)
+
+    @override
+    def url(self, import_id: int | None = None, /) -> str:
+        return (
+            url_for("imports.show", import_id=import_id)
+            if import_id
+            else url_for("stakeholders.upload", unit=self.scope)
+        )
+
+    @override
+    def form(self, _read: Reading, /) -> Page:
+        return Page("stakeholders/upload.html")
+
+    @override
+    def reader(self, _name: str, _options: Mapping[str, Any], /) -> imports.ListReader:
+        return imports.ListReader()
+
+    @override
+    def preview(self, read: Reading, stored: StoredImport, /) -> Page:
+        review, findings = self._review(read, stored)
+        rows = sorted(review.rows, key=lambda row: STATUSES.index(row.status))
+        context = {"review": review, "rows": rows, "page": offset_page("page", len(rows)), "place": place_words}
+        return Page("stakeholders/preview.html", context | {"notices": tree_notices(findings)})
+
+    @override
+    def lock(self, uow: UnitOfWork, /) -> None:
+        imports.locked_register(uow, self.scope)
+
+    @override
+    def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        imports.apply_list(
+            uow, stored, shown=request.form.get("fingerprint", ""), default_sector=request.form.get("sector", "")
+        )
+
+    @override
+    def result(self, _read: Reading, stored: StoredImport, /) -> Page:
+        left = imports.file_of(stored)
+        has_rejected = bool(left.lines) or any(map(_is_loss, left.findings))
+        return Page("stakeholders/result.html", {"outcome": outcome_of(stored), "has_rejected": has_rejected})
+
+    @override
+    def rejected(self, read: Reading, stored: StoredImport, /) -> bytes:
+        review, findings = self._review(read, stored)
+        rows = [(one.at, one.name, str(labels.STATUSES[one.status])) for one in review.rows if one.status in REJECTED]
+        rows += [(one.at, one.text, finding_words(one)) for one in findings if one.at and _is_loss(one)]
+        return pages.reasons_workbook(rows)
+
+    def _review(self, read: Reading, stored: StoredImport) -> tuple[Review, list[Finding]]:
+        """Return the review, and all findings with their fields' labels."""
+        file = imports.file_of(stored)
+        review = Review(Register(read.session, self.scope), file.lines)
+        findings = dict.fromkeys([*file.findings, *review.findings])
+        return review, [
+            replace(one, field=str(labels.FIELDS[one.field])) if one.field in labels.FIELDS else one for one in findings
+        ]
+
+
+def _is_loss(finding: Finding) -> bool:
+    return finding.code in (Code.UNREADABLE, Code.ROW_UNUSED)
+
+
+def add_routes(blueprint: Blueprint) -> None:
+    """Add the import to the register's blueprint."""
+    blueprint.get("/<unit>/stakeholders/import")(upload)
+    blueprint.post("/<unit>/stakeholders/import")(read_file)
+    blueprint.post("/<unit>/stakeholders/import/<int:import_id>")(apply)
+
+
+@signed_in
+def upload(unit: str) -> str:
+    """Ask for the list."""
+    return pages.upload_page(StakeholderImporter(writable_frame(unit).unit))
+
+
+@signed_in
+@takes_files
+def read_file(unit: str) -> Response | tuple[str, int]:
+    """Read an uploaded list."""
+    return flow.upload(StakeholderImporter(writable_frame(unit).unit))
+
+
+@signed_in
+def apply(unit: str, import_id: int) -> Response | tuple[str, int]:
+    """Import a previewed list."""
+    return flow.apply(StakeholderImporter(writable_frame(unit).unit), import_id)

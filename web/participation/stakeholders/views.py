@@ -1,0 +1,98 @@
+"""The stakeholder register with its export, and the routes of its other pages."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Sequence
+from typing import Final
+
+from flask import Blueprint, abort, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from werkzeug.wrappers import Response
+
+from engine import fold
+from web.core.composition import Reading, current_access, reading
+from web.core.http.downloads import download_sheet
+from web.core.pagination import offset_page
+from web.core.permissions.installation_scope import served_choices
+from web.core.permissions.route_guards import requires_role, signed_in
+from web.participation.stakeholders import forms, imports, invitees, labels
+from web.participation.stakeholders.access import READERS
+from web.participation.stakeholders.layout import add_tab, unit_frame
+from workflows.core.spreadsheets import Sheet
+from workflows.organization.roles import split_group
+from workflows.organization.structure.abbreviations import in_full
+from workflows.participation.stakeholders.permissions import ParticipationAccess
+from workflows.participation.stakeholders.queries import Stakeholder, provinces_of, stakeholders
+from workflows.participation.stakeholders.register import CONTACT_FIELDS
+
+blueprint: Final = Blueprint("stakeholders", __name__, url_prefix="/participation")
+blueprint.record_once(lambda state: state.app.jinja_env.globals.update(stakeholder_words=labels))
+forms.add_routes(blueprint)
+imports.add_routes(blueprint)
+invitees.add_routes(blueprint)
+add_tab("stakeholders.register", _l("Stakeholders"), 10)
+
+
+@blueprint.get("")
+@requires_role(*READERS)
+def index() -> Response | str:
+    """Open the user's own unit, or list the units that they may read."""
+    access = current_access(ParticipationAccess)
+    units = {code: name for code, name in served_choices(clusters_too=True) if access.may_read(code)}
+    own = units.keys() & {split_group(one)[1] for one in access.groups} or set(units)
+    if len(own) == 1:
+        return redirect(url_for(".register", unit=min(own)), 303)
+    return render_template("participation/index.html", units=units)
+
+
+@blueprint.get("/<unit>/stakeholders")
+@signed_in
+def register(unit: str) -> str:
+    """List the register, filtered by name, sector, kind and district."""
+    frame = unit_frame(unit)
+    with reading() as read:
+        entries, provinces = _entries(read, unit), provinces_of(read.session, unit, read.now)
+    found = _filtered(entries)
+    return render_template(
+        "stakeholders/register.html",
+        frame=frame,
+        entries=found,
+        page=offset_page("page", len(found)),
+        options=labels.options(provinces),
+        is_province=unit in provinces,
+        counts=Counter(value for one in entries for value in (one.sector, one.kind, one.district)),
+        filters={
+            key: request.args[key] for key in ("q", "sector", "kind", "district", "removed") if request.args.get(key)
+        },
+    )
+
+
+@blueprint.get("/<unit>/stakeholders.<form>")
+@signed_in
+def export(unit: str, form: str) -> Response:
+    """Send the filtered register in a layout that the import reads."""
+    frame = unit_frame(unit)
+    if form not in {"xlsx", "csv"}:
+        abort(404)
+    fields = [field for field in labels.FIELDS if frame.may_write or field not in CONTACT_FIELDS]
+    with reading() as read:
+        entries = _filtered(_entries(read, unit))
+    rows = [[labels.value_label(field, getattr(one, field)) for field in fields] for one in entries]
+    return download_sheet(Sheet(_("Stakeholders"), [str(labels.FIELDS[field]) for field in fields], rows), form)
+
+
+def _entries(read: Reading, unit: str) -> list[Stakeholder]:
+    return stakeholders(read.session, unit, read.now, removed=bool(request.args.get("removed")))
+
+
+def _filtered(entries: Sequence[Stakeholder]) -> list[Stakeholder]:
+    sought = fold(in_full(request.args.get("q", "")[:100])).split()
+    wanted = {field: value for field in ("sector", "kind", "district") if (value := request.args.get(field))}
+    return [
+        one
+        for one in entries
+        if all(getattr(one, field) == value for field, value in wanted.items())
+        and all(word in fold(in_full(one.name)) for word in sought)
+    ]

@@ -1,0 +1,40 @@
+"""The blueprint and the lookups that the survey pages share."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask import Blueprint, redirect, request, url_for
+from flask_babel import lazy_gettext as _l
+from werkzeug.wrappers import Response
+
+from web.core.composition import Reading, composition, current_access
+from web.participation.stakeholders.layout import UnitFrame, add_tab, unit_frame, writable_frame
+from workflows.participation.stakeholders.permissions import ParticipationAccess
+from workflows.participation.surveys.errors import SurveyNotFound
+from workflows.participation.surveys.models import Survey
+from workflows.participation.surveys.queries import get_survey
+
+UNIT: Final = "/participation/<unit>/surveys"
+SURVEY: Final = "/surveys/<int:survey_id>"
+
+blueprint = Blueprint("surveys", __name__)
+add_tab("surveys.index", _l("Surveys"), 30)
+
+
+def open_survey(read: Reading, survey_id: int, *, write: bool = False) -> tuple[Survey, UnitFrame]:
+    """Return a survey that the user may read or change, with its unit's frame."""
+    survey = get_survey(read.session, survey_id)
+    if not current_access(ParticipationAccess).may_read(survey.unit):
+        raise SurveyNotFound
+    return survey, (writable_frame if write else unit_frame)(survey.unit)
+
+
+def back_to(page: str, survey_id: int) -> Response:
+    """Redirect to one of a survey's pages."""
+    return redirect(url_for(f"surveys.{page}", survey_id=survey_id), code=303)
+
+
+def printed_url(path: str) -> str:
+    """Return the complete URL of a public page."""
+    return (composition().settings.site_url or request.url_root).rstrip("/") + path.removeprefix(request.script_root)

@@ -1,0 +1,115 @@
+"""A survey's downloads: the poster, the paper form, the sheet for typing paper replies, and the results."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from flask import url_for
+from flask_babel import force_locale
+from flask_babel import gettext as _
+from werkzeug.wrappers import Response
+
+from web.core.composition import reading
+from web.core.http.downloads import download, download_sheet
+from web.core.permissions.route_guards import signed_in
+from web.core.runtime.cpu_slots import computing
+from web.core.text.formatting import long_date
+from web.core.text.labels import SECTORS
+from web.participation.surveys.blueprint import SURVEY, blueprint, open_survey, printed_url
+from web.participation.surveys.labels import AUDIENCES, group_tables
+from workflows.core.calendar import day_of
+from workflows.core.files.kinds import XLSX
+from workflows.core.spreadsheets import Sheet, Value, as_workbook
+from workflows.participation.documents.surveys import printed_form
+from workflows.participation.surveys.imports.mapping import SECTOR_ORDER
+from workflows.participation.surveys.imports.reading import NUMBER_HEADING
+from workflows.participation.surveys.models import Survey
+from workflows.participation.surveys.queries import districts_of, written_answers
+from workflows.participation.surveys.questions import Question, QuestionKind
+from workflows.participation.surveys.results import Results
+from workflows.plans.documents.posters import Notice, NoticeKind, printed_notice
+
+
+def last_day_words(survey: Survey) -> str:
+    """Return the sentence that names a survey's last day, if it has one."""
+    return str(_("Open for replies until %(day)s", day=long_date(survey.last_day))) if survey.last_day else ""
+
+
+@blueprint.get(f"{SURVEY}/poster.pdf")
+@signed_in
+def poster(survey_id: int) -> Response:
+    """Send a poster with the QR code of the public form."""
+    with reading() as read, force_locale("th"):
+        survey, day = open_survey(read, survey_id)[0], day_of(read.now)
+        url = printed_url(url_for("public.survey", survey_id=survey.id))
+        scan = _("Scan with LINE or the camera of your telephone")
+        notice = Notice(NoticeKind.POSTER, survey.owner.name_th, survey.title, last_day_words(survey), url, scan)
+    with computing():
+        return download(printed_notice(notice, day), f"survey-{survey_id}-poster.pdf", "application/pdf")
+
+
+@blueprint.get(f"{SURVEY}/form.pdf")
+@signed_in
+def paper_form(survey_id: int) -> Response:
+    """Send the questionnaire for printing."""
+    with reading() as read, force_locale("th"), computing():
+        survey = open_survey(read, survey_id)[0]
+        pdf = printed_form(survey, _paper_questions(survey), day_of(read.now))
+    return download(pdf, f"survey-{survey_id}-form.pdf", "application/pdf")
+
+
+@blueprint.get(f"{SURVEY}/form.xlsx")
+@signed_in
+def typing_sheet(survey_id: int) -> Response:
+    """Send an empty table with a column for each question of the paper form."""
+    with reading() as read, force_locale("th"):
+        questions = _paper_questions(open_survey(read, survey_id)[0])
+    headings = [NUMBER_HEADING, *(f"{number}. {one.text}" for number, one in enumerate(questions, 1))]
+    return download_sheet(Sheet(f"survey-{survey_id}-paper", headings, []), "xlsx")
+
+
+@blueprint.get(f"{SURVEY}/results.xlsx")
+@signed_in
+def export(survey_id: int) -> Response:
+    """Send what the result pages show, with open and invited replies on separate sheets."""
+    headings = [
+        _("Question"),
+        _("Grouped by"),
+        _("Group"),
+        _("Respondents"),
+        _("Answer given"),
+        _("Times given"),
+        "%",
+        _("Average rating"),
+    ]
+    sheets, texts = [], list[list[Value]]()
+    with reading() as read:
+        survey = open_survey(read, survey_id)[0]
+        for invited, name in AUDIENCES.items():
+            results = Results(read.session, survey, invited=invited)
+            sheets.append(Sheet(str(name), headings, list(_rows(survey, results))))
+            for one in filter(results.total, results.questions):
+                texts += (
+                    [str(name), one.text, *row]
+                    for row in read.session.execute(written_answers(survey, one.key, invited=invited))
+                )
+    sheets.append(Sheet(_("Written answers"), [_("Group"), _("Question"), _("Answer given"), _("Times given")], texts))
+    return download(as_workbook(sheets), f"survey-{survey_id}-results.xlsx", XLSX)
+
+
+def _rows(survey: Survey, results: Results) -> Iterator[list[Value]]:
+    for question in results.questions:
+        if total := results.total(question):
+            for heading, rows in [("", [(_("All"), total)]), *group_tables(survey, results.breakdown(question))]:
+                for name, one in rows:
+                    for option in total.ranked:
+                        figures = (one.counts[option], one.percent(option), one.average)
+                        yield [question.text, heading, name, one.answered, question.label(option), *figures]
+
+
+def _paper_questions(survey: Survey) -> list[Question]:
+    return [
+        *survey.questions,
+        Question(0, _("District"), QuestionKind.SINGLE, tuple(districts_of(survey.unit).values())),
+        Question(0, _("Sector"), QuestionKind.SINGLE, tuple(str(SECTORS[one]) for one in SECTOR_ORDER)),
+    ]

@@ -1,0 +1,114 @@
+"""The import of replies from an online form or from typed paper forms."""
+
+from __future__ import annotations
+
+import re
+from typing import Self
+
+from flask import abort, request, url_for
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from typing_extensions import override
+from werkzeug.wrappers import Response
+
+from engine import UnitOfWork
+from web.core.composition import Reading
+from web.core.http.request_limits import takes_files
+from web.core.pagination import PAGE_SIZE, int_cursor
+from web.core.permissions.route_guards import signed_in
+from web.imports import flow, pages
+from web.imports.importer import Importer, Page
+from web.participation.stakeholders.layout import writable_frame
+from web.participation.surveys import labels
+from web.participation.surveys.blueprint import UNIT, blueprint
+from web.participation.surveys.editing import typed_options
+from workflows.core.thai import shortened
+from workflows.imports.drafts import draft_of
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.readers.sheets import MOST_ROWS
+from workflows.imports.store import Parsed, outcome_of
+from workflows.participation.surveys.imports.applying import Preview, apply_replies, read_file, save_choices
+from workflows.participation.surveys.imports.mapping import DISTRICT, SECTOR, ColumnUse
+from workflows.participation.surveys.queries import surveys_of
+
+
+class ReplyImporter(Importer):
+    """Imports replies into one of a unit's surveys, or into a new one."""
+
+    kind = ImportKind.SURVEY
+    title = _l("Import survey replies")
+    endings = (".xlsx", ".xlsm", ".xls", ".ods", ".csv", ".tsv", ".txt", ".zip")
+    most_rows = MOST_ROWS
+
+    def __init__(self, unit: str) -> None:
+        self.scope = writable_frame(unit).unit
+
+    @classmethod
+    @override
+    def for_scope(cls, _read: Reading, scope: str, /) -> Self:
+        return cls(scope)
+
+    @override
+    def url(self, import_id: int | None = None, /) -> str:
+        return url_for("imports.show", import_id=import_id) if import_id else url_for("surveys.upload", unit=self.scope)
+
+    @override
+    def form(self, read: Reading, /) -> Page:
+        surveys = read.session.scalars(surveys_of(self.scope).limit(PAGE_SIZE)).all()
+        return Page("surveys/upload.html", {"surveys": surveys, "chosen": int_cursor("survey", request.values)})
+
+    @override
+    def read(self, read: Reading, _name: str, file: bytes, /) -> Parsed:
+        chosen = int_cursor("survey", request.form)
+        survey = (read.session.scalar(surveys_of(self.scope).filter_by(id=chosen)) or abort(404)) if chosen else None
+        return read_file(read.session, file, self.scope, survey)
+
+    @override
+    def preview(self, read: Reading, stored: StoredImport, /) -> Page:
+        title = re.sub(r" ?\((?:การตอบกลับ|Responses)\).*|(?:\.csv)?\.\w+$", "", stored.name)
+        draft = {"title": title} | draft_of(stored)
+        preview = Preview(read.session, stored)
+        targets = {"": _("Skip this column"), DISTRICT: _("District"), SECTOR: _("Sector")}
+        targets |= {kind.value: f"{_('Add a question')}: {name}" for kind, name in labels.KINDS.items()}
+        for number, one in enumerate(preview.survey.questions if preview.survey else (), 1):
+            targets[str(one.key)] = f"{_('Question number')} {number}: {shortened(one.text, 80)}"
+        return Page("surveys/preview.html", {"preview": preview, "draft": draft, "targets": targets})
+
+    @override
+    def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        form = request.form
+        uses = [
+            ColumnUse(form[f"use-{index}"], typed_options(f"options-{index}"))
+            if f"use-{index}" in form
+            else ColumnUse(**saved)
+            for index, saved in enumerate(draft_of(stored)["uses"])
+        ]
+        save_choices(stored, uses, title=form.get("title", ""), invited="invited" in form)
+        if "check" not in form:
+            apply_replies(uow, stored, revision=form.get("survey_revision", type=int), with_known="with_known" in form)
+
+    @override
+    def result(self, _read: Reading, stored: StoredImport, /) -> Page:
+        return Page("surveys/imported.html", {"outcome": outcome_of(stored)})
+
+
+@blueprint.get(f"{UNIT}/import")
+@signed_in
+def upload(unit: str) -> str:
+    """Ask for a file of replies."""
+    return pages.upload_page(ReplyImporter(unit))
+
+
+@blueprint.post(f"{UNIT}/import")
+@signed_in
+@takes_files
+def read_upload(unit: str) -> Response | tuple[str, int]:
+    """Read an uploaded file."""
+    return flow.upload(ReplyImporter(unit))
+
+
+@blueprint.post(f"{UNIT}/import/<int:import_id>")
+@signed_in
+def apply(unit: str, import_id: int) -> Response:
+    """Import the new replies, or only update the preview."""
+    return flow.apply(ReplyImporter(unit), import_id)

@@ -1,0 +1,91 @@
+"""The invitees of a survey and their personal links. The pages never say who has replied."""
+
+from __future__ import annotations
+
+from collections import Counter
+from typing import Final
+
+from flask import flash, render_template, request, url_for
+from flask_babel import force_locale
+from flask_babel import gettext as _
+from sqlalchemy import select
+from werkzeug.wrappers import Response
+
+from web.core.composition import composition, reading, transact
+from web.core.http.downloads import download, download_sheet
+from web.core.pagination import int_cursor, offset_page, page_number
+from web.core.permissions.route_guards import signed_in
+from web.core.runtime.cpu_slots import computing
+from web.participation.surveys.blueprint import SURVEY, back_to, blueprint, open_survey, printed_url
+from web.participation.surveys.exports import last_day_words
+from workflows.core.calendar import day_of
+from workflows.core.spreadsheets import Sheet
+from workflows.participation.documents.surveys import printed_slips
+from workflows.participation.invitations.links import code_of
+from workflows.participation.stakeholders.queries import by_code, stakeholders
+from workflows.participation.surveys.invitees import change_link, invite, invitees_of
+from workflows.participation.surveys.models import Invitee
+
+_PAGE_SIZE: Final = 100
+
+
+@blueprint.get(f"{SURVEY}/invitees")
+@signed_in
+def invitees(survey_id: int) -> str:
+    """List the invitees, and offer the sectors that have further stakeholders."""
+    with reading() as read:
+        survey, frame = open_survey(read, survey_id, write=True)
+        states = read.session.execute(select(Invitee.unit, Invitee.has_replied).filter_by(survey_id=survey.id))
+        replied = {row.unit: row.has_replied for row in states}
+        register, page = (
+            stakeholders(read.session, survey.unit, read.now),
+            offset_page("page", len(replied), size=_PAGE_SIZE),
+        )
+        return render_template(
+            "surveys/invitees.html", frame=frame, survey=survey, page=page, replied=sum(replied.values()), link_of=_url,
+            rows=read.session.scalars(invitees_of(survey).offset(page.offset).limit(page.size)).all(), now=read.now,
+            waiting=Counter(one.sector for one in register if one.code not in replied),
+        )  # fmt: skip
+
+
+@blueprint.post(f"{SURVEY}/invitees")
+@signed_in
+def change_invitees(survey_id: int) -> Response:
+    """Invite sectors, or revoke or replace one link."""
+    form = request.form
+    if invitee_id := int_cursor("revoke", form) or int_cursor("reissue", form):
+        transact(lambda uow: change_link(uow, survey_id, invitee_id, revoke="revoke" in form))
+        flash(_("The previous link no longer works."), "done")
+    else:
+        count = transact(lambda uow: invite(uow, survey_id, form.getlist("sector")))
+        flash(_("Personal links created: %(count)s.", count=count), "done")
+    return back_to("invitees", survey_id)
+
+
+@blueprint.get(f"{SURVEY}/links.xlsx")
+@signed_in
+def links(survey_id: int) -> Response:
+    """Send all working links as a table for a mail merge."""
+    with reading() as read:
+        survey = open_survey(read, survey_id, write=True)[0]
+        found = [one for one in read.session.scalars(invitees_of(survey)) if not one.link.revoked_at]
+        register = by_code(read.session, [one.unit for one in found])
+        rows = [(one.office.name_th, register[one.unit].email, _url(one)) for one in found]
+    return download_sheet(Sheet(f"survey-{survey_id}-links", [_("Name"), _("Email"), _("Personal link")], rows), "xlsx")
+
+
+@blueprint.get(f"{SURVEY}/slips.pdf")
+@signed_in
+def slips(survey_id: int) -> Response:
+    """Send the working links of one page as slips with QR codes."""
+    with reading() as read, force_locale("th"), computing():
+        survey = open_survey(read, survey_id, write=True)[0]
+        found = read.session.scalars(invitees_of(survey).offset((page_number() - 1) * _PAGE_SIZE).limit(_PAGE_SIZE))
+        named = [(one.office.name_th, _url(one)) for one in found if not one.link.revoked_at]
+        note = f"{_('This link is yours alone, and accepts one reply.')} {last_day_words(survey)}"
+        pdf = printed_slips(survey, named, note, day_of(read.now))
+    return download(pdf, f"survey-{survey_id}-slips.pdf", "application/pdf")
+
+
+def _url(invitee: Invitee) -> str:
+    return printed_url(url_for("public.invited_survey", code=code_of(invitee.link, composition().settings.secret_key)))

@@ -1,0 +1,61 @@
+"""Labels and charts of survey results."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Final
+
+from flask import url_for
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from web.core.text.labels import SECTORS
+from workflows.core.charts import Bar, BarChart
+from workflows.participation.surveys.models import Survey
+from workflows.participation.surveys.queries import districts_of
+from workflows.participation.surveys.questions import QuestionKind
+from workflows.participation.surveys.results import Breakdown, Tally
+
+KINDS: Final = {
+    QuestionKind.SINGLE: _l("One option"),
+    QuestionKind.MULTIPLE: _l("Several options"),
+    QuestionKind.RATING: _l("Rating"),
+    QuestionKind.TEXT: _l("Written answer"),
+}
+AUDIENCES: Final = {False: _l("Open replies"), True: _l("Invited replies")}
+
+
+def group_tables(survey: Survey, breakdown: Breakdown) -> Iterator[tuple[str, list[tuple[str, Tally]]]]:
+    """Yield the heading and the named rows of the district table and of the sector table."""
+    names: Mapping[str, object] = {**districts_of(survey.unit), **SECTORS, "": _("Remaining groups and not stated")}
+    for heading, tallies in zip((_("District"), _("Sector")), breakdown, strict=True):
+        yield heading, [(str(names.get(code, code)), tally) for code, tally in tallies.items()]
+
+
+def options_chart(survey: Survey, tally: Tally, *, invited: bool, chosen: int | None = None) -> BarChart:
+    """Draw the share of each option, with a link to its breakdown."""
+    question = tally.question
+    bars = (
+        Bar(
+            question.label(one),
+            tally.percent(one),
+            highlighted=one == chosen,
+            note=f"({tally.counts[one]:,})",
+            url=url_for("surveys.result", survey_id=survey.id, key=question.key, invited=int(invited), option=one),
+        )
+        for one in tally.ranked
+    )
+    return BarChart(question.text, tuple(bars), "%", _("Answer given"))
+
+
+def groups_chart(heading: str, rows: Sequence[tuple[str, Tally]], option: int | None) -> BarChart:
+    """Draw each group's share of an option, or its average rating."""
+    if option is None:
+        return BarChart(
+            heading,
+            tuple(Bar(name, one.average, note=f"({one.answered:,})") for name, one in rows),
+            _("Average rating"),
+            heading,
+        )
+    bars = (Bar(name, one.percent(option), note=f"({one.counts[option]:,}/{one.answered:,})") for name, one in rows)
+    return BarChart(heading, tuple(bars), "%", heading)

@@ -1,0 +1,92 @@
+"""Fills in the plan's survey task from the unit's current surveys, and attaches their report."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from io import BytesIO
+from typing import Final
+
+import structlog
+from flask import flash
+from flask_babel import gettext as _
+from werkzeug.exceptions import HTTPException
+
+from engine import EngineError, Task
+from web.core.composition import Reading, composition, current_access, reading, transact
+from web.core.runtime.cpu_slots import computing
+from web.core.task_panels.registry import Panels
+from web.core.task_panels.slots import Contribution
+from workflows.core.calendar import day_of
+from workflows.core.errors import DomainError
+from workflows.participation.documents.surveys import results_report
+from workflows.participation.stakeholders.permissions import ParticipationAccess
+from workflows.participation.surveys.models import Survey
+from workflows.participation.surveys.plan_input import answered_results, task_answers
+from workflows.participation.surveys.queries import current_surveys, held_batches
+from workflows.plans.commands import attach_file
+from workflows.plans.documents.reports.printing import print_report
+from workflows.plans.editions.lifecycle import find_document, get_document
+from workflows.plans.editions.submission_package import kept_with
+from workflows.plans.states import FileRole
+
+log = structlog.get_logger("web.surveys")
+_STEP: Final = ("provincial-plan", "survey")
+_REPORT: Final = "รายงานผลการสำรวจจากระบบ.pdf"
+
+
+def install_panels(panels: Panels) -> None:
+    """Register the task's links, proposed answers and report."""
+    panels.contribute(_slots, order=10)
+    panels.add_news(*_STEP, _answers)
+    panels.add_follow_up(*_STEP, _attach_report)
+
+
+def _unit(task: Task) -> str:
+    unit = (task.business_key or "").partition("/")[2]
+    is_open = (task.process_id, task.element_id) == _STEP and not task.ended_at
+    return unit if is_open and current_access(ParticipationAccess).may_read(unit) else ""
+
+
+def _slots(read: Reading, task: Task) -> Contribution | None:
+    if not (unit := _unit(task)):
+        return None
+    surveys = _surveys(read, task)
+    context = {
+        "unit": unit,
+        "surveys": {one.id: one.title for one in surveys},
+        "may_change": any(one.is_open(read.now) or held_batches(read.session, one) for one in surveys),
+    }
+    return Contribution("surveys/slots/survey.html", context)
+
+
+def _surveys(read: Reading, task: Task) -> Sequence[Survey]:
+    plan = find_document(read.session, task.business_key or "")
+    return current_surveys(read.session, plan, read.now) if plan else ()
+
+
+def _answers(read: Reading, task: Task) -> Mapping[str, object]:
+    surveys = _surveys(read, task) if _unit(task) else ()
+    return task_answers(read.session, surveys) if surveys else {}
+
+
+def _attach_report(task: Task) -> None:
+    """Attach the results to the plan, unless the office has attached its own report."""
+    key = task.business_key or ""
+    with reading() as read:
+        if not (surveys := _surveys(read, task)):
+            return
+        plan = get_document(read.session, key)
+        if any(one.role == FileRole.SURVEY and one.name != _REPORT for one in kept_with(read.session, plan)):
+            return
+        report = results_report(plan.title, answered_results(read.session, surveys), day_of(read.now))
+    try:
+        with computing():
+            pdf = print_report(report, "pdf")
+        stored = composition().files.put(BytesIO(pdf))
+        transact(lambda uow: attach_file(uow, key, stored, name=_REPORT, role=FileRole.SURVEY, to_edition=False))
+    except (DomainError, EngineError, HTTPException) as error:
+        log.warning("survey_report_not_attached", task_id=task.id, code=error.code)
+        flash(
+            _("The survey report could not be attached. Download the survey's results and attach them to the plan."),
+            "due",
+        )

@@ -1,0 +1,142 @@
+"""The list of surveys, a survey's status and results, and the commands on those pages."""
+
+from __future__ import annotations
+
+import datetime as dt
+from typing import Final
+
+from flask import flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from sqlalchemy import func, select
+from werkzeug.wrappers import Response
+
+from web.core.composition import Reading, reading, transact
+from web.core.forms.page_forms import date_field, page_form, schema, years_away
+from web.core.pagination import int_cursor, offset_page
+from web.core.permissions.route_guards import signed_in
+from web.core.task_forms import BoundForm, TaskForm
+from web.core.text.typed_text import whole
+from web.participation.stakeholders.layout import unit_frame
+from web.participation.surveys import labels
+from web.participation.surveys.blueprint import SURVEY, UNIT, back_to, blueprint, open_survey
+from web.plans.working_copy import place_of
+from workflows.core.calendar import day_of
+from workflows.core.form_values import as_day
+from workflows.organization.structure.installation_scope import planner_of
+from workflows.participation.surveys import commands, queries
+from workflows.participation.surveys.models import Survey
+from workflows.participation.surveys.plan_input import add_need, plan_for_needs
+from workflows.participation.surveys.questions import MAX_LABEL
+from workflows.participation.surveys.replies import review_held
+from workflows.participation.surveys.results import Results
+
+_USUAL_PERIOD: Final = dt.timedelta(days=30)
+
+
+@blueprint.get(UNIT)
+@signed_in
+def index(unit: str) -> str:
+    """List a unit's surveys."""
+    frame = unit_frame(unit)
+    with reading() as read:
+        page = offset_page("page", read.session.scalar(select(func.count(Survey.id)).filter_by(unit=unit)) or 0)
+        surveys = read.session.scalars(queries.surveys_of(unit).offset(page.offset).limit(page.size)).all()
+        counts = queries.reply_counts(read.session, [one.id for one in surveys])
+        return render_template(
+            "surveys/index.html", frame=frame, surveys=surveys, counts=counts, page=page, words=labels, now=read.now
+        )
+
+
+@blueprint.post(UNIT)
+@signed_in
+def create(unit: str) -> Response:
+    """Create a survey with the default questions."""
+    return back_to("show", transact(lambda uow: commands.create_survey(uow, unit).id))
+
+
+@blueprint.get(SURVEY)
+@signed_in
+def show(survey_id: int) -> str:
+    """Show a survey's status and overall results."""
+    with reading() as read:
+        return _overview(read, survey_id)
+
+
+@blueprint.post(f"{SURVEY}/period")
+@signed_in
+def set_period(survey_id: int) -> Response | tuple[str, int]:
+    """Open a survey, change its last day, or close it."""
+    last_day = None
+    if "close" not in request.form:
+        with reading() as read:
+            open_survey(read, survey_id, write=True)
+            bound = _period_form(read).submit({}, request.form.to_dict(flat=False))
+            if bound.errors:
+                return _overview(read, survey_id, bound), 422
+        last_day = as_day(bound.values["last_day"])
+    transact(lambda uow: commands.open_until(uow, survey_id, last_day))
+    return back_to("show", survey_id)
+
+
+@blueprint.post(f"{SURVEY}/held")
+@signed_in
+def review(survey_id: int) -> Response:
+    """Count or delete a batch of held replies."""
+    transact(
+        lambda uow: review_held(uow, survey_id, request.form.get("batch", ""), accept="delete" not in request.form)
+    )
+    return back_to("show", survey_id)
+
+
+@blueprint.get(f"{SURVEY}/results/<int:key>")
+@signed_in
+def result(survey_id: int, key: int) -> str:
+    """Show one question's results by district and sector, and its written answers."""
+    invited, option = request.args.get("invited") == "1", int_cursor("option")
+    with reading() as read:
+        survey, frame = open_survey(read, survey_id)
+        question, results = queries.get_question(survey, key), Results(read.session, survey, invited=invited)
+        tally, texts = results.total(question), queries.written_answers(survey, key, invited=invited)
+        if tally and (option not in tally.counts or not question.options):
+            option = tally.ranked[0] if question.options and tally.average is None else None
+        page = offset_page("page", read.session.scalar(select(func.count()).select_from(texts.subquery())) or 0)
+        return render_template(
+            "surveys/result.html", frame=frame, survey=survey, question=question, tally=tally, option=option,
+            invited=invited, breakdown=results.breakdown(question), words=labels, page=page,
+            texts=read.session.execute(texts.offset(page.offset).limit(page.size)).all() if tally else [],
+            plan=planner_of(survey.unit) in frame.access.groups and plan_for_needs(read.session, survey.unit),
+            districts=queries.districts_of(survey.unit), longest=MAX_LABEL,
+        )  # fmt: skip
+
+
+@blueprint.post(f"{SURVEY}/results/<int:key>")
+@signed_in
+def make_need(survey_id: int, key: int) -> Response:
+    """Add a result to the plan as a need, and open it there."""
+    form = request.form
+    texts = {"district": form.get("district", ""), "name": whole(form.get("name", ""), MAX_LABEL)}
+    plan_key, uid = transact(
+        lambda uow: add_need(
+            uow, survey_id, key, int_cursor("option", form), invited=form.get("invited") == "1", **texts
+        )
+    )
+    flash(_("The need is in the plan, with the survey as its source."), "done")
+    place = place_of(plan_key)
+    return redirect(url_for("writing.part", uid=uid, cycle=place["cycle"], unit=place["unit"]), code=303)
+
+
+def _period_form(read: Reading) -> TaskForm:
+    within = {"earliest": years_away(0), "latest": years_away(2)}
+    return page_form(read, schema("period", date_field("last_day", _("Last day for replies"), within=within)))
+
+
+def _overview(read: Reading, survey_id: int, form: BoundForm | None = None) -> str:
+    survey, frame = open_survey(read, survey_id)
+    counts = queries.reply_counts(read.session, [survey.id])
+    invited = request.args.get("invited", "1" if list(counts) == [(survey.id, True)] else "0") == "1"
+    last_day = survey.last_day if survey.is_open(read.now) else day_of(read.now) + _USUAL_PERIOD
+    return render_template(
+        "surveys/show.html", frame=frame, survey=survey, counts=counts, words=labels, now=read.now,
+        results=Results(read.session, survey, invited=invited), held=queries.held_batches(read.session, survey),
+        form=form or _period_form(read).open({"last_day": last_day}),
+    )  # fmt: skip

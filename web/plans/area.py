@@ -1,0 +1,182 @@
+"""Declares plans, planning cycles and their content to the web application."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.core.declarations.web_area import WebArea
+from web.core.navigation import PLANNING, SYSTEM, Place
+from web.core.task_panels.registry import Panels
+from web.data.uses import CITING_USES, MEASURE_USES
+from web.plans.access import ROUTES as PLANS_ACCESS
+from web.plans.attachments.agency_files import attached_slots
+from web.plans.checks import install_panels as install_checks_panels
+from web.plans.checks.access import ROUTES as CHECKS_ACCESS
+from web.plans.checks.blueprint import blueprint as checks_blueprint
+from web.plans.checks.error_messages import MESSAGES as CHECKS_MESSAGES
+from web.plans.cycles import blueprint as cycles_blueprint
+from web.plans.cycles.access import ROUTES as CYCLES_ACCESS
+from web.plans.cycles.error_messages import MESSAGES as CYCLES_MESSAGES
+from web.plans.data_requests.access import ROUTES as DATA_REQUESTS_ACCESS
+from web.plans.data_requests.error_messages import MESSAGES as DATA_REQUESTS_MESSAGES
+from web.plans.data_requests.task_page import install_panels as install_data_requests_panels
+from web.plans.data_requests.views import blueprint as data_requests_blueprint
+from web.plans.documents import blueprint as documents_blueprint
+from web.plans.documents import install_panels as install_documents_panels
+from web.plans.documents.access import ROUTES as DOCUMENTS_ACCESS
+from web.plans.documents.error_messages import MESSAGES as DOCUMENTS_MESSAGES
+from web.plans.editions.measure_uses import citing_uses, measure_uses
+from web.plans.error_messages import MESSAGES as PLANS_MESSAGES
+from web.plans.panels.agendas import register as register_agendas
+from web.plans.panels.circulars import circular_slots
+from web.plans.panels.covering_letter import covering_letter_slots
+from web.plans.panels.invitation_letter import letter_slots, posting_slots
+from web.plans.panels.notice_period import notice_slots
+from web.plans.panels.review_dossiers import dossier_rows, dossier_slots
+from web.plans.panels.task_panels import register as register_task_panels
+from web.plans.panels.texts_for_partners import register as register_texts_for_partners
+from web.plans.paper_records import blueprint as paper_records_blueprint
+from web.plans.paper_records import install_panels as install_paper_records_panels
+from web.plans.paper_records.access import ROUTES as PAPER_RECORDS_ACCESS
+from web.plans.paper_records.error_messages import MESSAGES as PAPER_RECORDS_MESSAGES
+from web.plans.projects import install_panels as install_projects_panels
+from web.plans.projects.access import ROUTES as PROJECTS_ACCESS
+from web.plans.projects.blueprint import blueprint as projects_blueprint
+from web.plans.projects.blueprint import sealed as sealed_projects_blueprint
+from web.plans.projects.error_messages import MESSAGES as PROJECTS_MESSAGES
+from web.plans.references import blueprint as references_blueprint
+from web.plans.references.access import ROUTES as REFERENCES_ACCESS
+from web.plans.registration import blueprint as registration_blueprint
+from web.plans.registration.access import ROUTES as REGISTRATION_ACCESS
+from web.plans.registration.error_messages import MESSAGES as REGISTRATION_MESSAGES
+from web.plans.required_files import blueprint as required_files_blueprint
+from web.plans.required_files.access import ROUTES as REQUIRED_FILES_ACCESS
+from web.plans.routes import blueprint as plans_blueprint
+from web.plans.writing import blueprint as writing_blueprint
+from web.plans.writing import install_panels as install_writing_panels
+from web.plans.writing.access import ROUTES as WRITING_ACCESS
+from web.plans.writing.error_messages import MESSAGES as WRITING_MESSAGES
+from workflows.core.ordering import Ordered
+
+
+def _install_plans_panels(panels: Panels) -> None:
+    """Add what the task page shows about a plan."""
+    register_task_panels(panels)
+    register_agendas(panels)
+    register_texts_for_partners(panels)
+    panels.contribute(dossier_slots, order=6)
+    panels.contribute(circular_slots, order=6)
+    panels.contribute(notice_slots, order=2)
+    panels.contribute(letter_slots, order=2)
+    panels.contribute(posting_slots, order=2)
+    panels.contribute(attached_slots, order=9)
+    panels.contribute(covering_letter_slots, order=9)
+    panels.add_row_notes(dossier_rows)
+
+
+AREA: Final = WebArea(
+    blueprints=(
+        plans_blueprint,
+        cycles_blueprint,
+        writing_blueprint,
+        projects_blueprint,
+        sealed_projects_blueprint,
+        checks_blueprint,
+        documents_blueprint,
+        required_files_blueprint,
+        data_requests_blueprint,
+        references_blueprint,
+        registration_blueprint,
+        paper_records_blueprint,
+    ),
+    access=(
+        Ordered(40, PLANS_ACCESS),
+        Ordered(50, WRITING_ACCESS),
+        Ordered(60, CYCLES_ACCESS),
+        Ordered(130, DATA_REQUESTS_ACCESS),
+        Ordered(290, CHECKS_ACCESS),
+        Ordered(320, PAPER_RECORDS_ACCESS),
+        Ordered(340, DOCUMENTS_ACCESS),
+        Ordered(420, PROJECTS_ACCESS),
+        Ordered(460, REGISTRATION_ACCESS),
+        Ordered(500, REQUIRED_FILES_ACCESS),
+        Ordered(580, REFERENCES_ACCESS),
+    ),
+    navigation=(
+        Place(
+            endpoint="plans.index",
+            label=_l("Plans"),
+            icon="journal-text",
+            key="KeyP",
+            about=_l("Every plan that you may see, with its documents"),
+            order=30,
+        ),
+        Place(
+            endpoint="cycles.index",
+            label=_l("Planning cycles"),
+            icon="kanban",
+            key="KeyB",
+            about=_l("Each cycle's progress and schedule"),
+            order=40,
+        ),
+        Place(
+            endpoint="project_search.index",
+            label=_l("Projects"),
+            icon="geo-alt",
+            key="KeyC",
+            about=_l("Find projects by name, location and budget"),
+            group=PLANNING,
+            order=120,
+        ),
+        Place(
+            endpoint="references.tree_form",
+            label=_l("National and regional goals"),
+            icon="diagram-3",
+            key="",
+            about=_l("Import the goals that plans link to"),
+            group=PLANNING,
+            order=140,
+        ),
+        Place(
+            endpoint="enclosures.index",
+            label=_l("File requirements"),
+            icon="file-earmark-text",
+            key="KeyQ",
+            about=_l("The files a plan needs at each step"),
+            group=SYSTEM,
+            order=170,
+        ),
+        Place(
+            endpoint="papers.index",
+            label=_l("Forms and letters"),
+            icon="file-earmark-text",
+            key="KeyJ",
+            about=_l("Form versions"),
+            group=SYSTEM,
+            order=180,
+        ),
+    ),
+    task_panels=(
+        Ordered(120, install_checks_panels),
+        Ordered(150, install_paper_records_panels),
+        Ordered(160, install_documents_panels),
+        Ordered(180, install_writing_panels),
+        Ordered(190, install_projects_panels),
+        Ordered(200, _install_plans_panels),
+        Ordered(210, install_data_requests_panels),
+    ),
+    error_messages=(
+        PAPER_RECORDS_MESSAGES,
+        PLANS_MESSAGES,
+        DATA_REQUESTS_MESSAGES,
+        CYCLES_MESSAGES,
+        WRITING_MESSAGES,
+        REGISTRATION_MESSAGES,
+        PROJECTS_MESSAGES,
+        CHECKS_MESSAGES,
+        DOCUMENTS_MESSAGES,
+    ),
+    provides=(MEASURE_USES.provided_by(measure_uses), CITING_USES.provided_by(citing_uses)),
+)

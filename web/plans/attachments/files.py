@@ -1,0 +1,306 @@
+"""The files of a plan: upload to its draft, download by whoever sees the plan, take out of a draft."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Sequence
+from http import HTTPStatus
+from typing import BinaryIO
+
+import structlog
+from flask import Blueprint, flash, make_response, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_babel import ngettext
+from flask_login import current_user
+from werkzeug.utils import redirect
+from werkzeug.wrappers import Response as AnyResponse
+
+from engine import NotAuthorized, UnitOfWork
+from web.core.composition import composition, reading, transact
+from web.core.error_pages.error_handlers import RETRY_AFTER
+from web.core.http.preferences import local_address
+from web.core.http.request_limits import takes_files
+from web.core.http.uploads import (
+    UploadProblem,
+    Wanted,
+    accepted_endings,
+    kinds_in_words,
+    largest_file,
+    receiving,
+    sent_files,
+    told_refusal,
+)
+from web.core.permissions.route_guards import signed_in
+from web.core.stored_files import not_as_hashed, open_stored, send_bytes
+from web.core.text.translated_names import translated
+from web.plans.attachments.integrity_alerts import alarm
+from web.plans.attachments.read_permissions import readable_file
+from web.plans.attachments.upload_notices import told_readers, told_still_open
+from web.plans.plan_page.page import build_view, may_draft, render_page, visible_document
+from workflows.core.files.errors import FileRefused
+from workflows.core.files.kinds import PDF
+from workflows.plans import commands
+from workflows.plans.access.read_log import ReadingWay, keep_reading
+from workflows.plans.commands import Uploaded, Vacated
+from workflows.plans.editions.download_names import with_edition
+from workflows.plans.editions.files import get_file
+from workflows.plans.editions.resubmission import is_answering
+from workflows.plans.errors import EditionFrozen, PlanClosed, PlanNotFound
+from workflows.plans.handover.shown_content import offered_of, write_shown
+from workflows.plans.models import Document, PlanFile, ReturnFile
+from workflows.plans.queries import edition_choices
+from workflows.plans.schedule.cycles import plan_key
+from workflows.plans.states import WITHHOLDABLE, WRITTEN, FileRole
+
+log = structlog.get_logger("web.plans")
+files = Blueprint("files", __name__)
+files.add_app_template_global(kinds_in_words)
+files.add_app_template_global(largest_file)
+files.record_once(lambda state: state.app.jinja_env.globals.update(withholdable=WITHHOLDABLE))
+files.add_app_template_global(accepted_endings)
+
+
+@files.post("/<cycle>/<unit>/files")
+@signed_in
+@takes_files
+def upload(cycle: str, unit: str) -> AnyResponse:
+    """Attach files to the draft of a plan, or to the plan as a whole; all of them or none."""
+    key = plan_key(cycle, unit)
+    with reading() as read:
+        document = visible_document(read, current_user, key)
+        _to_draft(document)
+        answers = is_answering(read.session, document)
+        wanted, sent = Wanted.from_form(), sent_files()
+        old = read.session.get(PlanFile, wanted.replaces) if wanted.replaces is not None else None
+        instead = wanted.kind_instead_of(FileRole(old.role)) if old and old.document_id == document.id else None
+    problems = wanted.problems(sent)
+    if problems or wanted.role is None:
+        return _refused(key, wanted, problems)
+    role, whole = instead or wanted.role, wanted.whole_plan or (answers and wanted.goes_with_an_answer)
+    with receiving(composition().files, sent, role) as coming:
+        if coming.problems:
+            return _refused(key, wanted, coming.problems, status=503 if coming.unavailable else 422)
+
+        def attach(uow: UnitOfWork) -> tuple[list[Uploaded], str]:
+            commands.ensure_room(uow, key, coming=coming.size, quota=composition().settings.plan_quota)
+            place = Vacated("", to_edition=not whole)
+            if wanted.replaces is not None:
+                place = commands.give_way(uow, key, wanted.replaces)
+            uploaded = [
+                commands.attach_file(
+                    uow,
+                    key,
+                    file.stored,
+                    name=name,
+                    role=role,
+                    to_edition=place.to_edition,
+                    supersedes=place.supersedes,
+                )
+                for name, file in coming.files
+            ]
+            coming.keep()
+            return uploaded, place.name
+
+        try:
+            uploaded, replaced = transact(attach)
+        except PlanClosed:
+            told = _("This plan is finished and no longer accepts files.")
+            return _refused(key, wanted, [UploadProblem("upload-file", told)])
+        except PlanNotFound:
+            told = _("The file that was to be replaced no longer exists. Choose again.")
+            return _refused(key, wanted, [UploadProblem("upload-replaces", told)])
+        except FileRefused as refused:
+            return _refused(key, wanted, [UploadProblem("upload-file", told_refusal(refused, ""))])
+        coming.stay()
+    return _accepted(key, uploaded, replaced)
+
+
+@files.post("/<cycle>/<unit>/editions")
+@signed_in
+def begin(cycle: str, unit: str) -> AnyResponse:
+    """Begin the next edition as a copy of the last one."""
+    key = plan_key(cycle, unit)
+    with reading() as read:
+        _to_draft(visible_document(read, current_user, key))
+    try:
+        number = transact(lambda uow: commands.begin_edition(uow, key))
+    except PlanClosed:
+        flash(_("This plan is finished and no longer accepts files."), "due")
+    except PlanNotFound:
+        flash(_("There is no edition yet; the first file starts one."), "due")
+    else:
+        flash(_("Edition %(number)s has been started. Replace the files that need to change.", number=number), "done")
+        return redirect(_back(key, number), code=303)
+    return redirect(_back(key), code=303)
+
+
+@files.get("/<cycle>/<unit>/files/<int:file_id>")
+@signed_in
+def download(cycle: str, unit: str, file_id: int) -> AnyResponse:
+    """Answer a file, once it is written down who reads it; only a PDF may be looked at, everything else is saved."""
+    with reading() as read:
+        _document, file = readable_file(read, plan_key(cycle, unit), file_id)
+    return answer_file(file)
+
+
+def damaged(file: PlanFile | ReturnFile) -> AnyResponse:
+    """Answer that a file is not what its hash names."""
+    if isinstance(file, PlanFile) and file.role in WRITTEN:
+        alarm(file)
+    return not_as_hashed(file.sha256)
+
+
+def answer_file(file: PlanFile | ReturnFile) -> AnyResponse:
+    """Answer the bytes of a file to somebody who may read it."""
+    opened = open_stored(file)
+    return damaged(file) if opened is None else answer_bytes(file, *opened)
+
+
+def answer_bytes(file: PlanFile | ReturnFile, bytes_of: BinaryIO, size: int) -> AnyResponse:
+    """Answer bytes that were found intact as those of a file, once it is written down who reads them."""
+    name, shown = file.name, file.media_type == PDF and request.args.get("show") == "1"
+    begin = request.range.ranges[0][0] if request.range is not None else 0
+    try:
+        if isinstance(file, PlanFile):
+            with reading() as read:
+                name = with_edition(read.session, name, file.edition_id)
+        write_down(file, ReadingWay.SHOWN if shown else ReadingWay.SAVED, goes_on=bool(begin))
+    except BaseException:
+        bytes_of.close()
+        raise
+    return send_bytes(file, bytes_of, size, name=name, shown=shown)
+
+
+@files.post("/<cycle>/<unit>/files/<int:file_id>/remove")
+@signed_in
+def remove(cycle: str, unit: str, file_id: int) -> AnyResponse:
+    """Take a file out of a draft."""
+    key = plan_key(cycle, unit)
+
+    def detach(uow: UnitOfWork) -> tuple[str, bool]:
+        document = visible_document(uow, current_user, key)
+        _to_draft(document)
+        file = get_file(uow.session, file_id)
+        if file.document_id != document.id:
+            raise PlanNotFound(f"Expected a file of {key}, but {file_id} is another's.", file=file_id)
+        taken = file.name, file.edition_id is None
+        commands.detach_file(uow, file_id)
+        return taken
+
+    try:
+        name, of_the_plan = transact(detach)
+    except EditionFrozen:
+        flash(_("In the meantime this edition was handed in or decided on; its files stay as they are."), "due")
+    else:
+        of_draft = _("“%(name)s” was removed from the draft.", name=name)
+        flash(_("“%(name)s” was removed from the plan.", name=name) if of_the_plan else of_draft, "done")
+    return redirect(_back(key), code=303)
+
+
+def write_down(file: PlanFile | ReturnFile, way: ReadingWay, *, goes_on: bool) -> None:
+    """Write down that somebody reads a file, in a transaction of its own; nobody reads one that cannot be told."""
+    if request.method == "HEAD":
+        return
+    transact(lambda uow: keep_reading(uow.session, file, way=way, goes_on=goes_on, actor=uow.actor, now=uow.now))
+
+
+def _to_draft(document: Document) -> None:
+    if not may_draft(current_user, document):
+        raise NotAuthorized
+
+
+def _accepted(key: str, uploaded: Sequence[Uploaded], replaced: str) -> AnyResponse:
+    edition = uploaded[-1].edition
+    names = ", ".join(one.name for one in uploaded)
+    if edition is None and replaced:
+        told = _("“%(new)s” has replaced “%(old)s” in the plan's general files.", new=names, old=replaced)
+    elif edition is None:
+        told = ngettext("%(num)d file added to the plan.", "%(num)d files added to the plan.", len(uploaded))
+    elif replaced:
+        told = _("“%(new)s” has replaced “%(old)s” in edition %(edition)s.", new=names, old=replaced, edition=edition)
+    else:
+        told = ngettext(
+            "%(num)d file added to edition %(edition)s.",
+            "%(num)d files added to edition %(edition)s.",
+            len(uploaded),
+            edition=edition,
+        )
+    told = " ".join([told, *(_told_namesake(one) for one in uploaded if one.replaced or one.doubles)])
+    with reading() as read:
+        view = build_view(read, current_user, visible_document(read, current_user, key))
+    told = f"{told} {told_readers(view.page, uploaded[-1].file_id)}"
+    still_open = told_still_open(view.page, {one.file_id for one in uploaded}, replaced)
+    if not request.headers.get("HX-Request"):
+        if view.at_the_centre is not None and edition is not None:
+            flash(f"{view.at_the_centre.fact} {told}", "due")
+        else:
+            flash(told, "done")
+        if still_open:
+            flash(still_open, "due")
+        return redirect(_back(key, edition), code=303)
+    with reading() as read:
+        answer = make_response(_part(key, told=told, still_open=still_open))
+        labels = dict(edition_choices(read.session, key))
+    if edition is not None:
+        added = {"kind": "edition", "value": str(edition), "label": translated(labels.get(edition, str(edition)))}
+        answer.headers["HX-Trigger"] = json.dumps({"reference-added": added})
+    return answer
+
+
+def _told_namesake(file: Uploaded) -> str:
+    if file.replaced:
+        return str(_("“%(name)s” has replaced the file of the same name.", name=file.name))
+    told = _("Another “%(name)s” stays beside it: it is of another kind, or was submitted already.", name=file.name)
+    return str(told)
+
+
+def _refused(key: str, wanted: Wanted, problems: Sequence[UploadProblem], *, status: int = 422) -> AnyResponse:
+    log.info("upload_refused", plan=key, count=len(problems))
+    if request.headers.get("HX-Request"):
+        answer = make_response(_part(key, wanted=wanted, problems=problems), status)
+    else:
+        with reading() as read:
+            document = visible_document(read, current_user, key)
+            view = build_view(read, current_user, document)
+            page = render_page(read, document, view, tab="documents", wanted=wanted, problems=problems)
+        answer = make_response(page, status)
+    if status == HTTPStatus.SERVICE_UNAVAILABLE:
+        answer.headers["Retry-After"] = RETRY_AFTER
+    return answer
+
+
+def _part(
+    key: str,
+    *,
+    wanted: Wanted | None = None,
+    problems: Sequence[UploadProblem] = (),
+    told: str = "",
+    still_open: str = "",
+) -> str:
+    with reading() as read:
+        offered = write_shown(offered_of(read.session, key))  # before the list, which is then no older than it
+        view = build_view(read, current_user, visible_document(read, current_user, key))
+        return render_template(
+            "plans/_documents.html",
+            offered=offered,
+            view=view,
+            plan=view.page.summary,
+            limit=composition().settings.upload_limit,
+            wanted=wanted or view.usual_upload(Wanted.from_form().step),
+            problems=problems,
+            told=told,
+            still_open=still_open,
+            beside=bool(request.form.get("beside")),
+            back=local_address(request.form.get("next"), ""),
+        )
+
+
+def _back(key: str, edition: int | None = None) -> str:
+    """Return where the person came from: the task, with the new edition to choose, or the plan's documents."""
+    cycle, _sign, unit = key.partition("/")
+    back = local_address(request.form.get("next"), "")
+    if not back:
+        return url_for("plans.plan", cycle=cycle, unit=unit, tab="documents", _anchor="parts")
+    if edition is None:
+        return back
+    return f"{back}{'&' if '?' in back else '?'}edition={edition}"

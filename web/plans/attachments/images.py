@@ -1,0 +1,54 @@
+"""Sends the images of chapters: one at a time, or in an archive with their content file."""
+
+from __future__ import annotations
+
+import tempfile
+import zipfile
+from contextlib import ExitStack
+
+from flask import request
+from werkzeug.wrappers import Response
+
+from web.core.composition import composition
+from web.core.http.downloads import download
+from web.core.stored_files import not_as_hashed
+from workflows.core.files.kinds import KIND_OF_TYPE
+from workflows.core.files.reencoding import media_type_of
+from workflows.plans.content.annual.requests import evidence_files
+from workflows.plans.content.errors import SealBroken
+from workflows.plans.content.objects.rows import from_file
+from workflows.plans.content.storage.image_uses import hashes_in
+from workflows.plans.content.storage.images import image_bytes
+
+
+def send_image(sha256: str, cache_control: str) -> Response:
+    """Return an image to somebody who may see it."""
+    try:
+        data = image_bytes(composition().files, sha256)
+    except SealBroken:
+        return not_as_hashed(sha256)
+    response = download(data, _name(sha256, data), media_type_of(data), inline=True)
+    response.headers["Cache-Control"] = cache_control
+    response.set_etag(sha256)
+    response.make_conditional(request)
+    return response
+
+
+def send_archive(content: bytes, name: str) -> Response:
+    """Return a content file with its images and evidence, named by hash, as ZIP; raises SealBroken for damage."""
+    files = evidence_files(from_file(content))
+    evidence = {sha256: f"evidence/{sha256}{KIND_OF_TYPE[one.media_type].ending}" for sha256, one in files.items()}
+    with ExitStack() as cleanup:
+        file = cleanup.enter_context(tempfile.TemporaryFile())
+        with zipfile.ZipFile(file, "w") as archive:
+            archive.writestr("content.json", content, zipfile.ZIP_DEFLATED)
+            for sha256 in sorted(hashes_in(content.decode())):
+                data = image_bytes(composition().files, sha256)
+                archive.writestr(evidence.get(sha256) or f"images/{_name(sha256, data)}", data)
+        file.seek(0)
+        cleanup.pop_all()  # the response closes the file
+    return download(file, name, "application/zip")
+
+
+def _name(sha256: str, data: bytes) -> str:
+    return sha256 + KIND_OF_TYPE[media_type_of(data)].ending

@@ -1,0 +1,47 @@
+"""Who has read the files of a plan: for those who write it, who head its unit, administrators and auditors."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask import Blueprint, render_template
+from flask_login import current_user
+
+from engine import NotAuthorized
+from web.core.composition import directory, reading
+from web.core.pagination import cursor_page, int_cursor
+from web.core.permissions.route_guards import signed_in
+from web.plans.plan_page.page import may_see_readers, visible_document
+from workflows.plans.access.read_log import editions_holding, readings_of
+from workflows.plans.schedule.cycles import plan_key
+
+readers = Blueprint("readers", __name__)
+ON_A_PAGE: Final = 50
+
+
+@readers.get("/<cycle>/<unit>/files/readers")
+@signed_in
+def index(cycle: str, unit: str) -> str:
+    """List who read which file when, and in which capacity."""
+    before = int_cursor("before")
+    with reading() as read:
+        document = visible_document(read, current_user, plan_key(cycle, unit))
+        if not may_see_readers(current_user, document):
+            raise NotAuthorized
+        found = readings_of(read.session, document.id, limit=ON_A_PAGE + 1, before=before)
+        shown, pagination = cursor_page("before", found, ON_A_PAGE, lambda one: one.id)
+        people = directory()
+        return render_template(
+            "plans/readers.html",
+            document=document,
+            cycle=cycle,
+            unit=unit,
+            readings=shown,
+            pagination=pagination,
+            editions=editions_holding(read.session, [document.id]),
+            names=people.names_then(read.session, sorted({each.person_id for each in found})),
+            capacities={
+                capacity: people.capacity_title(read.session, capacity)
+                for capacity in sorted({each.capacity for each in found})
+            },
+        )

@@ -1,0 +1,51 @@
+"""Withholding a sealed file from partners, and letting them read it again."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask import Blueprint, flash, make_response, redirect, request, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+from werkzeug.wrappers import Response as AnyResponse
+
+from engine import NotAuthorized, UnitOfWork
+from web.core.composition import reading, transact
+from web.core.http.uploads import UploadProblem
+from web.core.permissions.route_guards import signed_in
+from web.core.task_forms.values import clean_text
+from web.core.text.typed_text import whole
+from web.plans.plan_page.page import build_view, may_draft, render_page, visible_document
+from workflows.plans.access.withheld_files import set_withheld, withholdable
+from workflows.plans.editions.lifecycle import get_document
+from workflows.plans.schedule.cycles import plan_key
+
+withholding = Blueprint("withholding", __name__)
+LONGEST_REASON: Final = 1000
+
+
+@withholding.post("/<cycle>/<unit>/files/<int:file_id>/partners")
+@signed_in
+def change(cycle: str, unit: str, file_id: int) -> AnyResponse:
+    """Withhold a file from partners, or let them read it again."""
+    key, withholds = plan_key(cycle, unit), request.form.get("act") != "open"
+    with reading() as read:
+        document = visible_document(read, current_user, key)
+        if not may_draft(current_user, document):
+            raise NotAuthorized
+        name = withholdable(read.session, document, file_id).name
+        reason = whole(clean_text(request.form.get("reason", "")), LONGEST_REASON)
+        if not reason:
+            problems = [UploadProblem(f"withhold-{file_id}", _("Enter a short reason."))]
+            view = build_view(read, current_user, document)
+            return make_response(render_page(read, document, view, tab="documents", problems=problems), 422)
+
+    def act(uow: UnitOfWork) -> None:
+        set_withheld(uow, get_document(uow.session, key), file_id, withholds=withholds, reason=reason)
+
+    transact(act)
+    withheld = _(
+        "“%(name)s” is withheld from partners. “File access log” shows who has already accessed it.", name=name
+    )
+    flash(withheld if withholds else _("“%(name)s” is no longer withheld from partners.", name=name), "done")
+    return redirect(url_for("plans.plan", cycle=cycle, unit=unit, tab="documents", _anchor="parts"), code=303)

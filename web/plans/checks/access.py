@@ -1,0 +1,66 @@
+"""Who gets which answer at the addresses of this room: its lines of the access table."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.core.permissions.access_terms import (
+    ADMINISTRATORS,
+    CLUSTER_PLANNERS,
+    NOBODY,
+    NOT_KEPT_LINES,
+    OVERSEERS,
+    PLANNERS,
+    PLANS,
+    WORKING_COPY_LINES,
+    Answer,
+    Route,
+    Thing,
+    line,
+    page_lines,
+    under,
+    written_lines,
+)
+from web.plans.access import READ_LINES
+
+_WRITERS: Final = {Thing.OWN_PLAN: PLANNERS, Thing.CLUSTERS_PLAN: CLUSTER_PLANNERS, Thing.FINISHED_PLAN: PLANNERS}
+_WRITE: Final = (
+    *(
+        replace(one, answers={Answer.CHECKED if said is Answer.YES else said: who for said, who in one.answers.items()})
+        for one in written_lines(_WRITERS, *PLANS, ends=Answer.CONFLICT)
+    ),
+    line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
+)
+"""Their forms name something of the content, which is checked."""
+_WRITTEN: Final = (*written_lines(_WRITERS, *PLANS, ends=Answer.CONFLICT), line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN))
+_TRACE: Final = _l("File access is logged.")
+
+ROUTES: Final = (
+    *under(
+        "tasks",
+        Route("GET", "findings.pins", _l("The parts of a plan, for whoever reviews it"), NOT_KEPT_LINES, trace=_TRACE),
+        Route("POST", "findings.pin", _l("Pin a remark to a part of a plan"), NOT_KEPT_LINES),
+    ),
+    *under(
+        "plans",
+        Route("GET", "findings.index", _l("The findings of a working copy"), WORKING_COPY_LINES),
+        Route("POST", "findings.answer", _l("Dismiss a finding or review possible duplicates"), _WRITE),
+        Route("GET", "findings.fix_form", _l("Fix all findings of one cause"), WORKING_COPY_LINES),
+        Route("POST", "findings.fix_cause", _l("Fix all findings of one cause"), _WRITE),
+        Route("GET", "findings.names", _l("Match typed names"), WORKING_COPY_LINES),
+        Route("POST", "findings.match_names", _l("Match typed names"), _WRITTEN),
+        Route("GET", "findings.above", _l("Links to regional and national levels"), WORKING_COPY_LINES),
+        Route("POST", "findings.align", _l("Link a part of a plan to a regional or national target"), _WRITE),
+        Route("GET", "findings.summary", _l("View an edition summary"), READ_LINES, trace=_TRACE),
+        Route("GET", "findings.compare_newest", _l("What has changed in a working copy"), WORKING_COPY_LINES),
+        Route("GET", "findings.compare", _l("What has changed"), READ_LINES, trace=_TRACE),
+    ),
+    *under(
+        "administration",
+        Route("GET", "findings.rules", _l("Findings that block a step"), page_lines(OVERSEERS)),
+        Route("POST", "findings.save_rules", _l("Change which findings block a step"), page_lines(ADMINISTRATORS)),
+    ),
+)  # fmt: skip

@@ -1,0 +1,108 @@
+"""The page on which administrators say which finding blocks which step."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Final
+
+from flask import flash, redirect, render_template, request, url_for
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from werkzeug.wrappers import Response
+
+from web.core.composition import Reading, reading
+from web.core.display.change_authors import who_did
+from web.core.forms.change_commands import submit_change, value_kind
+from web.core.forms.repair_fields import reason_problem
+from web.core.permissions.route_guards import oversees, requires_role
+from web.core.text.plan_content import GAPS
+from web.plans.checks.blueprint import blueprint
+from web.plans.required_files.views import step_titles
+from workflows.organization.approvals.stored_forms import StoredForm, converts
+from workflows.organization.roles import ADMINISTRATOR
+from workflows.plans.content.checks.blocking_rules import HANDING_OVER, rules_at
+from workflows.plans.content.checks.findings import Gap
+from workflows.plans.editions.required_files import STEPS, Demand, RuleChanged, SendingStep
+from workflows.plans.process.step_rule_commands import ChangeBlockingFindings, RuleChange
+from workflows.plans.references.shipped import shipped_trees
+from workflows.plans.references.trees import all_versions
+
+DEMANDS: Final[dict[Demand, LazyString]] = {
+    Demand.REQUIRED: _l("blocks until it is fixed"),
+    Demand.REASON: _l("blocks unless dismissed"),
+    Demand.FREE: _l("warning only"),
+}
+"""The strictest first."""
+_ACT: Final = "findings"
+_STEPS: Final = {"/".join(step): step for step in STEPS}
+
+value_kind("findings", lambda _read, code: GAPS[Gap(code)])
+value_kind("findings_demand", lambda _read, code: DEMANDS[Demand(code)])
+
+
+@blueprint.get("/finding-rules")
+@oversees
+def rules() -> str:
+    """Show what blocks one step."""
+    return _page({})
+
+
+@blueprint.post("/finding-rules")
+@requires_role(ADMINISTRATOR)
+def save_rules() -> Response | tuple[str, int]:
+    """Change what blocks a step, or every hand-over; only what was chosen anew is written."""
+    step = _step(request.values)
+    with reading() as read:
+        command = _command(read, step, request.form)
+    typed, reason = {Gap(rule.code): rule.demand for rule in command.rules}, command.reason
+    if (command.relaxes or reason) and (problem := reason_problem(reason)):
+        return _page(typed, reason=reason, problem=problem), 422
+    try:
+        changed = submit_change(command)
+    except RuleChanged:
+        flash(_("Somebody has changed some of this in the meantime. Review it again, then save."), "late")
+        return _page(typed, reason=reason), 409
+    saved = _("Saved. It applies to every edition that is submitted from now on.")
+    flash(saved if changed else _("Nothing was changed."), "done")
+    return redirect(url_for("findings.rules", step="/".join(step)), code=303)
+
+
+def _command(read: Reading, step: SendingStep, form: Mapping[str, str]) -> ChangeBlockingFindings:
+    here = [
+        RuleChange(step, str(gap), Demand(before), Demand(after))
+        for gap in Gap
+        if (after := form.get(f"ask:{gap}", "")) in set(Demand)
+        and (before := form.get(f"was:{gap}", "")) in set(Demand)
+        and after != before
+    ]
+    others = {one: rules_at(read.session, one) for one in HANDING_OVER if one != step and "everywhere" in form}
+    elsewhere = [
+        RuleChange(other, rule.code, present[Gap(rule.code)].demand, rule.demand)
+        for other, present in others.items()
+        for rule in here
+    ]
+    return ChangeBlockingFindings((*here, *elsewhere), form.get("reason", "").strip())
+
+
+@converts("findings.save_rules")
+def _from_stored_form(read: Reading, sent: StoredForm) -> ChangeBlockingFindings:
+    return _command(read, _step(sent.fields), sent.fields)
+
+
+def _step(values: Mapping[str, str]) -> SendingStep:
+    return _STEPS.get(values.get("step", ""), STEPS[0])
+
+
+def _page(typed: Mapping[Gap, Demand], *, reason: str = "", problem: str = "") -> str:
+    step = _step(request.values)
+    with reading() as read:
+        found = rules_at(read.session, step)
+        names = who_did(
+            read.session, [_ACT], {(rule.changed_by, rule.changed_at, rule.request_id) for rule in found.values()}
+        )
+        return render_template(
+            "findings/rules.html", step=step, steps=step_titles(), rules=found, gaps=GAPS, demands=DEMANDS, names=names,
+            typed=typed, reason=reason, problem=problem,
+            trees=[*(one.version for one in shipped_trees().values()), *all_versions(read.session)],
+        )  # fmt: skip

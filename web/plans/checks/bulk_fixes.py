@@ -1,0 +1,189 @@
+"""The page on which writers fix all findings of one cause.
+
+The labels and error messages of the bulk fix table.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Mapping, Sequence
+from http import HTTPStatus
+from typing import Final
+
+from flask import flash, redirect, render_template, request, url_for
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from werkzeug.wrappers import Response
+
+from web.core.composition import reading, transact
+from web.core.pagination import PAGE_SIZE, offset_page
+from web.core.permissions.route_guards import signed_in
+from web.core.text.finding_kinds import cause_words
+from web.core.text.formatting import number
+from web.core.text.imports.spreadsheets import year_words
+from web.core.text.plan_content import KINDS, LIKENESSES, field_title
+from web.plans.checks.blueprint import blueprint
+from web.plans.checks.display import Shown
+from web.plans.editions.object_descriptions import told
+from web.plans.working_copy import plan_to_write, workspace
+from workflows.core.thai import shortened
+from workflows.plans.content.checks.finding_responses import FindingGone
+from workflows.plans.content.checks.findings import OF_A_BRIEF, Gap
+from workflows.plans.content.checks.fixes.command import FixRefused, fix, rows_to_fix
+from workflows.plans.content.checks.fixes.edits import Action, Problem
+from workflows.plans.content.checks.fixes.table import CORRECTION, DISMISSAL, LIKENESS, Row
+
+PROBLEMS: Final[Mapping[Problem, LazyString]] = {
+    Problem.AMOUNT: _l("Enter 0 or at least 1,000 baht, such as 250,000 or 2.5 ล้าน."),
+    Problem.NUMBER: _l("Enter a number without its unit, such as 12.5."),
+    Problem.YEAR: _l("Enter a year, such as 2571."),
+    Problem.CHOICE: _l("This option is no longer available. Choose another."),
+    Problem.REASON: _l("Enter a reason in words, with at most 1,000 characters."),
+    Problem.LENGTH: _l("Shorten the text to 10,000 characters."),
+}
+_COLUMNS: Final[Mapping[str, LazyString]] = {
+    **KINDS,
+    CORRECTION: _l("How to fix it"),
+    DISMISSAL: _l("Dismiss with a reason"),
+    LIKENESS: _l("These projects are"),
+    "source": _l("Source of the indicator's data"),
+}
+_CHOICES: Final[Mapping[str, LazyString]] = {
+    **{str(likeness): words for likeness, words in LIKENESSES.items()},
+    Action.REMOVE: _l("Remove this value"),
+    Action.SWAP: _l("Swap the two values"),
+    Action.USE_SUM: _l("Use the sum of the years as the total"),
+    Action.SPREAD: _l("Spread the total evenly over the plan's years"),
+    Action.FOLLOW_GUIDELINE: _l("Move the project to its guideline's issue"),
+}
+_LONGEST_OPTION: Final = 120
+
+_SHARED: Final = "shared"
+"""The row key of the inputs that apply to several rows. An input is named `ROW:COLUMN`."""
+_INDIVIDUAL: Final = (Gap.NO_NAME, Gap.UNREADABLE, Gap.SMALL_AMOUNT, Gap.SET_WITHOUT_PROJECT, Gap.TARGET_SURPASSED)
+"""The causes for which one value cannot suit several rows."""
+_MOST_OPTIONS: Final = 5_000
+
+
+@blueprint.get("/plans/<cycle>/<unit>/findings/fix")
+@signed_in
+def fix_form(cycle: str, unit: str) -> str:
+    """Show the table for the cause in the query string."""
+    return _page(cycle, unit, {})
+
+
+@blueprint.post("/plans/<cycle>/<unit>/findings/fix")
+@signed_in
+def fix_cause(cycle: str, unit: str) -> Response | tuple[str, int]:
+    """Save the whole table, or nothing. A row's own value takes precedence over the shared one."""
+    with reading() as read:
+        plan = plan_to_write(read, cycle, unit).plan_key
+    own = _entered()
+    shared = own.pop(_SHARED, {})
+    seen = dict(token.partition(":")[::2] for token in request.form.get("seen", "").split())
+    own = {key: cells for key, cells in own.items() if key in seen}
+    selected = _selected(seen)
+    if not (selected if shared else own):
+        error = _("Select the rows that get this value.") if shared else _("Enter at least one value.")
+        return _page(cycle, unit, {}, error), HTTPStatus.UNPROCESSABLE_ENTITY
+    values = own | {key: shared | own.get(key, {}) for key in selected if shared}
+    try:
+        saved = transact(lambda uow: fix(uow, plan, request.args.get("cause", ""), values, seen=set(seen.values())))
+    except FindingGone:
+        error = _("Somebody has changed some of this in the meantime. Review it again, then save.")
+        return _page(cycle, unit, {}, error), HTTPStatus.CONFLICT
+    except FixRefused as refused:
+        problems = {
+            f"{key if column in own.get(key, ()) else _SHARED}:{column}": problem
+            for (key, column), problem in refused.problems.items()
+        }
+        return _page(cycle, unit, problems), HTTPStatus.UNPROCESSABLE_ENTITY
+    flash(_("Rows saved: %(count)s", count=number(saved)), "done")
+    return redirect(url_for("findings.index", cycle=cycle, unit=unit), code=303)
+
+
+def _selected(seen: Iterable[str]) -> list[str]:
+    """Return the keys of the ticked rows. `all` adds the rows of this page, and `rest` those of the other pages."""
+    unlisted = set(request.form.get("unlisted", "").split())
+    added = [key for key in seen if ("rest" if key in unlisted else "all") in request.form]
+    return [*request.form.getlist("row"), *added]
+
+
+def _entered() -> dict[str, dict[str, str]]:
+    """Return the non-empty inputs by row key and column."""
+    entered: defaultdict[str, dict[str, str]] = defaultdict(dict)
+    for name, text in request.form.items():
+        key, _colon, column = name.partition(":")
+        if column and text.strip():
+            entered[key][column] = text
+    return dict(entered)
+
+
+def _shared_columns(rows: Sequence[Row]) -> dict[str, Mapping[str, str] | None]:
+    """Return each column with the choices that all its rows offer, or None for free text."""
+    if len(rows) <= 1 or rows[0].findings[0].code in _INDIVIDUAL:
+        return {}
+    columns: dict[str, Mapping[str, str] | None] = {}
+    for row in rows:
+        for column, cell in row.cells.items():
+            known = columns.setdefault(column, cell.choices)
+            if known and cell.choices and known is not cell.choices:
+                columns[column] = {value: name for value, name in known.items() if value in cell.choices}
+    return columns
+
+
+def _page(cycle: str, unit: str, problems: Mapping[str, Problem], error: str = "") -> str:
+    cause, entered = request.args.get("cause", ""), _entered()
+    with reading() as read:
+        space = workspace(read, cycle, unit)
+        rows = rows_to_fix(read.session, space.document, space.content, cause)
+        options = max((len(cell.choices) for row in rows for cell in row.cells.values() if cell.choices), default=1)
+        address = url_for("findings.fix_form", cycle=cycle, unit=unit, cause=cause)
+        part = offset_page("page", len(rows), size=max(1, min(PAGE_SIZE, _MOST_OPTIONS // options)))
+        selected, shared = set(request.form.getlist("row")), _shared_columns(rows)
+        visible = {row.key for row in part.slice(rows)} | entered.keys() | selected
+        inputs = {(row.key, column) for row in rows for column in row.cells} | {(_SHARED, one) for one in shared}
+        names = {uid: item.body.called for uid, item in space.content.items.items()} if entered else {}
+        return render_template(
+            "findings/fix.html",
+            space=space,
+            cause=cause,
+            title=cause_words(rows[0].findings[0]) if rows else _("Content findings"),
+            action=f"{address}&page={part.number}",
+            rows=[(row, [Shown(one, space.content) for one in row.findings]) for row in rows if row.key in visible],
+            part=part,
+            shared=shared,
+            selected=selected,
+            seen=[f"{row.key}:{row.version}" for row in rows if row.cells],
+            unlisted=[row.key for row in rows if row.cells and row.key not in visible],
+            unsaved=[
+                names.get(text, text)
+                for key, texts in entered.items()
+                for column, text in texts.items()
+                if (key, column) not in inputs and error
+            ],
+            error=error,
+            problems=problems,
+            messages=PROBLEMS,
+            long_columns=OF_A_BRIEF,
+            column_label=column_label,
+            choice_label=choice_label,
+            told=lambda uid: told(space.content, space.content.items[uid]),
+        )
+
+
+def column_label(column: str) -> str:
+    """Return the label of a column's inputs."""
+    return str(_COLUMNS.get(column) or field_title(column))
+
+
+def choice_label(column: str, value: str, name: str) -> str:
+    """Return the label of an option."""
+    if name:
+        return shortened(name, _LONGEST_OPTION)
+    if value in _CHOICES:
+        return str(_CHOICES[value])
+    if column == CORRECTION:
+        return str(_("Keep the total and put the difference in %(year)s", year=year_words(int(value))))
+    return str(_("Move the amount to %(year)s", year=year_words(int(value))))

@@ -1,0 +1,23 @@
+"""Summarise findings as one line per cause."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from web.core.text.finding_kinds import OfKind, by_cause
+from web.core.text.formatting import number
+from workflows.plans.content.checks.causes import by_seriousness
+from workflows.plans.content.checks.findings import OF_THE_PLAN, Finding
+
+
+def causes_of(findings: Iterable[Finding]) -> list[OfKind[Finding]]:
+    """Group findings by cause, most serious first."""
+    return by_cause(sorted(findings, key=by_seriousness), lambda one: one)
+
+
+def cause_lines(findings: Iterable[Finding]) -> list[str]:
+    """Return one translated line with a count for each cause, most serious first. The caller filters the findings."""
+    return [
+        cause.words if cause.code in OF_THE_PLAN else f"{cause.words.removesuffix('.')}: {number(len(cause.lines))}"
+        for cause in causes_of(findings)
+    ]

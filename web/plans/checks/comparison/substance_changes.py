@@ -1,0 +1,100 @@
+"""The proposal whether the substance has changed: beside the question to the writers, and before those who decide."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Final, NamedTuple
+
+from flask import url_for
+from flask_babel import gettext as _
+
+from engine import Task
+from web.core.composition import Reading, composition, reading_at_hand
+from web.core.config.settings import Settings
+from web.plans.checks.blueprint import blueprint
+from web.plans.checks.comparison.changes import compared_once, readable_bytes
+from web.plans.checks.comparison.earlier_editions import Sides
+from web.plans.checks.comparison.summaries import reasons
+from web.plans.working_copy import place_of
+from workflows.plans.content.diff.file_comparison import Compared
+from workflows.plans.content.diff.substance import Thresholds, baselines_of, has_changed_tables, substance_of
+from workflows.plans.editions.lifecycle import find_edition, get_document, has_content
+from workflows.plans.editions.required_files import COMMITTEE, SIGNING
+from workflows.plans.models import Document, Edition, PlanFile
+
+_RETURNING: Final = (COMMITTEE, SIGNING, "screen", "regional_review")
+
+
+class Proposed(NamedTuple):
+    """What the comparison says of the substance, and why."""
+
+    has_changed: bool
+    reasons: Sequence[str]
+    called: str = ""  # what it was compared with
+    address: str = ""  # of that comparison
+    others: Sequence[Proposed] = ()  # further comparisons with the same result
+    has_changed_tables: bool = False
+
+    @property
+    def needs_reading(self) -> bool:
+        """Whether nothing that is measured has changed enough, but a person must judge changed tables."""
+        return not self.has_changed and any(one.has_changed_tables for one in (self, *self.others))
+
+    @property
+    def headline(self) -> str:
+        """The assessment in one line."""
+        if self.needs_reading:
+            return str(
+                _("Tables in chapters have changed and are not assessed. Check whether the change is substantive.")
+            )
+        return str(_("Assessment: substantive change") if self.has_changed else _("Assessment: no substantive change"))
+
+
+def proposal(compared: Compared, settings: Settings) -> Proposed:
+    """Return it of two contents, by the thresholds of an installation."""
+    thresholds = Thresholds(settings.substance_kinds, settings.substance_money, settings.substance_projects)
+    substance = substance_of(compared, thresholds)
+    return Proposed(
+        substance.has_changed,
+        reasons(compared, substance, thresholds.kinds),
+        has_changed_tables=has_changed_tables(compared),
+    )
+
+
+def proposed_of(read: Reading, document: Document, edition: Edition | None) -> Proposed | None:
+    """Compare an edition with each baseline that the person may read. A change against any of them counts."""
+    baselines = baselines_of(read.session, document, edition) if edition else []
+    if edition is None or not baselines or not (new := readable_bytes(read, edition)):
+        return None
+    sides, found = Sides(read, document, edition, read.session.get_one(PlanFile, new.file_id)), []
+    for baseline in baselines:
+        if old := sides.of(baseline.edition):
+            address = url_for("findings.compare", **place_of(document.plan_key), file_id=new.file_id, since=old.key)
+            called = f"{old.called} ({_('approved by the committee')})" if baseline.is_approved else old.called
+            proposed = proposal(compared_once(old.written, new.file), composition().settings)
+            found.append(proposed._replace(called=called, address=address))
+    # Below the thresholds only the first comparison shows its figures, and the committee's edition is the newer one.
+    deciding = [one for one in found if one.has_changed] or found[::-1]
+    return deciding[0]._replace(others=deciding[1:]) if deciding else None
+
+
+@blueprint.app_template_global()
+def way_to_consult(task: Task) -> str:
+    """Return what whoever decides in a task can do about a change of substance; nothing where it returns no plan."""
+    if task.element_id not in _RETURNING:
+        return ""
+    told = _(
+        "To have this edition consulted on, send the plan back and say so. "
+        "Its writers are then asked whether the substance has changed; if they say yes, a consultation follows."
+    )
+    return str(told)
+
+
+@blueprint.app_template_global()
+def substance_proposed(task: Task, number: int | None) -> Proposed | None:
+    """Return it of the edition that is chosen in the form of a task."""
+    with reading_at_hand() as read:
+        if number is None or not task.business_key or not has_content(read.session, task.business_key):
+            return None
+        document = get_document(read.session, task.business_key)
+        return proposed_of(read, document, find_edition(read.session, document, number))

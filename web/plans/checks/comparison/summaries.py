@@ -1,0 +1,175 @@
+"""What has changed between two contents, in a few plain sentences; and why that may be a change of substance."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from decimal import ROUND_HALF_UP, Decimal
+from typing import Final
+
+from flask_babel import gettext as _
+
+from web.core.text.formatting import number, with_and
+from web.core.text.plan_content import KINDS
+from web.plans.editions.object_descriptions import name_of
+from workflows.core.money import MILLION_BAHT, format_baht, to_million_baht
+from workflows.core.numbers import format_trimmed
+from workflows.core.thai import shortened
+from workflows.plans.content.diff.comparison import Change, asked_for, years_later
+from workflows.plans.content.diff.file_comparison import Compared
+from workflows.plans.content.diff.substance import Share, Substance, has_changed_tables, is_of_the_plan
+from workflows.plans.content.objects.values import Kind
+from workflows.plans.content.storage.working_copy import Act
+
+ACTS: Final = (Act.ADDED, Act.REMOVED, Act.MOVED, Act.CHANGED)
+"""In the order in which they are told."""
+_FRAME: Final = (Kind.TARGET, Kind.ISSUE, Kind.INDICATOR)
+"""Of these it is also told that they are the same."""
+_WEIGHTIEST_FIRST: Final = tuple(dict.fromkeys((*_FRAME, Kind.PROJECT, Kind.PROJECT_SET, Kind.SECTION, *Kind)))
+_MOST_KINDS: Final = 5
+_LONGEST_NAME: Final = 70
+_SECOND_PLACE: Final = 10**6
+
+
+def sentences(compared: Compared) -> list[str]:
+    """Return them, that of the money first; none where nothing has changed."""
+    if not compared.changes:
+        return []
+    kinds = _by_kind(compared.changes)
+    told = [*_headline(compared), *map(_of_kind, kinds[:_MOST_KINDS]), *_largest(compared)]
+    if others := sum(map(len, kinds[_MOST_KINDS:])):
+        told.append(_("Further changes: %(count)s.", count=number(others)))
+    if same := _untouched(compared, compared.changes, _FRAME):
+        told.append(_("No change in: %(kinds)s.", kinds=same))
+    if later := years_later(compared.old, compared.new):
+        told.append(
+            _("The periods are %(count)s years apart. Shifted years do not count as a change.", count=abs(later))
+        )
+    return told
+
+
+def reasons(compared: Compared, substance: Substance, kinds: Collection[str]) -> list[str]:
+    """Return what speaks for a change of substance; where nothing does, what was looked at."""
+    money, projects = substance.money, substance.projects
+    shares = {
+        _shifted(substance): money,
+        _("Projects added or removed: %(count)s", count=number(projects.changed)): projects,
+    }
+    if substance.has_changed:
+        over = (_share(what, one) for what, one in shares.items() if one.is_over)
+        return [*map(_of_kind, _by_kind(substance.changes)), *over]
+    same = _untouched(compared, (), kinds)
+    told = [_("No change of substance in: %(kinds)s.", kinds=same)] if same else []
+    return told + [_share(what, one) for what, one in shares.items() if one.of]
+
+
+def amount(satang: int, beside: int = 0) -> str:
+    """Return money as it is spoken of: in millions where two places say it exactly, and the one `beside` it too."""
+    if satang < MILLION_BAHT or satang % _SECOND_PLACE or beside % _SECOND_PLACE:
+        return str(_("%(baht)s baht", baht=format_baht(satang)))
+    return str(_("%(millions)s million baht", millions=format_trimmed(to_million_baht(satang))))
+
+
+def _shifted(substance: Substance) -> str:
+    gained, lost, total = map(amount, (substance.gained, substance.lost, substance.money.of))
+    if substance.gained and substance.lost:
+        both = _(
+            "Project budgets rise by %(gained)s and fall by %(lost)s in total; the larger amount is compared with the"
+            " previous %(total)s",
+            gained=gained, lost=lost, total=total,
+        )  # fmt: skip
+        return str(both)
+    if substance.gained:
+        return str(
+            _(
+                "Project budgets rise by %(gained)s in total, compared with the previous %(total)s",
+                gained=gained,
+                total=total,
+            )
+        )
+    if substance.lost:
+        return str(
+            _("Project budgets fall by %(lost)s in total, compared with the previous %(total)s", lost=lost, total=total)
+        )
+    return str(_("Change in project budgets: %(amount)s", amount=amount(0)))
+
+
+def _headline(compared: Compared) -> Iterator[str]:
+    has_tables = has_changed_tables(compared)
+    if not has_tables or compared.before != compared.after:
+        yield _money(compared)
+    elif compared.after:
+        yield _("The total of the project list stays at %(total)s.", total=amount(compared.after))
+    if has_tables:
+        yield _("Tables in chapters have changed. Their amounts are not counted in the plan's budget.")
+
+
+def _money(compared: Compared) -> str:
+    more, total = compared.after - compared.before, amount(compared.after)
+    if more > 0:
+        return str(_("The plan's budget rises by %(amount)s to %(total)s.", amount=amount(more), total=total))
+    if more < 0:
+        return str(_("The plan's budget falls by %(amount)s to %(total)s.", amount=amount(-more), total=total))
+    return str(_("The plan's budget stays at %(total)s.", total=total))
+
+
+def _largest(compared: Compared) -> Iterator[str]:
+    """Yield the project that stays and whose money changes most."""
+    if one := next((one for one in compared.changes if one.act is Act.CHANGED and one.satang), None):
+        old, new = (asked_for(side, one.item.uid) or 0 for side in (compared.old, compared.new))
+        before, after = amount(old, new), amount(new, old)
+        yield _(
+            "The budget of “%(name)s” goes from %(before)s to %(after)s.", name=_name(one), before=before, after=after
+        )
+
+
+def _by_kind(changes: Iterable[Change]) -> list[list[Change]]:
+    found: defaultdict[Kind, list[Change]] = defaultdict(list)
+    for one in changes:
+        found[one.item.body.kind].append(one)
+    return [found[kind] for kind in _WEIGHTIEST_FIRST if kind in found]
+
+
+def _of_kind(changes: Sequence[Change]) -> str:
+    return " ".join(_of_act(act, some) for act in ACTS if (some := [one for one in changes if one.act is act]))
+
+
+def _of_act(act: Act, changes: Sequence[Change]) -> str:
+    kind, count = KINDS[changes[0].item.body.kind], len(changes)
+    which = _("(%(count)s in total)", count=number(count)) if count > 1 else f"“{_name(changes[0])}”"
+    if act is Act.ADDED:
+        return str(_("Added: %(kind)s %(which)s.", kind=kind, which=which))
+    if act is Act.REMOVED:
+        return str(_("Removed: %(kind)s %(which)s.", kind=kind, which=which))
+    if act is Act.MOVED:
+        return str(_("Moved: %(kind)s %(which)s.", kind=kind, which=which))
+    return str(_("Altered: %(kind)s %(which)s.", kind=kind, which=which))
+
+
+def _untouched(compared: Compared, changes: Iterable[Change], kinds: Collection[str]) -> str:
+    """Name those of some kinds that the plan has, and that none of the changes is of."""
+    new = compared.new
+    there = {one.body.kind for one in new.items.values() if one.body.kind in kinds and is_of_the_plan(new, one)}
+    there -= {one.item.body.kind for one in changes}
+    return with_and([str(KINDS[kind]) for kind in _WEIGHTIEST_FIRST if kind in there])
+
+
+def _share(what: str, share: Share) -> str:
+    if not share.of:
+        return what
+    facts = {"what": what, "share": format_trimmed(_per_cent(share)), "threshold": share.threshold}
+    if share.is_over:
+        return str(_("%(what)s, or %(share)s per cent: over the threshold of %(threshold)s.", **facts))
+    return str(_("%(what)s, or %(share)s per cent: within the threshold of %(threshold)s.", **facts))
+
+
+def _per_cent(share: Share) -> Decimal:
+    """Round to two places; to more where what is over the threshold would read as the threshold."""
+    exact, place = Decimal(100 * share.changed) / share.of, Decimal("0.01")
+    while (shown := exact.quantize(place, ROUND_HALF_UP)) == share.threshold and share.is_over:
+        place /= 10
+    return shown
+
+
+def _name(change: Change) -> str:
+    return shortened(name_of(change.item), _LONGEST_NAME)

@@ -1,0 +1,118 @@
+"""What is signed, on one page: money, changes, targets, findings and remarks of an edition, and its code.
+
+Where the way of an edition fell short of the rules, as the plan's page says it.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import NamedTuple
+
+from flask import make_response, render_template, request, url_for
+from werkzeug.wrappers import Response
+
+from web.core.composition import Reading, reading
+from web.core.display.skipped_tasks import skipped_decision
+from web.core.permissions.partner_masking import as_read
+from web.core.permissions.route_guards import signed_in
+from web.core.text.plan_content import KINDS
+from web.plans.attachments.files import damaged, write_down
+from web.plans.attachments.read_permissions import readable_content
+from web.plans.checks.blueprint import blueprint
+from web.plans.checks.causes import causes_of
+from web.plans.checks.comparison.changes import MOST, differences, left_untouched, returns_before
+from web.plans.checks.comparison.earlier_editions import Sides
+from web.plans.checks.comparison.substance_changes import proposed_of
+from web.plans.checks.display import counted_twice, is_own, shown
+from web.plans.checks.edition_context import Deciding, deciding_on, replacing
+from web.plans.editions.object_descriptions import name_of, only_typed
+from web.plans.plan_page.edition_panel import sent_without, short_notices, unheard_sectors, went_unsigned
+from web.plans.plan_page.page import sent_as
+from workflows.plans.access.read_log import ReadingWay
+from workflows.plans.content.checks.blocking_rules import blocking, examined, rules_at
+from workflows.plans.content.diff.file_comparison import side_by_side
+from workflows.plans.content.diff.substance import is_of_the_plan
+from workflows.plans.content.errors import SealBroken
+from workflows.plans.content.objects.kinds import Indicator, Project, Target
+from workflows.plans.content.projects.budget_totals import money_by_issues, money_by_source, unread_amounts
+from workflows.plans.content.storage.outdated_books import old_books
+from workflows.plans.content.storage.sealing import bytes_of
+from workflows.plans.editions.edition_status import signature_on
+from workflows.plans.editions.required_files import SIGNING, signing_of
+from workflows.plans.models import Document, Edition
+from workflows.plans.queries.notice_period import MeetingNotice
+from workflows.plans.queries.registers import SendingView, decisions_of, editions_of, sendings_of
+from workflows.plans.queries.remarks import remarks_in
+from workflows.plans.queries.rounds import consultations_of
+from workflows.plans.states import FileRole, Sector
+
+
+class Shortfalls(NamedTuple):
+    """Each is empty where nothing fell short."""
+
+    short: Sequence[MeetingNotice]
+    unheard: Mapping[int, Sequence[Sector]]
+    waived: Sequence[tuple[SendingView, str]]  # with the posts of its sender
+    unsigned: Sequence[FileRole]  # the papers without which it went on unsigned
+    lacks: Sequence[FileRole]  # those that are missing while the reader is to sign
+
+
+def shortfalls_of(read: Reading, document: Document, number: int, deciding: Deciding | None) -> Shortfalls:
+    """Return them of an edition that the signed-in person reads."""
+    session = read.session
+    rounds = consultations_of(session, document)
+    waived = as_read(read, document, sent_without(sendings_of(session, document), number))
+    is_unsigned = went_unsigned(decisions_of(session, document), number)
+    signs = deciding is not None and deciding.task.element_id == SIGNING
+    editions = editions_of(session, document) if is_unsigned or signs else ()
+    missing = next((one.missing for one in editions if one.number == number), ())
+    return Shortfalls(
+        short_notices(rounds, number), unheard_sectors(rounds, number), [(one, sent_as(read, one)) for one in waived],
+        unsigned=missing if is_unsigned else (), lacks=missing if signs else (),
+    )  # fmt: skip
+
+
+@blueprint.get("/plans/<cycle>/<unit>/files/<int:file_id>/content/summary")
+@signed_in
+def summary(cycle: str, unit: str, file_id: int) -> Response:
+    """Show an edition on one page, to whoever may download its content."""
+    with reading() as read:
+        document, file = readable_content(read, cycle, unit, file_id)
+        edition = read.session.get_one(Edition, file.edition_id)
+        try:
+            written = bytes_of(read.session, file)
+        except SealBroken:
+            return damaged(file)
+        content, findings = examined(read.session, file, written)
+        earlier = Sides(read, document, edition, file).earlier()
+        money = dict.fromkeys(content.frame.years, 0) | content.money()
+        compared = side_by_side(earlier.written, written, known=content) if earlier else None
+        changes = differences(read, document, compared, file.id) if compared else None
+        signature = signature_on(read.session, document, edition.number)
+        deciding = deciding_on(document, edition)
+        blocked = set(blocking(findings, rules_at(read.session, signing_of(document))) if is_own(document) else ())
+        waiting = [one for one in findings if one.is_open and one.bears_on_decision and one not in blocked]
+        remarks = remarks_in(read.session, [document.plan_key])[0].unanswered if is_own(document) else []
+        indicators = [one.body for one in content.every(Indicator) if is_of_the_plan(content, one)]
+        targeted = [one for one in indicators if any(year.target is not None for year in one.values)]
+        page = render_template(
+            "findings/summary.html", document=document, edition=edition, file=file, most=MOST, earlier=earlier,
+            whole=url_for("plans.content.show", cycle=cycle, unit=unit, file_id=file_id), name_of=name_of,
+            projects=len(content.every(Project)), satang=sum(money.values()), kinds=KINDS,
+            by_year=sorted(money.items()), by_issue=money_by_issues(content, only_typed), targets=content.every(Target),
+            all_changes=url_for("findings.compare", cycle=cycle, unit=unit, file_id=file_id),
+            changes=changes, by_source=money_by_source(content), old_books=old_books(read.session, file),
+            blocks=len(causes_of(blocked)) if is_own(document) else None,
+            untouched=left_untouched(document, edition.number),
+            skipped=skipped_decision(read, signature.id) if signature else "",
+            deciding=deciding, unread=unread_amounts(content), twice=counted_twice(content, findings),
+            proposed=None if replacing(document, edition) else proposed_of(read, document, edition),
+            returns=returns_before(read, document, edition.number),
+            shortfalls=shortfalls_of(read, document, edition.number, deciding),
+            indicators=targeted, untargeted=len(indicators) - len(targeted),
+            waiting=[*causes_of(blocked), *causes_of(waiting)],
+            aside=shown(read, content, [one for one in findings if not one.is_open]),
+            remarks=remarks,
+        )  # fmt: skip
+    write_down(file, ReadingWay.SHOWN, goes_on=bool(request.args))
+    return make_response(page)

@@ -1,0 +1,214 @@
+"""The page on which a national body goes through the objects of an edition and pins its remarks to them.
+
+The objects of an edition that a reviewer asks for: by name, kind, district and money.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass
+from typing import Any, Final
+
+from flask import flash, make_response, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+from werkzeug.wrappers import Response
+
+from engine import NotAuthorized, Task, UnitOfWork
+from web.core.composition import Reading, reading, transact
+from web.core.pagination import offset_page
+from web.core.permissions.route_guards import signed_in
+from web.core.permissions.visibility import visible_task
+from web.core.task_forms.values import clean_text
+from web.core.text.plan_content import KINDS
+from web.core.text.typed_text import told_too_long, with_closed_marks, with_plain_lines
+from web.plans.attachments.files import damaged, write_down
+from web.plans.attachments.read_permissions import readable_file
+from web.plans.checks.blueprint import blueprint
+from web.plans.checks.comparison.changes import remarks_until
+from web.plans.checks.display import shown
+from web.plans.editions.object_descriptions import name_of, told
+from web.plans.panels.review_dossiers import deciding_body
+from workflows.core.thai import canonical, shortened
+from workflows.imports.readers.values.amounts import read_money, says_nothing
+from workflows.imports.readers.values.areas import DISTRICT, full_name
+from workflows.plans.access.read_log import ReadingWay
+from workflows.plans.content.checks.blocking_rules import examined
+from workflows.plans.content.diff.comparison import asked_for
+from workflows.plans.content.errors import SealBroken
+from workflows.plans.content.objects.kinds import Activity, Body, Project
+from workflows.plans.content.objects.rows import from_file
+from workflows.plans.content.objects.tree import Content, Item
+from workflows.plans.content.storage.sealing import bytes_of, files_of_content
+from workflows.plans.editions.task_edition import editions_before
+from workflows.plans.errors import PlanNotFound
+from workflows.plans.models import Document, Pin, PlanFile
+from workflows.plans.review.pinned_remarks import NothingToPin, add_pin, pending
+from workflows.plans.states import NATIONAL
+from workflows.processes.claiming import can_work_on, claim_for_work
+
+ASKED: Final = ("q", "kind", "area", "least", "most", "about")
+
+LONGEST: Final = 2_000
+_LONGEST_NAME: Final = 200
+_ASKED: Final = ("plan", *ASKED, "page")
+
+
+@dataclass(frozen=True, slots=True)
+class Reviewed:
+    """The edition with content that a body has before it."""
+
+    document: Document
+    edition: int
+    file: PlanFile
+    body: str
+
+
+def pinning_body(task: Task) -> str:
+    """Return the national body that decides in an open task which is the signed-in person's to do; else nothing."""
+    body = deciding_body(task)
+    return body if body in NATIONAL and task.is_offered_to(current_user.person_id, current_user.actor.groups) else ""
+
+
+@blueprint.get("/pins/<task_id>")
+@signed_in
+def pins(task_id: str) -> Response:
+    """Show the objects with their findings, and what is pinned to each."""
+    return _page(task_id)
+
+
+@blueprint.post("/pins/<task_id>")
+@signed_in
+def pin(task_id: str) -> Response:
+    """Pin a remark to an object, or take one off."""
+    uid, text = request.form.get("uid", ""), with_plain_lines(clean_text(request.form.get("text", ""))).strip()
+    removes = request.form.get("remove")
+    if removes is None and not 0 < len(text) <= LONGEST:
+        problem = told_too_long(len(text), LONGEST) if text else _("Write the observation.")
+        return _page(task_id, refused=uid, text=text, problem=problem)
+
+    def act(uow: UnitOfWork) -> None:
+        _reviewed(uow, visible_task(uow, current_user, task_id))
+        if not can_work_on(uow, uow.tasks.hold(task_id), uow.actor):  # locked, so that the decision includes the remark
+            raise NotAuthorized
+        task = claim_for_work(uow, task_id)
+        its = _reviewed(uow, task)
+        if removes is not None:
+            for one in pending(uow.session, its.document, its.edition, its.body):
+                if str(one.id) == removes:
+                    uow.session.delete(one)
+            return
+        if (item := from_file(bytes_of(uow.session, its.file)).items.get(uid)) is None:
+            raise PlanNotFound(f"Expected an object of edition {its.edition}, but {uid!r} is none.")
+        made = Pin(
+            document_id=its.document.id, edition=its.edition, body=its.body, task_id=task.id, uid=uid,
+            name=shortened(name_of(item), _LONGEST_NAME), text=with_closed_marks(text), actor=uow.actor.id,
+            capacity=uow.actor.capacity, at=uow.now,
+        )  # fmt: skip
+        add_pin(uow.session, its.document, made)
+
+    transact(act)
+    flash(
+        _("The remark is pinned. It goes to the unit with your decision.")
+        if removes is None
+        else _("The remark has been removed."),
+        "done",
+    )
+    return redirect(_address(task_id, _anchor=f"object-{uid}" if uid.isprintable() else ""), code=303)
+
+
+def _reviewed(read: Reading, task: Task) -> Reviewed:
+    body = pinning_body(task)
+    editions = editions_before(read.session, task) if body else {}
+    key = request.args.get("plan", next(iter(editions), ""))
+    file = files_of_content(read.session, {key: editions[key]}).get(key) if key in editions else None
+    if file is None:
+        raise NothingToPin
+    return Reviewed(readable_file(read, key, file.id)[0], editions[key], file, body)
+
+
+def _address(task_id: str, **more: Any) -> str:
+    return url_for("findings.pins", task_id=task_id, **{name: request.args.get(name) for name in _ASKED} | more)
+
+
+def _page(task_id: str, *, refused: str = "", text: str = "", problem: str = "") -> Response:
+    asked = {name: clean_text(request.args.get(name, ""))[:_LONGEST_NAME] for name in ASKED}
+    with reading() as read:
+        task = visible_task(read, current_user, task_id)
+        its = _reviewed(read, task)
+        try:
+            content, findings = examined(read.session, its.file)
+        except SealBroken:
+            return damaged(its.file)
+        found, pinned = defaultdict(list), defaultdict(list)
+        for one in pending(read.session, its.document, its.edition, its.body):
+            pinned[one.uid].append(one)
+        earlier = remarks_until(its.document, its.edition)
+        folded = namesakes(content, but={*pinned, *earlier, refused})
+        items = sifted(content, asked, without={one.uid for one in folded.values()})
+        part = offset_page("page", len(items))
+        items = part.slice(items)
+        for line in shown(read, content, [one for one in findings if one.bears_on_decision or one.answer]):
+            found[line.finding.uid].append(line)
+        page = render_template(
+            "findings/pins.html", task=task, its=its, objects=[told(content, one) for one in items], part=part,
+            found=found, pinned=pinned, count=sum(map(len, pinned.values())), kinds=KINDS, asked=asked,
+            folded={one.uid: told(content, folded[one.uid]) for one in items if one.uid in folded}, earlier=earlier,
+            districts=districts_in(content), gone=[uid for uid in earlier if uid not in content.items],
+            unreadable=[asked[name] for name, satang in limits_of(asked).items() if satang is None],
+            is_mine=can_work_on(read, task, current_user.actor), refused=refused, text=text, problem=problem,
+            longest=LONGEST, action=_address(task_id),
+        )  # fmt: skip
+    write_down(its.file, ReadingWay.SHOWN, goes_on=True)
+    return make_response(page, 422 if problem else 200)
+
+
+def limits_of(asked: Mapping[str, str]) -> dict[str, int | None]:
+    """Return the satang of the limits that were typed; None of one that is no amount."""
+    return {name: read_money(asked[name]) for name in ("least", "most") if not says_nothing(asked[name])}
+
+
+def districts_in(content: Content) -> list[tuple[str, str]]:
+    """Return code and name of the districts in which its projects are."""
+    codes = {code for one in content.every(Project) for code in _districts(content, one)}
+    return sorted(((code, full_name(code)) for code in codes), key=lambda one: one[1])
+
+
+def namesakes(content: Content, but: Collection[str]) -> dict[str, Item[Activity]]:
+    """Return by project its only activity, where that has no name of its own: the two are one entry."""
+    return {
+        project.uid: parts[0]
+        for project in content.every(Project)
+        if len(parts := content.parts(project.uid, Activity)) == 1
+        and parts[0].body.name.strip() in {"", project.body.name.strip()}
+        and parts[0].uid not in but
+    }
+
+
+def sifted(content: Content, asked: Mapping[str, str], without: Collection[str]) -> list[Item[Body]]:
+    """Return the objects that fit; a district or an amount asks for projects, unless another kind is chosen."""
+    if asked["about"] in content.items:
+        return [one for one in content.within(asked["about"]) if one.uid not in without]
+    words, (least, most) = canonical(asked["q"]).lower().split(), map(limits_of(asked).get, ("least", "most"))
+    by_money = least is not None or most is not None
+    kind = asked["kind"] or (Project.kind if asked["area"] or by_money else "")
+
+    def fits(one: Item[Body]) -> bool:
+        if not all(word in canonical(one.body.called).lower() for word in words):
+            return False
+        if asked["area"] and asked["area"] not in _districts(content, one):
+            return False
+        if not by_money:
+            return True
+        satang = asked_for(content, one.uid)
+        return satang is not None and (least or 0) <= satang and (most is None or satang <= most)
+
+    of_kind = (one for one in content.items.values() if (one.body.kind == kind if kind else one.uid not in without))
+    return list(filter(fits, of_kind))
+
+
+def _districts(content: Content, item: Item[Body]) -> set[str]:
+    bodies = (one.body for one in content.around(item))
+    areas = (place.area or "" for body in bodies if isinstance(body, Project | Activity) for place in body.places)
+    return {area[:DISTRICT] for area in areas if area.isdecimal() and len(area) >= DISTRICT}

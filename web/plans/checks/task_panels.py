@@ -1,0 +1,274 @@
+"""Findings beside a task: what blocks, before its button; what was set aside, before whoever decides.
+
+What a form asks once about pinned remarks: a consent that passes over them, an answer that has changed nothing.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from functools import partial
+from typing import Final
+
+from flask import url_for
+from flask_babel import gettext as _
+
+from engine import Task
+from web.core.composition import Reading, composition, reading_at_hand
+from web.core.task_forms.checks import QUESTIONS, question
+from web.core.task_forms.decisions import DECISION, PINNED
+from web.core.task_panels.registry import Panels
+from web.core.task_panels.slots import Contribution
+from web.core.text.plan_content import gap_words
+from web.core.text.translated_names import translated
+from web.plans.attachments.integrity_alerts import alarm
+from web.plans.attachments.read_permissions import readable_file
+from web.plans.checks.blueprint import blueprint
+from web.plans.checks.causes import cause_lines
+from web.plans.checks.comparison.changes import (
+    compared_once,
+    differences,
+    differences_between,
+    is_untouched,
+    left_untouched,
+    readable_bytes,
+    summary_address,
+)
+from web.plans.checks.comparison.earlier_editions import SEEN, Sides
+from web.plans.checks.comparison.substance_changes import proposed_of
+from web.plans.checks.display import Shown, before_signature, counted_twice, is_own, shown
+from web.plans.checks.pinned_remarks import pinning_body
+from web.plans.panels.review_dossiers import contents_seen_before
+from web.plans.working_copy import place_of
+from workflows.core.database.read_cache import once_per_reading
+from workflows.organization.bodies import Outcome
+from workflows.plans.content.checks.blocking_rules import blocking, comments_block, examined, rules_at
+from workflows.plans.content.checks.findings import OF_THE_PLAN, Finding
+from workflows.plans.content.editing.comments import open_comments
+from workflows.plans.content.errors import SealBroken
+from workflows.plans.content.objects.kinds import Project
+from workflows.plans.content.projects.budget_totals import unread_amounts
+from workflows.plans.content.queries import unseen_parts
+from workflows.plans.content.storage.images import damage_with_images
+from workflows.plans.content.storage.outdated_books import old_books
+from workflows.plans.content.storage.sealing import files_of_content
+from workflows.plans.editions.lifecycle import find_document, find_edition, has_content
+from workflows.plans.editions.required_files import OPINING, SENDING_STEPS, SIGNING, STEPS, SendingStep, signing_of
+from workflows.plans.editions.task_edition import editions_before
+from workflows.plans.errors import PlanNotFound
+from workflows.plans.handover.file_copies import announced_last
+from workflows.plans.handover.seal_on_send import stays_in_consultation
+from workflows.plans.models import Document, Edition, PlanFile
+from workflows.plans.queries.remarks import RemarkStanding, remarks_in
+from workflows.plans.review.pinned_remarks import pending, pinned_in
+from workflows.plans.states import EditionState
+from workflows.plans.tracking.waiting_for import REVIEW
+
+_PLAIN: Final = (Outcome.APPROVE, Outcome.AGREE, Outcome.AGREE_IN_PRINCIPLE, Outcome.NOTE)
+
+
+@dataclass(frozen=True, slots=True)
+class InTheWay:
+    """What keeps an edition back at the step of a task."""
+
+    lines: Sequence[Shown] = ()
+    later: int = 0  # further ones that the signature will ask for
+    twice: Sequence[Shown] = ()  # pairs that were called the same
+    warnings: int = 0  # other open ones that go along
+    lacks: Sequence[str] = ()  # those of them that are about the whole plan
+    on_total: int = 0  # those of them that can change the total
+    doubles: int = 0  # and of these, pairs of projects
+    clerical: Sequence[str] = ()  # one line for each cause that deciders do not see
+    projects: int = 0
+    satang: int = 0
+    unread: int = 0  # amounts that it leaves out
+    unseen: int = 0  # parts of a draft that nobody has looked at
+    is_sealed: bool = False
+    is_broken: bool = False
+    address: str = ""  # of all findings
+    old_books: Sequence[str] = ()
+    comments: int = 0  # open ones
+    comments_block: bool = False
+    comments_address: str = ""
+
+
+def install_panels(panels: Panels) -> None:
+    """Offer to the task page what this room knows of a task."""
+    panels.contribute(content_slots, order=2)
+    for element in ("screen", "regional_review", "policy_resolution", "cabinet_resolution"):
+        panels.add_news(REVIEW, element, about_pins)
+    for step in SENDING_STEPS:
+        panels.add_news(step.process_id, step.element_id, about_answers)
+
+
+@blueprint.app_template_global()
+def findings_in_the_way(task: Task, number: int | None) -> InTheWay | None:
+    """Return what blocks the edition that a task sends on or signs; None where it has no content."""
+    step = SendingStep(task.process_id, task.element_id)
+    if number is None or step not in STEPS or not task.business_key:
+        return None
+    with reading_at_hand() as read:
+        if not has_content(read.session, task.business_key):
+            return None
+        file = files_of_content(read.session, {task.business_key: number}).get(task.business_key)
+        document = find_document(read.session, task.business_key) if file is not None else None
+        if file is None or document is None or not is_own(document):
+            return None
+        edition = find_edition(read.session, document, number)
+        if edition is None or stays_in_consultation(read.session, step, document, edition):
+            return None
+        try:
+            content, findings = _examined(read.session, file)
+        except SealBroken:
+            alarm(file)
+            return InTheWay(is_broken=step.element_id != SIGNING)  # who signs has read it above
+        rules = rules_at(read.session, step)
+        now = blocking(findings, rules)
+        blocked = set(now)
+        warning = [one for one in _to_weigh(findings) if one not in blocked]
+        is_sealed = edition.state != EditionState.DRAFT
+        return InTheWay(
+            lines=shown(read, content, now, rules),
+            later=len(set(blocking(findings, rules_at(read.session, signing_of(document)))) - blocked),
+            twice=counted_twice(content, findings),
+            warnings=len(warning),
+            lacks=[gap_words(one) for one in warning if one.code in OF_THE_PLAN],
+            on_total=sum(one.bears_on_total for one in warning),
+            doubles=sum(one.other is not None for one in warning),
+            clerical=cause_lines(
+                one for one in findings if one.is_reported and not one.bears_on_decision and one not in blocked
+            ),
+            projects=len(content.every(Project)),
+            satang=sum(content.money().values()),
+            unread=unread_amounts(content),
+            unseen=0 if is_sealed else unseen_parts(read, document.plan_key),
+            is_sealed=is_sealed,
+            address=url_for("findings.index", **place_of(document.plan_key)),
+            old_books=old_books(read.session, file),
+            comments=len(open_comments(read.session, document.id)) if comments_block(rules) or not is_sealed else 0,
+            comments_block=comments_block(rules),
+            comments_address=url_for("writing.comments", **place_of(document.plan_key)),
+        )
+
+
+def content_slots(read: Reading, task: Task) -> Contribution | None:
+    """The content on which a task decides, above its form: of one plan what was set aside, of several the ways."""
+    if task.ended_at is not None or not task.business_key or has_content(read.session, task.business_key) is False:
+        return None
+    editions = editions_before(read.session, task)
+    files = files_of_content(read.session, editions) if editions else {}
+    seen = contents_seen_before(read, task) if files else {}
+    plans = []
+    for key, file in files.items():
+        try:
+            document, _file = readable_file(read, key, file.id)
+        except PlanNotFound:
+            continue
+        body = pinning_body(task)
+        compare = partial(url_for, "findings.compare", **place_of(key), file_id=file.id)
+        number = editions[key]
+        found = _found(read, task, document, file, number) if len(editions) == 1 else _seal(read, file)
+        if "holds" in found:
+            found |= _compared(read, document, file, seen.get(key))
+        plans.append(
+            {
+                "title": translated(document.title),
+                "summary": summary_address(key, file.id),
+                "compare": compare,
+                "changed": compare(since=seen.get(key)),
+                "projects": url_for("project_search.index", **place_of(key), whose="all"),
+                "old_books": old_books(read.session, file),
+                "pinning": url_for("findings.pins", task_id=task.id, plan=key) if body else "",
+                "pins": pending(read.session, document, editions[key], body) if body else (),
+                "edition": number,
+                **found,
+            }
+        )
+    if not plans:
+        return None
+    return Contribution("findings/slots/content.html", {"plans": plans})
+
+
+_examined = once_per_reading(examined)
+
+
+def _to_weigh(findings: Sequence[Finding]) -> list[Finding]:
+    return [one for one in findings if one.answer is None and one.is_reported and one.bears_on_decision]
+
+
+def _found(read: Reading, task: Task, document: Document, file: PlanFile, number: int) -> dict[str, object]:
+    try:
+        content, findings = _examined(read.session, file)
+    except SealBroken:
+        alarm(file)
+        return {"is_broken": True}
+    to_weigh = _to_weigh(findings) if (task.process_id, task.element_id) != OPINING else []
+    aside = [one for one in findings if not one.is_open]
+    return {
+        "holds": (len(content.every(Project)), sum(content.money().values()), unread_amounts(content)),
+        "untouched": len(left_untouched(document, number)),
+        "on_total": cause_lines(one for one in to_weigh if one.bears_on_total),
+        "causes": cause_lines(one for one in to_weigh if not one.bears_on_total),
+        "is_signed_here": task.element_id == SIGNING,
+        "blocks": before_signature(read, document, findings),
+        "aside": shown(read, content, aside),
+        "twice": counted_twice(content, findings) if task.element_id != SIGNING else (),  # there, before the button
+        "sha256": file.sha256,
+    }
+
+
+def _compared(read: Reading, document: Document, file: PlanFile, seen: int | None) -> dict[str, object]:
+    """Return the one comparison: with the edition that the body has seen, or else with last year's plan."""
+    edition = read.session.get_one(Edition, file.edition_id)
+    sides = Sides(read, document, edition, file)
+    found: dict[str, object] = {"proposed": proposed_of(read, document, edition)}
+    if sides.look is not None and sides.look.sha256 != file.sha256:
+        found["since_seen"] = SEEN
+    if seen is not None:
+        found |= {"seen": seen, "changes": differences_between(document.plan_key, seen, edition.number)}
+    elif (last := sides.of(announced_last(read.session, document))) and (own := readable_bytes(read, edition)):
+        found |= {
+            "last": last,
+            "changes": differences(read, document, compared_once(last.written, own.file), file.id, ()),
+        }
+    return found
+
+
+def _seal(read: Reading, file: PlanFile) -> dict[str, object]:
+    is_broken = damage_with_images(read.session, composition().files, file.sha256) is not None
+    if is_broken:
+        alarm(file)
+    return {"is_broken": is_broken}
+
+
+def about_pins(read: Reading, task: Task) -> dict[str, object]:
+    """Return the plans to which something is pinned in a task, and what a plain consent to them is asked."""
+    plans = pinned_in(read.session, task.id)
+    if not plans:
+        return {}
+    say = _(
+        "Remarks are pinned to this plan. With this outcome the plan continues as it is, and the unit answers them "
+        "only in next year's edition. To have them fixed now, return the plan. Otherwise, you can remove them."
+    )
+    if task.variables.get("arrival"):
+        asked = [question("outcome", say, outcome=one.value) for one in _PLAIN]
+    else:
+        asked = [question(DECISION, say, plan_key=key, decision=one.value) for key in plans for one in _PLAIN]
+    return {PINNED: plans, QUESTIONS: asked}
+
+
+def about_answers(read: Reading, task: Task) -> dict[str, object]:
+    """Return what is asked of a writer who calls a remark answered while its object is as it was."""
+    key = task.business_key or ""
+    plans = remarks_in(read.session, [key]) if has_content(read.session, key) else ()
+    say = _(
+        "The part this remark refers to is unchanged, and reviewers will see that. Change it first, or explain why "
+        "not in your answer."
+    )
+    asked = [
+        question("how", say, how=RemarkStanding.ANSWERED.value, id=str(remark.id))
+        for plan in plans
+        for remark in plan.that_are(RemarkStanding.OPEN)
+        if is_untouched(remark, key)
+    ]
+    return {QUESTIONS: asked} if asked else {}

@@ -1,0 +1,30 @@
+"""Leads from a finding about unreleased data to the form that releases all that the plan needs."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask import g
+
+from web.core.composition import reading_at_hand
+from web.data.releases.bulk import bulk_release_url
+from web.plans.checks.blueprint import blueprint
+from workflows.plans.content.checks.finding_types import Gap
+from workflows.plans.content.live.datasets import cited_measures
+from workflows.plans.content.live.resolving import measure_of
+from workflows.plans.content.objects.kinds import Section
+from workflows.plans.content.objects.tree import Content
+
+NEEDS_RELEASE: Final = frozenset({Gap.LIVE_UNRELEASED, Gap.LIVE_BEHIND})
+
+
+@blueprint.app_template_global()
+def plan_release_url(content: Content) -> str:
+    """Return the URL of the release form for a plan's measures."""
+    known: dict[Content, str] = g.setdefault("release_urls", {})
+    if content not in known:
+        ids = {measure_of(block.live) for one in content.every(Section) for block in one.body.blocks}
+        with reading_at_hand() as read:
+            cited = cited_measures(read.session, content.frame.unit, ids)
+        known[content] = bulk_release_url(cited[key].measure for key in sorted(cited) if not cited[key].is_current)
+    return known[content]

@@ -1,0 +1,142 @@
+"""The findings of a working copy on one page, where its writers set them aside and tell projects apart.
+
+List the causes of a working copy's findings, each with the page that fixes it.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+
+from flask import flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from sqlalchemy.orm import Session
+from werkzeug.wrappers import Response
+
+from web.core.composition import reading, transact
+from web.core.forms.repair_fields import reason_problem
+from web.core.pagination import offset_page
+from web.core.permissions.route_guards import signed_in
+from web.core.task_forms.values import clean_text
+from web.core.text.finding_kinds import OfKind
+from web.core.text.formatting import number
+from web.core.text.plan_content import LIKENESSES
+from web.plans.checks.blueprint import blueprint
+from web.plans.checks.display import Shown, kinds_among, of_working_copy
+from web.plans.checks.unreleased_data import NEEDS_RELEASE
+from web.plans.editions.object_descriptions import told
+from web.plans.working_copy import content_address, place_of, plan_to_write, workspace
+from workflows.plans.content.checks import finding_responses
+from workflows.plans.content.checks.causes import by_seriousness
+from workflows.plans.content.checks.findings import OF_THE_PLAN, Gap
+from workflows.plans.content.checks.fixes.table import Tables
+from workflows.plans.content.objects.tree import Content
+from workflows.plans.content.objects.unmatched_names import as_named
+from workflows.plans.content.objects.values import Likeness
+
+
+@dataclass(frozen=True, slots=True)
+class Cause:
+    """A group of findings, with the label and URL of its fix."""
+
+    group: OfKind[Shown]
+    label: str
+    url: str
+
+
+def causes_with_fixes(session: Session, content: Content, findings: Sequence[Shown]) -> list[Cause]:
+    """Return the causes, those that block submission first."""
+    tables, names = Tables(session, content), Counter(one.field for one in as_named(content))
+    groups = kinds_among(sorted(findings, key=lambda one: (not one.blocks, by_seriousness(one.finding))))
+    return [Cause(group, *_fix_of(group, tables, names)) for group in groups]
+
+
+def _fix_of(group: OfKind[Shown], tables: Tables, names: Mapping[str, int]) -> tuple[str, str]:
+    first, place = group.first, place_of(group.lines[0].content.frame.plan)
+    if first.code in {Gap.UNMATCHED, Gap.PROJECT_WITHOUT_INDICATOR} and names[first.field]:
+        label = _("Match names (%(count)s)", count=number(names[first.field]))
+        return label, url_for("findings.names", **place, field=first.field)
+    if first.code is Gap.EMPTY_CHAPTER:
+        return _("Import text from Word"), url_for("projects.text_form", **place)
+    if first.code in {*OF_THE_PLAN, *NEEDS_RELEASE, Gap.LESSONS_UNANSWERED}:
+        label = _("Release the data together") if first.code in NEEDS_RELEASE else _("Add what is missing")
+        return label, group.lines[0].address
+    if first.field == "alignments":
+        return _("Choose the links"), url_for("findings.above", **place)
+    if any(tables.cells(one.finding) for one in group.lines):
+        return _("Fix in one table"), url_for("findings.fix_form", **place, cause=first.cause)
+    return _("Review each"), url_for("findings.index", **place, kind=first.cause)
+
+
+@blueprint.get("/plans/<cycle>/<unit>/findings")
+@signed_in
+def index(cycle: str, unit: str) -> str | Response:
+    """List the findings; `to` leads on to an object, for pages that know only its uid."""
+    if uid := request.args.get("to"):
+        with reading() as read:
+            return redirect(content_address(workspace(read, cycle, unit).content, uid))
+    return _page(cycle, unit)
+
+
+@blueprint.post("/plans/<cycle>/<unit>/findings")
+@signed_in
+def answer(cycle: str, unit: str) -> Response | tuple[str, int]:
+    """Set a finding aside, say what a pair is, or take that back."""
+    with reading() as read:
+        plan, key = plan_to_write(read, cycle, unit).plan_key, request.form.get("finding", "")
+    reason, said = clean_text(request.form.get("reason", "")).strip(), request.form.get("likeness", "")
+    likeness = Likeness(said) if said in set(Likeness) else None
+    if "reopen" in request.form:
+        transact(lambda uow: finding_responses.reopen(uow, plan, key))
+        flash(_("The finding is open again."), "done")
+    elif (reason or likeness is None) and (problem := reason_problem(reason)):
+        return _page(cycle, unit, refused=key, reason=reason, problem=problem), 422
+    else:
+        transact(lambda uow: finding_responses.answer(uow, plan, key, reason=reason, likeness=likeness))
+        if likeness is Likeness.SAME:
+            kept = _(
+                "Saved under your name. Both projects are still in the plan, and the budget counts twice until you "
+                "press “Remove this project” under one of them."
+            )
+        else:
+            kept = _("Saved under your name. The edition's reviewers can read it.")
+        flash(kept, "done")
+    asked = {name: request.args.get(name) for name in ("about", "kind", "page")}
+    return redirect(url_for("findings.index", cycle=cycle, unit=unit, **asked), code=303)  # type: ignore[arg-type]
+
+
+def _page(cycle: str, unit: str, *, refused: str = "", reason: str = "", problem: str = "") -> str:
+    about, kind = request.args.get("about", ""), request.args.get("kind", "")
+    with reading() as read:
+        space = workspace(read, cycle, unit)
+        found = of_working_copy(read, space.content)
+        if not (about or kind):  # a refused answer is not folded away
+            about = next((one.finding.uid for one in found if one.finding.key == refused), "")
+        waiting = [one for one in found if one.finding.is_open or one.blocks]
+        answered = [one for one in found if one.finding.answer is not None]
+        chosen = [
+            one
+            for one in (answered if kind == "answered" else found if about else waiting)
+            if about in {"", one.finding.uid} and kind in {"", "answered", one.finding.code, one.finding.cause}
+        ]
+        part = offset_page("page", len(chosen))
+        lines = part.slice(chosen) if kind or about else []
+        return render_template(
+            "findings/index.html",
+            space=space,
+            lines=lines,
+            part=part,
+            causes=[] if kind or about else causes_with_fixes(read.session, space.content, waiting),
+            waiting=len({one.finding.cause for one in waiting}),
+            blocks=len({one.finding.cause for one in waiting if one.blocks}),
+            answered=len(answered),
+            kind=kind,
+            about=about,
+            likenesses=LIKENESSES,
+            told=lambda uid: told(space.content, space.content.items[uid]),
+            refused=refused,
+            is_listed=any(one.finding.key == refused for one in lines),
+            reason=reason,
+            problem=problem,
+        )

@@ -1,0 +1,123 @@
+"""Units join a cycle that is open already: choose them, look at their dates and at what will happen, add them."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass
+
+from flask import abort, flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_babel import ngettext
+from werkzeug.wrappers import Response
+
+from web.core.composition import Reading, reading, transact
+from web.core.forms.people_picker import heads_country
+from web.core.permissions.route_guards import signed_in
+from web.core.task_forms import BoundForm
+from web.core.text.translated_names import translated
+from web.plans.cycles.forms import joining_form
+from web.plans.cycles.unit_picker import UNITS_ID, Country, none_chosen, read_country
+from web.plans.cycles.vacancies import vacant_by_cluster, without_offices
+from web.plans.cycles.views import blueprint, may_manage
+from workflows.budget.action_plans.process.opening import add_to_cycle
+from workflows.install import units_for_cycle
+from workflows.plans.errors import CalendarRefused, CycleOutdated, CycleRefused
+from workflows.plans.models import Cycle
+from workflows.plans.process.join_open_cycle import ensure_joinable, proposed_dates
+from workflows.plans.schedule.cycles import get_cycle, units_of
+
+
+@dataclass(frozen=True, slots=True)
+class Joinable:
+    """A cycle with those who are not in it, the dates for them, and why none can join, if that is so."""
+
+    cycle: Cycle
+    country: Country
+    variables: Mapping[str, object]
+    refusal: str
+
+
+@blueprint.get("/<code>/units")
+@signed_in
+def ask_joining(code: str) -> str:
+    """Ask which units join a cycle, and by which dates they work."""
+    with reading() as read:
+        found = _joinable(read, code)
+        chosen = found.country.chosen(request.args.getlist("unit"), ())
+        return _page(found, joining_form(read).open(found.variables), chosen)
+
+
+@blueprint.post("/<code>/units")
+@signed_in
+def join(code: str) -> str | tuple[str, int] | Response:
+    """Show what will happen to the chosen units; when just these were shown, add them."""
+    typed = request.form.to_dict(flat=False)
+    with reading() as read:
+        found = _joinable(read, code)
+        chosen = found.country.chosen(typed.get("unit", ()), typed.get("area", ()))
+        bound = joining_form(read).submit(found.variables, typed)
+        seen = request.form.get("seen", "").split()
+        if seen and not chosen and found.country.codes.isdisjoint(seen):
+            flash(_("These units are in the cycle already."), "done")
+            return redirect(url_for("cycles.cycle", code=code), code=303)
+        if found.refusal:
+            return _page(found, bound, chosen), 409
+        if not chosen:
+            bound.errors = (none_chosen(), *bound.errors)
+        if bound.errors:
+            return _page(found, bound, chosen), 422
+        if seen != chosen:
+            return _page(found, bound, chosen, **_foreseen(read, found, chosen))
+        units = units_for_cycle(read.session, chosen, read.now)
+    try:
+        transact(lambda uow: add_to_cycle(uow, code, units, bound.values.get("calendar")))
+    except (CycleRefused, CycleOutdated, CalendarRefused):
+        flash(_("The cycle has changed in the meantime, and no unit was added. Review it and submit again."), "due")
+        with reading() as read:
+            return _page(_joinable(read, code), bound, chosen), 409
+    flash(ngettext("%(num)d unit has joined the cycle.", "%(num)d units have joined the cycle.", len(units)), "done")
+    return redirect(url_for("cycles.cycle", code=code), code=303)
+
+
+def _joinable(read: Reading, code: str) -> Joinable:
+    if not may_manage(read, code):
+        abort(403)
+    cycle = get_cycle(read.session, code)
+    country = read_country(read.session, read.now).without({unit.unit for unit in units_of(read.session, cycle)})
+    refusal = "" if country.regions else _("All provinces and clusters are in this cycle.")
+    try:
+        ensure_joinable(read, cycle)
+    except CycleRefused:
+        refusal = _("This cycle is closed or paused. Units can join only a cycle that is under way.")
+    except CycleOutdated:
+        refusal = _(
+            "This cycle runs on earlier versions of the processes, which do not support adding units. Ask the "
+            "administrator to migrate the cycle and its national review to the current versions."
+        )
+    return Joinable(cycle, country, {"calendar": proposed_dates(read.session, cycle, read.now)}, refusal)
+
+
+def _foreseen(read: Reading, found: Joinable, chosen: Sequence[str]) -> dict[str, object]:
+    """Return what comes of it when these join: who is missing for the work, and whom their clusters do not ask."""
+    begun = units_of(read.session, found.cycle) if found.variables["calendar"] else ()
+    return {
+        "joining": units_for_cycle(read.session, chosen, read.now),
+        "ahead": [translated(unit.name) for unit in begun if unit.cluster in chosen],
+        "vacant": vacant_by_cluster(read, found.country, chosen),
+        "unasked": without_offices(read, found.country, chosen),
+        "staffs": heads_country(read),
+    }
+
+
+def _page(found: Joinable, bound: BoundForm, chosen: Collection[str], **foreseen: object) -> str:
+    return render_template(
+        "cycles/join.html",
+        cycle=found.cycle,
+        country=found.country,
+        refusal=found.refusal,
+        begins=bool(found.variables["calendar"]),
+        form=bound,
+        chosen=frozenset(chosen),
+        units_id=UNITS_ID,
+        **foreseen,
+    )

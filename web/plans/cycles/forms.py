@@ -1,0 +1,214 @@
+"""The forms of cycles, in the same schema as task forms: opening a cycle, giving a step another date."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from functools import cache
+
+from flask_babel import gettext as _
+
+from web.core.composition import Reading
+from web.core.forms.page_forms import (
+    A_DUE_DATE,
+    choice_field,
+    choices,
+    date_field,
+    page_form,
+    reason_field,
+    schema,
+    text_field,
+    with_own,
+    years_away,
+)
+from web.core.http.preferences import select_locale
+from web.core.task_forms import TaskForm
+from web.core.task_forms.date_limits import TODAY
+from web.core.task_forms.schema import FormSchema
+from web.core.text import labels
+from web.core.text.translated_names import translated
+from workflows.organization.geography import NATION
+from workflows.organization.structure.installation_scope import served
+from workflows.plans.schedule.cycles import CABINET_VERBS, ENDING_BODIES
+from workflows.plans.schedule.local_calendar import own_steps
+from workflows.plans.states import CycleKind
+
+EVERYONE = "*"
+"""The choice of all units; an empty one would be none."""
+EARLIEST, LATEST = 2500, 2699  # fiscal years in the Buddhist era
+LONGEST_NOTICE = 90
+ANNOUNCED, DRAFTED = "announced", "drafted"
+"""How a cycle comes to its criteria."""
+
+
+def opening_form(read: Reading) -> TaskForm:
+    """Return the form in which a cycle is described; its units are chosen beside it."""
+    return page_form(read, _opening(select_locale(), served(read.session)))
+
+
+def withdrawal_form(read: Reading) -> TaskForm:
+    """Return the form by which a re-issue is taken back."""
+    return page_form(read, _withdrawal(select_locale()))
+
+
+def joining_form(read: Reading) -> TaskForm:
+    """Return the form of the dates of units that join; they are proposed in its variable `calendar`."""
+    return page_form(read, _joining(select_locale()))
+
+
+def reissue_form(read: Reading) -> TaskForm:
+    """Return the form in which a step gets another date; steps and units are variables of the form."""
+    return page_form(read, _reissue(select_locale()))
+
+
+@cache
+def _opening(_locale: str, unit: str) -> FormSchema:
+    return schema(
+        "cycle-opening",
+        {
+            "type": "radio",
+            "key": "kind",
+            "label": _("Cycle type"),
+            "values": choices(
+                [(kind.value, str(labels.CYCLE_KINDS[kind])) for kind in (CycleKind.NEW_PLAN, CycleKind.REVISION)]
+            ),
+            "validate": {"required": True},
+        },
+        year_field("fiscal_year", _("Fiscal year (B.E.)")),
+        _period_year("plan_from", _("First year of the plan (B.E.)"), unit),
+        _period_year("plan_to", _("Last year of the plan (B.E.)"), unit),
+        _first_step(unit)
+        if unit != NATION
+        else {
+            "type": "radio",
+            "key": "criteria",
+            "label": _("Criteria and calendar"),
+            "values": choices(
+                [
+                    (
+                        ANNOUNCED,
+                        _("Already announced: record them from the circular and start the plans immediately"),
+                    ),
+                    (DRAFTED, _("Not yet announced: draft them here for the policy committee and cabinet")),
+                ]
+            ),
+        },
+        {
+            "type": "select",
+            "key": "cabinet_verb",
+            "label": _("Default cabinet resolution"),
+            "description": _("Proposed when cabinet's resolution is recorded; it can be changed there for each plan."),
+            "saanphaen": {"folded": "always"},
+            "values": choices([(verb.value, str(labels.CABINET_OUTCOMES[verb])) for verb in CABINET_VERBS]),
+            "validate": {"required": True},
+        },
+        {
+            "type": "select",
+            "key": "ending_body",
+            "label": _("Who can end a plan by not approving it"),
+            "description": _("All other bodies send back, or pass on with a negative opinion."),
+            "saanphaen": {"folded": "always"},
+            "values": choices([(body.value, str(labels.BODIES[body])) for body in ENDING_BODIES]),
+        },
+        {
+            "type": "number",
+            "key": "notice_days",
+            "label": _("Minimum notice for the consultative meeting"),
+            "saanphaen": {"folded": "always"},
+            "validate": {"required": True, "min": 0, "max": LONGEST_NOTICE},
+            "decimalDigits": 0,
+            "appearance": {"suffixAdorner": _("days")},
+        },
+    )
+
+
+def calendar_field(label: str, within: Mapping[str, object]) -> Mapping[str, object]:
+    """Return the list of due dates, whose rows come from the variable `calendar`."""
+    too_early = {
+        "when": "=some other in calendar satisfies other.label = after and other.due > due",
+        "say": _("This date must not come before that of “%(step)s”. Change one of the two.", step="{{after}}"),
+        "refuse": True,
+    }
+    due = date_field("due", _("Due date"), within=within)
+    return {
+        "type": "dynamiclist",
+        "path": "calendar",
+        "label": label,
+        "components": [with_own(text_field("label", _("Step")), shown=True), with_own(due, checks=[too_early])],
+        "allowAddRemove": False,
+        "saanphaen": {"source": "=calendar", "fixedRows": True, "keep": ["step", "after"], "paste": True},
+    }
+
+
+@cache
+def _joining(_locale: str) -> FormSchema:
+    within = {"earliest": TODAY, "latest": years_away(2)}
+    return schema("cycle-joining", calendar_field(_("Dates for these units"), within))
+
+
+@cache
+def _withdrawal(_locale: str) -> FormSchema:
+    return schema(
+        "cycle-withdrawal",
+        choice_field("reissue", _("Reschedule"), valuesKey="reissues"),
+        reason_field(_("Reason"), hint=_("It is kept permanently and shown with the date.")),
+    )
+
+
+@cache
+def _reissue(_locale: str) -> FormSchema:
+    return schema(
+        "cycle-reissue",
+        {"type": "select", "key": "step", "label": _("Step"), "valuesKey": "steps", "validate": {"required": True}},
+        {
+            "type": "select",
+            "key": "unit",
+            "label": _("Applies to"),
+            "valuesKey": "units",
+            "validate": {"required": True},
+        },
+        date_field("due", _("New date"), within=A_DUE_DATE),
+        {
+            "type": "textfield",
+            "key": "order_ref",
+            "label": _("Authorising order or resolution"),
+            "description": _("For example: cabinet resolution of 19 August 2568, or the number of a circular."),
+            "validate": {"required": True, "maxLength": 300},
+        },
+        {
+            "type": "textarea",
+            "key": "reason",
+            "label": _("Reason"),
+            "description": _("It is kept permanently and shown with the date."),
+            "validate": {"required": True, "maxLength": 2000},
+        },
+    )
+
+
+def year_field(key: str, label: str) -> Mapping[str, object]:
+    """Return a required year of the Buddhist era."""
+    limits = {"required": True, "min": EARLIEST, "max": LATEST}
+    return {"type": "number", "key": key, "label": label, "validate": limits, "decimalDigits": 0}
+
+
+def _period_year(key: str, label: str, unit: str) -> Mapping[str, object]:
+    if unit == NATION:
+        return year_field(key, label)
+    return {
+        **year_field(key, label),
+        "description": _("If this is empty, a revision keeps the years of its plan and a new plan runs for five."),
+        "validate": {"min": EARLIEST, "max": LATEST},
+        "saanphaen": {"folded": "always"},
+    }
+
+
+def _first_step(unit: str) -> Mapping[str, object]:
+    steps = [one for one in own_steps(unit, CycleKind.NEW_PLAN)[1:] if one.code != "cluster_inputs"]
+    return {
+        "type": "select",
+        "key": "first_step",
+        "label": _("Next step, if the work has already started"),
+        "description": _(
+            "The calendar asks for no dates of earlier steps. Leave this empty to start at the beginning."
+        ),
+        "values": choices([(one.code, translated(one.name)) for one in steps]),
+    }

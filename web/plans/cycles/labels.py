@@ -1,0 +1,186 @@
+"""What the cells of the board and the standings of units say: icon, words, and the kind that colours them."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass
+
+from flask_babel import gettext as _
+from flask_babel import ngettext
+from markupsafe import Markup
+
+from web.core.display.provenance import provenance_label
+from web.core.display.signers import skipped_by
+from web.core.http.assets import icon
+from web.core.text import labels
+from web.core.text.formatting import came_late_done_words, came_late_words, short_date
+from web.core.text.translated_names import translated
+from web.notifications.messages.new_task_texts import say_reason
+from workflows.organization.bodies import Outcome
+from workflows.plans.queries import BoardCell, BoardRow, CellState, Standing
+from workflows.plans.rules.steps import STAGE_NAMES
+from workflows.plans.states import DocumentState
+from workflows.plans.tracking.plan_status import DEFERRED, REFUSED, REVIEW, SET_BACK
+
+NAMED = 3  # units in one line
+ICONS = {
+    CellState.LATE: "exclamation-circle-fill",
+    CellState.DUE_SOON: "clock",
+    CellState.ON_TIME: "hourglass-split",
+    CellState.LEFT_OUT: "exclamation-triangle",
+    CellState.CLOSED: "exclamation-triangle",
+    CellState.REJECTED: "x-lg",
+    CellState.DONE: "check-lg",
+    CellState.DONE_LATE: "check-lg",
+}
+STANDING_ICONS = {
+    Standing.LATE: "exclamation-circle-fill",
+    Standing.CAME_LATE: "exclamation-triangle",
+    Standing.DUE_SOON: "clock",
+    Standing.ON_TIME: "hourglass-split",
+    Standing.WAITING: "three-dots",
+    Standing.REVIEW_SKIPPED: "exclamation-triangle",
+    Standing.DONE: "check-lg",
+    Standing.REJECTED: "x-lg",
+}
+CHIPS = {
+    Standing.LATE: "chip-late",
+    Standing.CAME_LATE: "chip-due",
+    Standing.DUE_SOON: "chip-due",
+    Standing.ON_TIME: "chip-brand",
+    Standing.REVIEW_SKIPPED: "chip-due text-wrap",
+    Standing.DONE: "chip-done",
+    Standing.WAITING: "",
+    Standing.REJECTED: "",
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Said:
+    """A cell in words."""
+
+    kind: str
+    icon: Markup
+    head: str  # the state
+    text: str  # the days, or the date
+
+
+class CellWords:
+    """Says the cells of one page; what is the same is said once."""
+
+    def __init__(self) -> None:
+        self._said: dict[tuple[CellState, int, bool, dt.datetime | None, str, object], Said] = {}
+        self._icons = {state: icon(name) for state, name in ICONS.items()}
+
+    def __call__(self, cell: BoardCell) -> Said:
+        """Return a cell in words."""
+        key = (
+            cell.state,
+            cell.working_days,
+            cell.came_late,
+            cell.due if cell.state is CellState.UPCOMING else None,
+            cell.body,
+            cell.left_out or cell.paper,
+        )
+        found = self._said.get(key)
+        if found is None:
+            head, text = _say(cell)
+            if cell.paper is not None:
+                text = " · ".join(filter(None, [text, provenance_label(cell.paper)]))
+            looks = CellState.DUE_SOON if cell.came_late and cell.state is CellState.LATE else cell.state
+            found = Said(looks.value.replace("_", "-"), self._icons.get(looks, Markup()), head, text)
+            self._said[key] = found
+        return found
+
+
+def present_words(row: BoardRow) -> str:
+    """Return where a plan stands now, for beside its name: the column of that step may be out of view."""
+    if not row.pending or row.plan_state not in (DocumentState.DRAFTING, DocumentState.SUBMITTED):
+        return labels.label(labels.PLAN_STANDINGS, row.plan_state)
+    first = next((one for one in row.pending if one.stage == REVIEW), row.pending[0])
+    step = labels.pending_words(first) if first.step else translated(STAGE_NAMES.get(first.stage, first.name))
+    return str(_("Waiting for: %(step)s", step=step))
+
+
+def set_back_lines(rows: Sequence[BoardRow]) -> list[str]:
+    """Return what is waited for after returns, refusals and postponements, and why each refused plan was refused."""
+    awaited: dict[str, str] = {
+        DocumentState.RETURNED: _("correction of what was returned"),
+        REFUSED: _("the unit's answer to what was not approved"),
+        DEFERRED: _("the next meeting, for what was postponed"),
+    }
+    waits = [
+        (awaited[standing], [translated(row.name) for row in rows if row.plan_state == standing])
+        for standing in SET_BACK
+    ]
+    waits.insert(
+        -1, (_("the unit's answer to what was postponed"), [translated(row.name) for row in rows if _owes_answer(row)])
+    )
+    lines = []
+    for step, names in waits:
+        if names:
+            count = ngettext("%(num)d plan", "%(num)d plans", len(names))
+            named = ", ".join(names[:NAMED]) + (" …" if len(names) > NAMED else "")
+            what = _("Waiting for: %(step)s", step=step)
+            lines.append(f"{what} ({count}) · {named}")
+    return lines + [_rejection_line(row, cell) for row in rows for cell in row.cells if cell.body]
+
+
+def _rejection_line(row: BoardRow, cell: BoardCell) -> str:
+    said = [
+        translated(row.name),
+        f"{labels.label(labels.BODIES, cell.body)}: {labels.word_of(cell.body, Outcome.REJECT, '')}",
+    ]
+    return " · ".join(filter(None, [*said, say_reason({"reason": cell.reason})]))
+
+
+def _owes_answer(row: BoardRow) -> bool:
+    """Tell whether a postponed plan has a task of its own in the review: that of the next meeting is the cycle's."""
+    return row.plan_state == DEFERRED and any(one.stage == REVIEW and one.task_id for one in row.pending)
+
+
+def _say(cell: BoardCell) -> tuple[str, str]:
+    days = cell.working_days
+    if cell.came_late and cell.state is CellState.DONE:
+        return _("Complete"), came_late_done_words(days)
+    if cell.came_late:
+        return came_late_words(0), ngettext(
+            "here for %(num)d working day", "here for %(num)d working days", days
+        ) if days else ""
+    said: dict[CellState, Callable[[], tuple[str, str]]] = {
+        CellState.LATE: lambda: (_("Late"), _late(days)),
+        CellState.DUE_SOON: lambda: (_("Due soon"), _left(days)),
+        CellState.ON_TIME: lambda: (_("On time"), _left(days) if cell.due is not None else _("no due date")),
+        CellState.DONE: lambda: (_("Complete"), ""),
+        CellState.DONE_LATE: lambda: (
+            _("Complete"),
+            ngettext("%(num)d working day late", "%(num)d working days late", days)
+            if days
+            else _("after the due date"),
+        ),
+        CellState.LEFT_OUT: lambda: ("", skipped_by(cell.left_out) if cell.left_out else _("Skipped")),
+        CellState.RETURNED: lambda: ("", labels.label(labels.PLAN_STANDINGS, cell.state)),
+        CellState.REFUSED: lambda: ("", labels.label(labels.PLAN_STANDINGS, cell.state)),
+        CellState.REJECTED: lambda: (
+            labels.word_of(cell.body, Outcome.REJECT, ""),
+            labels.label(labels.BODIES, cell.body),
+        ),
+        CellState.CLOSED: lambda: (_("The cluster has closed its inputs"), _("can be sent as an addendum")),
+        CellState.SKIPPED: lambda: (_("Not needed"), ""),
+        CellState.UPCOMING: lambda: ("", short_date(cell.due) if cell.due is not None else ""),
+        CellState.NONE: lambda: ("", ""),
+    }
+    return said[cell.state]()
+
+
+def _late(days: int) -> str:
+    if days == 0:
+        return str(_("less than one working day"))
+    return str(ngettext("%(num)d working day", "%(num)d working days", days))
+
+
+def _left(days: int) -> str:
+    if days == 0:
+        return str(_("today"))
+    return str(ngettext("%(num)d working day left", "%(num)d working days left", days))

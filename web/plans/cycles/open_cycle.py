@@ -1,0 +1,302 @@
+"""Opening a cycle: describe it, look at what will happen, open it; nothing typed is lost on the way."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass
+
+from flask import abort, flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_babel import ngettext
+from flask_login import current_user
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+from werkzeug.wrappers import Response
+
+from engine import TaskFilter, UnitOfWork
+from web.core.composition import Reading, reading, transact
+from web.core.forms.page_forms import add_error
+from web.core.forms.people_picker import heads_country
+from web.core.permissions.installation_scope import own_unit
+from web.core.permissions.route_guards import signed_in
+from web.core.task_forms import BoundForm
+from web.core.text import labels
+from web.core.text.formatting import fiscal_year
+from web.core.text.translated_names import translated
+from web.plans.cycles.forms import ANNOUNCED, DRAFTED, opening_form
+from web.plans.cycles.unit_picker import UNITS_ID, Country, none_chosen, read_country
+from web.plans.cycles.vacancies import vacant_by_cluster, without_offices
+from web.plans.cycles.views import blueprint
+from web.processes.tasks.assignees import NAMED, whom, with_the_rest
+from workflows.install import units_for_cycle
+from workflows.organization.bodies import Body, Outcome
+from workflows.organization.geography import NATION
+from workflows.organization.positions.capacities import filled
+from workflows.organization.roles import CYCLE_DESK
+from workflows.organization.structure.installation_scope import is_own_planner
+from workflows.plans import commands
+from workflows.plans.errors import CycleRefused
+from workflows.plans.models import Cycle, CycleUnit
+from workflows.plans.queries import CycleSummary, cycles
+from workflows.plans.schedule.cycle_permissions import may_open_cycle
+from workflows.plans.schedule.cycles import NewCycle, find_cycle
+from workflows.plans.schedule.periods import nearest_period
+from workflows.plans.states import CycleKind, CycleState, Level
+
+PLAN_YEARS = 5
+PERIOD_START = 2566
+"""The first year of one national plan period; the others follow without gaps."""
+NOTICE_DAYS = 3
+DECIDING = (CYCLE_DESK, "policy_committee@TH", "cabinet@TH")
+"""Who drafts the criteria of a cycle and decides on them."""
+NOTHING = "nothing"
+"""As a starting point: none of the earlier cycles."""
+
+
+@dataclass(frozen=True, slots=True)
+class Start:
+    """What the form shows before anything is typed."""
+
+    values: Mapping[str, object]
+    units: frozenset[str]
+    last: CycleSummary | None
+
+
+@blueprint.get("/new")
+@signed_in
+def new() -> str:
+    """Ask for a new cycle, with the last one as the starting point."""
+    with reading() as read:
+        _only_those_who_may(read)
+        country = read_country(read.session, read.now)
+        start = _start(read, request.args.get("from", ""))
+        bound = opening_form(read).open(start.values)
+        return _page(country, bound, chosen=start.units, start=start)
+
+
+@blueprint.post("/new")
+@signed_in
+def create() -> str | tuple[str, int] | Response:
+    """Check what was typed and show what will happen, or open the cycle."""
+    typed = request.form.to_dict(flat=False)
+    with reading() as read:
+        _only_those_who_may(read)
+        country = read_country(read.session, read.now)
+        chosen = country.chosen(typed.get("unit", ()), [NATION] if own_unit() else typed.get("area", ()))
+        form = opening_form(read)
+        if request.form.get("act") == "edit":
+            return _page(country, form.open({}, typed), chosen=frozenset(chosen))
+        bound = form.submit({}, typed)
+        described = _described(read.session, bound, chosen)
+        if described is None:
+            return _page(country, bound, chosen=frozenset(chosen), running=_running(read.session, bound)), 422
+        wanted = _new_cycle(read, described, chosen)
+        if request.form.get("act") != "open":
+            return _review(read, country, wanted, form.keep_declared(typed))
+    return _open(country, wanted, chosen, typed)
+
+
+def _open(
+    country: Country, wanted: NewCycle, chosen: Sequence[str], typed: Mapping[str, list[str]]
+) -> tuple[str, int] | Response:
+    def act(uow: UnitOfWork) -> str:
+        return commands.open_cycle(uow, wanted)
+
+    try:
+        code = transact(act)
+    except CycleRefused:
+        with reading() as read:  # somebody else has opened it meanwhile
+            bound = opening_form(read).submit({}, typed)
+            _described(read.session, bound, chosen)
+            return _page(country, bound, chosen=frozenset(chosen), running=_running(read.session, bound)), 409
+    flash(_opened(code, wanted), "done")
+    with reading() as read:
+        if is_own_planner(read.session, current_user.actor.groups):
+            for task in read.tasks.find(TaskFilter(business_key=code), limit=1):
+                if task.is_offered_to(current_user.person_id, current_user.actor.groups):
+                    return redirect(url_for("tasks.show", task_id=task.id), code=303)
+    return redirect(url_for("cycles.cycle", code=code), code=303)
+
+
+def _opened(code: str, wanted: NewCycle) -> str:
+    with reading() as read:
+        following = TaskFilter(business_key=code)
+        named = [
+            _("%(step)s (with %(whom)s)", step=translated(task.name), whom=whom(read, task.candidate_groups))
+            for task in read.tasks.find(following, limit=NAMED)
+            if task.candidate_groups
+        ]
+        steps = with_the_rest(read, named, following)
+    return str(
+        _(
+            "The cycle %(name)s is open under the code %(code)s. Next: %(steps)s.",
+            name=wanted.name,
+            code=code,
+            steps=steps,
+        )
+    )
+
+
+def _only_those_who_may(read: Reading) -> None:
+    if not may_open_cycle(read.session, current_user.actor.groups):
+        abort(403)
+
+
+def _start(read: Reading, asked: str) -> Start:
+    """Return what the last cycle, or the one that is asked for, makes likely."""
+    criteria = {"criteria": _usual_criteria(read)}
+    known = [cycle for cycle in cycles(read.session) if cycle.kind != CycleKind.ACTION_PLAN]
+    last = next((cycle for cycle in known if cycle.code == asked), known[0] if known else None)
+    if last is None or asked == NOTHING:
+        year = fiscal_year(read.now) + 1
+        if own_unit():
+            first, final = _period_of(read.session, year)
+            kind = CycleKind.REVISION if first < year <= final else CycleKind.NEW_PLAN
+            return Start(_likely(year, kind, first, final), frozenset(), None)
+        return Start(criteria | _likely(year, CycleKind.NEW_PLAN, year, year + PLAN_YEARS - 1), frozenset(), None)
+    row = read.session.scalars(select(Cycle).where(Cycle.code == last.code)).one()
+    year = max(last.fiscal_year, fiscal_year(read.now) if own_unit() else 0) + 1
+    if year <= last.plan_to:
+        values = _likely(year, CycleKind.REVISION, last.plan_from, last.plan_to)
+    else:
+        values = _likely(year, CycleKind.NEW_PLAN, last.plan_to + 1, last.plan_to + PLAN_YEARS)
+    values |= criteria | {
+        "cabinet_verb": row.cabinet_verb,
+        "notice_days": row.notice_days,
+        "ending_body": row.ending_body,
+    }
+    units = read.session.scalars(select(CycleUnit.unit).where(CycleUnit.cycle_id == row.id))
+    return Start(values, frozenset(units), last)
+
+
+def _period_of(session: Session, year: int) -> tuple[int, int]:
+    """Return the nearest period of the served unit's plans; without a plan, the national period of a fiscal year."""
+    first = year - (year - PERIOD_START) % PLAN_YEARS
+    return nearest_period(session, own_unit(), year) or (first, first + PLAN_YEARS - 1)
+
+
+def _chosen_period(session: Session, bound: BoundForm) -> tuple[int, int]:
+    """Return the period that was typed. Years left empty follow from the kind of cycle and its fiscal year."""
+    year, first, last = (int(str(bound.values.get(key) or 0)) for key in ("fiscal_year", "plan_from", "plan_to"))
+    if first or bound.values["kind"] == CycleKind.NEW_PLAN:
+        first = first or year
+        return first, last or first + PLAN_YEARS - 1
+    first, known_last = _period_of(session, year)
+    last = last or known_last
+    if not first <= year <= last:
+        message = _(
+            "The plan to revise covers %(first)s–%(last)s. Enter a fiscal year in that period, or choose a new plan.",
+            first=first,
+            last=last,
+        )
+        add_error(bound, "fiscal_year", message)
+    return first, last
+
+
+def _usual_criteria(read: Reading) -> str:
+    """Return how criteria come about here: where nobody decides on them they come by circular."""
+    deciding = filled(read.session, DECIDING, read.now)
+    return DRAFTED if deciding == set(DECIDING) else ANNOUNCED
+
+
+def _likely(year: int, kind: CycleKind, first: int, last: int) -> dict[str, object]:
+    return {
+        "fiscal_year": str(year),
+        "kind": kind.value,
+        **({} if own_unit() else {"plan_from": str(first), "plan_to": str(last)}),
+        "cabinet_verb": Outcome.APPROVE_WITH_OBSERVATIONS.value,
+        "notice_days": str(NOTICE_DAYS),
+        "ending_body": Body.CABINET.value,
+    }
+
+
+def _described(session: Session, bound: BoundForm, chosen: Sequence[str]) -> dict[str, object] | None:
+    """Return the checked values; None when something is wrong, which then stands in the form."""
+    values = dict(bound.values)
+    if values:
+        first, last = _chosen_period(session, bound)
+        values |= {"plan_from": first, "plan_to": last}
+        if last < first:
+            add_error(bound, "plan_to", _("The last year of the plan must not be before the first one."))
+        exists = _same_cycle(session, values)
+        if exists is not None:
+            add_error(
+                bound,
+                "fiscal_year",
+                _(
+                    "There is already a cycle of this kind for this fiscal year: %(name)s (%(code)s).",
+                    name=translated(exists.name),
+                    code=exists.code,
+                ),
+            )
+    if not chosen:
+        bound.errors = (*bound.errors, none_chosen())
+    return values if values and not bound.errors else None
+
+
+def _same_cycle(session: Session, values: Mapping[str, object]) -> Cycle | None:
+    year, kind = int(str(values["fiscal_year"])), CycleKind(str(values["kind"]))
+    return find_cycle(session, NewCycle(fiscal_year=year, kind=kind, plan_from=year, plan_to=year, units=()).code)
+
+
+def _running(session: Session, bound: BoundForm) -> str:
+    """Return the code of the cycle that is there in the place of the described one, while units can join it."""
+    same = _same_cycle(session, bound.values) if bound.values else None
+    return same.code if same is not None and not own_unit() and same.state != CycleState.CLOSED else ""
+
+
+def _new_cycle(read: Reading, values: Mapping[str, object], chosen: Sequence[str]) -> NewCycle:
+    return NewCycle(
+        fiscal_year=int(str(values["fiscal_year"])),
+        kind=CycleKind(str(values["kind"])),
+        plan_from=int(str(values["plan_from"])),
+        plan_to=int(str(values["plan_to"])),
+        units=units_for_cycle(read.session, chosen, read.now),
+        cabinet_verb=Outcome(str(values["cabinet_verb"])),
+        notice_days=int(str(values["notice_days"])),
+        ending_body=Body(str(values.get("ending_body") or Body.CABINET)),
+        announced=values.get("criteria") == ANNOUNCED or bool(own_unit()),
+        first_step=str(values.get("first_step") or ""),
+    )
+
+
+def _page(
+    country: Country, bound: BoundForm, *, chosen: Collection[str], start: Start | None = None, running: str = ""
+) -> str:
+    return render_template(
+        "cycles/new.html",
+        country=country,
+        form=bound,
+        chosen=chosen,
+        start=start,
+        units_id=UNITS_ID,
+        nothing=NOTHING,
+        running=running,
+    )
+
+
+def _review(read: Reading, country: Country, wanted: NewCycle, kept: Mapping[str, Sequence[str]]) -> str:
+    """Show what will happen."""
+    chosen = {unit.unit for unit in wanted.units}
+    provinces = sum(unit.level is Level.PROVINCE for unit in wanted.units)
+    recorders = commands.recorders(read.session, wanted, read.now) if wanted.announced else []
+    return render_template(
+        "cycles/new_review.html",
+        wanted=wanted,
+        recorders=whom(read, recorders) if recorders else "",
+        kind=labels.label(labels.CYCLE_KINDS, wanted.kind),
+        verb=labels.label(labels.CABINET_OUTCOMES, wanted.cabinet_verb),
+        ending=labels.label(labels.BODIES, wanted.ending_body),
+        regions=[
+            (region, [cluster for cluster in region.clusters if cluster.codes & chosen])
+            for region in country.regions
+            if region.codes & chosen
+        ],
+        chosen=chosen,
+        vacant=vacant_by_cluster(read, country, chosen),
+        unasked=without_offices(read, country, chosen),
+        staffs=heads_country(read),
+        provinces=ngettext("%(num)d province", "%(num)d provinces", provinces),
+        clusters=ngettext("%(num)d cluster", "%(num)d clusters", len(wanted.units) - provinces),
+        kept=kept,
+    )

@@ -1,0 +1,45 @@
+"""The remarks on the plans of a cycle that have no answer yet, plan by plan."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Final
+
+from flask import render_template, request
+
+from web.core.composition import reading
+from web.core.pagination import cursor_page
+from web.core.permissions.partner_masking import under_key
+from web.core.permissions.route_guards import signed_in
+from web.core.permissions.visibility import sight
+from web.plans.cycles.views import blueprint, frame_of, read_board
+from workflows.plans.queries.remarks import RemarkStanding, remarks_in
+from workflows.plans.queries.review.open_remarks import with_open_remarks
+from workflows.plans.schedule.cycles import get_cycle
+from workflows.plans.states import ObservationState
+
+PAGE: Final = 20  # plans
+
+
+@blueprint.get("/<code>/remarks")
+@signed_in
+def remarks(code: str) -> str:
+    """List the open remarks of the plans that somebody sees."""
+    with reading() as read:
+        units = {row.unit for row in read_board(read, code).rows}
+        after = request.args.get("after", "") if request.args.get("after") in units else ""
+        found = with_open_remarks(read.session, get_cycle(read.session, code), sight(), after=after, limit=PAGE + 1)
+        shown, pagination = cursor_page("after", found, PAGE, lambda one: one.unit)
+        unit_of = {one.plan_key: one.unit for one in shown}
+        plans = [
+            replace(plan, remarks=tuple(one for one in plan.remarks if one.remark.state == ObservationState.OPEN))
+            for plan in remarks_in(read.session, unit_of)
+        ]
+        return render_template(
+            "cycles/remarks.html",
+            **frame_of(read, code),
+            plans=[under_key(read, one.plan_key, one) for one in plans],
+            unit_of=unit_of,
+            standings=list(RemarkStanding),
+            pagination=pagination,
+        )

@@ -1,0 +1,28 @@
+"""Taking plans in again for the national review, after the desk has closed the intake."""
+
+from __future__ import annotations
+
+from flask import abort, flash, redirect, url_for
+from flask_babel import gettext as _
+from werkzeug.wrappers import Response
+
+from web.core.composition import transact
+from web.core.permissions.route_guards import signed_in
+from web.plans.cycles.views import blueprint, may_run
+from workflows.plans import commands
+from workflows.plans.errors import IntakeOpen
+
+
+@blueprint.post("/<code>/intake")
+@signed_in
+def open_intake(code: str) -> Response:
+    """Open the next bundle for plans that are still to come."""
+    if not may_run():
+        abort(403)
+    try:
+        transact(lambda uow: commands.reopen_intake(uow, code))
+    except IntakeOpen:
+        flash(_("The intake is already open."), "done")
+    else:
+        flash(_("The intake is open again. The national desk has the task of closing it."), "done")
+    return redirect(url_for("cycles.cycle", code=code), code=303)

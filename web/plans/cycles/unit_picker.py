@@ -1,0 +1,130 @@
+"""Choosing the units of a cycle: single ones, or a whole cluster, region or the nation at once, also without script."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection, Iterable
+from dataclasses import dataclass, replace
+from typing import Final
+
+from flask_babel import gettext as _
+from sqlalchemy.orm import Session
+
+from web.core.http.preferences import select_locale
+from web.core.task_forms import FormError
+from workflows.organization.structure.installation_scope import served_units
+from workflows.organization.structure.region_tree import GroupedUnit, grouping_at
+from workflows.plans.access.visibility import NATION
+
+UNITS_ID: Final = "units"
+
+
+@dataclass(frozen=True, slots=True)
+class Choice:
+    """A unit that can be chosen."""
+
+    code: str
+    name: str
+
+
+@dataclass(frozen=True, slots=True)
+class ClusterChoice:
+    """A cluster: its own plan, and its provinces."""
+
+    code: str
+    name: str
+    provinces: tuple[Choice, ...]
+    has_plan: bool = True  # its own plan can be chosen
+
+    @property
+    def codes(self) -> frozenset[str]:
+        """Return all units of it."""
+        return frozenset([self.code] if self.has_plan else []) | {province.code for province in self.provinces}
+
+    def without(self, taken: Collection[str]) -> ClusterChoice:
+        """Return what is left of it."""
+        left = tuple(province for province in self.provinces if province.code not in taken)
+        return replace(self, provinces=left, has_plan=self.has_plan and self.code not in taken)
+
+
+@dataclass(frozen=True, slots=True)
+class RegionChoice:
+    """A region with its clusters."""
+
+    code: str
+    name: str
+    clusters: tuple[ClusterChoice, ...]
+
+    @property
+    def codes(self) -> frozenset[str]:
+        """Return all units of it."""
+        return frozenset().union(*(cluster.codes for cluster in self.clusters))
+
+
+@dataclass(frozen=True, slots=True)
+class Country:
+    """Everything that can be chosen."""
+
+    regions: tuple[RegionChoice, ...]
+
+    @property
+    def codes(self) -> frozenset[str]:
+        """Return all units of it."""
+        return frozenset().union(*(region.codes for region in self.regions))
+
+    def chosen(self, units: Iterable[str], areas: Collection[str]) -> list[str]:
+        """Return the chosen units, clusters before their provinces; what is no unit counts as not said."""
+        wanted = set(units)
+        if NATION in areas:
+            wanted |= self.codes
+        for region in self.regions:
+            wanted |= region.codes if region.code in areas else set()
+            for cluster in region.clusters:
+                wanted |= cluster.codes if cluster.code in areas else set()
+        return [code for code in self._in_order() if code in wanted]
+
+    def without(self, taken: Collection[str]) -> Country:
+        """Return what is left to choose; clusters and regions of which nothing is left are not in it."""
+        regions = []
+        for region in self.regions:
+            clusters = (cluster.without(taken) for cluster in region.clusters)
+            regions.append(replace(region, clusters=tuple(cluster for cluster in clusters if cluster.codes)))
+        return Country(tuple(region for region in regions if region.clusters))
+
+    def _in_order(self) -> Iterable[str]:
+        for region in self.regions:
+            for cluster in region.clusters:
+                yield from [cluster.code] if cluster.has_plan else []
+                yield from (province.code for province in cluster.provinces)
+
+
+def none_chosen() -> FormError:
+    """Say at the choice of units that there must be one."""
+    return FormError(UNITS_ID, _("Choose at least one province or cluster."))
+
+
+def read_country(session: Session, at: dt.datetime) -> Country:
+    """Return the served part of the country as it is grouped at a moment."""
+    country = Country(
+        tuple(
+            RegionChoice(
+                region.unit.code,
+                _name(region.unit),
+                tuple(
+                    ClusterChoice(
+                        cluster.unit.code,
+                        _name(cluster.unit),
+                        tuple(Choice(province.code, _name(province)) for province in cluster.provinces),
+                    )
+                    for cluster in region.clusters
+                ),
+            )
+            for region in grouping_at(session, at)
+        )
+    )
+    served = served_units(session, at)
+    return country if served is None else country.without(country.codes - served)
+
+
+def _name(unit: GroupedUnit) -> str:
+    return unit.name_th.removeprefix("จังหวัด") if select_locale() == "th" else unit.name_en

@@ -1,0 +1,245 @@
+"""The pages of cycles: the list, the board, the overview by cluster, the calendar."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from functools import cache, partial
+
+from flask import Blueprint, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+
+from web.core.composition import Reading, directory, reading, reading_at_hand
+from web.core.display.skipped_step_labels import skip_marks
+from web.core.permissions.route_guards import signed_in
+from web.core.permissions.visibility import sight
+from web.core.text.areas import cluster_name, region_name
+from web.core.text.translated_names import translated
+from web.plans.cycles.board import Wish, arrange, by_cluster, standings_shown
+from web.plans.cycles.labels import CHIPS, STANDING_ICONS, CellWords, present_words, set_back_lines
+from web.processes.tasks.assignees import whom
+from workflows.organization.authority import may
+from workflows.organization.structure.installation_scope import served_units
+from workflows.plans import commands
+from workflows.plans.commands import CYCLE_PROCESS
+from workflows.plans.errors import PlanNotFound
+from workflows.plans.queries import (
+    ACTIVE,
+    Board,
+    CyclePage,
+    CycleSummary,
+    DueView,
+    NextDue,
+    Standing,
+    StepView,
+    board,
+    cycle_page,
+    cycles,
+    next_dues,
+    tally,
+)
+from workflows.plans.schedule.cycle_permissions import is_own_cycle, may_open_cycle
+from workflows.plans.schedule.cycles import find_cycle, get_cycle
+from workflows.plans.states import CycleState, Level, is_action_key
+from workflows.plans.tracking.plan_status import SET_BACK
+
+blueprint = Blueprint("cycles", __name__, url_prefix="/cycles")
+MOST_LISTED = 20
+
+
+@dataclass(frozen=True, slots=True)
+class Listed:
+    """A cycle in the list."""
+
+    cycle: CycleSummary
+    counts: Mapping[Standing, int] | None  # while it is under way
+    next: NextDue | None
+
+
+@dataclass(frozen=True, slots=True)
+class Waiting:
+    """A step of the nation that is waited for; the same step for many plans is one."""
+
+    name: str
+    groups: Sequence[str]
+    count: int
+    due: dt.datetime | None
+    working_days: int
+    came: dt.datetime
+
+
+@blueprint.app_template_global()
+def offers_new_cycle(*, only_if_idle: bool = False) -> bool:
+    """Tell whether the user may open a cycle and, with `only_if_idle`, none is running."""
+    with reading_at_hand() as read:
+        if not may_open_cycle(read.session, current_user.actor.groups):
+            return False
+        recent = cycles(read.session, sight=sight(), limit=MOST_LISTED) if only_if_idle else ()
+        return all(cycle.state == CycleState.CLOSED for cycle in recent)
+
+
+@blueprint.get("")
+@signed_in
+def index() -> str:
+    """List the cycles, newest first, with how their units stand."""
+    with reading() as read:
+        found = cycles(read.session, sight=sight(), limit=MOST_LISTED)
+        running = [cycle.code for cycle in found if cycle.state == CycleState.ISSUED]
+        dues = next_dues(read.session, running, now=read.now)
+        counts = {code: tally(read_board(read, code).rows) for code in running}
+        listed = [Listed(cycle, counts.get(cycle.code), dues.get(cycle.code)) for cycle in found]
+        return render_template(
+            "cycles/index.html",
+            listed=listed,
+            late=sum(count[Standing.LATE] for count in counts.values()),
+            running=len(running),
+            may_run=may_open_cycle(read.session, current_user.actor.groups),
+            now=read.now,
+            standing_icons=STANDING_ICONS,
+            chips=CHIPS,
+            until=directory().day_counter(read.session, read.now),
+        )
+
+
+@blueprint.get("/<code>", endpoint="cycle")
+@signed_in
+def show(code: str) -> str:
+    """Show the board of a cycle: who is late."""
+    wish = Wish.from_query(request.args)
+    with reading() as read:
+        found = read_board(read, code)
+        view = arrange(found, wish, region_name=region_name, cluster_name=cluster_name)
+        return render_template(
+            "cycles/board.html",
+            **frame_of(read, code),
+            view=view,
+            say=CellWords(),
+            present=present_words,
+            skipped=skip_marks(read, [row.plan_key for row in found.rows if row.plan_key]),
+            set_back=SET_BACK,
+            set_back_lines=set_back_lines(found.rows),
+            active=ACTIVE,
+            standings=standings_shown(found),
+            standing_icons=STANDING_ICONS,
+            chips=CHIPS,
+            plan_url=lambda row: url_for("plans.plan", cycle=code, unit=row.unit) if row.plan_key else "",
+            province=Level.PROVINCE,
+            no_stage=_("The unit has no such step."),
+            stage_names={stage.code: translated(stage.name) for stage in found.stages},
+        )
+
+
+@blueprint.get("/<code>/clusters")
+@signed_in
+def overview(code: str) -> str:
+    """Compare the clusters."""
+    with reading() as read:
+        found = read_board(read, code)
+        groups = by_cluster(found, cluster_name)
+        return render_template(
+            "cycles/overview.html",
+            **frame_of(read, code),
+            groups=groups,
+            set_back_lines=set_back_lines(found.rows),
+            most=max(len(group.rows) for group in groups),
+            units=len(found.rows),
+            whole=tally(found.rows),
+            standings=standings_shown(found),
+            standing_icons=STANDING_ICONS,
+        )
+
+
+@blueprint.get("/<code>/calendar")
+@signed_in
+def calendar(code: str) -> str:
+    """Show the calendar: every date, the first one and the present one, and each re-issue with its reason."""
+    with reading() as read:
+        seen = {row.unit for row in read_board(read, code).rows}
+        frame = frame_of(read, code)
+        page = frame["page"]
+        assert isinstance(page, CyclePage)
+        dues = [due for due in page.calendar if not due.unit or due.unit in seen]
+        actors = {reissue.actor for due in dues for reissue in due.reissues}
+        return render_template(
+            "cycles/calendar.html",
+            **frame,
+            dues=_alike_together(dues),
+            reissues=sum(len(due.reissues) for due in dues),
+            may_reissue=may_manage(read, code) and page.summary.state == CycleState.ISSUED,
+            titles={unit.unit: translated(unit.title) for unit in page.units},
+            names=directory().names_then(read.session, actors),
+            capacity_title=cache(lambda capacity: directory().capacity_title(read.session, capacity)),
+            until=directory().day_counter(read.session, read.now),
+        )
+
+
+def _alike_together(dues: Sequence[DueView]) -> list[tuple[DueView, list[str]]]:
+    """Return dates with their units; those that joined with one date, and still have it, stand in one row."""
+    found: dict[tuple[object, ...], tuple[DueView, list[str]]] = {}
+    for due in dues:
+        alike = (due.step, due.due) if due.unit and not due.reissues else (due.step, due.unit)
+        found.setdefault(alike, (due, []))[1].append(due.unit)
+    return list(found.values())
+
+
+def read_board(read: Reading, code: str) -> Board:
+    """Return the board of a cycle as far as the signed-in person sees.
+
+    Raises:
+        PlanNotFound: There is no such cycle, or nothing of it may be seen; both are told alike.
+    """
+    found = board(read.session, code, now=read.now, working_days=directory().working_days, sight=sight())
+    if not found.rows:
+        raise PlanNotFound
+    return found
+
+
+def may_run() -> bool:
+    """Tell whether the signed-in person may manage every cycle."""
+    return may("start", current_user.actor.groups)
+
+
+def may_manage(read: Reading, code: str) -> bool:
+    """Tell whether the signed-in person may re-issue the dates of this cycle and add units to it."""
+    if may_run():
+        return True
+    cycle = find_cycle(read.session, code)
+    return cycle is not None and is_own_cycle(read.session, current_user.actor.groups, cycle)
+
+
+def frame_of(read: Reading, code: str) -> dict[str, object]:
+    """Return what every page of a cycle shows above its own part."""
+    page = cycle_page(read.session, code, now=read.now, working_days=directory().working_days)
+    served = served_units(read.session, read.now)
+    return {
+        "page": page,
+        "cycle": page.summary,
+        "now": read.now,
+        "may_join": may_manage(read, code) and (served is None or bool(served - {one.unit for one in page.units})),
+        "is_national": served is None,
+        "action_cycle_id": get_cycle(read.session, code).id if is_action_key(code) else None,
+        "waiting": _waiting(page.waiting if sight().is_national else _of_all(page.waiting)),
+        "whom": cache(partial(whom, read)),
+        "intake_closed": may_run() and commands.is_intake_closed(read, get_cycle(read.session, code)),
+    }
+
+
+def _of_all(steps: Sequence[StepView]) -> list[StepView]:
+    """Return the steps that are about all units alike; how many plans are in review is the nation's to know."""
+    return [step for step in steps if step.process_id == CYCLE_PROCESS]
+
+
+def _waiting(steps: Sequence[StepView]) -> list[Waiting]:
+    """Return what is waited for in the nation, the most pressing first."""
+    together: dict[tuple[str, Sequence[str]], list[StepView]] = {}
+    for step in steps:
+        together.setdefault((step.name, step.groups), []).append(step)
+    latest = dt.datetime.max.replace(tzinfo=dt.UTC)
+    found = []
+    for (name, groups), same in together.items():
+        first = min(same, key=lambda step: step.due or latest)
+        days = first.working_days_late or first.working_days_left
+        found.append(Waiting(name, groups, len(same), first.due, days, first.opened_at))
+    return sorted(found, key=lambda waiting: waiting.due or latest)

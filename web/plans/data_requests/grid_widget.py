@@ -1,0 +1,215 @@
+"""The grid in the form of a task: its inputs, its checks, and loading it from a workbook."""
+
+from __future__ import annotations
+
+import zlib
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from contextlib import suppress
+from typing import Final
+
+from flask import request as http
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from flask_babel import ngettext
+
+from engine import SYSTEM
+from web.core.composition import Reading, composition
+from web.core.error_pages.field_errors import own_words
+from web.core.task_forms.values import Raw
+from web.core.task_forms.widgets import WidgetState
+from web.core.text.imports.spreadsheets import refusal_words
+from web.data import labels as words
+from web.plans.data_requests.notes import note_text
+from web.plans.data_requests.tables import tables_of
+from workflows.core.calendar import day_of
+from workflows.core.errors import DomainError
+from workflows.core.files.errors import FileGone
+from workflows.core.files.kinds import XLSX
+from workflows.core.form_values import mapping, text
+from workflows.data import recording
+from workflows.data.observations import Origin
+from workflows.data.states import Channel
+from workflows.imports.readers.errors import FileUnreadable
+from workflows.imports.readers.sheets import listed
+from workflows.plans.data_requests.answers import Problem, Reply, observations_of, read_reply
+from workflows.plans.data_requests.errors import NotTheGrid
+from workflows.plans.data_requests.grid import load_grid
+from workflows.plans.data_requests.models import DataRequest
+from workflows.plans.data_requests.plausibility import unusual_answers
+from workflows.plans.data_requests.process import VARIABLE
+from workflows.plans.data_requests.workbook import Loaded, Skipped, read_workbook
+from workflows.plans.models import ReturnFile
+
+PREFIX: Final = f"v:{VARIABLE}:"
+_SHOWN, _REST, _PROVISIONAL = (f"{PREFIX}all:{name}" for name in ("shown", "rest", "provisional"))
+_FILE, _LOAD = "figures_file", "figures_load"
+_ATTACHED: Final = f"{PREFIX}all:attached"  # the hashes of the attachments that have been loaded
+_MAX_ATTACHED_BYTES: Final = 1_000_000  # larger attachments are not opened to look for the grid
+_MAX_NAMED: Final = 5
+_PROBLEMS: Final = {
+    Problem.UNREADABLE: _l("Enter a number such as 1,250.5, or one of the answers listed above the table."),
+    Problem.NO_LAST_VALUE: _l("There is no earlier number to repeat. Enter the number."),
+    Problem.DATE: _l("Give a date with its year, between today and five years from now."),
+}
+_SKIPPED: Final = {
+    Skipped.NOT_REQUESTED: _l("Not loaded, because the row has no code of this request or the period is not requested"),
+    Skipped.CONFLICT: _l("Not loaded, because rows with the same code have different answers"),
+    Skipped.MISPLACED: _l("Not loaded, because the code belongs to another row. Sort all columns together"),
+    Skipped.UNCOMPUTED: _l("Not loaded, because the formula has no result. Open the file in Excel and save it"),
+    Skipped.STRUCK: _l("Not loaded, because the cell is struck out"),
+}
+
+
+class GridWidget:
+    """The widget `data_grid`."""
+
+    key: str = VARIABLE
+    template = "data/requests/_grid.html"
+    makes_optional: Collection[str] = ("summary",)
+
+    def __init__(self, read: Reading, request: DataRequest, attached: Sequence[ReturnFile] = ()) -> None:
+        self._read, self._request, self._attached = read, request, attached
+        self._rows = load_grid(read.session, request)
+        self.request_id, self.omitted, self.today = request.id, request.omitted, day_of(read.now)
+        self.tables = tables_of(self._rows)
+        self._labels = {
+            key: f"{name} ({table.periods[period]})"
+            for table in self.tables
+            for row, name in table.lines
+            for period, key in row.cells.items()
+        }
+        self.fingerprint = str(zlib.crc32(" ".join(self._labels).encode()))
+
+    def defaults(self) -> dict[str, list[str]]:
+        """Return no inputs, because an old value must not become an answer by accident."""
+        return {}
+
+    def inputs_of(self, value: object) -> dict[str, list[str]]:
+        """Return the inputs that show submitted figures."""
+        figures = mapping(value)
+        cells = {PREFIX + key: [str(said)] for key, said in mapping(figures.get("cells")).items() if said is not None}
+        return cells | {_REST: [text(figures, "rest")], _PROVISIONAL: ["1" if figures.get("provisional") else ""]}
+
+    def lines(self, state: WidgetState) -> Iterator[tuple[str, str]]:
+        """Yield each answer with the name of its cell."""
+        yield from ((self._labels[key], said) for key, said in self._cells(state).items())
+        if rest := state.text(_REST):
+            yield _("Answer for all empty cells"), rest
+        if state.text(_PROVISIONAL):
+            yield _("These figures are provisional"), _("Yes")
+
+    def attached_grids(self) -> dict[str, Loaded]:
+        """Return the attachments that are this request's workbook, by their hash."""
+        grids = {}
+        for file in self._attached:
+            if file.media_type == XLSX and file.size <= _MAX_ATTACHED_BYTES:
+                with suppress(DomainError, FileGone), composition().files.open(file.sha256) as stream:
+                    grids[file.sha256] = self._read_file(stream.read())
+        return grids
+
+    def submit(self, state: WidgetState, typed: Raw) -> None:
+        """Load a chosen or newly attached workbook, or else check the answers."""
+        if self._load(state, typed):
+            return
+        cells, rest = self._cells(state), state.text(_REST).strip()
+        reply = read_reply(self._rows, cells, rest, self.today)
+        if reply.problems:
+            state.entries = self._mark_problems(state, reply)
+            state.error = _("Check the marked cells.")
+        elif not reply.answers and not "".join(typed.get("v:summary", ())).strip():
+            state.error = _("Answer at least one cell. If you have no figures, say when you expect them.")
+        elif rest and state.text(_SHOWN) not in {"", self.fingerprint}:
+            state.error = _("The requested figures have changed since you opened the page. Check them and send again.")
+        elif state.inputs:  # a program that knows no grid sends none of its inputs
+            # The form hands over this value only after its question has been confirmed.
+            provisional = bool(state.text(_PROVISIONAL))
+            state.value = {"cells": cells, "rest": rest, "provisional": provisional, "confirmed": True}
+            try:
+                state.entries = list(self._questions(state, reply))
+                state.question = _("Check the marked cells.") if state.notes else "".join(dict(state.entries).values())
+            except DomainError as refused:
+                state.error = own_words(refused)
+
+    def _cells(self, state: WidgetState) -> dict[str, str]:
+        return {key: said for key in self._labels if (said := state.text(PREFIX + key).strip())}
+
+    def _questions(self, state: WidgetState, reply: Reply) -> Iterator[tuple[str, str]]:
+        read, observations = self._read, observations_of(self._rows, reply, self._request.office)
+        changes = recording.preview(
+            read.session, self._request.catalogue, observations.values(), Origin(Channel.REQUEST), actor=SYSTEM,
+            now=read.now,
+        )  # fmt: skip
+        unusual = unusual_answers(read.session, self._rows, reply, changes)
+        yield from self._mark(
+            state,
+            {
+                key: f"{words.number_text(reply.answers[key].number)} · {note_text(note)}"
+                for key, note in unusual.items()
+            },
+        )
+        if empty := [key for key in self._labels if key not in reply.answers]:
+            message = ngettext(
+                "%(num)d cell is empty and will be reported as missing.",
+                "%(num)d cells are empty and will be reported as missing.",
+                len(empty),
+            )
+            yield f"cell-{empty[0]}", message
+
+    def _mark(self, state: WidgetState, notes: Mapping[str, str]) -> list[tuple[str, str]]:
+        """Put notes at their cells, and return the entries for the error summary."""
+        state.notes = {PREFIX + key: note for key, note in notes.items()}
+        return [(f"cell-{key}", f"{self._labels[key]}: {note}") for key, note in notes.items()]
+
+    def _mark_problems(self, state: WidgetState, reply: Reply) -> list[tuple[str, str]]:
+        """Mark the cells that cannot be read. A mistake in the answer for all empty cells is listed once."""
+        cells, label = self._cells(state), _("Answer for all empty cells")
+        notes = {key: str(_PROBLEMS[why]) for key, why in reply.problems.items()}
+        entries = zip(notes, self._mark(state, notes), strict=True)
+        return list(
+            dict(one if key in cells else ("figures-rest", f"{label}: {notes[key]}") for key, one in entries).items()
+        )
+
+    def _load(self, state: WidgetState, typed: Raw) -> bool:
+        """Fill the inputs from a file, and tell whether the submission ends with that."""
+        file, is_asked = http.files.get(_FILE), _LOAD in typed or any(typed.get(_FILE, ()))
+        grids = self.attached_grids() if state.inputs else {}
+        new = [loaded for sha256, loaded in grids.items() if sha256 not in state.text(_ATTACHED)]
+        if not (file or is_asked or new):
+            return False
+        state.notice = _("No figures were loaded. Your input is still below.")
+        if file:
+            try:
+                state.remarks = self._fill(state, [self._read_file(file.read())], {})
+            except FileUnreadable as error:
+                state.remarks = [" ".join(refusal_words(error, file.filename or ""))]
+            except NotTheGrid as error:
+                state.remarks = [own_words(error)]
+        elif new:
+            # Without JavaScript, this happens only on sending, when the typed cells may be newer than the file.
+            state.remarks = self._fill(state, new, {} if is_asked else self._cells(state))
+            state.inputs[_ATTACHED] = [" ".join(grids)]
+        else:
+            state.notice = _("No new file was chosen. Your input is still below.")
+        return True
+
+    def _read_file(self, content: bytes) -> Loaded:
+        names = {row.code: name for table in self.tables for row, name in table.lines}
+        return read_workbook(content, self._labels, names)
+
+    def _fill(self, state: WidgetState, files: Sequence[Loaded], kept: Collection[str]) -> Sequence[str]:
+        """Copy the answers of files into the inputs, except the `kept` cells, and return what needs attention."""
+        remarks = [f"{_SKIPPED[why]}: {listed(places)}" for one in files for why, places in one.skipped.items()]
+        if not any(one.cells for one in files):
+            return remarks or [_("The answer columns of this file are empty. Save the file and choose it again.")]
+        cells = {PREFIX + key: [said] for one in files for key, said in one.cells.items() if key not in kept}
+        state.inputs |= cells
+        state.notice = ngettext(
+            "%(num)d cell was filled in from the file. Check it, then send the form.",
+            "%(num)d cells were filled in from the file. Check them, then send the form.",
+            len(cells),
+        )
+        problems = self._mark_problems(state, read_reply(self._rows, self._cells(state), "", self.today))
+        remarks += [message for _id, message in problems[:_MAX_NAMED]]
+        if more := len(problems[_MAX_NAMED:]):
+            remarks.append(ngettext("%(num)d more cell is marked.", "%(num)d more cells are marked.", more))
+        return remarks

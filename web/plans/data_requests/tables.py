@@ -1,0 +1,68 @@
+"""Lays out a grid as one table for each kind of period. The page and the workbook have the same layout."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import NamedTuple
+
+from flask_babel import gettext as _
+
+from web.data import labels as words
+from workflows.core.spreadsheets import Sheet
+from workflows.plans.data_requests.grid import Row
+from workflows.plans.data_requests.workbook import NOT_ASKED, heading
+
+
+class Line(NamedTuple):
+    """A row with the name that people read."""
+
+    row: Row
+    name: str
+
+
+@dataclass(frozen=True, slots=True)
+class Table:
+    """The rows with one kind of period."""
+
+    title: str
+    periods: Mapping[str, str]  # the label of each period
+    lines: Sequence[Line]
+
+
+def tables_of(rows: Sequence[Row]) -> list[Table]:
+    """Group rows by their kind of period."""
+    kinds: dict[str, list[Line]] = defaultdict(list)
+    for row in rows:
+        kinds[row.kind].append(Line(row, _name(row)))
+    tables = []
+    for kind, lines in kinds.items():
+        periods = sorted({period for line in lines for period in line.row.periods})
+        labels = {period: words.period_label(period, kind, short=True) for period in periods}
+        tables.append(Table(words.kind_label(kind), labels, lines))
+    return tables
+
+
+def sheets_of(tables: Sequence[Table]) -> Iterator[Sheet]:
+    """Yield the sheets of the workbook, in which only the answers can be edited."""
+    fixed = [_("Code"), _("Figure"), _("Unit of measure"), _("Last period"), _("Last value")]
+    for table in tables:
+        rows = [
+            [
+                row.code, name, row.measure.unit, words.period_label(row.last_period, row.kind), row.last,
+                *(None if period in row.cells else NOT_ASKED for period in table.periods),
+            ]
+            for row, name in table.lines
+        ]  # fmt: skip
+        headings = [*fixed, *(heading(label, period) for period, label in table.periods.items())]
+        offered = dict.fromkeys(range(len(fixed), len(headings)), '"{},{}"'.format(_("unchanged"), _("not collected")))
+        yield Sheet(table.title, headings, rows, locked=range(len(fixed)), offered=offered, wide=range(len(fixed)))
+
+
+def _name(row: Row) -> str:
+    if (series := row.series) is None:
+        return row.measure.name
+    is_own = series.area == row.measure.catalogue and not series.place
+    detail = words.dimensions_label(series.dimensions) if is_own else words.series_label(series)
+    return " · ".join(filter(None, (row.measure.name, detail)))

@@ -1,0 +1,146 @@
+"""What data requests add to the pages of tasks.
+
+The planner's choice of the measures that each office is asked for.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from typing import Final
+
+from flask import url_for
+from flask_babel import gettext as _
+
+from engine import Task
+from web.core.composition import Reading, current_access, present_user
+from web.core.task_forms.values import Raw
+from web.core.task_forms.widgets import WidgetState
+from web.core.task_panels.registry import Panels, Subject
+from web.core.task_panels.slots import Contribution
+from web.core.text.translated_names import translated
+from web.plans.data_requests.grid_widget import GridWidget
+from workflows.core.form_values import mapping
+from workflows.core.thai import canonical
+from workflows.data.permissions import DataAccess
+from workflows.organization.custom_cases import read_key
+from workflows.plans.data_requests.agency_files import files_of, return_of
+from workflows.plans.data_requests.expiry_tasks import SUBJECT, UPDATE_REQUEST
+from workflows.plans.data_requests.process import PLAN_REQUESTS
+from workflows.plans.data_requests.queries import request_of_task, requests_of_plan
+from workflows.plans.data_requests.selection import VARIABLE, Suggestion, asked_offices, suggestions
+from workflows.plans.editions.lifecycle import find_document
+from workflows.plans.rules.process_contracts import REQUEST_DATA
+
+_SHOWN: Final = f"v:{VARIABLE}:all:shown"  # tells an empty choice from a form without the widget
+
+_USE_ANSWERS: Final = {("provincial-plan", "close_collection"), ("provincial-plan", "analysis")}
+
+
+class ChoiceWidget:
+    """The widget `measure_choice`. The input of a measure holds the code or the name of an office."""
+
+    key: str = VARIABLE
+    template = "data/requests/_choice.html"
+    makes_optional: Collection[str] = ()
+
+    def __init__(self, read: Reading, catalogue: str) -> None:
+        self.catalogue = catalogue
+        self.offices = asked_offices(read.session, catalogue, read.now)
+        self.suggestions = suggestions(read.session, catalogue, self.offices)
+        self._codes = {canonical(name): code for code, name in self.offices.items()}
+        self.by_office: dict[str, list[Suggestion]] = defaultdict(list)
+        for one in self.suggestions:
+            self.by_office[one.office].append(one)
+        self.others = self.by_office.pop("", [])
+
+    @staticmethod
+    def name(measure_id: object) -> str:
+        """Return the name of a measure's input."""
+        return f"v:{VARIABLE}:{measure_id}:office"
+
+    def defaults(self) -> dict[str, list[str]]:
+        """Return the proposed choice."""
+        return {self.name(one.measure.id): [one.office] for one in self.suggestions if one.is_chosen}
+
+    def inputs_of(self, value: object) -> dict[str, list[str]]:
+        """Return the inputs that show a submitted choice."""
+        return {self.name(measure): [str(office)] for measure, office in mapping(value).items()}
+
+    def submit(self, state: WidgetState, typed: Raw) -> None:
+        """Read the choice. A program that does not send the widget's inputs requests no measures."""
+        if _SHOWN not in typed:
+            return
+        choice = {}
+        for one, office in self._chosen(state):
+            choice[str(one.measure.id)] = office
+            if office not in self.offices:
+                note = state.notes[self.name(one.measure.id)] = _("Choose an office from the list, or leave it empty.")
+                state.error = f"{one.measure.name}: {note}"
+        state.value = choice
+
+    def lines(self, state: WidgetState) -> Iterator[tuple[str, str]]:
+        """Yield each office with its measures."""
+        names: dict[str, list[str]] = defaultdict(list)
+        for one, office in self._chosen(state):
+            names[self.offices.get(office, office)].append(one.measure.name)
+        yield from ((office, "\n".join(sorted(measures))) for office, measures in names.items())
+
+    def _chosen(self, state: WidgetState) -> Iterator[tuple[Suggestion, str]]:
+        for one in self.suggestions:
+            if said := canonical(state.text(self.name(one.measure.id))):
+                yield one, self._codes.get(said, said)
+
+
+def install_panels(panels: Panels) -> None:
+    """Register the two widgets and the summary of the answers."""
+    panels.add_widget("measure_choice", _choice)
+    panels.add_widget("data_grid", grid_of)
+    panels.contribute(_summary, order=10)
+    panels.contribute(_added_step_slots, order=10)
+    panels.add_subjects(_subjects)
+
+
+def _added_step_slots(read: Reading, task: Task) -> Contribution | None:
+    request = UPDATE_REQUEST.of_task(read.session, task)
+    if (
+        request is None
+        or UPDATE_REQUEST.action_of(read, task)
+        or not current_access(DataAccess).may_read(request.catalogue)
+    ):
+        return None
+    url = url_for("data_requests.show", request_id=request.id)
+    return Contribution("tasks/slots/record.html", {"label": _("Open the data request"), "url": url})
+
+
+def _subjects(_read: Reading, keys: Sequence[str], /, *, linked: bool) -> Mapping[str, Subject]:  # noqa: ARG001
+    """Translate the subject of expiry tasks. That of other cases is typed by a user and stays as it is."""
+    return {key: Subject(*map(translated, found)) for key in keys if (found := read_key(key)) and found[0] == SUBJECT}
+
+
+def _choice(read: Reading, task: Task) -> ChoiceWidget | None:
+    is_planning = PLAN_REQUESTS.action_of(read, task) == REQUEST_DATA
+    document = find_document(read.session, task.business_key or "") if is_planning else None
+    return (
+        ChoiceWidget(read, document.unit) if document and current_access(DataAccess).may_read(document.unit) else None
+    )
+
+
+def grid_of(read: Reading, task: Task) -> GridWidget | None:
+    """Return the grid of a task. Only the asked office gets its attachments, which are private until sent."""
+    request, user = request_of_task(read.session, task.id), present_user()
+    if request is None:
+        return None
+    if task.is_offered_to(user.person_id, user.actor.groups):
+        owed = return_of(read.session, task)
+        return GridWidget(read, request, files_of(read.session, owed) if owed else ())
+    return GridWidget(read, request) if current_access(DataAccess).may_read(request.catalogue) else None
+
+
+def _summary(read: Reading, task: Task) -> Contribution | None:
+    if (task.process_id, task.element_id) not in _USE_ANSWERS:
+        return None
+    requests = requests_of_plan(read.session, task.business_key or "")
+    if not requests or not current_access(DataAccess).may_read(requests[0][0].catalogue):
+        return None
+    return Contribution("data/requests/slots/answers.html", {"requests": requests})

@@ -1,0 +1,102 @@
+"""The list of data requests, what came back for one of them, and its workbook."""
+
+from __future__ import annotations
+
+from flask import Blueprint, Response, abort, g, render_template
+from flask_babel import gettext as _
+
+from engine import Task
+from web.core.composition import Reading, current_access, present_user, reading, reading_at_hand
+from web.core.http.downloads import download
+from web.core.pagination import cursor_page, int_cursor
+from web.core.permissions.route_guards import requires_role, signed_in
+from web.core.permissions.visibility import opens_task
+from web.data.catalogues import READER_ROLES, current_catalogue
+from web.plans.data_requests.notes import note_text
+from web.plans.data_requests.tables import sheets_of, tables_of
+from web.plans.data_requests.task_page import grid_of
+from workflows.core.files.kinds import XLSX
+from workflows.core.spreadsheets import as_workbook
+from workflows.data.permissions import DataAccess
+from workflows.organization.units import get_unit
+from workflows.plans.data_requests.answers import Answer
+from workflows.plans.data_requests.grid import load_grid
+from workflows.plans.data_requests.models import DataRequest
+from workflows.plans.data_requests.queries import (
+    PAGE_SIZE,
+    disputed_numbers,
+    readable_request,
+    recent_requests,
+    requests_of_plan,
+)
+
+blueprint = Blueprint("data_requests", __name__, url_prefix="/data/requests")
+
+
+@blueprint.get("")
+@requires_role(*READER_ROLES)
+def index() -> str:
+    """List the requests of a catalogue, newest first."""
+    with reading() as read:
+        unit = current_catalogue(read)
+        found = recent_requests(read.session, unit, int_cursor("before"))
+        requests, page = cursor_page("before", found, PAGE_SIZE, lambda row: row[0].id)
+        return render_template("data/requests/index.html", unit=unit, requests=requests, page=page)
+
+
+@blueprint.get("/<int:request_id>")
+@signed_in
+def show(request_id: int) -> str:
+    """Show what came back and what is missing."""
+    with reading() as read:
+        asked = _visible(read, request_id)
+        is_open = asked.closed_at is None and asked.task_id is not None
+        return render_template(
+            "data/requests/show.html",
+            asked=asked,
+            office=get_unit(read.session, asked.office).name_th,
+            tables=tables_of(load_grid(read.session, asked)),
+            answers={key: Answer.stored(text) for key, text in asked.answers.items()},
+            disputed=disputed_numbers(read.session, asked),
+            note_text=note_text,
+            may_edit=current_access(DataAccess).may_edit,
+            may_record=is_open and asked.plan_key and current_access(DataAccess).may_manage(asked.catalogue),
+            opens_task=is_open and opens_task(read, present_user(), asked.task_id or ""),
+        )
+
+
+@blueprint.get("/<int:request_id>/grid.xlsx")
+@signed_in
+def workbook(request_id: int) -> Response:
+    """Download the empty grid, to be filled in and loaded into the task."""
+    with reading() as read:
+        asked = _visible(read, request_id)
+        content = as_workbook(sheets_of(tables_of(load_grid(read.session, asked))))
+        name = f"{_('Requested figures')} {get_unit(read.session, asked.office).name_th}.xlsx"
+    return download(content, name, XLSX, ascii_name=f"data-request-{request_id}.xlsx")
+
+
+@blueprint.app_template_global()
+def answered_request(plan_key: str, office: str) -> dict[str, int] | None:
+    """Return the id and counts of the request that an office answered for a plan, if the user may read it."""
+    by_plan: dict[str, dict[str, dict[str, int]]] = g.setdefault("answered_requests", {})
+    if plan_key not in by_plan:
+        with reading_at_hand() as read:
+            by_plan[plan_key] = {
+                one.office: {"id": one.id, "answered": one.answered, "asked": one.asked}
+                for one, _name in requests_of_plan(read.session, plan_key)
+                if one.answered_at and current_access(DataAccess).may_read(one.catalogue)
+            }
+    return by_plan[plan_key].get(office)
+
+
+@blueprint.app_template_global()
+def attached_grids(task: Task) -> list[str]:
+    """Return the hashes of a task's attachments that are the workbook of its request."""
+    with reading_at_hand() as read:
+        grid = grid_of(read, task)
+        return list(grid.attached_grids()) if grid else []
+
+
+def _visible(read: Reading, request_id: int) -> DataRequest:
+    return readable_request(read.session, request_id, current_access(DataAccess)) or abort(404)

@@ -1,0 +1,20 @@
+"""The official forms of a plan: beside its editions, the page that checks a paper, its letters, and the versions."""
+
+from __future__ import annotations
+
+from web.core.task_panels.registry import Panels
+from web.plans.documents import form_versions as forms  # noqa: F401
+from web.plans.documents import letterhead, letters  # noqa: F401
+from web.plans.documents import verification as check  # noqa: F401  # they add their pages to the blueprint
+from web.plans.documents.letter_page import letters_slots
+from web.plans.documents.page import waiting_slots
+from web.plans.documents.views import blueprint
+
+
+def install_panels(panels: Panels) -> None:
+    """Tell above the form of a decision that its papers are still to come, and offer the letters of a task."""
+    panels.contribute(waiting_slots, order=1)
+    panels.contribute(letters_slots, order=9)
+
+
+__all__ = ["blueprint", "install_panels"]

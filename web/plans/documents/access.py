@@ -1,0 +1,76 @@
+"""Who gets which answer at the addresses of this room: its lines of the access table."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.core.permissions.access_terms import (
+    ADMINISTRATORS,
+    EVERYBODY,
+    NOBODY,
+    OVERSEERS,
+    PLANNERS,
+    PLANS,
+    PROVINCE,
+    SEES,
+    Answer,
+    Line,
+    Route,
+    Thing,
+    line,
+    page_lines,
+    seen_lines,
+    under,
+    written_lines,
+)
+from web.plans.access import READ_LINES
+
+_OF_OTHERS: Final = (
+    *written_lines({}, Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN),
+    line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
+)
+
+ROUTES: Final = (
+    *under(
+        "plans",
+        Route("GET", "papers.show", _l("The printed forms of an edition"), READ_LINES),
+        Route("GET", "papers.progress", _l("Progress of an edition's forms"), READ_LINES),
+        Route("GET", "papers.download", _l("A form of an edition as a file"), READ_LINES,
+              trace=_l("File access is logged.")),
+        Route("POST", "papers.mend", _l("Print the forms again, or continue without them"), (
+            line(Thing.OWN_PLAN, PROVINCE, Answer.UNKNOWN),
+            *written_lines({Thing.FINISHED_PLAN: PROVINCE}, Thing.FINISHED_PLAN),
+            *(one for one in READ_LINES if one.thing not in {Thing.OWN_PLAN, Thing.FINISHED_PLAN}),
+        )),
+        Route("POST", "papers.ask_book", _l("Print the book"), READ_LINES),
+        Route("GET", "papers.book_progress", _l("Progress of an edition's book"), READ_LINES),
+        Route("GET", "papers.letters", _l("The letters and minutes of a plan"), seen_lines(*PLANS)),
+        Route("GET", "papers.letter", _l("A letter of a plan as a file"), (
+            # That of a task which is still open: a draft is its unit's own.
+            line(Thing.OWN_PLAN, PROVINCE, Answer.UNKNOWN),
+            *(line(thing, NOBODY, Answer.UNKNOWN) for thing in (Thing.NEIGHBOURS_PLAN, Thing.FAR_PLAN, Thing.UNKNOWN)),
+        ), trace=_l("It is stored on first request. File access is logged.")),
+        Route("POST", "papers.renew_letter", _l("Regenerate a letter"), (
+            # None is finished in this plan, as its writers are told.
+            Line(Thing.OWN_PLAN, {Answer.FORBIDDEN: SEES[Thing.OWN_PLAN] - PLANNERS}, Answer.UNKNOWN), *_OF_OTHERS,
+        )),
+        Route("POST", "papers.save_letterhead", _l("Change the letterhead of a unit"), (
+            *written_lines({Thing.OWN_PLAN: PLANNERS}, Thing.OWN_PLAN), *_OF_OTHERS,
+        )),
+        Route("GET", "papers.ask_code", _l("Check a printed form"), page_lines(EVERYBODY)),
+        Route("GET", "papers.check", _l("Check a printed form by its code"), (
+            line(Thing.KNOWN, EVERYBODY, Answer.UNKNOWN),
+            line(Thing.UNKNOWN, EVERYBODY, Answer.UNKNOWN, answer=Answer.UNKNOWN),
+        )),
+    ),
+    *under(
+        "administration",
+        Route("GET", "papers.index", _l("Form versions"), page_lines(OVERSEERS)),
+        Route("POST", "papers.save", _l("Put a new version of the forms in force"),
+              page_lines(ADMINISTRATORS, answer=Answer.CHECKED)),
+        Route("POST", "papers.add_font", _l("Add a font file"),
+              page_lines(ADMINISTRATORS, answer=Answer.CHECKED)),
+    ),
+)  # fmt: skip

@@ -1,0 +1,261 @@
+"""The page on which administrators make a new version of the forms, and add the font of an office."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Final
+
+from flask import abort, flash, make_response, redirect, render_template, request, url_for
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from werkzeug.wrappers import Response
+
+from web.core.composition import Reading, reading, reading_at_hand, transact
+from web.core.display.change_authors import who_did
+from web.core.error_pages.field_errors import own_words
+from web.core.forms.change_commands import presents, submit_change, value_kind
+from web.core.forms.repair_fields import reason_problem
+from web.core.permissions.installation_scope import served_choices
+from web.core.permissions.route_guards import oversees, requires_role
+from web.core.text.areas import area_name
+from web.plans.documents.page import trouble_words
+from web.plans.documents.previews import LETTERS, SAMPLES, plans_to_preview, preview
+from web.plans.documents.reports import ONE_AT_A_TIME
+from web.plans.documents.views import blueprint
+from workflows.core.calendar import day_of
+from workflows.core.fiscal_years import to_buddhist_year
+from workflows.core.thai import canonical
+from workflows.organization.approvals.change_queries import get_change
+from workflows.organization.approvals.changes import command_of_change
+from workflows.organization.approvals.stored_forms import StoredForm, converts
+from workflows.organization.geography import clusters, provinces
+from workflows.organization.roles import ADMINISTRATOR
+from workflows.plans.documents import form_versions
+from workflows.plans.documents.errors import OF_LAYOUT, FontRefused, NotPrinted
+from workflows.plans.documents.form_commands import LONGEST_SOURCE, YEARS, AddFormVersion
+from workflows.plans.documents.models import Template
+from workflows.plans.documents.rendering.layout import BOOK, fields_by_section
+from workflows.plans.documents.rendering.letter_kinds import LetterKind
+from workflows.plans.documents.rendering.letter_layout import fields_by_letter, letters_of
+from workflows.plans.documents.rendering.pdf import family_of
+from workflows.plans.documents.rendering.style import (
+    BUNDLED_FONT,
+    SHIPPED,
+    Digits,
+    MoneyUnit,
+    shipped_book,
+    shipped_layout,
+    shipped_letters,
+    shipped_source,
+)
+
+_DIGITS: Final[Mapping[str, LazyString]] = {Digits.THAI: _l("Thai digits"), Digits.ARABIC: _l("Arabic digits")}
+_MONEY: Final[Mapping[str, LazyString]] = {
+    MoneyUnit.BAHT: _l("In baht"),
+    MoneyUnit.MILLIONS: _l("In millions of baht, to four places"),
+}
+_FIELDS: Final = ("unit", "from_year", "to_year", "digits", "money", "font", "layout", "letters", "source", "note")
+_YEARS: Final = frozenset(map(str, YEARS))
+_SHIPPED: Final = {"layout": shipped_layout, "letters": shipped_letters, "source": shipped_source}
+_LABELS: Final = {
+    "scope": _l("Applies to"),
+    "digits": _l("Digits"),
+    "money": _l("Amounts"),
+    "font": _l("Font"),
+    "layout": _l("Layout"),
+    "letters": _l("Letters and minutes"),
+    "source": _l("PDF template"),
+}
+
+presents(AddFormVersion, subject=lambda read, command: _described(command.template(read.now)))
+value_kind("form_field", lambda _read, name: _LABELS[name])
+value_kind("form_years", lambda _read, years: _years(*years.split("-")))
+value_kind("digits", lambda _read, code: _DIGITS[code])
+value_kind("money_unit", lambda _read, code: _MONEY[code])
+value_kind("line", lambda _read, number: _("line %(number)s", number=number))
+
+
+@blueprint.get("/forms")
+@oversees
+def index() -> str:
+    """Show the versions, and a new one that begins as the newest, as another, or as one that waits for approval."""
+    if (number := request.args.get("asked", type=int)) is None:
+        return _page(_beginning(), {})
+    with reading() as read:
+        asked = get_change(read.session, number)
+        command = command_of_change(read, asked) if asked.act == "forms" else None
+        if not isinstance(command, AddFormVersion):
+            abort(404)
+        typed = _fields_of(command.template(read.now))
+    return _page(typed | {"asked": str(number)}, {})
+
+
+def _fields_of(version: Template) -> dict[str, str]:
+    typed = _typed({name: str(getattr(version, name) or "") for name in _FIELDS})
+    return typed | {name: getattr(version, name) or shipped() for name, shipped in _SHIPPED.items()}
+
+
+def _command(typed: Mapping[str, str]) -> AddFormVersion:
+    custom = {
+        name: "" if typed[name].strip() == shipped().strip() else typed[name] for name, shipped in _SHIPPED.items()
+    }
+    first, last = (int(canonical(typed[name]) or 0) for name in ("from_year", "to_year"))
+    return AddFormVersion(
+        typed["unit"],
+        first,
+        last or None,
+        typed["digits"],
+        typed["money"],
+        typed["font"],
+        reason=typed["note"],
+        **custom,
+    )
+
+
+@converts("papers.save")
+def _from_stored_form(_read: Reading, sent: StoredForm) -> AddFormVersion:
+    return _command(_typed(sent.fields))
+
+
+def _typed(sent: Mapping[str, str]) -> dict[str, str]:
+    usual = {"letters": shipped_letters(), "letter": str(LetterKind.DATA_REQUEST)}
+    names = (*_FIELDS, "plan", "letter", "asked")
+    return {name: sent.get(name, usual.get(name, "")).replace("\r\n", "\n") for name in names}
+
+
+def _beginning() -> dict[str, str]:
+    with reading() as read:
+        known = form_versions.versions(read.session)
+        year = to_buddhist_year(day_of(read.now).year)
+    asked = request.args.get("from")
+    usual = Template(unit="", from_year=year, digits=Digits.THAI, money=MoneyUnit.BAHT, font=BUNDLED_FONT)
+    last = next((one for one in known if asked in {None, str(one.id)}), usual)
+    typed = _fields_of(last)
+    if f"[{BOOK}]" not in typed["layout"]:
+        typed["layout"] += shipped_book()
+    return typed | {"note": ""}
+
+
+@blueprint.post("/forms")
+@requires_role(ADMINISTRATOR)
+def save() -> Response:
+    """Try a new version, and show a paper in it or put it in force; one that fails names its line."""
+    typed = _typed(request.form)
+    looks_at = next((form for form in SAMPLES if request.form.get("sample") == form), None)
+    with reading() as read:
+        if problems := _problems(read, typed, needs_note=looks_at is None):
+            return make_response(_page(typed, problems), 422)
+        command = _command(typed)
+        style, day = form_versions.style_of(read.session, command.template(read.now)), day_of(read.now)
+    try:
+        letters_of(style.letters)
+    except NotPrinted as error:
+        return _faulty(typed, "letters", error)
+    try:
+        if looks_at is not None:
+            shown = preview(style, looks_at, plan=typed["plan"], kind=LetterKind(typed["letter"]), day=day)
+            return make_response(_page(typed, {"plan": shown}), 422) if isinstance(shown, str) else shown
+        with ONE_AT_A_TIME:
+            form_versions.check_prints(style, day)
+    except NotPrinted as error:
+        return _faulty(typed, "layout" if error.trouble in OF_LAYOUT else "source", error)
+    submit_change(command)
+    flash(_("Saved. It applies to editions that are submitted, and tasks that are finished, from now on."), "done")
+    return redirect(url_for("papers.index"), code=303)
+
+
+def _faulty(typed: Mapping[str, str], name: str, error: NotPrinted) -> Response:
+    line = "".join(typed[name].split("\n")[error.line - 1 : error.line]) if error.line else ""
+    words = trouble_words(error.trouble, error.said, error.line, of_letters=name == "letters")
+    return make_response(_page(typed, {name: words}, line), 422)
+
+
+@blueprint.post("/forms/fonts")
+@requires_role(ADMINISTRATOR)
+def add_font() -> Response:
+    """Keep the file of a font, so that a version can name it."""
+    try:
+        family = _keep_font()
+    except FontRefused as refused:
+        return make_response(_page(_beginning(), {"file": own_words(refused)}), 422)
+    flash(_("The font “%(name)s” can now be chosen for a new version.", name=family), "done")
+    return redirect(url_for("papers.index"), code=303)
+
+
+def _keep_font() -> str:
+    sent = request.files.get("file")
+    body = sent.read(form_versions.LARGEST_FONT + 1) if sent is not None else b""
+    if not 0 < len(body) <= form_versions.LARGEST_FONT:
+        raise FontRefused
+    with ONE_AT_A_TIME:
+        family = family_of(body)
+    transact(lambda uow: form_versions.keep_font(uow.session, body, family, now=uow.now))
+    return family
+
+
+def _choices(read: Reading) -> dict[str, Mapping[str, object]]:
+    units = {
+        code: name for code, name in served_choices(clusters_too=True) if code in provinces() or code in clusters()
+    }
+    fonts = {name: name for name in form_versions.families(read.session)}
+    looks = {"digits": _DIGITS, "money": _MONEY, "font": fonts}
+    return {"unit": {"": _("the whole country"), **units}, **looks, "plan": plans_to_preview(read), "letter": LETTERS}
+
+
+def _problems(read: Reading, typed: Mapping[str, str], *, needs_note: bool) -> dict[str, str]:
+    found = {
+        name: _("Choose an item from the list.") for name, known in _choices(read).items() if typed[name] not in known
+    }
+    first, last = canonical(typed["from_year"]), canonical(typed["to_year"])
+    if first not in _YEARS:
+        found["from_year"] = _("Write a year of the Buddhist era, such as 2571.")
+    elif last and (last not in _YEARS or last < first):
+        found["to_year"] = _("Write a year of the Buddhist era from %(year)s on, or nothing.", year=first)
+    for name in _SHIPPED:
+        if not typed[name].strip() or len(typed[name]) > LONGEST_SOURCE:
+            found[name] = _("A template has between 1 and 100,000 characters.")
+    if needs_note and (problem := reason_problem(typed["note"].strip())):
+        found["note"] = problem
+    return found
+
+
+def _years(first: object, last: object) -> str:
+    if last:
+        return str(_("for the cycles of fiscal years %(first)s to %(last)s", first=first, last=last))
+    return str(_("from the cycles of fiscal year %(year)s", year=first))
+
+
+def _described(one: Template) -> str:
+    said = (
+        area_name(one.unit) if one.unit else _("the whole country"),
+        _years(one.from_year, one.to_year),
+        one.font,
+        _DIGITS[one.digits],
+        _MONEY[one.money],
+        _("with a custom layout") if one.layout else "",
+        _("with custom letters") if one.letters else "",
+        _("with a custom template") if one.source else "",
+    )
+    return " · ".join(filter(None, map(str, said)))
+
+
+def _page(typed: Mapping[str, str], problems: Mapping[str, str], faulty: str = "") -> str:
+    with reading_at_hand() as read:
+        known = form_versions.versions(read.session)
+        names = who_did(read.session, ["forms"], {(one.actor, one.at, one.request_id) for one in known})
+        listed = [(one, _described(one), names.get((one.actor, one.at, one.request_id), one.actor)) for one in known]
+        choices, cycles = _choices(read), form_versions.cycles_held(read.session, known)
+    return render_template(
+        "papers/index.html",
+        versions=listed,
+        shipped=SHIPPED,
+        choices=choices,
+        typed=typed,
+        problems=problems,
+        faulty=faulty,
+        formats=SAMPLES,
+        cycles=cycles,
+        fields=fields_by_section(),
+        letter_fields=fields_by_letter(),
+    )

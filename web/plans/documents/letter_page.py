@@ -1,0 +1,161 @@
+"""What templates get of letters: beside a task, and on the page of a plan's letters."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import Final
+
+from flask import render_template, url_for
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from flask_login import current_user
+from werkzeug.wrappers import Response
+
+from engine import Task
+from web.core.composition import Reading
+from web.core.task_panels.slots import Contribution
+from web.plans.documents.views import answer_paper
+from web.plans.plan_page.page import may_draft
+from web.plans.working_copy import place_of
+from workflows.organization.positions.titles import position_title
+from workflows.plans.access.edition_access import Reader, reader_of
+from workflows.plans.documents.models import KeptLetter
+from workflows.plans.documents.official_letters.context import Occasion
+from workflows.plans.documents.official_letters.letterheads import TEXTS, letterhead_of
+from workflows.plans.documents.official_letters.printing import (
+    file_name,
+    letters_in,
+    letters_of_task,
+    made_of_today,
+    prints_of,
+    reads_letter,
+    slips_of,
+    standing,
+)
+from workflows.plans.documents.rendering.filled_forms import DRAFT
+from workflows.plans.documents.rendering.letter_kinds import LetterKind, kinds_at
+from workflows.plans.editions.lifecycle import drafters_of, find_document
+from workflows.plans.editions.required_files import OPINING
+from workflows.plans.models import Document, PaperKind, PlanFile
+from workflows.plans.queries.provenance import provenance_in
+
+NAMES: Final[Mapping[LetterKind, LazyString]] = {
+    LetterKind.DATA_REQUEST: _l("Data request letter"),
+    LetterKind.INVITATION: _l("Invitation letter"),
+    LetterKind.INVITED: _l("List of those invited"),
+    LetterKind.AGENDA: _l("Agenda of the consultative meeting"),
+    LetterKind.MINUTES: _l("Minutes of the consultative meeting"),
+    LetterKind.OPINIONS: _l("Answers to the opinions"),
+    LetterKind.COMMITTEE_AGENDA: _l("Agenda of the committee"),
+    LetterKind.RESOLUTION: _l("Resolution slip"),
+    LetterKind.SUBMISSION: _l("Plan submission letter"),
+    LetterKind.UNCHANGED: _l("Letter stating that the plan is not revised"),
+    LetterKind.ANSWERS: _l("Letter with the answers to observations"),
+    LetterKind.ANNOUNCEMENT: _l("Announcement of the plan"),
+}
+_RECEIVED: Final = {
+    ("provincial-plan", "return_data"): (LetterKind.DATA_REQUEST,),
+    OPINING: (LetterKind.INVITATION, LetterKind.AGENDA),
+}
+"""The steps that a letter asks for."""
+KNOWS_ALL: Final = frozenset({Reader.OWN, Reader.WATCHER})
+"""Who also reads the prints that others have replaced."""
+
+
+@dataclass(frozen=True, slots=True)
+class Row:
+    """A letter in a list; `kept` is None until somebody has asked for it."""
+
+    letter: Occasion
+    kept: KeptLetter | None
+
+    @property
+    def name(self) -> str:
+        """What it is called; that of a body with the number of its meeting."""
+        name, decision = str(NAMES[self.letter.kind]), self.letter.decision
+        met = decision.meeting_no if decision is not None else ""
+        return f"{name} · {_('meeting %(number)s', number=met)}" if met else name
+
+    def address(self, suffix: str, *, show: bool = False) -> str:
+        """Return that of one of its files."""
+        it = self.letter
+        place = place_of(it.document.plan_key)
+        return url_for("papers.letter", **place, kind=it.kind, suffix=suffix, task=it.task.id, show=1 if show else None)
+
+
+def my_reader(document: Document) -> Reader:
+    """Return what the signed-in person is to a plan."""
+    return reader_of(current_user.actor.capacity, document)
+
+
+def readable_letters(read: Reading, document: Document, kind: LetterKind | None = None) -> list[Occasion]:
+    """Return the letters that the signed-in person reads of a plan that they see."""
+    return [one for one in letters_in(read, document, kind) if reads_letter(my_reader(document), one)]
+
+
+def letters_slots(read: Reading, task: Task) -> Contribution | None:
+    """The letters in which a task ends, or by which it was asked for."""
+    if slips := [one for one in slips_of(read, task) if reads_letter(my_reader(one.document), one)]:
+        return _slots({"rows": _rows(slips, ()), "of_plans": True})
+    received = _RECEIVED.get((task.process_id, task.element_id), ())
+    has_any = received or kinds_at(task.process_id, task.element_id)
+    document = find_document(read.session, task.business_key or "") if has_any else None
+    if document is None:
+        return None
+    if received:
+        sent = [one for one in letters_in(read, document, received[0]) if one.mark and one.at <= task.created_at]
+        found = [replace(one, kind=kind) for one in sent[-1:] for kind in received]
+    else:
+        found = [one for one in letters_of_task(read, document, task) if reads_letter(my_reader(document), one)]
+    if not found:
+        return None
+    prints = () if found[0].is_draft or received else prints_of(read.session, document)
+    context = {
+        "rows": _rows(found, prints),
+        "is_own": not received,
+        "writes": may_draft(current_user, document),
+        "page": url_for("papers.letters", **place_of(document.plan_key)),
+    }
+    return _slots(context)
+
+
+def _slots(context: Mapping[str, object]) -> Contribution:
+    return Contribution("papers/slots/letters.html", context, _("Letters and minutes"))
+
+
+def letters_page(
+    read: Reading, document: Document, typed: Mapping[str, str] | None = None, problems: Mapping[str, str] | None = None
+) -> str:
+    """Return the page of a plan's letters; its writers have the letterhead there, maybe as it was `typed`."""
+    prints, writes = prints_of(read.session, document), may_draft(current_user, document)
+    rows = _rows(readable_letters(read, document), prints)
+    stand = {row.kept for row in rows}
+    head = letterhead_of(read.session, document, read.now)
+    papers = provenance_in(read.session, [document.id]).values() if my_reader(document) in KNOWS_ALL else ()
+    return render_template(
+        "papers/letters.html",
+        document=document,
+        place=place_of(document.plan_key),
+        rows=rows,
+        replaced=[one for one in prints if one not in stand] if my_reader(document) in KNOWS_ALL else (),
+        names=NAMES,
+        scans=[one for one in papers if one.kind not in {PaperKind.BEFORE_ADOPTION, PaperKind.AGENCY_REPLY}],
+        writes=writes,
+        today=made_of_today(read.session, document, read.now) if writes else None,
+        head=head,
+        writers=position_title(read.session, drafters_of(document)) if my_reader(document) in KNOWS_ALL else "",
+        typed=typed or {name: getattr(head, name) for name in TEXTS},
+        problems=problems or {},
+    )
+
+
+def answer_letter(document: Document, kind: LetterKind, suffix: str, made: bytes, *, is_draft: bool) -> Response:
+    """Answer a file of a letter, and write down who reads it."""
+    name = DRAFT * is_draft + file_name(kind, suffix)
+    return answer_paper(PlanFile(id=0, document_id=document.id), name, suffix, made)
+
+
+def _rows(letters: Sequence[Occasion], prints: Sequence[KeptLetter]) -> list[Row]:
+    return [Row(one, standing(prints, one)) for one in letters]

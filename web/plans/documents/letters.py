@@ -1,0 +1,148 @@
+"""The letters and minutes of a plan: their page, their files, and printing one anew."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from dataclasses import replace
+from typing import Final
+
+from flask import abort, flash, redirect, request, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+from werkzeug.wrappers import Response
+
+from engine import NotAuthorized
+from web.core.composition import Reading, composition, reading, transact
+from web.core.permissions.route_guards import signed_in
+from web.core.stored_files import not_as_hashed
+from web.core.task_forms import FormSchemaError
+from web.core.text.minutes import minutes_advice
+from web.plans.documents.letter_page import KNOWS_ALL, answer_letter, letters_page, my_reader, readable_letters
+from web.plans.documents.page import trouble_words
+from web.plans.documents.reports import ONE_AT_A_TIME
+from web.plans.documents.views import blueprint
+from web.plans.plan_page.page import may_draft, visible_document
+from web.plans.working_copy import place_of
+from web.processes.tasks.form_drafts.store import find_draft
+from web.processes.tasks.page import read_form
+from workflows.plans.content.errors import SealBroken
+from workflows.plans.documents.errors import NotPrinted
+from workflows.plans.documents.models import KeptLetter
+from workflows.plans.documents.official_letters.context import Occasion
+from workflows.plans.documents.official_letters.printing import (
+    SUFFIXES,
+    bytes_kept,
+    keep_letter,
+    order_of,
+    prints_of,
+    standing,
+)
+from workflows.plans.documents.rendering.letter_kinds import LetterKind
+from workflows.plans.models import Document
+from workflows.plans.paper_records.wet_signatures import are_allowed, is_signature
+from workflows.plans.schedule.cycles import plan_key
+
+_LETTERS: Final = "/plans/<cycle>/<unit>/letters"
+blueprint.add_app_template_global(minutes_advice)
+
+
+@blueprint.get(_LETTERS)
+@signed_in
+def letters(cycle: str, unit: str) -> str:
+    """List those that the person reads, with the hashes of those that are kept."""
+    with reading() as read:
+        return letters_page(read, visible_document(read, current_user, plan_key(cycle, unit)))
+
+
+@blueprint.get(f"{_LETTERS}/<kind>.<suffix>")
+@signed_in
+def letter(cycle: str, unit: str, kind: str, suffix: str) -> Response:
+    """Answer the letter of a `task`, else the last of its kind; a `print` names one that has been replaced."""
+    with reading() as read:
+        document = visible_document(read, current_user, plan_key(cycle, unit))
+        if suffix not in SUFFIXES:
+            abort(404)
+        prints = prints_of(read.session, document)
+    if "print" in request.args:
+        wanted = (request.args["print"], kind) if my_reader(document) in KNOWS_ALL else None
+        named = next((one for one in prints if (str(one.id), one.kind) == wanted), None) or abort(404)
+        return _answer_kept(document, named.id, suffix)
+    with reading() as read:
+        it = _asked(read, document, kind, request.args.get("task", ""))
+    try:
+        if it.is_draft:
+            return _answer_draft(it, suffix)
+        return _answer_kept(document, kept.id if (kept := standing(prints, it)) else _print(it), suffix)
+    except NotPrinted as error:
+        return _failed(document, error)
+
+
+@blueprint.post(_LETTERS)
+@signed_in
+def renew_letter(cycle: str, unit: str) -> Response:
+    """Print a letter from the same facts in today's letterhead and version; the print before it stays."""
+    with reading() as read:
+        document = visible_document(read, current_user, plan_key(cycle, unit))
+        if not may_draft(current_user, document):
+            raise NotAuthorized
+        it = _asked(read, document, request.form.get("kind", ""), request.form.get("task", ""))
+    if it.is_draft:
+        abort(404)
+    try:
+        _print(it, replaces=request.form.get("print", 0, type=int))
+    except NotPrinted as error:
+        return _failed(document, error)
+    flash(_("The letter has been regenerated. The previous copy is kept."), "done")
+    return redirect(url_for("papers.letters", cycle=cycle, unit=unit), code=303)
+
+
+def _asked(read: Reading, document: Document, kind: str, task_id: str) -> Occasion:
+    found = readable_letters(read, document, LetterKind(kind)) if kind in set(LetterKind) else []
+    return next((one for one in reversed(found) if task_id in {"", one.task.id}), None) or abort(404)
+
+
+def _answer_draft(it: Occasion, suffix: str) -> Response:
+    with reading() as read:
+        order = order_of(read, _as_typed(read, it), site=composition().settings.site_on_paper)
+        if is_signature(it.task, it.document) and are_allowed(read.session, it.document, read.now):
+            order = replace(order, facts=replace(order.facts, is_draft=False))  # this print is signed by hand
+    with ONE_AT_A_TIME:
+        made = order.print(suffix)[0][suffix]
+    return answer_letter(it.document, it.kind, suffix, made, is_draft=order.facts.is_draft)
+
+
+def _as_typed(read: Reading, it: Occasion) -> Occasion:
+    """Return a draft with what its form holds for whoever does the task; others read no unfinished text."""
+    task, me = read.tasks.get(it.task.id), current_user
+    draft, given = find_draft(read.session, task.id), {}
+    with suppress(FormSchemaError):
+        if (form := read_form(read, task)) is not None:
+            typed = draft.typed if draft is not None and draft.person_id == me.person_id else None
+            if may_draft(me, it.document) and (recorded := composition().panels.inputs(read, task, typed or {})):
+                typed = {**(typed or {}), **{name: list(texts) for name, texts in recorded.items()}}
+            given = form.values_so_far(form.without_decision(composition().panels.variables(read, task)), typed)
+    does_it = task.is_offered_to(me.person_id, me.actor.groups)
+    return replace(it, task=task, given=given, by=me.actor if does_it else None)
+
+
+def _print(it: Occasion, *, replaces: int | None = None) -> int:
+    with reading() as read:
+        order = order_of(read, it, anew=replaces is not None, site=composition().settings.site_on_paper)
+    with ONE_AT_A_TIME:
+        files, style = order.print(*SUFFIXES)
+    return transact(lambda uow: keep_letter(uow, it, files, (style.version, order.letterhead), replaces=replaces))
+
+
+def _answer_kept(document: Document, kept_id: int, suffix: str) -> Response:
+    with reading() as read:
+        kept = read.session.get_one(KeptLetter, kept_id)
+        try:
+            made = bytes_kept(kept, suffix)
+        except SealBroken:
+            return not_as_hashed(kept.hashes[suffix])
+    return answer_letter(document, LetterKind(kept.kind), suffix, made, is_draft=False)
+
+
+def _failed(document: Document, error: NotPrinted) -> Response:
+    flash(trouble_words(error.trouble, error.said, error.line, of_letters=True), "late")
+    return redirect(url_for("papers.letters", **place_of(document.plan_key)), code=303)

@@ -1,0 +1,142 @@
+"""What templates get of the papers of an edition."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Final
+
+import orjson
+from flask import url_for
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from sqlalchemy.orm import Session
+
+from engine import Task
+from web.core.composition import Reading
+from web.core.task_panels.slots import Contribution
+from workflows.core.database.read_cache import once_per_reading
+from workflows.organization.geography import clusters
+from workflows.plans.content.storage.sealing import file_of
+from workflows.plans.documents.errors import OF_LAYOUT, Trouble
+from workflows.plans.documents.forms import BookFormat, Format
+from workflows.plans.documents.models import Job, Paper, Printing, PrintState
+from workflows.plans.documents.print_orders import SETTLED, papers_of
+from workflows.plans.editions.lifecycle import find_document, find_edition, has_content
+from workflows.plans.editions.required_files import DECIDING, RESOLVING
+from workflows.plans.handover.seal_on_send import sent_last
+from workflows.plans.states import is_action_key
+
+FORMATS: Final[Mapping[str, str | LazyString]] = {
+    Format.PDF: "PDF",
+    Format.SUMMARY: _l("PDF without briefs"),
+    Format.DOCX: "Word",
+    Format.XLSX: "Excel",
+}
+_WITH_DETAILS: Final = frozenset(
+    {Trouble.TEMPLATE, Trouble.CHARACTER, Trouble.NOT_ARCHIVAL, Trouble.SMALL_TABLE, Trouble.MENTION}
+)
+_TROUBLES: Final[Mapping[str, LazyString]] = {
+    Trouble.TEMPLATE: _l("The template has an error."),
+    Trouble.IMPORTS: _l("A template must not import anything."),
+    Trouble.WORD: _l("Unknown word. The closest matches are:"),
+    Trouble.SHAPE: _l("It cannot be read. Write it like this:"),
+    Trouble.LACKS: _l("This is missing:"),
+    Trouble.TOO_OFTEN: _l("There are too many of these. At most:"),
+    Trouble.TIME: _l("Printing took too long."),
+    Trouble.MEMORY: _l("Printing needed too much memory."),
+    Trouble.SEAL: _l("This content is no longer the one that was submitted. Ask the operator to restore a backup."),
+    Trouble.MACHINE: _l("The server could not finish the printing."),
+    Trouble.CHARACTER: _l(
+        "The PDF shows a code for these characters, because no font has them. The Word file keeps them."
+    ),
+    Trouble.OLD_TEMPLATE: _l(
+        "The built-in PDF template was used, because your office's template cannot print this book's formatting."
+    ),
+    Trouble.SMALL_TABLE: _l(
+        "These tables are so wide that their text is smaller than 8 pt. Split them or remove columns."
+    ),
+    Trouble.MENTION: _l("These mentions do not match the tables or figures near them. Check their numbers."),
+    Trouble.NOT_ARCHIVAL: _l(
+        "The PDF is not in the archival format PDF/A. Ask an administrator to check the template and font."
+    ),
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Shelf:
+    """The papers of one file of content; without `printing` they are made when they are asked for."""
+
+    cycle: str
+    unit: str
+    file_id: int
+    printing: Printing | None
+    papers: Sequence[Paper]
+    formats = FORMATS
+    book_formats = tuple(BookFormat)
+
+    @property
+    def state(self) -> str:
+        """How far they are; empty where no job makes them."""
+        return self.printing.state if self.printing is not None else ""
+
+    @property
+    def is_of_cluster(self) -> bool:
+        """Whether its forms are กจ.1 and กจ.1-1."""
+        return self.unit in clusters()
+
+    @property
+    def is_annual(self) -> bool:
+        """Whether they belong to an annual action plan."""
+        return is_action_key(self.cycle)
+
+    @property
+    def is_coming(self) -> bool:
+        """Whether a job has yet to end."""
+        return self.printing is not None and self.printing.is_coming
+
+    def address(self, page: str = "show", **more: str) -> str:
+        """Return the address of a page about them."""
+        return url_for(f"papers.{page}", cycle=self.cycle, unit=self.unit, file_id=self.file_id, **more)  # type: ignore[arg-type]
+
+
+@once_per_reading
+def shelf_of(session: Session, cycle: str, unit: str, file_id: int) -> Shelf:
+    """Return the papers of a file of content."""
+    printing = session.get(Printing, file_id)
+    is_ready = printing is not None and printing.state == PrintState.READY
+    return Shelf(cycle, unit, file_id, printing, papers_of(session, file_id) if is_ready else ())
+
+
+def troubles_of(job: Job | None) -> list[tuple[str, str]]:
+    """Return each version that has failed in a job, with why."""
+    found = orjson.loads(job.troubles) if job is not None else ()
+    return [(one["version"], trouble_words(one["trouble"], one["said"], one["line"])) for one in found]
+
+
+def trouble_words(trouble: str, said: str, line: int | None, *, of_letters: bool = False) -> str:
+    """Return why a version has failed; what Typst says of a template stays in its words."""
+    if trouble in OF_LAYOUT:
+        in_letters = _("Line %(number)s of “Letters and minutes”:", number=line)
+        where = in_letters if of_letters else _("Line %(number)s of the layout:", number=line)
+        return f"{where} {_TROUBLES[trouble]} {said}"
+    where = _("Line %(number)s of the template:", number=line) if line else ""
+    return " ".join(filter(None, (where, str(_TROUBLES[trouble]), f"({said})" if trouble in _WITH_DETAILS else "")))
+
+
+def waiting_slots(read: Reading, task: Task) -> Contribution | None:
+    """Return the panel of a decision that is not open yet."""
+    key = task.business_key or ""
+    may_wait = task.element_id in DECIDING and task.ended_at is None and has_content(read.session, key)
+    may_wait = may_wait and (task.process_id, task.element_id) != RESOLVING  # it decides on a draft
+    document = find_document(read.session, key) if may_wait else None
+    number = sent_last(read.session, document) if document is not None else None
+    edition = find_edition(read.session, document, number) if document is not None and number is not None else None
+    file = file_of(read.session, edition) if edition is not None else None
+    if document is None or file is None:
+        return None
+    shelf = shelf_of(read.session, document.plan_key.rpartition("/")[0], document.unit, file.id)
+    if not shelf.state or shelf.state in SETTLED:
+        return None
+    return Contribution("papers/slots/waiting.html", {"shelf": shelf})

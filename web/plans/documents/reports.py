@@ -1,0 +1,34 @@
+"""Answers a request with a report as PDF, Word or Excel."""
+
+from __future__ import annotations
+
+import threading
+from typing import Final
+
+from flask import Response, abort, request
+
+from web.core.http.downloads import download
+from workflows.plans.documents.forms import MEDIA_TYPES
+from workflows.plans.documents.reports.model import Report
+from workflows.plans.documents.reports.printing import SUFFIXES, print_report
+
+ONE_AT_A_TIME: Final = threading.Lock()
+"""Held while a request prints: each printer may take much memory."""
+
+
+def requested_format() -> str:
+    """Return the suffix that the `format` parameter names; the default is PDF."""
+    suffix = request.args.get("format") or "pdf"
+    if suffix not in SUFFIXES:
+        abort(404)
+    return suffix
+
+
+def download_report(report: Report) -> Response:
+    """Print a report in the requested format. Call this after the database session has closed."""
+    suffix = requested_format()
+    with ONE_AT_A_TIME:
+        body = print_report(report, suffix)
+    name = " ".join(f"{report.title} {report.subtitle}".replace("/", "-").split())
+    name = name.encode()[:230].decode(errors="ignore")  # file systems allow 255 bytes
+    return download(body, f"{name}.{suffix}", MEDIA_TYPES[suffix], ascii_name=f"report.{suffix}")

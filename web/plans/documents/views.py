@@ -1,0 +1,208 @@
+"""The papers of an edition, for whoever may read its content: how far they are, their files, and the ways out."""
+
+from __future__ import annotations
+
+import hashlib
+import io
+from typing import Final
+
+from flask import Blueprint, abort, flash, make_response, redirect, render_template, request
+from flask_babel import gettext as _
+from flask_login import current_user
+from werkzeug.wrappers import Response
+
+from web.core.composition import composition, reading, reading_at_hand, transact
+from web.core.forms.repair_fields import reason_problem
+from web.core.permissions.route_guards import background, signed_in
+from web.plans.attachments.files import answer_bytes, damaged
+from web.plans.attachments.read_permissions import readable_content, readable_contents
+from web.plans.documents.page import Shelf, shelf_of, trouble_words, troubles_of
+from web.plans.documents.reports import ONE_AT_A_TIME, requested_format
+from web.plans.plan_page.page import may_draft
+from workflows.core.calendar import day_of
+from workflows.plans.access.edition_access import Reader, reader_of
+from workflows.plans.content.errors import SealBroken
+from workflows.plans.documents import print_orders
+from workflows.plans.documents.annual_editions import AnnualPaper
+from workflows.plans.documents.book_jobs import Bindery, ask_for_book, book_beside, book_manuscript, kept_book
+from workflows.plans.documents.errors import NotPrinted
+from workflows.plans.documents.forms import MEDIA_TYPES, BookFormat, Format
+from workflows.plans.documents.print_data import file_name
+from workflows.plans.documents.queries import paper_or_manuscript
+from workflows.plans.documents.render_job import Press
+from workflows.plans.editions.lifecycle import last_number
+from workflows.plans.models import Document, Edition, PlanFile
+
+_PAPERS: Final = "/plans/<cycle>/<unit>/files/<int:file_id>/papers"
+blueprint = Blueprint("papers", __name__)
+blueprint.add_app_template_global(troubles_of)
+
+
+@blueprint.get(_PAPERS)
+@signed_in
+def show(cycle: str, unit: str, file_id: int) -> str:
+    """Show the papers with their hashes, or why there are none and what can be done."""
+    return _page(cycle, unit, file_id)
+
+
+@blueprint.get(f"{_PAPERS}/progress")
+@signed_in
+@background
+def progress(cycle: str, unit: str, file_id: int) -> str:
+    """Answer how far they are, to a page that waits for them."""
+    with reading() as read:
+        readable_content(read, cycle, unit, file_id)
+        return render_template("papers/progress.html", shelf=shelf_of(read.session, cycle, unit, file_id))
+
+
+@blueprint.get(f"{_PAPERS}/<form>")
+@signed_in
+def download(cycle: str, unit: str, file_id: int, form: str) -> Response:
+    """Answer a paper as it was made; of a working copy one that is printed now."""
+    if form in set(BookFormat):
+        return _book(cycle, unit, file_id, BookFormat(form))
+    if form == AnnualPaper.BOOK:
+        form = requested_format()
+    elif form in set(AnnualPaper):
+        return _annual(cycle, unit, file_id, AnnualPaper(form))
+    if form not in set(Format):
+        abort(404)
+    with reading() as read:
+        document, file = readable_content(read, cycle, unit, file_id)
+        shelf = shelf_of(read.session, cycle, unit, file_id)
+        if shelf.state and not shelf.papers:
+            return redirect(shelf.address(), code=303)
+        try:
+            site = composition().settings.site_on_paper
+            found = paper_or_manuscript(read.session, file, Format(form), site=site, now=read.now)
+        except SealBroken:
+            found = None
+    if found is None:
+        return damaged(file)
+    name = file_name(document.level, Format(form), annual=document.is_action_plan)
+    if not isinstance(found, bytes):
+        try:
+            with ONE_AT_A_TIME:
+                found = found.print(Format(form))[0]
+        except NotPrinted as error:
+            flash(trouble_words(error.trouble, error.said, error.line), "late")
+            return redirect(shelf.address(), code=303)
+    return answer_paper(file, name, Format(form).suffix, found)
+
+
+def _annual(cycle: str, unit: str, file_id: int, paper: AnnualPaper) -> Response:
+    """Print a list or the briefs of an action plan, with the results and answers that are known today."""
+    suffix, project = requested_format(), request.args.get("project", "")
+    with reading() as read:
+        document, file = readable_content(read, cycle, unit, file_id)
+        source = book_manuscript(read.session, file, site=composition().settings.site_on_paper, now=read.now)
+        if source.annual is None:
+            abort(404)
+        edition = read.session.get_one(Edition, file.edition_id)
+        annual = source.annual.with_replies(read.session, edition, day_of(read.now))
+    with ONE_AT_A_TIME:
+        body, _style = source.print_annual(annual, lambda printer: printer.print(paper, suffix, project))
+    return answer_paper(file, f"{paper.label(document.level)}.{suffix}", suffix, body)
+
+
+@blueprint.app_template_global()
+def annual_place(document: Document, number: int | None) -> dict[str, object] | None:
+    """Return the URL arguments for an edition's documents, by default the last one's, if the user may read it."""
+    with reading_at_hand() as read:
+        files = {edition.number: file.id for edition, file in readable_contents(read, document)}
+        file_id = files.get(number or last_number(read.session, document)[0])
+    return (
+        {"cycle": document.plan_key.rpartition("/")[0], "unit": document.unit, "file_id": file_id} if file_id else None
+    )
+
+
+def _book(cycle: str, unit: str, file_id: int, form: BookFormat) -> Response:
+    with reading() as read:
+        _document, file = readable_content(read, cycle, unit, file_id)
+        try:
+            if (found := kept_book(read.session, file, form)) is None:
+                return redirect(shelf_of(read.session, cycle, unit, file_id).address(_anchor="book"), code=303)
+        except SealBroken:
+            found = None
+    return damaged(file) if found is None else answer_paper(file, form.file_name, form.suffix, found)
+
+
+def answer_paper(file: PlanFile, name: str, suffix: str, found: bytes) -> Response:
+    """Answer what was printed of a file, and write down who reads it."""
+    said = {"name": name, "media_type": MEDIA_TYPES[suffix], "sha256": hashlib.sha256(found).hexdigest()}
+    return answer_bytes(
+        PlanFile(id=file.id, document_id=file.document_id, edition_id=file.edition_id, **said),
+        io.BytesIO(found),
+        len(found),
+    )
+
+
+@blueprint.post(_PAPERS)
+@signed_in
+def mend(cycle: str, unit: str, file_id: int) -> Response:
+    """Print papers now that have failed or that no worker takes, or let the edition go on without them."""
+    with reading() as read:
+        _document, file = readable_content(read, cycle, unit, file_id)
+        back = shelf_of(read.session, cycle, unit, file_id).address()
+    if request.form.get("act") == "waive":
+        reason = request.form.get("reason", "").strip()
+        if problem := reason_problem(reason):
+            return make_response(_page(cycle, unit, file_id, reason=reason, problem=problem), 422)
+        transact(lambda uow: print_orders.waive(uow, file, reason))
+        flash(_("The edition continues without printed forms. Add your own to the plan as a whole."), "done")
+    else:
+        transact(lambda uow: print_orders.ask_again(uow, file))
+        with ONE_AT_A_TIME:
+            Press(composition().engine, site=composition().settings.site_on_paper).print_due(file_id)
+    return redirect(back, code=303)
+
+
+@blueprint.post(f"{_PAPERS}/book")
+@signed_in
+def ask_book(cycle: str, unit: str, file_id: int) -> Response:
+    """Order the plan book; one that no worker takes can be printed at once."""
+    with reading() as read:
+        _document, file = readable_content(read, cycle, unit, file_id)
+        back = shelf_of(read.session, cycle, unit, file_id).address(_anchor="book")
+    if request.form.get("act") == "now":
+        with ONE_AT_A_TIME:
+            app = composition()
+            Bindery(app.engine, site=app.settings.site_on_paper, files=app.files).print_due(file_id)
+    else:
+        transact(lambda uow: ask_for_book(uow, file))
+    return redirect(back, code=303)
+
+
+@blueprint.get(f"{_PAPERS}/book/progress")
+@signed_in
+@background
+def book_progress(cycle: str, unit: str, file_id: int) -> str:
+    """Answer how far the plan book is, to a page that waits for it."""
+    with reading() as read:
+        _document, file = readable_content(read, cycle, unit, file_id)
+        shelf, book = shelf_of(read.session, cycle, unit, file_id), book_beside(read.session, file)
+        return render_template("papers/_book.html", shelf=shelf, book=book, content=file)
+
+
+@blueprint.app_template_global()
+def papers_beside(cycle: str, unit: str, file_id: int) -> Shelf:
+    """Return what the row of a listed file of content says of its papers."""
+    with reading_at_hand() as read:
+        return shelf_of(read.session, cycle, unit, file_id)
+
+
+def _page(cycle: str, unit: str, file_id: int, *, reason: str = "", problem: str = "") -> str:
+    with reading() as read:
+        document, file = readable_content(read, cycle, unit, file_id)
+        return render_template(
+            "papers/show.html",
+            shelf=shelf_of(read.session, cycle, unit, file_id),
+            book=book_beside(read.session, file),
+            content=file,
+            document=document,
+            edition=read.session.get_one(Edition, file.edition_id),
+            is_own=reader_of(current_user.actor.capacity, document) is Reader.OWN,
+            may_waive=may_draft(current_user, document),
+            reason=reason,
+            problem=problem,
+        )

@@ -1,0 +1,60 @@
+"""Links a baseline to its value in the data catalogue, for those who may open that catalogue."""
+
+from __future__ import annotations
+
+from flask import g, url_for
+
+from web.core.composition import current_access, reading_at_hand
+from workflows.data.permissions import DataAccess
+from workflows.plans.content.baselines.catalogue import CatalogueValue, catalogues_for
+from workflows.plans.content.baselines.choices import equal_value, series_by_name
+from workflows.plans.content.checks.cited_baselines import Updates, baseline_updates
+from workflows.plans.content.checks.finding_types import OF_CITATIONS, Finding
+from workflows.plans.content.objects.kinds import Indicator
+from workflows.plans.content.objects.tree import Content
+from workflows.plans.content.objects.values import Citation
+
+
+def usable_catalogues(unit: str) -> list[str]:
+    """Return the catalogues that a unit's plan may use and the signed-in person may read."""
+    return list(filter(_may_read, catalogues_for(unit)))
+
+
+def value_url(measure_id: int, cited: Citation) -> str:
+    """Return the page that shows one version of a value with its source."""
+    which = {"series": cited.series, "period": cited.period, "version": cited.version}
+    return url_for("data.measure", measure_id=measure_id, **which)  # type: ignore[arg-type]
+
+
+def baseline_url(unit: str, body: Indicator) -> str:
+    """Return the page of a baseline's value, or an empty string.
+
+    A typed baseline, such as one in a registered plan, leads to the value with the same name, unit, area, year and
+    number.
+    """
+    if body.measure and body.citation:
+        return value_url(body.measure.id, body.citation) if _may_read(body.measure.catalogue) else ""
+    if body.measure or body.baseline is None or not _may_read(unit):
+        return ""
+    known: dict[tuple[str, str], dict[str, set[int]]] = g.setdefault("series_by_name", {})
+    with reading_at_hand() as read:
+        if (where := (unit, body.area or unit)) not in known:
+            known[where] = series_by_name(read.session, *where)
+        found = equal_value(read.session, known[where], body)
+        return value_url(found.measure.id, found.citation) if found else ""
+
+
+def baseline_update(content: Content, finding: Finding) -> CatalogueValue | None:
+    """Return the value that would fix a finding of a working copy, if the person may see it."""
+    if finding.code not in OF_CITATIONS:
+        return None
+    known: dict[Content, Updates] = g.setdefault("baseline_updates", {})
+    if content not in known:
+        with reading_at_hand() as read:
+            known[content] = baseline_updates(read.session, content)
+    value = known[content].get(Finding(finding.code, finding.uid, finding.field, finding.text))
+    return value if value and _may_read(value.measure.catalogue) else None
+
+
+def _may_read(catalogue: str) -> bool:
+    return current_access(DataAccess).may_read(catalogue)

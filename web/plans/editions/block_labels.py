@@ -1,0 +1,65 @@
+"""Names the places in a chapter to which comparisons and comments refer."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Final
+
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from web.core.display.richtext import block_name
+from workflows.core.richtext.blocks import TEXT_KINDS, Block
+from workflows.core.thai import shortened
+from workflows.plans.content.diff.block_text import SHORT_HASH
+from workflows.plans.content.diff.blocks import Axis, Difference, block_changes
+from workflows.plans.content.live.building import View
+
+LIVE_VIEWS: Final[Mapping[str, LazyString]] = {
+    View.LINE: _l("Line chart"),
+    View.BARS: _l("Bar chart"),
+    View.MAP: _l("Map"),
+    View.TABLE: _l("Table"),
+}
+_LONGEST_NAME: Final = 40
+
+
+def place_name(block: Block, row: Axis | None = None, column: Axis | None = None) -> str:
+    """Return the name of a table or figure, or of a row or cell in it."""
+    parts = [block_name(block)]
+    if row:
+        parts.append(_named(_("Row %(number)s", number=row.number), row))
+    if column:
+        parts.append(_named(_("Column %(number)s", number=column.number), column))
+    return " · ".join(parts)
+
+
+def titled_differences(old: Sequence[Block], new: Sequence[Block]) -> Iterator[tuple[str, Difference]]:
+    """Yield the differences between two versions of a chapter, each with a title that says where it is."""
+    for change in block_changes(old, new):
+        for one in change.differences:
+            if change.block.kind not in TEXT_KINDS:
+                place = place_name(change.block, one.row, one.column)
+            elif change.is_removed:
+                place = _("Paragraph %(number)s, as it was", number=change.position)
+            else:
+                place = _("Paragraph %(number)s", number=change.position)
+            title = place if one.aspect == "text" else f"{place} · {_aspect_name(one.aspect)}"
+            before, after = (" ".join(image.sha256[:SHORT_HASH] for image in side) for side in one.images)
+            if one.aspect == "view":
+                before, after = (str(LIVE_VIEWS.get(view, view)) for view in (one.old, one.new))
+            yield title, one._replace(old=before, new=after) if before != after else one
+
+
+def _named(number: str, axis: Axis) -> str:
+    return f"{number} ({shortened(axis.name, _LONGEST_NAME)})" if axis.name else number
+
+
+def _aspect_name(aspect: str) -> str:
+    names = {
+        "footnote": _("Footnotes"), "link": _("Link address"), "caption": _("Caption"), "image": _("Image file"),
+        "alt": _("Alternative text"), "source": _("Source"), "span": _("Merged rows × columns"),
+        "view": _("Kind of chart or table"),
+    }  # fmt: skip
+    return str(names[aspect])

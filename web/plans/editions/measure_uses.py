@@ -1,0 +1,88 @@
+"""Lists where plans use a measure, as far as the signed-in person may read those plans."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping
+from decimal import Decimal
+
+from flask import url_for
+from flask_login import current_user
+
+from web.core.composition import Reading
+from web.core.text.translated_names import translated
+from web.data.uses import MeasureUse
+from web.plans.attachments.read_permissions import readable_among
+from web.plans.editions.object_descriptions import name_of
+from web.plans.plan_page.page import visible
+from web.plans.working_copy import place_of
+from workflows.data.models import Measure
+from workflows.data.periods import PeriodKind
+from workflows.data.queries.series import leading_series, parts_named
+from workflows.plans.content.baselines.uses import indicators_using, name_keys, recent_plans
+from workflows.plans.content.errors import SealBroken
+from workflows.plans.content.objects.kinds import Indicator
+from workflows.plans.content.objects.tree import Item
+from workflows.plans.errors import PlanNotFound
+from workflows.plans.models import Document, Edition, PlanFile
+from workflows.plans.states import EditionState
+
+
+def measure_uses(read: Reading, measure: Measure) -> list[MeasureUse]:
+    """Return the indicators that link to a measure or have its name and unit, the newest plan first."""
+    found = _indicators(read, measure.catalogue, {measure.id: name_keys(read.session, measure)})
+    return [
+        _use(plan, edition, file, item, _series_id(read, measure, item.body)) for plan, edition, file, item in found
+    ]
+
+
+def citing_uses(
+    read: Reading, catalogue: str, measure_ids: Collection[int], values: Collection[tuple[int, str, Decimal | None]]
+) -> list[MeasureUse]:
+    """Return the indicators whose baseline cites one of these values, each given as series, period and number."""
+    return [
+        _use(plan, edition, file, item, cited.series)
+        for plan, edition, file, item in _indicators(read, catalogue, dict.fromkeys(measure_ids, ()))
+        if (cited := item.body.citation) and (cited.series, cited.period, cited.value) in values
+    ]
+
+
+def _indicators(
+    read: Reading, catalogue: str, names_by_measure: Mapping[int, Collection[str]]
+) -> Iterator[tuple[Document, Edition, PlanFile, Item[Indicator]]]:
+    for document, contents in recent_plans(read.session, catalogue).items():
+        try:
+            for edition, file in readable_among(read, visible(read, current_user, document), contents)[-1:]:
+                for measure_id, names in names_by_measure.items():
+                    own_names = names if document.unit == catalogue else ()
+                    for item in indicators_using(read.session, edition, file, measure_id, own_names):
+                        yield document, edition, file, item
+        except (PlanNotFound, SealBroken):  # the plan's own page reports a damaged file
+            continue
+
+
+def _series_id(read: Reading, measure: Measure, body: Indicator) -> int | None:
+    if body.measure:
+        return body.measure.series
+    area = body.area or measure.catalogue
+    found = leading_series(read.session, [measure], area=area, kind=PeriodKind.YEAR).get(measure.id, ())
+    return next((one.id for one in found if one.area == area and not parts_named(one.dimensions)), None)
+
+
+def _use(
+    document: Document, edition: Edition, file: PlanFile, item: Item[Indicator], series_id: int | None
+) -> MeasureUse:
+    is_draft, base = edition.state == EditionState.DRAFT, item.body.baseline
+    place = place_of(document.plan_key)
+    return MeasureUse(
+        plan_title=translated(document.title),
+        indicator=name_of(item),
+        url=url_for("writing.part", uid=item.uid, **place)
+        if is_draft
+        else url_for("plans.content.show", file_id=file.id, to=item.uid, **place),
+        is_draft=is_draft,
+        edition=edition.number,
+        series_id=series_id,
+        targets={one.year: one.target for one in item.body.values if one.target is not None},
+        baseline=base.value if base else None,
+        baseline_year=base.year if base else None,
+    )

@@ -1,0 +1,267 @@
+"""One object of a plan in words: all that it says, each fact under its heading."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from decimal import Decimal
+from typing import Final
+
+from flask import g, has_request_context
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from web.core.composition import reading_at_hand
+from web.core.text.annual_requests import request_facts
+from web.core.text.areas import area_name
+from web.core.text.formatting import number, short_date
+from web.core.text.imports.spreadsheets import year_words
+from web.core.text.periods import period_label
+from web.core.text.plan_content import KINDS, SCHEMES, field_title
+from workflows.core.money import format_baht, to_baht
+from workflows.core.richtext.plain_text import describe
+from workflows.imports.readers.values.areas import full_name
+from workflows.plans.content.annual.requests import request_of
+from workflows.plans.content.objects.annual_values import Evidence
+from workflows.plans.content.objects.kinds import (
+    Activity,
+    AnnualBasis,
+    Body,
+    Indicator,
+    Issue,
+    Need,
+    Project,
+    ProjectSet,
+    Section,
+    Target,
+)
+from workflows.plans.content.objects.tree import Content, Item, Origin
+from workflows.plans.content.objects.values import Block, Direction, Horizon, NeedSource, Part, Party, Place, Stage
+from workflows.plans.content.projects.budget_totals import unread_amounts
+from workflows.plans.content.projects.served_provinces import provinces_in, provinces_served
+from workflows.plans.references.shipped import shipped_trees
+from workflows.plans.schedule.cycles import find_cycle
+
+_Fact = tuple[str | LazyString, str]
+
+WORDS: Final[Mapping[str | None, LazyString]] = {
+    Horizon.TWENTY_YEARS: _l("Twenty years"),
+    Horizon.FIVE_YEARS: _l("Five years"),
+    Direction.UP: _l("The higher, the better"),
+    Direction.DOWN: _l("The lower, the better"),
+    NeedSource.VILLAGE: _l("Village plan"),
+    NeedSource.SURVEY: _l("Survey of needs"),
+    NeedSource.OPINION: _l("Opinion at a consultation"),
+}
+_STAGES: Final[Mapping[Stage, LazyString]] = {
+    Stage.ASKED: _l("Budget requested (baht)"),
+    Stage.SUPPORTED: _l("Budget recommended (baht)"),
+    Stage.BILL: _l("Amount in the budget bill (baht)"),
+    Stage.ACT: _l("Amount in the budget act (baht)"),
+    Stage.ALLOTTED: _l("Budget allocated (baht)"),
+    Stage.SPENT: _l("Budget spent (baht)"),
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Told:
+    """An object as the page shows it."""
+
+    uid: str
+    kind: str
+    name: str
+    above: str  # the name of its parent; empty directly in the plan
+    satang: int | None  # of a set or a project
+    unread: int  # amounts that it leaves out
+    facts: Sequence[_Fact]
+    figures: Sequence[tuple[str, Sequence[tuple[str, str]]]]  # under a heading, year by year
+    blocks: Sequence[Block]
+    parts: Sequence[Told]  # of a project
+    unit: str = ""  # of the plan
+    indicator: Indicator | None = None
+    book: Content | None = None  # through which a chapter's tables and figures are numbered
+    evidence: Sequence[Evidence] = ()
+
+
+def only_typed(name: str) -> str:
+    """Return a name that leads to nothing in the plan, marked so."""
+    return str(_("%(name)s (unmatched name)", name=name))
+
+
+def name_of(item: Item[Body]) -> str:
+    """Return what an object is called; its kind where it has no name."""
+    return item.body.called.strip() or str(KINDS[item.body.kind])
+
+
+def origin_words(origin: Origin) -> str:
+    """Return from whose plan, and which edition of it, an object was copied."""
+    cycle, _sign, unit = origin.plan.partition("/")
+    which = _("offer to the cluster") if origin.offer else _("Edition %(number)s", number=origin.edition)
+    return _joined(area_name(unit), _cycle_name(cycle), which)
+
+
+def _cycle_name(code: str) -> str:
+    """Return what a cycle is called; a request asks once, however many copies it shows. Commands speak in codes."""
+    if not has_request_context():
+        return code
+    names: dict[str, str] = g.setdefault("cycle_names", {})
+    if code not in names:
+        with reading_at_hand() as read:
+            cycle = find_cycle(read.session, code)
+            names[code] = cycle.name if cycle is not None else code
+    return names[code]
+
+
+def province_words(areas: Iterable[str]) -> str:
+    """Return the provinces in which some areas lie."""
+    return _joined(*map(area_name, provinces_in(areas)))
+
+
+def told(content: Content, item: Item[Body], *, with_parts: bool = True) -> Told:
+    """Return all that an object says; a project with its activities and indicators."""
+    body, above = item.body, content.above(item)
+    parts = content.within(item.uid)[1:] if with_parts and isinstance(body, Project) else ()
+    return Told(
+        uid=item.uid,
+        kind=str(KINDS[body.kind]),
+        name=name_of(item),
+        above=name_of(above) if above is not None else "",
+        satang=sum(content.money(item.uid).values()) if isinstance(body, Project | ProjectSet) else None,
+        unread=unread_amounts(content, item.uid) if isinstance(body, Project | ProjectSet) else 0,
+        facts=[(title, text) for title, text in (*_own(body), *_of_any(content, item)) if text],
+        figures=[
+            (title, [(year_words(year), text) for year, (_value, text) in years.items()])
+            for title, years in figures_of(body)
+            if years
+        ],
+        blocks=body.blocks if isinstance(body, Section) else (),
+        parts=[told(content, one) for one in parts],
+        unit=content.frame.unit,
+        book=content,
+        evidence=request_of(body).evidence if isinstance(body, Project) else (),
+        indicator=body if isinstance(body, Indicator) else None,
+    )
+
+
+def said_by(content: Content, body: Body) -> list[str]:
+    """Return all that an object says, a fact or a paragraph a line."""
+    item, linked = Item(uid="", body=body), filter(None, map(content.linked, body.links))
+    facts = [(_("Name"), body.name), *_own(body), *_of_any(Content(content.frame, [item, *linked]), item)]
+    for title, years in figures_of(body):
+        facts += [(f"{title} {year_words(year)}", figure) for year, (_value, figure) in years.items()]
+    if isinstance(body, Project) and (order := request_of(body).order):
+        facts.append((_("Sort key in the ranking"), str(order)))
+    facts += [(_("dismissed"), one.reason or "✓") for one in body.answers]
+    blocks = body.blocks if isinstance(body, Section) else ()
+    return [*(f"{title}: {text}" for title, text in facts if text), *(line for b in blocks for line in describe(b))]
+
+
+def _own(body: Body) -> Iterator[_Fact]:
+    match body:
+        case Need():
+            yield _("Area concerned"), _places([body.place])
+            yield _("Urgency ranking"), "" if body.urgency is None else str(body.urgency)
+            yield _("Who can act on it"), body.who_can_act
+            yield _("Where it was raised"), str(WORDS.get(body.source, ""))
+        case Target():
+            yield _("Time frame"), str(WORDS[body.horizon])
+        case Issue():
+            yield _("Objectives"), body.objectives
+        case Indicator():
+            yield from _of_indicator(body)
+        case Project():
+            yield from _of_project(body)
+            yield from request_facts(body.request) if body.request else ()
+        case AnnualBasis():
+            source = Origin(plan=body.source_plan, edition=body.source_edition or 0, uid="")
+            yield _("Based on"), origin_words(source) if source.plan else ""
+            yield _("Envelope (baht)"), format_baht(body.envelope)
+    if isinstance(body, Project | Activity):
+        yield _("Project location"), _places(body.places)
+        yield _("Office in charge"), _offices(one for one in body.parties if one.part is Part.LEADS)
+        yield _("Participating offices"), _offices(one for one in body.parties if one.part is not Part.LEADS)
+
+
+def _of_indicator(body: Indicator) -> Iterator[_Fact]:
+    yield _("Unit of measure"), body.unit
+    yield _("Area concerned"), _places([body.place])
+    yield _("Desired direction"), str(WORDS.get(body.direction, ""))
+    yield _("How it is computed"), body.formula
+    yield _("Source of the data"), body.source
+    yield _("Office in charge"), _offices([body.owner] if body.owner else [])
+    if (base := body.baseline) is not None:
+        year = f" ({year_words(base.year)})" if base.year else ""
+        if cited := base.citation:
+            year = f" ({period_label(cited.period, cited.period_kind)})"
+        yield _("Baseline"), _figure(base.value, provisional=base.provisional) + year
+        yield _("Source of the baseline"), cited.source if cited and cited.source != body.source else ""
+    if body.measure:
+        version = _("value version %(number)s", number=body.citation.version) if body.citation else ""
+        yield _("Measure in the data catalogue"), _joined(body.measure.name, version)
+
+
+def _of_project(body: Project) -> Iterator[_Fact]:
+    yield _("Total stated in the list (baht)"), format_baht(body.stated_total)
+    yield _("Rationale"), body.reason
+    yield _("Objectives"), body.objectives
+    yield _("Outputs"), body.output
+    yield _("Expected outcomes"), body.outcome
+    yield _("Target group"), body.target_group
+    years = dict.fromkeys(year_words(year) if year else "…" for year in (body.first_year, body.last_year))
+    yield _("Time frame"), " – ".join(years) if body.first_year or body.last_year else ""
+
+
+def _of_any(content: Content, item: Item[Body]) -> Iterator[_Fact]:
+    body, above = item.body, content.above(item)
+    if isinstance(body, Project):
+        yield _("Provinces that it serves"), province_words(provinces_served(content, item.uid))
+    came_with = above.derived_from.plan if above is not None and above.derived_from is not None else None
+    if item.derived_from is not None and item.derived_from.plan != came_with:
+        yield _("Copied from"), origin_words(item.derived_from)
+    for link in body.links:
+        linked = content.linked(link)
+        yield KINDS[link.kind], _joined(name_of(linked) if linked is not None else link.typed, link.reason)
+    for one in body.alignments:
+        its = shipped_trees().get(one.tree)
+        node = its.nodes.get(one.node) if its else None
+        named = one.tree, f"{one.node} {one.name}".strip()
+        if its and node and one.name in {"", node.name}:
+            named = its.version.title, f"{node.code} {node.name}"
+        yield _("Alignment with higher-level plans"), _joined(*named, one.judgement, one.reason)
+    for code in body.codes:
+        since = _("since %(date)s", date=short_date(code.since)) if code.since else ""
+        yield _("Code"), _joined(SCHEMES.get(code.scheme, code.scheme), code.value, since)
+    yield from ((_("%(field)s, as typed", field=field_title(one.field)), one.text) for one in body.typed)
+
+
+def figures_of(body: Body) -> Iterator[tuple[str, Mapping[int, tuple[Decimal, str]]]]:
+    """Yield the figures of an object under their headings: by year each value, money in baht, and how it is written."""
+    if isinstance(body, Indicator):
+        aims = [(one.year, one.target) for one in body.values if one.target is not None]
+        yield _("Target values"), {year: (value, _figure(value)) for year, value in aims}
+        reached = [(one.year, one.actual, one.provisional) for one in body.values if one.actual is not None]
+        yield _("Actual values"), {year: (value, _figure(value, provisional=mark)) for year, value, mark in reached}
+    if isinstance(body, Activity):
+        sums: defaultdict[str, Counter[int]] = defaultdict(Counter)
+        for amount in body.money:
+            sums[_joined(str(_STAGES[amount.stage]), amount.source, amount.expense)][amount.year] += amount.satang
+        for title, of_years in sums.items():
+            yield title, {year: (to_baht(satang), format_baht(satang)) for year, satang in sorted(of_years.items())}
+
+
+def _figure(value: Decimal, *, provisional: bool = False) -> str:
+    return _("%(value)s (provisional)", value=number(value)) if provisional else number(value)
+
+
+def _places(places: Iterable[Place | None]) -> str:
+    return "\n".join(one.text or full_name(one.area or "") for one in places if one is not None)
+
+
+def _offices(parties: Iterable[Party]) -> str:
+    return "\n".join(one.name or one.unit or "" for one in parties)
+
+
+def _joined(*texts: str) -> str:
+    return " · ".join(filter(None, texts))

@@ -1,0 +1,70 @@
+"""The content of an edition as a page to read, for whoever may download its file."""
+
+from __future__ import annotations
+
+from flask import Blueprint, make_response, redirect, render_template, request
+from werkzeug.wrappers import Response as AnyResponse
+
+from web.core.composition import reading, reading_at_hand
+from web.core.display.richtext import install_richtext
+from web.core.permissions.route_guards import signed_in
+from web.core.text.imports.spreadsheets import year_words
+from web.plans.attachments.files import damaged, write_down
+from web.plans.attachments.images import send_archive
+from web.plans.attachments.read_permissions import readable_content
+from web.plans.editions.baselines import baseline_update, baseline_url, value_url
+from web.plans.editions.object_descriptions import origin_words, province_words
+from web.plans.editions.page import address_in, page_of
+from workflows.plans.access.read_log import ReadingWay
+from workflows.plans.content.checks.blocking_rules import examined
+from workflows.plans.content.errors import SealBroken
+from workflows.plans.content.new_plan.default_chapters import numbered
+from workflows.plans.content.projects.budget_totals import Totals, totals_of, unread_amounts
+from workflows.plans.content.storage.image_uses import hashes_in
+from workflows.plans.content.storage.sealing import bytes_of
+from workflows.plans.models import Edition
+
+contents = Blueprint("content", __name__)
+contents.record_once(lambda state: install_richtext(state.app))
+contents.add_app_template_filter(year_words)
+contents.add_app_template_filter(origin_words)
+contents.add_app_template_filter(province_words)
+contents.add_app_template_global(unread_amounts)
+contents.add_app_template_global(baseline_url)
+contents.add_app_template_global(baseline_update)
+contents.add_app_template_global(value_url)
+
+
+@contents.get("/<cycle>/<unit>/files/<int:file_id>/content")
+@signed_in
+def show(cycle: str, unit: str, file_id: int) -> AnyResponse:
+    """Show what the file holds, once it is written down who reads it; turning its pages is no reading of its own."""
+    with reading() as read:
+        document, file = readable_content(read, cycle, unit, file_id)
+        edition = read.session.get_one(Edition, file.edition_id)
+        try:
+            written = bytes_of(read.session, file)
+            content, findings = examined(read.session, file, written)
+        except SealBroken:
+            return damaged(file)
+    if request.args.get("part") == "archive":
+        write_down(file, ReadingWay.SAVED, goes_on=False)
+        return send_archive(written, f"{cycle}-{unit}-{edition.number}.zip")
+    write_down(file, ReadingWay.SHOWN, goes_on=bool(request.args))
+    if (uid := request.args.get("to", "")) in content.items:
+        return redirect(address_in(content, file_id, uid))
+    about = {"document": document, "edition": edition, "file": file, "cycle": cycle, "unit": unit}
+    if request.args.get("part") == "chapters":
+        return make_response(
+            render_template("plans/chapters.html", chapters=list(numbered(content)), book=content, **about)
+        )
+    about["has_images"] = bool(hashes_in(written.decode()))
+    page = page_of(content, [one for one in findings if one.is_reported])
+    return make_response(render_template("plans/content.html", page=page, unread=unread_amounts(content), **about))
+
+
+@contents.app_template_global()
+def content_totals(file_id: int, sha256: str) -> Totals | None:
+    """Return what the row of a listed file says of the content in it."""
+    with reading_at_hand() as read:
+        return totals_of(read.session, file_id, sha256)

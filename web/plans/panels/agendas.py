@@ -1,0 +1,99 @@
+"""A body's meetings at its form: the last is proposed, one that has decided is asked about; other plans that wait."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass
+
+from flask_babel import gettext as _
+from flask_login import current_user
+
+from engine import Task
+from web.core.composition import Reading
+from web.core.task_forms.checks import QUESTIONS, question
+from web.core.task_panels.registry import Panels
+from web.core.task_panels.slots import Contribution
+from web.processes.tasks.assignees import holders_of
+from workflows.core.form_values import mapping, rows, text
+from workflows.plans.editions.required_files import COMMITTEE
+from workflows.plans.queries.review.meetings import Meeting, last_meeting, met_on
+from workflows.plans.review import agendas
+from workflows.plans.review.batches import missing_in
+from workflows.plans.schedule.cycles import get_cycle
+from workflows.plans.tracking.waiting_for import REVIEW
+
+
+@dataclass(frozen=True, slots=True)
+class Other:
+    """Another agenda of the same body; `holder` is the colleague who has it, so that it cannot be taken."""
+
+    task: Task
+    plans: list[str]
+    holder: str
+
+
+def register(panels: Panels) -> None:
+    """Register all of it."""
+    panels.contribute(agenda_slots, order=2)
+    for element in agendas.WITH_AGENDA:
+        if element != agendas.CIRCULAR:
+            panels.add_news(REVIEW, element, _as_it_stands)
+    for process_id in ("provincial-plan", "cluster-plan", "action-plan"):
+        panels.add_news(process_id, COMMITTEE, lambda read, task: _asked(read, task, [task.business_key or ""]))
+
+
+def agenda_slots(read: Reading, task: Task) -> Contribution | None:
+    """What else waits for the body of an open task, and when it met last."""
+    is_agenda = task.process_id == REVIEW and task.element_id in agendas.WITH_AGENDA and task.ended_at is None
+    if not is_agenda or not _may_do(read, task):
+        return None
+    found = agendas.beside(read, task)
+    held = holders_of(read, [one for one in found if not _may_do(read, one)])
+    others = [
+        Other(one, [text(row, "name") for row in rows(one.variables.get("plans"))], held.get(one.id, ""))
+        for one in found
+    ]
+    is_circular = task.element_id == agendas.CIRCULAR
+    meeting = None if is_circular else _last_meeting(read, task)
+    if not others and meeting is None:
+        return None
+    context = {"others": others, "meeting": meeting, "is_circular": is_circular}
+    return Contribution("plans/slots/agenda.html", context, str(_("Other plans are waiting at this step")))
+
+
+def _may_do(read: Reading, task: Task) -> bool:
+    act = "complete" if task.assignee == current_user.person_id else "claim"
+    return read.tasks.refusal(act, task, current_user.actor) is None
+
+
+def _last_meeting(read: Reading, task: Task) -> Meeting | None:
+    position = next(iter(task.candidate_groups), "")
+    return last_meeting(read.session, position, agendas.plans_of(task))
+
+
+def _met(number: str, plans: Sequence[str]) -> str:
+    asked = _(
+        "Meeting %(number)s has decided on %(plans)s already. Is this a further decision of that same meeting?",
+        number=number,
+        plans=", ".join(plans),
+    )
+    return str(asked)
+
+
+def _asked(read: Reading, task: Task, plan_keys: Collection[str]) -> dict[str, object]:
+    """Return the questions about meetings at which the body of a task has decided on these plans already."""
+    before = met_on(read.session, next(iter(task.candidate_groups), ""), plan_keys)
+    return {QUESTIONS: [question("meeting_no", _met(one, plans), meeting_no=one) for one, plans in before.items()]}
+
+
+def _as_it_stands(read: Reading, task: Task) -> Mapping[str, object]:
+    """Return the meeting that the form proposes, those that it asks about, and which plans a region misses by now."""
+    meeting = _last_meeting(read, task)
+    news: dict[str, object] = {}
+    if meeting is not None and meeting.can_be_it:
+        news = {"meeting_no": meeting.number, "meeting_date": meeting.day}
+    news |= _asked(read, task, agendas.plans_of(task))
+    if region := mapping(task.variables.get("region")):
+        missing = missing_in(read.session, get_cycle(read.session, task.business_key or ""), text(region, "unit"))
+        news["region"] = {**region, "missing": missing}
+    return news

@@ -1,0 +1,91 @@
+"""Beside the tasks that begin and close a province's collection of data: who is asked, until when, who has not sent."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask import url_for
+from flask_babel import gettext as _
+from flask_babel import ngettext
+from flask_login import current_user
+
+from engine import Task
+from web.core.composition import Reading, directory
+from web.core.task_panels.slots import Contribution
+from workflows.core.calendar import day_of, read_calendar
+from workflows.organization.authority import Authority
+from workflows.organization.name_order import name_order
+from workflows.organization.positions.capacities import Directory
+from workflows.organization.structure.calendar_areas import areas_of
+from workflows.plans.access.edition_access import Reader, reader_of
+from workflows.plans.consultation.organization_parties import KnownParties
+from workflows.plans.editions.lifecycle import find_document
+from workflows.plans.models import Cycle
+from workflows.plans.queries.registers import owed_to
+from workflows.plans.schedule.cycles import due_row
+
+_ASSIGNING: Final = ("provincial-plan", "work_plan")
+_CLOSING: Final = ("provincial-plan", "close_collection")
+_STEP: Final = "data_returns"
+_SETS_DATES: Final = "nesdc@TH"
+_POLICY: Final = Authority(Directory())
+
+
+def asked_slots(read: Reading, task: Task) -> Contribution | None:
+    """Name whom the next step asks; above the form where it would ask nobody."""
+    if (task.process_id, task.element_id) != _ASSIGNING or not task.business_key:
+        return None
+    document = find_document(read.session, task.business_key)
+    if document is None:
+        return None
+    asked = KnownParties().owing_data(read.session, document.unit, read.now)
+    names = sorted((party.name for party in asked), key=name_order)
+    context = {
+        "names": names,
+        "unit": document.unit,
+        "may_add": _POLICY.may_staff(read.session, f"governor@{document.unit}", current_user.actor, read.now),
+    }
+    if not names:
+        title = str(_("Nobody will be asked for data"))
+        return Contribution("plans/slots/asked.html", context, title)
+    title = ngettext("%(num)d office will be asked for data", "%(num)d offices will be asked for data", len(names))
+    return Contribution("plans/slots/asked.html", context, title)
+
+
+def passed_date_slots(read: Reading, task: Task) -> Contribution | None:
+    """Say who can give the offices another date, where theirs has passed before they are asked."""
+    if (task.process_id, task.element_id) not in {_ASSIGNING, _CLOSING} or task.ended_at is not None:
+        return None
+    document = find_document(read.session, task.business_key or "")
+    if document is None:
+        return None
+    cycle, is_asked = read.session.get_one(Cycle, document.cycle_id), (task.process_id, task.element_id) == _CLOSING
+    row = due_row(read.session, cycle, _STEP, document.unit)
+    if row is None:
+        return None
+    due = read_calendar(read.session, areas_of(read.session, document.unit)).due_moment(day_of(row.due))
+    due_now = task.due_at if is_asked else due
+    if due_now is None or due_now >= (task.created_at if is_asked else read.now):
+        return None
+    context = {
+        "due": due_now,
+        "is_asked": is_asked,
+        "who": directory().group_title(read.session, _SETS_DATES),
+        "address": url_for("cycles.reissue", code=cycle.code, step=_STEP, unit=document.unit, _external=True),
+    }
+    title = str(_("The date for the offices' data has passed"))
+    return Contribution("plans/slots/passed_date.html", context, title)
+
+
+def owing_slots(read: Reading, task: Task) -> Contribution | None:
+    """Name who has not sent yet, for the task that closes the collection."""
+    if (task.process_id, task.element_id) != _CLOSING or task.ended_at is not None:
+        return None
+    document = find_document(read.session, task.business_key or "")
+    if document is None or reader_of(current_user.actor.capacity, document) is not Reader.OWN:
+        return None
+    names = sorted((row.name for row in owed_to(read.session, document) if not row.returned_at), key=name_order)
+    if not names:
+        return None
+    title = ngettext("%(num)d office still owes its data.", "%(num)d offices still owe their data.", len(names))
+    return Contribution("plans/slots/owing.html", {"names": names}, title)

@@ -1,0 +1,20 @@
+"""Tells the signer of a plan where its covering letter comes from."""
+
+from __future__ import annotations
+
+from engine import Task
+from web.core.composition import Reading
+from web.core.task_panels.slots import Contribution
+from workflows.organization.geography import NATION
+from workflows.organization.structure.installation_scope import served
+from workflows.plans.editions.lifecycle import find_document
+from workflows.plans.editions.required_files import SIGNINGS
+
+
+def covering_letter_slots(read: Reading, task: Task) -> Contribution | None:
+    """Return the explanation for an open signature task."""
+    is_asked = task.element_id in SIGNINGS and task.ended_at is None
+    document = find_document(read.session, task.business_key or "") if is_asked else None
+    if document is None:
+        return None
+    return Contribution("plans/slots/covering.html", {"is_on_paper": served(read.session) != NATION})

@@ -1,0 +1,139 @@
+"""The letter of invitation with all who get it: before whoever signs it, and for those who send it out."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask import render_template, request, url_for
+from flask_babel import force_locale
+from flask_babel import gettext as _
+from flask_login import current_user
+from sqlalchemy import select
+
+from engine import Task, TaskState
+from web.core.composition import Reading, directory, reading, reading_at_hand
+from web.core.display.provenance import staff_provenance
+from web.core.display.signers import Signature, signature_of
+from web.core.display.skipped_tasks import skipped_tasks
+from web.core.permissions.partner_masking import is_partner
+from web.core.permissions.route_guards import signed_in
+from web.core.task_panels.slots import Contribution
+from web.plans.plan_page.page import visible_document
+from web.plans.views import blueprint
+from web.processes.tasks.form_drafts.unsent_answers import given_in
+from workflows.core.form_values import rows, text
+from workflows.organization.bodies import Outcome
+from workflows.plans.access.edition_access import Reader, reader_of
+from workflows.plans.documents.official_letters.context import Occasion
+from workflows.plans.documents.official_letters.facts import printed_number
+from workflows.plans.documents.official_letters.printing import wording_of
+from workflows.plans.documents.rendering.letter_kinds import LetterKind
+from workflows.plans.editions.lifecycle import find_document, get_document
+from workflows.plans.editions.required_files import INVITING, MEETING, MINUTES
+from workflows.plans.models import Step
+from workflows.plans.queries.letters import Called, called_in, invitation_signed_in
+from workflows.plans.queries.rounds import ConsultationView
+from workflows.plans.rules.paper_source import is_before_adoption
+from workflows.plans.schedule.cycles import plan_key
+from workflows.plans.states import Sector
+
+_SIGNING: Final = (MEETING.process_id, INVITING)
+_WRITTEN_IN: Final = "th"  # whatever the language of whoever signs or prints it
+
+
+@blueprint.get("/<cycle>/<unit>/invitation")
+@signed_in
+def invitation(cycle: str, unit: str) -> str:
+    """Show the signed letter of a round, or the last, to whoever sees the plan; to partners without its list."""
+    with reading() as read:
+        document = visible_document(read, current_user, plan_key(cycle, unit))
+        task = invitation_signed_in(read, document, request.args.get("round", type=int))
+        panel = letter_slots(read, task) if task is not None else None
+        facts = {"document": document, "cycle": cycle, "unit": unit, "panel": panel}
+        return render_template("plans/invitation.html", **facts)
+
+
+@blueprint.app_template_global()
+def invitation_of(round_: ConsultationView) -> Called | None:
+    """Return what the letter of a round says, for the pages that tell of it; None until it has gone out."""
+    if round_.instance_id is None or round_.meeting_date is None or round_.paper_id is not None:
+        return None
+    with reading_at_hand() as read:
+        return called_in(read, round_.instance_id)
+
+
+@blueprint.app_template_global()
+def invitation_number(key: str, round_: ConsultationView) -> str:
+    """Return the number of a round's letter as it is printed."""
+    if not round_.letter_number:
+        return ""
+    with reading_at_hand() as read:
+        document = get_document(read.session, key)
+        task = invitation_signed_in(read, document, round_.round)
+        at = task.ended_at if task is not None and task.ended_at else round_.opened_at
+        return printed_number(read.session, document, LetterKind.INVITATION, round_.letter_number, at)
+
+
+def letter_slots(read: Reading, task: Task) -> Contribution | None:
+    """The invitation that is to be signed, above the form; afterwards as it lay there."""
+    is_asked = (task.process_id, task.element_id) == _SIGNING
+    document = find_document(read.session, task.business_key or "") if is_asked else None
+    if document is None:
+        return None
+    called = called_in(read, task.instance_id, until=task.id if task.state is TaskState.COMPLETED else None)
+    planned = called.planned
+    if not planned or (task.completed_by and is_before_adoption(read.session, task.id)):
+        return None
+    invited: dict[str, str] = {}
+    for row in rows(planned.get("invitations")):
+        if name := text(row, "name"):
+            invited.setdefault(name, text(row, "sector"))  # who stands there twice is invited once
+    signed = given_in(read, task) or {}
+    signed = {} if signed.get("outcome") == Outcome.RETURN else signed
+    with force_locale(_WRITTEN_IN):
+        signature = _signature(read, task)
+    at = task.ended_at or read.now
+    it = Occasion(kind=LetterKind.INVITATION, document=document, task=task, given=signed, by=None, at=at)
+    said, blocks = wording_of(read, it)
+    context = {
+        "spoken": _WRITTEN_IN,
+        "number": said["เลขที่"] if text(signed, "document_number") else "",
+        "dated": called.dated if signed else None,
+        "sender": said["ส่วนราชการ"],
+        "blocks": blocks,
+        "foot": [said[name] for name in ("เจ้าของเรื่อง", "ติดต่อ", "ผู้ประสานงาน") if said[name]],
+        "signature": signature,
+        "hides_names": is_partner(document),
+        "count": len(invited),
+        "sectors": {sector: [name for name, its in invited.items() if its == sector] for sector in Sector},
+        "note": text(planned, "comment"),
+    }
+    return Contribution("plans/slots/letter.html", context, str(_("Invitation letter")))
+
+
+def posting_slots(read: Reading, task: Task) -> Contribution | None:
+    """The way to the signed letter, above the minutes that are still to be written: somebody must send it out."""
+    is_asked = (task.process_id, task.element_id) == MINUTES and task.ended_at is None
+    document = find_document(read.session, task.business_key or "") if is_asked else None
+    if document is None or reader_of(current_user.actor.capacity, document) is not Reader.OWN:
+        return None
+    cycle, _slash, unit = document.plan_key.partition("/")
+    context = {"address": url_for("plans.invitation", cycle=cycle, unit=unit)}
+    return Contribution("plans/slots/posting.html", context)
+
+
+def _signature(read: Reading, task: Task) -> Signature:
+    """Return what stands under the letter: who has signed and as what, who has skipped that, or who is to sign."""
+    if skipped := skipped_tasks(read, [task]):
+        return Signature(skipped[task.id])
+    step = read.session.scalar(select(Step).where(Step.task_id == task.id)) if task.completed_by else None
+    if step is not None and step.paper_id is not None:
+        return Signature(staff_provenance(read, step.paper_id))
+    signed, is_mine = None, task.ended_at is None and task.assignee in {None, current_user.person_id}
+    if step is not None and step.outcome != Outcome.RETURN:
+        signed = signature_of(read.session, step.actor or "", step.capacity or "", step.done_at or read.now)
+    elif is_mine and not current_user.actor.groups.isdisjoint(task.candidate_groups):
+        signed = signature_of(read.session, current_user.person_id, current_user.actor.capacity, read.now)
+    if signed is not None and signed.posts:
+        return signed
+    return Signature("", list(directory().group_titles(read.session, task.candidate_groups[:1]).values()))

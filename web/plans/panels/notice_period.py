@@ -1,0 +1,28 @@
+"""Whoever signs an invitation is told how much notice that gives (days on the desk count), and who is left out."""
+
+from __future__ import annotations
+
+from engine import Task
+from web.core.composition import Reading
+from web.core.task_panels.slots import Contribution
+from workflows.core.form_values import day, mapping, rows
+from workflows.plans.editions.lifecycle import find_document
+from workflows.plans.editions.required_files import INVITING
+from workflows.plans.queries.notice_period import notice_if_signed
+from workflows.plans.states import uninvited
+
+
+def notice_slots(read: Reading, task: Task) -> Contribution | None:
+    """The day of the meeting, and the notice that a signature of today gives."""
+    if task.element_id != INVITING or task.ended_at is not None:
+        return None
+    document = find_document(read.session, task.business_key or "")
+    meeting = mapping(task.variables.get("meeting"))
+    meeting_date = day(meeting, "date")
+    if document is None or meeting_date is None:
+        return None
+    notice = notice_if_signed(read.session, document, meeting_date, read.now)
+    invited = [one.get("sector") for one in rows(meeting.get("invitations"))]
+    return Contribution(
+        "plans/slots/notice.html", {"notice": notice, "left_out": uninvited(invited) if invited else []}
+    )

@@ -1,0 +1,65 @@
+"""The remarks beside a task: for those who must answer them, and before everybody who decides on the edition."""
+
+from __future__ import annotations
+
+from flask_babel import gettext as _
+from flask_babel import ngettext
+from flask_login import current_user
+
+from engine import Task
+from web.core.composition import Reading
+from web.core.permissions.visibility import sight
+from web.core.task_panels.slots import Contribution
+from workflows.core.form_values import mapping, rows, text
+from workflows.organization.bodies import Body
+from workflows.organization.roles import split_group
+from workflows.plans.access.visibility import seen_plans
+from workflows.plans.editions.lifecycle import drafts_for, find_document
+from workflows.plans.editions.required_files import SENDING_STEPS
+from workflows.plans.editions.task_edition import editions_before
+from workflows.plans.queries.remarks import RemarkStanding, remarks_in
+from workflows.processes.definitions import stage_of
+
+_UNANSWERED = (RemarkStanding.OPEN, RemarkStanding.CARRIED, RemarkStanding.NEW)
+_BODIES = frozenset(Body)
+
+
+def remarks_slots(read: Reading, task: Task) -> Contribution | None:
+    """How the remarks stand in each plan that a task is about."""
+    own = find_document(read.session, task.business_key) if task.business_key else None
+    decides = any(split_group(group)[0] in _BODIES for group in task.candidate_groups)
+    drafts = own is not None and drafts_for(current_user.actor.groups, own.level, own.unit)
+    if not decides and not drafts:
+        return None
+    keys = seen_plans(read.session, sight(), [own.plan_key] if own is not None else _before_the_body(task))
+    plans = [plan for plan in remarks_in(read.session, keys) if plan.remarks] if keys else []
+    stage = stage_of(task.process_id, task.element_id)
+    announces = stage == "announcement"
+    unanswered = sum(len(plan.that_are(*_UNANSWERED)) for plan in plans)
+    if not plans or (announces and not unanswered):
+        return None
+    if announces:
+        title = ngettext("%(num)d remark stays open", "%(num)d remarks stay open", unanswered)
+    elif decides or not unanswered:
+        title = _("Remarks on the plan and their status")
+    else:
+        title = ngettext("%(num)d remark to answer", "%(num)d remarks to answer", unanswered)
+    is_pinned = any(one.remark.about for plan in plans for one in plan.remarks)
+    context = {
+        "plans": plans,
+        "editions": editions_before(read.session, task) if is_pinned else {},
+        "due": sum(len(plan.unanswered) for plan in plans),
+        "matters": task.ended_at is None and (decides or (task.process_id, task.element_id) in SENDING_STEPS),
+        "standings": _UNANSWERED if announces else tuple(RemarkStanding),
+        "are_many": len(keys) > 1,
+        "announces": announces,
+        "may_keep": stage == "review_decision" or task.element_id == "sign_unchanged",
+        "answers_in": own.plan_key.split("/") if own is not None and drafts else None,
+    }
+    return Contribution("plans/slots/remarks.html", context, title)
+
+
+def _before_the_body(task: Task) -> list[str]:
+    """Return the plan that has come in for screening, else all on the agenda of a national body."""
+    one = text(mapping(task.variables.get("plan")), "plan_key")
+    return [one] if one else [text(row, "plan_key") for row in rows(task.variables.get("plans"))]

@@ -1,0 +1,102 @@
+"""What a body has before it in its task: above the form where it decides on one thing, else in the row of each plan."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask import g, get_template_attribute
+from flask_login import current_user
+
+from engine import Task, TaskState
+from web.core.composition import Reading
+from web.core.permissions.visibility import sight
+from web.core.task_panels.slots import Contribution
+from workflows.organization.bodies import Body, Outcome
+from workflows.organization.roles import split_group
+from workflows.plans.access.visibility import seen_plans
+from workflows.plans.editions.lifecycle import find_document
+from workflows.plans.handover.shown_content import shown_by
+from workflows.plans.queries.rejection_answers import answer_to_rejection, explanation_since
+from workflows.plans.queries.review.custom_step_results import checks_of
+from workflows.plans.queries.review.dossiers import Dossier, criteria_decisions, dossiers_of, plan_in_force
+from workflows.plans.schedule.cycles import find_cycle
+from workflows.plans.states import FileRole
+from workflows.plans.tracking.waiting_for import REVIEW
+
+_TEMPLATE: Final = "plans/slots/dossier.html"
+
+
+def dossier_slots(read: Reading, task: Task) -> Contribution | None:
+    """The one plan that a body decides on, the plan in force where there is no edition yet, or the criteria."""
+    if not deciding_body(task) or _has_rows(task):
+        return None
+    for dossier in _dossiers(read, task):
+        return Contribution(_TEMPLATE, {"plan": dossier, "answer": _answer(read, dossier), "body": deciding_body(task)})
+    own = find_document(read.session, task.business_key or "")
+    in_force = plan_in_force(read.session, own) if own is not None else None
+    if in_force is not None and seen_plans(read.session, sight(), [in_force.plan_key]):
+        return Contribution(_TEMPLATE, {"in_force": in_force})
+    cycle = find_cycle(read.session, task.business_key or "") if task.process_id != REVIEW else None
+    before = criteria_decisions(read.session, cycle.id) if cycle is not None else ()
+    return Contribution(_TEMPLATE, {"before": before}) if before else None
+
+
+def dossier_rows(read: Reading, task: Task) -> dict[str, str]:
+    """Each plan of an agenda, for its row of the form."""
+    if not deciding_body(task) or not _has_rows(task):
+        return {}
+    write = get_template_attribute("plans/_dossier.html", "in_row")
+    return {dossier.plan_key: write(dossier, _answer(read, dossier)) for dossier in _dossiers(read, task)}
+
+
+def contents_seen_before(read: Reading, task: Task) -> dict[str, int]:
+    """Return by plan the edition with which the body of a task compares, where that had another content."""
+    return {
+        one.plan_key: one.changes.edition
+        for one in (_dossiers(read, task) if deciding_body(task) else ())
+        if one.changes and any(its.role == FileRole.CONTENT and its.name in one.changes.exchanged for its in one.files)
+    }
+
+
+def deciding_body(task: Task) -> str:
+    """Return the body that has still to decide in a task; empty where none has."""
+    roles = (split_group(group)[0] for group in task.candidate_groups)
+    is_open = task.state in {TaskState.CREATED, TaskState.ASSIGNED}
+    return next((role for role in roles if role in set(Body)), "") if is_open else ""
+
+
+def _has_rows(task: Task) -> bool:
+    return task.process_id == REVIEW and not task.variables.get("arrival")
+
+
+def _dossiers(read: Reading, task: Task) -> list[Dossier]:
+    known: dict[tuple[Reading, str], list[Dossier]] = g.setdefault("dossiers_of_tasks", {})
+    if (read, task.id) not in known:
+        known[read, task.id] = _read_dossiers(read, task)
+    return known[read, task.id]
+
+
+def _read_dossiers(read: Reading, task: Task) -> list[Dossier]:
+    editions = {shown.plan_key: shown.edition for shown in shown_by(read.session, task)}
+    seen = seen_plans(read.session, sight(), editions)
+    if not seen:
+        return []
+    capacity = None if task.process_id == REVIEW else current_user.actor.capacity  # an added step may ask a partner
+    before = {key: editions[key] for key in seen}
+    return dossiers_of(read.session, before, deciding_body(task), checks_of(read, seen), capacity)
+
+
+def _answer(read: Reading, dossier: Dossier) -> dict[str, str]:
+    """Return why a unit asks that an edition is looked at again, and what it has written to its postponement."""
+    last, explanation = dossier.decisions[-1] if dossier.decisions else None, ""
+    if last is not None and last.outcome == Outcome.DEFER and dossier.instance_id is not None:
+        explanation = explanation_since(read, str(dossier.instance_id), last.at)
+    return {"objection": _objection(read, dossier), "explanation": explanation}
+
+
+def _objection(read: Reading, dossier: Dossier) -> str:
+    if not dossier.is_objected or dossier.instance_id is None:
+        return ""
+    answer = answer_to_rejection(read, str(dossier.instance_id))
+    said = answer.details if answer is not None else {}
+    return str(said.get("comment") or "") if said.get("outcome") == Outcome.OBJECT else ""

@@ -1,0 +1,408 @@
+"""What the room of plans shows beside a task: files with upload, remarks to answer, where the plan stands; names."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Mapping, Sequence
+from dataclasses import replace
+from functools import partial
+from typing import Final
+
+from flask import g, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session
+
+from engine import Task
+from web.core.composition import Reading, composition
+from web.core.permissions.visibility import sight
+from web.core.task_forms import Option
+from web.core.task_forms.checks import QUESTIONS, question
+from web.core.task_forms.duplicate_rows import ON_RECORD, on_record
+from web.core.task_forms.translation import translated_option
+from web.core.task_panels.registry import Panels, Subject
+from web.core.task_panels.slots import Contribution
+from web.core.text.translated_names import translated
+from web.plans.panels.asked_offices import asked_slots, owing_slots, passed_date_slots
+from web.plans.panels.consultation_opinions import spoken_as_read
+from web.plans.panels.late_inputs import sender_of, taken_in_slots
+from web.plans.panels.remarks import remarks_slots
+from web.plans.panels.review_dossiers import deciding_body
+from web.plans.plan_page.edition_panel import Decided, decided_in
+from web.plans.plan_page.forecast import safe_date_of
+from web.plans.plan_page.page import PlanView, build_view, visible_document
+from web.plans.working_copy import place_of
+from workflows.core.calendar import day_of
+from workflows.core.form_values import mapping, text
+from workflows.organization.bodies import Outcome
+from workflows.participation.opinions.rounds import find_round_of_run
+from workflows.plans.access.visibility import seen_plans
+from workflows.plans.consultation.consultations import BEFORE, TAKEN
+from workflows.plans.consultation.unamended_drafts import unamended_in
+from workflows.plans.data_requests.inputs import is_signed
+from workflows.plans.editions.lifecycle import drafters_of, find_document, get_document, newest_draft
+from workflows.plans.editions.required_files import AMENDING, MEETING, MINUTES, OPINING, SENDING_STEPS, SendingStep
+from workflows.plans.editions.resubmission import left_in_draft
+from workflows.plans.editions.task_edition import editions_before
+from workflows.plans.errors import PlanNotFound
+from workflows.plans.handover.custom_steps import is_sent_back
+from workflows.plans.handover.seal_on_send import has_newer_draft, sent_last, standing_return
+from workflows.plans.models import Opinion
+from workflows.plans.queries import SubjectName, edition_choices, file_choices, subjects
+from workflows.plans.queries.consultation_opinions import spoken_in
+from workflows.plans.queries.registers import inputs_to
+from workflows.plans.review.national_review import intake_now
+from workflows.plans.review.remark_answers import remarks_to_answer
+from workflows.plans.rules.steps import ANSWERS_POSTPONEMENT, ANSWERS_REJECTION
+from workflows.plans.schedule.cycles import find_cycle
+from workflows.plans.states import FileRole, InputState
+from workflows.plans.tracking.waiting_for import REVIEW
+
+_MOST_WRITTEN: Final = 1000  # twice the rows that an office's form takes
+
+
+def register(panels: Panels) -> None:
+    """Register all of it."""
+    panels.add_subjects(name_subjects)
+    panels.add_reference(
+        "edition", lambda read, task: [translated_option(one) for one in _options(edition_choices, read, task)]
+    )
+    panels.add_reference("file", _files_to_choose)
+    panels.add_proposal("edition", propose_edition)
+    panels.add_news(REVIEW, "close_intake", _intake_now)
+    panels.add_news("cluster-plan", "settle_addendum", _signed_now)
+    panels.add_news("cluster-plan", "consolidate", _missing_now)
+    panels.add_news(*MINUTES, _sent_online)
+    panels.add_news(*AMENDING, _unamended_now)
+    panels.add_news(MEETING.process_id, MEETING.element_id, _newer_now)
+    for step in SENDING_STEPS:
+        panels.add_news(step.process_id, step.element_id, _remarks_now)
+    for process_id in ("provincial-plan", "cluster-plan", "action-plan"):
+        panels.add_news(process_id, ANSWERS_POSTPONEMENT, _answering_now)
+        panels.add_news(process_id, ANSWERS_REJECTION, _answering_now)
+    panels.contribute(draft_slots, order=1)
+    panels.contribute(answered_slots, order=1)
+    panels.contribute(decided_slots, order=3)
+    panels.contribute(returned_slots, order=5)
+    panels.contribute(invitation_slots, order=6)
+    panels.contribute(accepted_slots, order=6)
+    panels.contribute(written_slots, order=6)
+    panels.contribute(late_inputs_slots, order=6)
+    panels.contribute(passed_date_slots, order=6)
+    panels.contribute(asked_slots, order=7)
+    panels.contribute(owing_slots, order=7)
+    panels.contribute(inputs_slots, order=8)
+    panels.contribute(standing_slots, order=10)
+    panels.contribute(documents_slots, order=20)
+    panels.contribute(remarks_slots, order=30)
+    panels.contribute(safe_date_slots, order=40)
+
+
+def _files_to_choose(read: Reading, task: Task) -> Sequence[Option]:
+    return _options(partial(file_choices, capacity=current_user.actor.capacity), read, task)
+
+
+def _intake_now(read: Reading, task: Task) -> Mapping[str, object]:
+    """Return who has sent a plan by now: much comes while the intake is open."""
+    cycle = find_cycle(read.session, task.business_key or "")
+    return {"awaited": intake_now(read.session, cycle)} if cycle is not None else {}
+
+
+def _sent_online(read: Reading, task: Task) -> Mapping[str, object]:
+    """Return the opinions that have come by now: the minutes should not repeat them."""
+    round_ = find_round_of_run(read.session, task.instance_id)
+    written = Opinion.channel == BEFORE
+    found = spoken_in(read.session, round_.id, {}, written, most=_MOST_WRITTEN, masked=False) if round_ else ()
+    said = {one.text: one.speaker for one in found}
+    return {ON_RECORD: [on_record("opinions", "text", said)]}
+
+
+def _unamended_now(read: Reading, task: Task) -> Mapping[str, object]:
+    """Return the question about each edition in which the accepted opinions have changed nothing."""
+    say = _(
+        "Opinions were accepted, but the draft in this edition is unchanged. Should it go to the committee as it is?"
+    )
+    document = find_document(read.session, task.business_key or "")
+    numbers = [
+        number
+        for number in unamended_in(read.session, task.instance_id)
+        if document is not None and not has_newer_draft(read.session, document, number)  # that asks for a reason
+    ]
+    return {QUESTIONS: [question("edition", say, edition=str(number)) for number in numbers]}
+
+
+def _newer_now(read: Reading, task: Task) -> Mapping[str, object]:
+    """Return the question about a meeting on the edition that came to it; any other needs a reason to leave a draft."""
+    document = find_document(read.session, task.business_key or "")
+    number = sent_last(read.session, document) if document is not None else None
+    if document is None or not has_newer_draft(read.session, document, number):
+        return {}
+    say = _(
+        "The newer draft, edition %(newer)s, would not be used. Should the meeting consider edition %(number)s?",
+        newer=newest_draft(read.session, document),
+        number=number,
+    )
+    return {QUESTIONS: [question("edition", say, edition=str(number))]}
+
+
+def _remarks_now(read: Reading, task: Task) -> Mapping[str, object]:
+    """Return the remarks that an edition still has to answer."""
+    is_postponed = task.element_id == ANSWERS_POSTPONEMENT
+    return {"open_remarks": remarks_to_answer(read.session, task.business_key or "", before_meeting=is_postponed)}
+
+
+def _missing_now(read: Reading, task: Task) -> Mapping[str, object]:
+    """Return the provinces whose input is not in the list by now: what comes after the closing is, once taken in."""
+    cluster = find_document(read.session, task.business_key or "")
+    if cluster is None:
+        return {}
+    rows = inputs_to(read.session, cluster)
+    listed = {row.province for row in rows if row.state in {InputState.RECEIVED, InputState.ACCEPTED}}
+    names = {row.province: row.name for row in rows if row.received_at is None}
+    for row in rows:
+        if row.state == InputState.ADDENDUM:
+            names[row.province] = _("%(name)s (missed the cut-off; later input awaits a decision)", name=row.name)
+        elif row.state == InputState.CARRIED_OVER:
+            names[row.province] = _(
+                "%(name)s (missed the cut-off; later input is kept for another edition)", name=row.name
+            )
+    return {"missing": [{"unit": unit, "name": name} for unit, name in names.items() if unit not in listed]}
+
+
+def _answering_now(read: Reading, task: Task) -> Mapping[str, object]:
+    """Return the remarks of a postponement, and the question about files that would not go with an answer."""
+    document = find_document(read.session, task.business_key or "")
+    names = ", ".join(left_in_draft(read.session, document)) if document is not None else ""
+    say = _(
+        "The body will not see %(names)s: a draft edition is not sent with your answer. Add the files it should read "
+        "as other attachments.",
+        names=names,
+    )
+    if task.element_id == ANSWERS_REJECTION:
+        return {QUESTIONS: [question("comment", say, outcome=Outcome.OBJECT.value)] if names else []}
+    asked = [question(key, say) for key in ("comment", "remark_answers")]  # the form shows one of them
+    return {**_remarks_now(read, task), QUESTIONS: asked if names else []}
+
+
+def _signed_now(read: Reading, task: Task) -> Mapping[str, object]:
+    """Return whether the cluster has signed by now: a late input may wait for days."""
+    cluster = find_document(read.session, task.business_key or "")
+    if cluster is None:
+        return {}
+    return {"cluster_input": {**mapping(task.variables.get("cluster_input")), "signed": is_signed(cluster)}}
+
+
+def name_subjects(read: Reading, keys: Sequence[str], /, *, linked: bool) -> Mapping[str, Subject]:
+    """Name plans and cycles; the link leads to the page of those that the person sees."""
+    found = {
+        key: replace(name, title=translated(name.title), unit=translated(name.unit))
+        for key, name in subjects(read.session, keys).items()
+    }
+    if not linked:
+        return {key: Subject(name.title, name.unit) for key, name in found.items()}
+    seen = seen_plans(read.session, sight(), [key for key, name in found.items() if name.plan_key])
+    return {key: _linked(name, seen) for key, name in found.items()}
+
+
+def propose_edition(read: Reading, task: Task) -> str | None:
+    """Propose the newest draft to whoever writes the plan; after a return, until there is one, nothing."""
+    document = find_document(read.session, task.business_key) if task.business_key else None
+    if document is None or drafters_of(document) not in task.candidate_groups:
+        return None
+    if SendingStep(task.process_id, task.element_id) == MEETING:
+        return None  # the edition that came to the consultation stays, until somebody chooses another
+    newest = newest_draft(read.session, document)
+    if newest is not None:
+        return str(newest)
+    is_back = standing_return(read.session, document) is not None or is_sent_back(read.session, document)
+    return "" if is_back else None
+
+
+def decided_slots(read: Reading, task: Task) -> Contribution | None:
+    """The edition on which a task decides or has decided."""
+    view = _view(read, task)
+    decided = _decided(read, task, view) if view is not None else None
+    if decided is None:
+        return None
+    context = {"view": view, "decided": decided, "has_dossier": bool(deciding_body(task))}
+    title = _("The edition of this task: edition %(number)s", number=decided.number)
+    return Contribution("plans/slots/decided.html", context, str(title))
+
+
+def returned_slots(read: Reading, task: Task) -> Contribution | None:
+    """Why the plan is back, for the task of those who write it."""
+    view = _view(read, task)
+    if view is None or not view.may_draft or view.page.returned is None or task.element_id == ANSWERS_REJECTION:
+        return None
+    return Contribution("plans/slots/returned.html", {"view": view})
+
+
+def invitation_slots(_read: Reading, task: Task) -> Contribution | None:
+    """Why the invitation is back, for the task of the meeting."""
+    said = mapping(task.variables.get("invitation"))
+    if SendingStep(task.process_id, task.element_id) != MEETING or said.get("outcome") != Outcome.RETURN:
+        return None
+    title = str(_("The signer returned the invitation"))
+    return Contribution("plans/slots/invitation.html", {"reason": text(said, "comment")}, title)
+
+
+def accepted_slots(read: Reading, task: Task) -> Contribution | None:
+    """The opinions that were accepted, above the form by which they are worked into the draft."""
+    is_amending = SendingStep(task.process_id, task.element_id) == AMENDING
+    view = _view(read, task) if is_amending else None
+    rounds = [one for one in view.page.consultations if one.opened_at <= task.created_at] if view is not None else []
+    count = sum(rounds[-1].answers.get(one, 0) for one in TAKEN) if rounds else 0
+    if view is None or not count:
+        return None
+    opinions: Sequence[object] = [one for one in rounds[-1].opinions if one.disposition in TAKEN]
+    if view.may_draft:
+        taken = (Opinion.consultation_id == rounds[-1].id, Opinion.disposition.in_(TAKEN))
+        first = select(func.min(Opinion.id)).where(*taken).group_by(Opinion.group_id).correlate(None)
+        opinions = spoken_in(read.session, rounds[-1].id, {}, Opinion.id.in_(first))
+    title = str(_("Accepted opinions to incorporate (%(count)s)", count=count))
+    context = {"view": view, "opinions": opinions, "is_sample": len(opinions) < count, "code": "accepted"}
+    return Contribution("plans/slots/answered.html", context, title)
+
+
+def draft_slots(read: Reading, task: Task) -> Contribution | None:
+    """The way to the text of a draft that is written here on the task of an opinion."""
+    view = _view(read, task) if (task.process_id, task.element_id) == OPINING else None
+    decided = _decided(read, task, view) if view is not None and task.ended_at is None else None
+    files = decided.edition.files if decided is not None and decided.edition is not None else ()
+    content = next((file for file in files if file.role == FileRole.CONTENT), None)
+    if content is None:
+        return None
+    address = url_for("plans.content.show", **place_of(task.business_key or ""), file_id=content.id)
+    title = str(_("Read the draft: its chapters and projects"))
+    return Contribution("plans/slots/draft.html", {"address": address}, title)
+
+
+def answered_slots(read: Reading, task: Task) -> Contribution | None:
+    """The answers to the opinions of an invited office, on the task by which it was asked for them."""
+    view = _view(read, task) if (task.process_id, task.element_id) == OPINING and task.ended_at is not None else None
+    rounds = [one for one in view.page.consultations if one.instance_id == task.instance_id] if view is not None else []
+    if not rounds:
+        return None
+    own = Opinion.speaker.in_([name for name, office in rounds[-1].offices.items() if office in task.candidate_groups])
+    document = get_document(read.session, task.business_key or "")
+    found = spoken_as_read(read, document, rounds[-1], own, most=_MOST_WRITTEN)
+    opinions = [one for one in found if one.disposition and one.office]
+    if not opinions:
+        return None
+    title = str(_("Answers to the opinions (%(count)s)", count=len(opinions)))
+    return Contribution("plans/slots/answered.html", {"view": view, "opinions": opinions, "code": "answered"}, title)
+
+
+def written_slots(read: Reading, task: Task) -> Contribution | None:
+    """The opinions that were sent before the meeting, for the task of its minutes: nobody enters them again."""
+    view = _view(read, task) if (task.process_id, task.element_id) == MINUTES and task.ended_at is None else None
+    rounds = [one for one in view.page.consultations if one.instance_id == task.instance_id] if view is not None else []
+    opinions = rounds[-1].opinions if rounds else ()
+    if not opinions:
+        return None
+    title = str(_("Opinions that were already sent online (%(count)s)", count=rounds[-1].spoken))
+    return Contribution(
+        "plans/slots/written.html", {"opinions": opinions, "is_sample": len(opinions) < rounds[-1].spoken}, title
+    )
+
+
+def late_inputs_slots(read: Reading, task: Task) -> Contribution | None:
+    """Late inputs that a cluster has taken in, for the task of those who write its plan or decide on it."""
+    view = _view(read, task)
+    if view is None or not view.page.inputs:
+        return None
+    return taken_in_slots(read, task, view.page, _editions(read, task).get(view.page.summary.plan_key))
+
+
+def standing_slots(read: Reading, task: Task) -> Contribution | None:
+    """Where the plan stands."""
+    view = _view(read, task)
+    if view is None:
+        return None
+    return Contribution("plans/slots/standing.html", {"view": view}, str(_("Plan status")))
+
+
+def safe_date_slots(read: Reading, task: Task) -> Contribution | None:
+    """The latest safe date of an open task, for those who may see its plan."""
+    safe = safe_date_of(read, task) if task.ended_at is None and _view(read, task) is not None else None
+    return Contribution("plans/slots/safe_date.html", {"safe": safe, "today": day_of(read.now)}) if safe else None
+
+
+def inputs_slots(read: Reading, task: Task) -> Contribution | None:
+    """What the members have sent, beside every task of a cluster."""
+    view = _view(read, task)
+    if view is None or not (view.page.inputs or view.page.kept_inputs):
+        return None
+    inputs, kept = view.page.inputs, view.page.kept_inputs
+    if task.element_id == "settle_addendum":
+        inputs, kept = tuple(row for row in inputs if row.province == sender_of(task)), ()
+    is_subject = task.element_id in {"settle_addendum", "close_gathering", "consolidate", "decide_review"}
+    context = {"inputs": inputs, "kept": kept, "is_subject": is_subject}
+    return Contribution("plans/slots/inputs.html", context, str(_("Provincial input")))
+
+
+def documents_slots(read: Reading, task: Task) -> Contribution | None:
+    """Editions with their files; whoever writes the plan uploads here. Who decides is only told of the others."""
+    view = _view(read, task)
+    if view is None:
+        return None
+    if (decided := _decided(read, task, view)) is not None:
+        others = Contribution("plans/slots/others.html", {"view": view, "decided": decided}, str(_("Other editions")))
+        return others if decided.others else None
+    context = {
+        "view": view,
+        "limit": composition().settings.upload_limit,
+        "wanted": view.usual_upload(task.element_id),
+        "is_writing": (task.process_id, task.element_id) in SENDING_STEPS,
+        "back": url_for("tasks.show", task_id=task.id, detail="documents"),
+    }
+    return Contribution("plans/slots/documents.html", context, str(_("Editions and files")))
+
+
+def _decided(read: Reading, task: Task, view: PlanView) -> Decided | None:
+    number = _editions(read, task).get(view.page.summary.plan_key)
+    return decided_in(view.page, task, number) if number is not None else None
+
+
+def _editions(read: Reading, task: Task) -> Mapping[str, int]:
+    known: dict[str, Mapping[str, int]] = g.setdefault("editions_before_task", {})
+    if task.id not in known:
+        known[task.id] = editions_before(read.session, task)
+    return known[task.id]
+
+
+def _view(read: Reading, task: Task) -> PlanView | None:
+    """Return the plan that a task is about, when the person sees it; assembled once for all panels of the page."""
+    known: dict[str, PlanView | None] = g.setdefault("plans_beside_task", {})
+    if task.id not in known:
+        key = _plan_of(read, task)
+        try:
+            document = visible_document(read, current_user, key) if key else None
+        except PlanNotFound:
+            document = None
+        known[task.id] = build_view(read, current_user, document) if document is not None else None
+    return known[task.id]
+
+
+def _plan_of(read: Reading, task: Task) -> str:
+    """Return the key of the plan: the task's own, or in the national review the only one that it is about."""
+    if task.business_key and find_document(read.session, task.business_key) is not None:
+        return task.business_key
+    before = _editions(read, task)
+    return text(mapping(task.variables.get("plan")), "plan_key") or (next(iter(before)) if len(before) == 1 else "")
+
+
+def _options(
+    choices: Callable[[Session, str], Sequence[tuple[int, str]]], read: Reading, task: Task
+) -> Sequence[Option]:
+    key = _plan_of(read, task)
+    return [Option(label, number) for number, label in choices(read.session, key)] if key else []
+
+
+def _linked(name: SubjectName, seen: Collection[str]) -> Subject:
+    if not name.plan_key:
+        return Subject(name.title, name.unit, url_for("cycles.cycle", code=name.cycle))
+    if name.plan_key not in seen:
+        return Subject(name.title, name.unit)
+    page = partial(url_for, "plans.plan", cycle=name.cycle, unit=name.plan_key.removeprefix(f"{name.cycle}/"))
+    return Subject(name.title, name.unit, page(), page(tab="history"))

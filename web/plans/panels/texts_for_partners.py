@@ -1,0 +1,64 @@
+"""The forms whose texts partners read: each says so before its button, and asks about names and numbers in them."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+from flask_login import current_user
+
+from engine import Task
+from web.core.composition import Reading
+from web.core.task_forms.personal_data_check import FOR_PARTNERS, for_partners
+from web.core.task_panels.registry import Panels
+from web.core.task_panels.slots import Contribution
+from workflows.core.form_values import mapping, text
+from workflows.plans.access.partner_masking import names_on_record
+from workflows.plans.editions.lifecycle import find_document
+from workflows.plans.editions.required_files import MINUTES, OPINING, SENDING_STEPS
+
+_NOTE: Final = (("comment",), _l("Partners, reviewers and auditors will read your note on this edition."))
+_READ: Final = {
+    OPINING: (
+        ("on_what", "text"),
+        _l(
+            "The plan's unit, reviewers and auditors will read your opinions with the name of your office. Other "
+            "partners read the text and your sector; if few from your sector are invited, they may be able to "
+            "identify you."
+        ),
+    ),
+    MINUTES: (
+        ("on_what", "text", "summary"),
+        _l(
+            "Partners, reviewers and auditors will read the summary and the opinions. Partners will not see who "
+            "attended or spoke."
+        ),
+    ),
+    (MINUTES[0], "answer"): (("reason",), _l("Partners, reviewers and auditors will read your answers and reasons.")),
+    **{(step.process_id, step.element_id): _NOTE for step in SENDING_STEPS if step.element_id != "draft"},
+}
+"""By process and step: the keys of the fields, and who reads them."""
+
+
+def register(panels: Panels) -> None:
+    """Register all of it."""
+    panels.contribute(_readers, order=40)
+    for step in _READ:
+        panels.add_news(*step, _names_now)
+
+
+def _readers(_read: Reading, task: Task) -> Contribution | None:
+    known = _READ.get((task.process_id, task.element_id))
+    return Contribution("plans/slots/readers.html", {"told": known[1]}) if known else None
+
+
+def _names_now(read: Reading, task: Task) -> Mapping[str, object]:
+    """Return the names on record; a partner's form knows only their own, as its question would give others away."""
+    step = (task.process_id, task.element_id)
+    if step == OPINING:
+        office = text(mapping(task.variables.get("participant")), "name")
+        return {FOR_PARTNERS: for_partners(_READ[step][0], [current_user.name], office)}
+    document = find_document(read.session, task.business_key or "")
+    names = names_on_record(read.session, document.id) if document is not None else []
+    return {FOR_PARTNERS: for_partners(_READ[step][0], names)}

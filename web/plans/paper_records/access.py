@@ -1,0 +1,50 @@
+"""The rows of the access table for recording from paper."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.core.permissions.access_terms import (
+    NOBODY,
+    OVERSEERS,
+    PLANNERS,
+    PROVINCE,
+    SEES,
+    Answer,
+    Line,
+    Route,
+    Thing,
+    line,
+    under,
+)
+
+
+def _lines(own: frozenset[str], answer: Answer = Answer.YES, *, anywhere: frozenset[str] = NOBODY) -> tuple[Line, ...]:
+    """Return the answers about the own plan and those of other provinces."""
+    allowed = {Thing.OWN_PLAN: own | anywhere, Thing.NEIGHBOURS_PLAN: anywhere, Thing.FAR_PLAN: anywhere}
+    plans = (
+        Line(plan, {answer: who, Answer.FORBIDDEN: SEES[plan] - who}, Answer.UNKNOWN) for plan, who in allowed.items()
+    )
+    return (*plans, line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN))
+
+
+_NO_SUCH_TASK: Final = _lines(PROVINCE, Answer.UNKNOWN, anywhere=OVERSEERS)
+_ORDERING: Final = frozenset({"governor", "province_committee"})
+ROUTES: Final = under(
+    "plans",
+    Route("GET", "paper_records.index", _l("Paper records"), _lines(PROVINCE, anywhere=OVERSEERS)),
+    Route(
+        "POST",
+        "paper_records.allow_signatures",
+        _l("Stop allowing signatures on paper"),
+        _lines(frozenset({"governor"})),
+    ),
+    Route("GET", "paper_records.record", _l("Record the letter"), _NO_SUCH_TASK),
+    Route("POST", "paper_records.record", _l("Record the letter"), _NO_SUCH_TASK),
+    Route("GET", "paper_records.closing_order", _l("Shorten the comment period"), _lines(_ORDERING)),
+    Route("POST", "paper_records.closing_order", _l("Shorten the comment period"), _lines(_ORDERING, Answer.CHECKED)),
+    Route("GET", "paper_records.earlier_work", _l("Work done before adoption"), _lines(PLANNERS)),
+    Route("POST", "paper_records.earlier_work", _l("Work done before adoption"), _lines(PLANNERS, Answer.CHECKED)),
+)

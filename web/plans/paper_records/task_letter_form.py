@@ -1,0 +1,119 @@
+"""The form for a letter that answers one task: the task's own fields with the letter's, and its description."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator, Mapping, Sequence
+
+from flask import request
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from engine import Task
+from web.core.composition import Reading, composition, directory, evaluate
+from web.core.forms.form_dates import days_of_task
+from web.core.forms.page_forms import schema
+from web.core.task_forms import TaskForm, told
+from web.core.task_forms.translation import translated_form
+from web.core.task_panels.briefing import Concern
+from web.core.task_panels.slots import fill_slots
+from web.core.text.formatting import bangkok_date
+from web.core.text.translated_names import translated
+from web.organization.approvals.descriptions import Description, describes
+from web.organization.approvals.forms import CommandForm, bind, earlier_command, unmark_optional
+from web.plans.paper_records.letter_fields import letter_fields, letter_in, long_text, plan_url, scan_field
+from workflows.core.form_values import rows
+from workflows.plans.documents.official_letters.facts import code_on_letters
+from workflows.plans.editions.lifecycle import get_document, get_edition
+from workflows.plans.handover.shown_content import Shown, read_shown
+from workflows.plans.paper_records.errors import PaperIncomplete
+from workflows.plans.paper_records.recording import DATE, NUMBER
+from workflows.plans.paper_records.task_letters import RecordClusterLetter, RecordReply, TaskLetter
+from workflows.plans.paper_records.wet_signatures import RecordSignature
+
+
+def form_of(read: Reading, task: Task, kind: type[TaskLetter]) -> CommandForm:
+    """Return the form for one task."""
+    form, earlier = task_form(read, task, kind), earlier_command(read, kind)
+    known = form.without_decision(composition().panels.variables(read, task))
+    bound = bind(form, {**known, **(earlier.variables if earlier else {})})
+    return CommandForm(unmark_optional(bound, NUMBER, DATE), [scan_field(earlier.letter if earlier else None)])
+
+
+def command_in(form: CommandForm, task: Task, kind: type[TaskLetter]) -> TaskLetter:
+    """Return the command of a submitted form. Raises `PaperIncomplete` if the task's form left the date optional."""
+    if not form.bound.values.get(DATE):
+        raise PaperIncomplete(field=DATE)
+    answers = {key: value for key, value in form.bound.values.items() if key not in {NUMBER, DATE}}
+    if kind is not RecordSignature:
+        return kind(task.id, letter_in(form), answers)
+    outcome = str(form.bound.outcome.value) if form.bound.outcome else None
+    return RecordSignature(task.id, letter_in(form), answers, outcome, request.form.get("shown", ""))
+
+
+def title_of(read: Reading, task: Task, kind: type[object]) -> str:
+    """Return the name of a task, with the agency if it is an agency's."""
+    if kind is not RecordReply:
+        return translated(task.name)
+    return f"{directory().group_title(read.session, task.candidate_groups[0])}: {translated(task.name)}"
+
+
+def edition_facts(read: Reading, shown: Sequence[Shown]) -> Iterator[tuple[str, str]]:
+    """Yield the signed edition with its hash, and the code to compare with the scan."""
+    for one in shown:
+        edition = get_edition(read.session, get_document(read.session, one.plan_key), one.edition)
+        yield _("Signed edition"), f"{one.edition}\nSHA-256 {one.hash}"
+        yield _("Code that the printed letter shows"), code_on_letters(read.session, edition)
+
+
+def signer_warnings(read: Reading, task: Task) -> list[Concern]:
+    """Return the warnings that the signer of an open task would see online."""
+    return fill_slots(task, composition().panels.of(read, task)).concerns if task.ended_at is None else []
+
+
+def task_form(read: Reading, task: Task, kind: type[TaskLetter]) -> TaskForm:
+    """Return the fields of a task together with those of a letter."""
+    own: Sequence[Mapping[str, object]] = []
+    if kind is RecordClusterLetter:
+        projects = long_text("projects", _("Projects in the letter, one per line"), required=True)
+        own = [projects, long_text("summary", _("Shared benefit and other details"))]
+    elif task.form_id:
+        own = rows(json.loads(read.deployments.form(task.definition_id, task.form_id)).get("components"))
+    asked = set(_keys(own))
+    return TaskForm(
+        translated_form(schema("letter", *(field for field in letter_fields() if field["key"] not in asked), *own)),
+        evaluate=evaluate,
+        today=bangkok_date(read.now),
+        references=lambda reference: composition().panels.references(read, task, reference),
+        widgets=lambda widget: composition().panels.widget(read, task, widget),
+        days=days_of_task(read, task),
+    )
+
+
+def _keys(components: Sequence[Mapping[str, object]]) -> Iterator[object]:
+    for component in components:
+        yield component.get("key")
+        if component.get("type") == "group":
+            yield from _keys(rows(component.get("components")))
+
+
+def _describe(read: Reading, command: TaskLetter) -> Description:
+    task, kind = read.tasks.get(command.task_id), type(command)
+    answered = task_form(read, task, kind).answered({**task.variables, **command.variables})
+    facts = [(_("Task"), title_of(read, task, kind)), *told(answered, recorded=True)]
+    effect = _("When you confirm, the task is completed from this letter.")
+    if isinstance(command, RecordSignature):
+        facts += edition_facts(read, read_shown(command.shown))
+        effect = _("When you confirm, the task is completed from this letter and the signer is notified.")
+    return Description(
+        facts,
+        effect,
+        result_url=plan_url("paper_records.index" if kind is RecordReply else "plans.plan", task.business_key),
+        form_url=plan_url("paper_records.record", task.business_key, task.id),
+        warnings=signer_warnings(read, task) if kind is RecordSignature else (),
+    )
+
+
+describes(RecordReply, _l("An agency's reply on paper"), _describe)
+describes(RecordClusterLetter, _l("A province's letter to its cluster"), _describe)
+describes(RecordSignature, _l("A signature on paper"), _describe)

@@ -1,0 +1,67 @@
+"""The one link from a task to the form that records it, or the work around it, from paper."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask import url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+
+from engine import Task
+from web.core.composition import Reading
+from web.core.task_panels.registry import Panels
+from web.core.task_panels.slots import Contribution
+from web.plans.paper_records.letter_fields import plan_url
+from workflows.organization.approvals.models import RequestState
+from workflows.organization.approvals.queries import latest_about
+from workflows.organization.geography import NATION
+from workflows.organization.structure.installation_scope import served
+from workflows.plans.editions.lifecycle import drafts_for, find_document
+from workflows.plans.models import Document
+from workflows.plans.paper_records import before_adoption
+from workflows.plans.paper_records.options import LETTER_TASKS, command_for
+from workflows.plans.paper_records.recording import subject_of
+from workflows.plans.paper_records.wet_signatures import RecordSignature, are_allowed
+from workflows.plans.rules.paper_source import RECORD_LETTER
+
+_FIRST_TASKS: Final = frozenset({"decide_review", "work_plan", "close_gathering", "plan_meeting"})
+_COLLECTING: Final = "close_collection"
+
+
+def install_panels(panels: Panels) -> None:
+    """Register the link."""
+    panels.contribute(_slots, order=0)
+
+
+def _slots(read: Reading, task: Task) -> Contribution | None:
+    if task.ended_at is not None or task.element_id not in {*LETTER_TASKS, *_FIRST_TASKS, _COLLECTING}:
+        return None
+    document = find_document(read.session, task.business_key or "")
+    if document is None or (link := _link(read, task, document)) is None:
+        return None
+    title, url, subject = link
+    last = latest_about(read.session, subject) if subject else None
+    if last is not None and last.state == RequestState.WAITING:
+        title = _("See the record that is waiting for confirmation")
+    elif last is not None and last.state == RequestState.REFUSED and last.asked_by == current_user.person_id:
+        title, url = _("Correct the record that was returned"), url_for("confirmations.show", number=last.id)
+    only = (task.process_id, task.element_id) == RECORD_LETTER
+    context = {"url": url, "is_main": task.element_id in LETTER_TASKS, "replaces_form": only}
+    return Contribution("paper_records/slots/link.html", context, title)
+
+
+def _link(read: Reading, task: Task, document: Document) -> tuple[str, str, str] | None:
+    """Return the text and URL of the link, and the subject of its approval requests."""
+    key, groups = document.plan_key, current_user.actor.groups
+    kind = command_for(task, document, groups)
+    if kind is not None and (kind is not RecordSignature or are_allowed(read.session, document, read.now)):
+        return _("Record the letter"), plan_url("paper_records.record", key, task.id), subject_of(task.id)
+    if task.element_id in LETTER_TASKS or not drafts_for(groups, document.level, document.unit):
+        return None
+    if task.element_id == _COLLECTING and not document.is_action_plan:
+        return _("Record an agency's reply from paper"), plan_url("paper_records.index", key), ""
+    if served(read.session) == NATION or not before_adoption.stages_ahead(read, document):
+        return None
+    title = _("Already done? Record the work done before adoption")
+    return title, plan_url("paper_records.earlier_work", key), before_adoption.subject_of(document)

@@ -1,0 +1,196 @@
+"""What can be recorded from paper for a plan, and the forms that record it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from functools import partial
+
+from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
+from flask_babel import gettext as _
+from flask_login import current_user
+
+from engine import Task
+from web.core.composition import Reading, reading, transact
+from web.core.http.request_limits import takes_files, takes_long_form
+from web.core.permissions.route_guards import signed_in
+from web.organization.approvals.descriptions import HEADINGS
+from web.organization.approvals.forms import CommandForm
+from web.plans.paper_records import closing_order_form, decisions_form, earlier_work_form, task_letter_form
+from web.plans.paper_records.closing_order_form import round_url
+from web.plans.paper_records.letter_fields import plan_url
+from web.plans.plan_page.page import visible_document
+from workflows.core.errors import DomainError
+from workflows.organization.approvals.commands import Command
+from workflows.organization.approvals.queries import may_read, waiting_for
+from workflows.organization.structure.installation_scope import adopted_on
+from workflows.participation.opinions import closing_orders
+from workflows.participation.opinions.comment_period import open_until
+from workflows.participation.opinions.early_closing import may_order, shorten
+from workflows.participation.opinions.errors import WindowClosed
+from workflows.participation.opinions.process.closing import open_rounds
+from workflows.participation.opinions.rounds import get_round
+from workflows.plans.editions.lifecycle import drafts_for
+from workflows.plans.handover.shown_content import shown_by, write_shown
+from workflows.plans.models import Document
+from workflows.plans.paper_records import before_adoption, wet_signatures
+from workflows.plans.paper_records.errors import PlanMovedOn
+from workflows.plans.paper_records.options import command_for, recordable, records_of
+from workflows.plans.paper_records.recording import subject_of
+from workflows.plans.paper_records.task_letters import TaskLetter
+from workflows.plans.paper_records.wet_signatures import RecordSignature
+from workflows.plans.schedule.cycles import plan_key
+
+blueprint = Blueprint("paper_records", __name__, url_prefix="/plans/<cycle>/<unit>/from-paper")
+
+
+@blueprint.get("")
+@signed_in
+def index(cycle: str, unit: str) -> str:
+    """List what the signed-in person can record for a plan, and what is on record."""
+    with reading() as read:
+        document, actor = _plan(read, cycle, unit), current_user.actor
+        allowed = wet_signatures.are_allowed(read.session, document, read.now)
+        options = [
+            (task_letter_form.title_of(read, task, kind), plan_url(".record", document.plan_key, task.id))
+            for task, kind in recordable(read, document, actor.groups)
+            if allowed or kind is not RecordSignature
+        ]
+        if drafts_for(actor.groups, document.level, unit) and before_adoption.stages_ahead(read, document):
+            options.insert(0, (_("Work done before adoption"), plan_url(".earlier_work", document.plan_key)))
+        if allowed and wet_signatures.secretary_of(document) in actor.groups:
+            rounds = (one for one in open_rounds(read.session, document.plan_key) if open_until(one, read.now))
+            options += [(_("Shorten the comment period"), round_url(".closing_order", one)) for one in rounds]
+        return render_template(
+            "paper_records/index.html",
+            document=document,
+            options=options,
+            records=records_of(read.session, document),
+            allowed=allowed,
+            may_allow=wet_signatures.may_set(read, document, actor, allowed=not allowed),
+        )
+
+
+@blueprint.post("/wet-signatures")
+@signed_in
+def allow_signatures(cycle: str, unit: str) -> ResponseReturnValue:
+    """Let the signer allow or forbid wet signatures."""
+    allowed = request.form.get("allowed") == "1"
+    transact(lambda uow: wet_signatures.allow(uow, _plan(uow, cycle, unit), allowed=allowed))
+    flash(_("Signatures on paper are allowed.") if allowed else _("Signatures on paper are not allowed."), "done")
+    return redirect(url_for(".index", cycle=cycle, unit=unit), code=303)
+
+
+@blueprint.route("/tasks/<task_id>", methods=["GET", "POST"])
+@signed_in
+@takes_files
+@takes_long_form
+def record(cycle: str, unit: str, task_id: str) -> ResponseReturnValue:
+    """Record the letter that completes a task."""
+    with reading() as read:
+        document, task = _plan(read, cycle, unit), read.tasks.get(task_id)
+        is_of_plan = task.business_key == document.plan_key
+        kind = (command_for(task, document, current_user.actor.groups) if is_of_plan else None) or abort(404)
+        if request.method != "POST" and task.ended_at is not None:
+            return redirect(url_for(".index", cycle=cycle, unit=unit), code=303)
+        if waiting := _to_waiting(read, subject_of(task.id)):
+            return waiting
+        make: Callable[[], Command]
+        if issubclass(kind, TaskLetter):
+            form = task_letter_form.form_of(read, task, kind)
+            make = partial(task_letter_form.command_in, form, task, kind)
+        else:
+            form = decisions_form.form_of(read, document)
+            make = partial(decisions_form.command_in, form, task)
+        shown = shown_by(read.session, task) if kind is RecordSignature else ()
+        context = {
+            "task_title": task_letter_form.title_of(read, task, kind),
+            "shown": write_shown(shown),
+            "edition": list(task_letter_form.edition_facts(read, shown)),
+        }
+    return _answer(form, make, document, kind, context, signed=task if shown else None)
+
+
+@blueprint.route("/before-adoption", methods=["GET", "POST"])
+@signed_in
+@takes_files
+def earlier_work(cycle: str, unit: str) -> ResponseReturnValue:
+    """Record the stages that were done before adoption."""
+    with reading() as read:
+        document = _plan(read, cycle, unit)
+        if not drafts_for(current_user.actor.groups, document.level, unit):
+            abort(403)
+        if waiting := _to_waiting(read, before_adoption.subject_of(document)):
+            return waiting
+        if not (stages := [stage.code for stage in before_adoption.stages_ahead(read, document)]):
+            raise PlanMovedOn
+        form, edition_hash = earlier_work_form.form_of(read, stages), before_adoption.present_hash(read, document)
+        adopted = adopted_on(read.session, unit, read.now)
+    make = partial(earlier_work_form.command_in, form, document.plan_key, stages, edition_hash)
+    return _answer(form, make, document, before_adoption.RecordEarlierWork, {"adopted": adopted})
+
+
+@blueprint.route("/rounds/<int:number>/closing-order", methods=["GET", "POST"])
+@signed_in
+@takes_files
+def closing_order(cycle: str, unit: str, number: int) -> ResponseReturnValue:
+    """Shorten a comment period: the signer gives the order, or the secretary records it from paper."""
+    with reading() as read:
+        document = _plan(read, cycle, unit)
+        on_paper = not may_order(read, document, current_user.actor)
+        if on_paper and wet_signatures.secretary_of(document) not in current_user.actor.groups:
+            abort(403)
+        round_ = get_round(read.session, f"{document.plan_key}/{number}")
+        if request.method != "POST" and open_until(round_, read.now) is None:
+            raise WindowClosed
+        if on_paper and (waiting := _to_waiting(read, closing_orders.subject_of(round_))):
+            return waiting
+        form, key = closing_order_form.form_of(read, on_paper=on_paper), round_.key
+    if not on_paper and request.method == "POST" and form.receive():
+        try:
+            if page := closing_order_form.confirmation_page(form, key):
+                return page
+            transact(lambda uow: shorten(uow, get_round(uow.session, key), closing_order_form.order_in(form)))
+        except DomainError as refused:
+            form.show(refused)
+        else:
+            return redirect(round_url("opinions.announce", round_), code=303)
+    context = {
+        "closes": round_.consultation.window_closes_at,
+        "button": "" if on_paper else _("Review the order"),
+    }
+    make = partial(closing_order_form.command_in, form, key)
+    return _answer(form, make, document, closing_orders.RecordClosingOrder, context)
+
+
+def _plan(read: Reading, cycle: str, unit: str) -> Document:
+    document = visible_document(read, current_user, plan_key(cycle, unit))
+    return document if may_read(current_user.actor.groups, document.unit) else abort(403)
+
+
+def _to_waiting(read: Reading, subject: str) -> ResponseReturnValue | None:
+    """Show the waiting request instead of an empty form for the same thing."""
+    waiting = waiting_for(read.session, subject) if request.method != "POST" else None
+    return redirect(url_for("confirmations.show", number=waiting.id), code=303) if waiting else None
+
+
+def _answer(
+    form: CommandForm,
+    make: Callable[[], Command],
+    document: Document,
+    kind: type[Command],
+    context: Mapping[str, object],
+    *,
+    signed: Task | None = None,
+) -> ResponseReturnValue:
+    if request.method == "POST" and form.receive():
+        try:
+            if sent := form.send(make()):
+                return sent
+        except DomainError as incomplete:
+            form.show(incomplete)
+    context = {**context, "form": form, "document": document, "command": kind, "heading": HEADINGS[kind.kind]}
+    with reading() as read:
+        warnings = task_letter_form.signer_warnings(read, signed) if signed else ()
+        page = render_template("paper_records/form.html", warnings=warnings, **context)
+    return page, 422 if form.errors else 200

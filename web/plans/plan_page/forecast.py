@@ -1,0 +1,40 @@
+"""What lies ahead of a plan: its forecast, and the latest safe dates of its steps."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from engine import Task
+from web.core.composition import Reading
+from web.core.permissions.visibility import sight
+from workflows.core.calendar import read_calendar
+from workflows.deadlines.impact.results import SafeDate
+from workflows.deadlines.impact.safe_dates import plan_past_pace, plan_safe_dates, task_safe_dates
+from workflows.deadlines.overview import forecast_plan
+from workflows.organization.geography import areas_or_nation
+from workflows.plans.models import Document
+
+
+class _OpenTask(NamedTuple):
+    task_id: str
+    instance_id: str
+    element_id: str
+
+
+def safe_date_of(read: Reading, task: Task) -> SafeDate | None:
+    """Return the latest safe date of an open task, or None if no milestone depends on it."""
+    return task_safe_dates(read, [_OpenTask(task.id, task.instance_id, task.element_id)]).get(task.id)
+
+
+def outlook_values(read: Reading, document: Document, *, is_kept: bool, with_pace: bool) -> dict[str, object]:
+    """Return the template values of the plan page. A plan that is kept unchanged has no forecast."""
+    days_off = read_calendar(read.session, areas_or_nation(document.unit)).days_off
+    dates = plan_safe_dates(read, document.plan_key)
+    # A step that is itself the milestone comes last, because its due date already tells the same.
+    main = min((one for one in dates if one.is_open), key=lambda one: one.latest == one.deadline, default=None)
+    return {
+        "forecast": None if is_kept else forecast_plan(read.session, document.id, now=read.now, days_off=days_off),
+        "safe_dates": dates,
+        "past_pace": plan_past_pace(read, document.plan_key, sight()) if dates and with_pace else {},
+        "main_safe_date": main,
+    }

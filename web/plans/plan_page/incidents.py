@@ -1,0 +1,47 @@
+"""What the page of a stuck plan says: where it stopped, why, and who can fix it."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Final
+
+from flask import url_for
+
+from web.core.composition import Reading
+from web.core.display.incident_links import rescue_url
+from web.core.display.instance_labels import element_names, trouble_of
+from web.core.permissions.route_guards import opens
+from workflows.organization.positions.capacities import holders_of_any
+from workflows.organization.roles import ADMIN
+from workflows.plans.models import Document
+from workflows.plans.states import FINAL_STATES, DocumentState
+from workflows.plans.tracking.incidents import stuck_run
+
+_NAMED: Final = 3
+
+
+@dataclass(frozen=True, slots=True)
+class StuckNotice:
+    """The notice. The links are empty for a user who may not open them."""
+
+    step: str
+    cause: str
+    administrators: list[str]
+    incident_url: str
+    rescue_url: str
+
+
+def stuck_notice(read: Reading, document: Document, *, has_tasks: bool) -> StuckNotice | None:
+    """Return the notice for a plan, or None if the plan is not stuck."""
+    is_elsewhere = document.state in {DocumentState.SUBMITTED, *FINAL_STATES}
+    stuck = stuck_run(read, document.plan_key, has_tasks=has_tasks or is_elsewhere)
+    if stuck is None:
+        return None
+    process, incident = read.deployments.process(stuck.instance.definition_id), stuck.incident
+    return StuckNotice(
+        element_names(process).get(stuck.element_id) or process.name or process.id,
+        trouble_of(incident) if incident else "",
+        sorted({one.name for one in holders_of_any(read.session, {ADMIN}, read.now)})[:_NAMED],
+        url_for("operations.show", incident_id=incident.id) if incident and opens("operations.show") else "",
+        rescue_url(read, stuck.instance),
+    )

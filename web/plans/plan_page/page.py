@@ -1,0 +1,395 @@
+"""Assembles the page of a plan: what is known of it, in the words of the person who looks at it."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Callable, Collection, Iterable, Sequence
+from dataclasses import dataclass, replace
+from functools import cache, partial
+
+from flask import render_template
+from flask_login import current_user
+
+from engine import Task, TaskFilter
+from web.core.composition import Reading, composition, directory
+from web.core.display.acting_orders import substitutions
+from web.core.display.signers import signature_of
+from web.core.http.uploads import UploadProblem, Wanted
+from web.core.permissions.partner_masking import as_read, hides_giver
+from web.core.permissions.visibility import sight_of
+from web.core.text.translated_names import translated
+from web.core.users.current_user import SignedIn
+from web.core.users.former_names import NamesThen
+from web.plans.plan_page.analysis_results import findings_of
+from web.plans.plan_page.default_file_kind import usual_kind
+from web.plans.plan_page.edition_panel import sent_without, went_unsigned
+from web.plans.plan_page.forecast import outlook_values
+from web.plans.plan_page.history import history_of
+from web.plans.plan_page.incidents import stuck_notice
+from web.plans.plan_page.instance_history import told_by_runs
+from web.plans.plan_page.process_instances import chosen_run, repair_url, runs_of
+from web.plans.plan_page.rejections import open_objection, said_in_steps
+from web.plans.plan_page.status import Onlooker, Wait, headline_waits, owed_waits, pressing_first, sentence_of, waits_of
+from web.plans.plan_page.submitted_edition import AtTheCentre, at_the_centre
+from web.plans.plan_page.tabs import Tab, tabs_of
+from web.plans.plan_page.vacant_positions import vacant_in
+from web.processes.tasks.assignees import waited_for, whom
+from workflows.core.form_values import number
+from workflows.organization.authority import is_head_of
+from workflows.organization.roles import split_group
+from workflows.plans.access.edition_access import Reader, reader_of
+from workflows.plans.access.visibility import sees_plan
+from workflows.plans.data_requests.agency_files import sent_to
+from workflows.plans.documents.official_letters.facts import printed_number
+from workflows.plans.documents.rendering.letter_kinds import LetterKind
+from workflows.plans.editions.lifecycle import drafts_for, get_document
+from workflows.plans.editions.required_files import DECIDING, RESOLVING
+from workflows.plans.editions.resubmission import is_answering
+from workflows.plans.editions.task_edition import editions_before
+from workflows.plans.errors import PlanNotFound
+from workflows.plans.handover.file_copies import edition_in_force
+from workflows.plans.models import Document
+from workflows.plans.queries import DueView, HandedIn, ObservationView, PlanPage, handed_in, plan_page
+from workflows.plans.queries.cycle import calendar_of
+from workflows.plans.queries.path import StageState
+from workflows.plans.queries.reader_view import read_by
+from workflows.plans.queries.registers import EditionView, SendingView, input_from
+from workflows.plans.queries.review.circulars import circulars_to
+from workflows.plans.queries.review.custom_step_results import checks_of
+from workflows.plans.review.answering_editions import answerers_in
+from workflows.plans.states import (
+    FINAL_STATES,
+    DocumentState,
+    EditionState,
+    FileRole,
+    ObservationState,
+    StepState,
+)
+
+ALL = "all"
+"""The tab that shows every part one below the other, for printing."""
+
+_HEADS = frozenset({"governor", "deputy_governor", "cluster_head"})
+MOST_TASKS = 200
+MOST_HAPPENINGS = 200
+
+
+@dataclass(frozen=True, slots=True)
+class Closing:
+    """What was typed to close a remark; kept when it is refused."""
+
+    observation: int
+    edition: str = ""
+    proof: str = ""
+    carries: bool = False  # it was to be carried on instead
+
+
+@dataclass(frozen=True, slots=True)
+class LiesWith:
+    """An edition on which somebody of its own unit is about to decide."""
+
+    edition: int
+    step: str
+    whom: str
+
+
+@dataclass(slots=True)
+class PlanView:
+    """Everything that the templates of a plan show."""
+
+    page: PlanPage
+    submissions: Sequence[HandedIn]
+    now: dt.datetime
+    sentence: str
+    waits: list[Wait]
+    dates: tuple[DueView, ...]  # of the cycle's calendar, as they hold for this unit
+    tabs: list[Tab]
+    hides_editions: bool  # some are not for this reader yet
+    may_draft: bool
+    may_copy: bool  # no draft is begun, and there is an edition to begin it with
+    may_see_readers: bool
+    is_own: bool  # the reader is of the unit that makes it
+    reads_working_copy: bool
+    is_closed: bool
+    names: NamesThen
+    title_of: Callable[[str], str]
+    capacity_of: Callable[[str], str]
+    signed_as: Callable[[SendingView], str]
+    lies_with: LiesWith | None = None  # for those who write the plan
+    is_answering: bool = False  # for them too: the same edition comes to a body again
+
+    def sent_without(self, edition: int) -> list[SendingView]:
+        """Return where an edition went on without files, with the reason."""
+        return sent_without(self.page.sendings, edition)
+
+    def unsigned_without(self, edition: EditionView) -> tuple[FileRole, ...]:
+        """Return the papers without which an edition went on unsigned."""
+        return edition.missing if went_unsigned(self.page.decisions, edition.number) else ()
+
+    def usual_upload(self, step: str = "") -> Wanted:
+        """Return what the upload proposes, beside the task of a step or on the plan's page."""
+        return Wanted(FileRole.ATTACHMENT if self.is_answering else usual_kind(self.page, step), step=step)
+
+    @property
+    def other_waits(self) -> list[Wait]:
+        """What the plan waits for besides what `sentence` names."""
+        return [one for one in self.waits if one not in headline_waits(self.waits)]
+
+    @property
+    def newest_content(self) -> int | None:
+        """The ID of the content file in the first listed edition that has one."""
+        return next(
+            (file.id for one in self.listed_editions for file in one.files if file.role == FileRole.CONTENT), None
+        )
+
+    @property
+    def takes_data(self) -> bool:
+        """Whether an office that was asked for data can still send it."""
+        return any(one.element_id == "return_data" and one.state == StepState.OPEN for one in self.page.steps)
+
+    @property
+    def open_observations(self) -> list[ObservationView]:
+        """The remarks that the next edition must answer."""
+        return [remark for remark in self.page.observations if remark.state == ObservationState.OPEN]
+
+    @property
+    def closed_observations(self) -> list[ObservationView]:
+        """The remarks that were answered."""
+        return [remark for remark in self.page.observations if remark.state == ObservationState.CLOSED]
+
+    @property
+    def is_out_of_hand(self) -> bool:
+        """Whether the plan has left its writers, so that a draft is none that anybody waits for."""
+        return self.is_closed or self.page.summary.state in (DocumentState.SUBMITTED, DocumentState.APPROVED)
+
+    @property
+    def sent_first(self) -> list[EditionView]:
+        """The editions to choose from; a draft that was not sent stands last once the plan has left its writers."""
+        return sorted(self.page.editions, key=lambda one: self.is_out_of_hand and one.state == EditionState.DRAFT)
+
+    @property
+    def listed_editions(self) -> Sequence[EditionView]:
+        """The editions, newest first; what was handed in is first, but for those who can still write the plan."""
+        return self.sent_first if self.is_closed or not self.may_draft else self.page.editions
+
+    @property
+    def at_the_centre(self) -> AtTheCentre | None:
+        """What those who write the plan are told of a draft that they have begun after the submission."""
+        return at_the_centre(self.page) if self.may_draft else None
+
+    @property
+    def next_edition(self) -> int:
+        """The number of the edition that the next file goes to."""
+        newest = self.page.editions[0] if self.page.editions else None
+        if newest is None:
+            return 1
+        return newest.number if newest.state == EditionState.DRAFT else newest.number + 1
+
+    @property
+    def current_stage(self) -> str:
+        """The code of the stage that is shown large; empty before the first and after the last."""
+        current = [stage.code for stage in self.page.stages if stage.state is StageState.CURRENT]
+        pressing = self.waits[0].stage if self.waits else ""
+        return pressing if pressing in current else (current[-1] if current else "")
+
+
+def visible_document(read: Reading, user: SignedIn, plan_key: str) -> Document:
+    """Return a plan that this person may see in the present capacity, or that was sent to an open task of theirs.
+
+    Raises:
+        PlanNotFound: There is none, or it belongs to others; both are told alike.
+    """
+    return visible(read, user, get_document(read.session, plan_key))
+
+
+def visible(read: Reading, user: SignedIn, document: Document) -> Document:
+    """Return the same of a plan that is at hand."""
+    if not (sees_plan(read.session, sight_of(user), document.cycle_id, document.unit) or in_hand(read, user, document)):
+        key = document.plan_key
+        raise PlanNotFound(f"Expected a plan {key!r} that this person sees, but it is another's.", plan=key)
+    return document
+
+
+def in_hand(read: Reading, user: SignedIn, document: Document) -> frozenset[int]:
+    """Return the numbers of the editions that lie before this person's open tasks of a plan."""
+    tasks = read.tasks.find(TaskFilter(business_key=document.plan_key), limit=MOST_TASKS)
+    own = (read.tasks.get(task.id) for task in tasks if task.is_offered_to(user.person_id, user.actor.groups))
+    named = (editions_before(read.session, task).get(document.plan_key) for task in own)
+    return frozenset(number for number in named if number is not None)
+
+
+def may_draft(user: SignedIn, document: Document) -> bool:
+    """Tell whether this person keeps the files and answers the remarks of a plan."""
+    return drafts_for(user.actor.groups, document.level, document.unit)
+
+
+def is_kept_from_drafts(user: SignedIn, document: Document) -> bool:
+    """Tell whether somebody acts as the head of a plan's unit, in an installation where heads read no working copy."""
+    role, unit = split_group(user.actor.capacity.partition("#")[0])
+    return not composition().settings.governor_reads_drafts and unit == document.unit and role in _HEADS
+
+
+def may_see_readers(user: SignedIn, document: Document) -> bool:
+    """Tell whether somebody answers for who reads the files of a plan."""
+    watches = reader_of(user.actor.capacity, document) is Reader.WATCHER
+    return may_draft(user, document) or watches or is_head_of(user.actor.groups, document.unit)
+
+
+def sent_as(read: Reading, sending: SendingView) -> str:
+    """Return the posts in which somebody has sent an edition on."""
+    return " ".join(signature_of(read.session, sending.actor, sending.capacity, sending.at).posts)
+
+
+def build_view(read: Reading, user: SignedIn, document: Document) -> PlanView:
+    """Return what the page of a plan shows to somebody who may see it."""
+    session, people = read.session, directory()
+    whole = plan_page(session, document.plan_key, now=read.now, working_days=people.working_days)
+    page = read_by(session, document, whole, user.actor.capacity, lambda: in_hand(read, user, document))
+    if is_kept := is_kept_from_drafts(user, document):
+        page = replace(page, editions=tuple(one for one in page.editions if one.state != EditionState.DRAFT))
+
+    def days(start: dt.datetime, end: dt.datetime) -> int:
+        return people.working_days(session, start, end, document.unit)
+
+    title_of = cache(lambda group: people.group_title(session, group))
+    tasks = read.tasks.find(TaskFilter(business_key=document.plan_key), limit=MOST_TASKS)
+    doable = {task.id for task in tasks if task.is_offered_to(user.person_id, user.actor.groups)}
+    asked = cache(lambda group: waited_for(read, group, tasks))  # says which position is vacant, and who acts
+    named = [task for task in tasks if task.assignee and not hides_giver(task)]
+    onlooker = Onlooker(read.now, asked, days, _holders(read, named), doable)
+    dates = as_read(read, document, calendar_of(session, document.cycle_id, document.unit))
+    waits = pressing_first([*waits_of(page.waiting, onlooker), *owed_waits(page, onlooker)], onlooker.now)
+    return PlanView(
+        page=page,
+        submissions=[
+            replace(one, letter=printed_number(session, document, LetterKind.SUBMISSION, one.letter, one.at))
+            for one in handed_in(read, page)
+        ],
+        now=read.now,
+        sentence=sentence_of(page, waits, now=read.now),
+        waits=waits,
+        dates=dates,
+        tabs=tabs_of(page, len(waits)),
+        lies_with=_lies_with(read, tasks) if may_draft(user, document) else None,
+        is_answering=may_draft(user, document) and is_answering(session, document),
+        hides_editions=len(page.editions) < len(whole.editions),
+        may_draft=may_draft(user, document),
+        may_copy=may_draft(user, document) and _has_model(read, document, page),
+        may_see_readers=may_see_readers(user, document),
+        is_own=reader_of(user.actor.capacity, document) is Reader.OWN,
+        reads_working_copy=reader_of(user.actor.capacity, document) is Reader.OWN and not is_kept,
+        is_closed=document.state in FINAL_STATES,
+        names=people.names_then(session, _people(page, dates)),
+        title_of=title_of,
+        capacity_of=cache(lambda capacity: people.capacity_title(session, capacity)),
+        signed_as=partial(sent_as, read),
+    )
+
+
+def render_page(
+    read: Reading,
+    document: Document,
+    view: PlanView,
+    *,
+    tab: str,
+    run: str = "",
+    wanted: Wanted | None = None,
+    closing: Closing | None = None,
+    problems: Sequence[UploadProblem] = (),
+) -> str:
+    """Return the page with none, one or all of its parts; what was refused is shown with what is wrong."""
+    if document.is_registered:
+        return render_template("registration/plan.html", view=view, problems=problems)
+    shown = [entry for entry in view.tabs if tab in (ALL, entry.code)]
+    codes = {entry.code for entry in shown}
+    runs = runs_of(read, document) if "diagram" in codes else []
+    circulars = circulars_to(read, view.page.summary.instance_id)
+    happenings = []
+    if "history" in codes:
+        answers = said_in_steps(read, view.page)
+        away = substitutions(read, [step.task_id for step in view.page.steps])
+        checks = checks_of(read, [document.plan_key])[document.plan_key]
+        reader = reader_of(current_user.actor.capacity, document)
+        if lines := told_by_runs(read, document, view.page, reader):  # the register names nobody of them
+            more = directory().names_then(read.session, sorted({one.actor for one in lines}))
+            view = replace(view, names=NamesThen({**view.names.people, **more.people}))
+        happenings = history_of(
+            view.page,
+            view.dates,
+            view.submissions,
+            circulars,
+            answers,
+            substitutions=away,
+            checks=checks,
+            of_runs=lines,
+        )
+    findings = findings_of(read, document, view.page) if "data" in codes else None
+    happenings, findings, objection = as_read(read, document, (happenings, findings, open_objection(read, view.page)))
+    return render_template(
+        "plans/plan.html",
+        document=document,
+        circular=circulars[-1] if circulars else None,
+        objection=objection,
+        vacant=vacant_in(read, view.waits, current_user.person_id),
+        answerers=answerers_in(read.session, document) if "observations" in codes else None,
+        view=view,
+        plan=view.page.summary,
+        open_tab=tab,
+        shown=shown,
+        happenings=happenings,
+        most=MOST_HAPPENINGS,
+        sent_files=sent_to(read.session, document, current_user.actor) if "data" in codes else [],
+        findings=findings,
+        own_input=input_from(read.session, document) if "dates" in codes else None,
+        runs=runs,
+        stuck=stuck_notice(read, document, has_tasks=bool(view.waits)),
+        repair_url=repair_url(read, document),
+        run=chosen_run(runs, run),
+        limit=composition().settings.upload_limit,
+        wanted=wanted or view.usual_upload(),
+        closing=closing or Closing(0),
+        problems=problems,
+        told="",
+        beside=False,
+        back="",
+        **outlook_values(read, document, is_kept=view.page.is_kept, with_pace="dates" in codes),
+    )
+
+
+def _has_model(read: Reading, document: Document, page: PlanPage) -> bool:
+    if document.state in FINAL_STATES:
+        return False
+    if page.editions:
+        return page.editions[0].state != EditionState.DRAFT
+    return edition_in_force(read.session, document) is not None
+
+
+def _lies_with(read: Reading, tasks: Iterable[Task]) -> LiesWith | None:
+    task = next((one for one in tasks if one.element_id in DECIDING and one.ended_at is None), None)
+    edition = number(read.tasks.get(task.id).variables, "edition") if task is not None else None
+    if task is None or edition is None or (task.process_id, task.element_id) == RESOLVING:
+        return None
+    groups = task.candidate_groups
+    asked = waited_for(read, groups[0], [task]) if len(groups) == 1 else whom(read, groups)
+    return LiesWith(edition, translated(task.name), _holders(read, [task]).get(task.id) or asked)
+
+
+def _holders(read: Reading, tasks: Iterable[Task]) -> dict[str, str]:
+    held = {task.id: task.assignee for task in tasks if task.assignee}
+    names = directory().names_of(read.session, sorted(set(held.values())))
+    return {task: names[person] for task, person in held.items() if person in names}
+
+
+def _people(page: PlanPage, dates: Iterable[DueView]) -> Collection[str]:
+    files = [*page.files, *(file for edition in page.editions for file in edition.files)]
+    named: Iterable[str | None] = (
+        *(step.actor for step in page.steps),
+        *(edition.created_by for edition in page.editions),
+        *(file.uploaded_by for file in files),
+        *(moved.actor for due in dates for moved in due.reissues),
+        *(sending.actor for sending in page.sendings),
+        *(decision.actor for decision in page.decisions),
+        *(person for one in page.left_out for person in one.people),
+        *(remark.closed_by for remark in page.observations),
+    )
+    return sorted({person for person in named if person})

@@ -1,0 +1,1 @@
+"""The pages on which provinces offer projects to their cluster and the cluster answers."""

@@ -1,0 +1,126 @@
+"""Offers to the cluster: a province sends and withdraws them, the cluster answers each, and both read them."""
+
+from __future__ import annotations
+
+import threading
+from typing import Final
+
+from flask import flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from werkzeug.wrappers import Response
+
+from web.core.composition import composition, reading, transact
+from web.core.http.submitted_forms import sent_from
+from web.core.permissions.route_guards import background, signed_in
+from web.plans.projects.blueprint import blueprint
+from web.plans.projects.cluster_offers.duplicates import duplicates_of
+from web.plans.projects.cluster_offers.page import ANSWER_WORDS, WORDS, offers_title, one_offer, received, sent
+from web.plans.working_copy import plan_to_write, workspace
+from workflows.plans.content.offers.answering import Reply, answer
+from workflows.plans.content.offers.queries import State
+from workflows.plans.content.offers.sending import LONGEST_TEXT, offer, withdraw
+from workflows.plans.content.similarity.duplicate_search import Progress, Seeker, order_search, progress_of
+from workflows.plans.states import Level
+
+_ONE_AT_A_TIME: Final = threading.Lock()
+
+blueprint.add_app_template_global(offers_title)
+blueprint.record_once(lambda state: state.app.jinja_env.globals.update(offer_words=WORDS))
+
+
+@blueprint.get("/offers")
+@signed_in
+def offers(cycle: str, unit: str) -> str:
+    """List what a cluster was offered; to a province what it has offered, and what it could."""
+    with reading() as read:
+        space = workspace(read, cycle, unit)
+        if space.document.level == Level.CLUSTER:
+            return render_template("projects/offers_received.html", space=space, **received(read, space))
+        return render_template("projects/offers_sent.html", space=space, longest=LONGEST_TEXT, **sent(read, space))
+
+
+@blueprint.get("/offers/duplicates")
+@signed_in
+@background
+def duplicates_progress(cycle: str, unit: str) -> Response:
+    """Tell a page that waits for likely duplicates when their search is over."""
+    with reading() as read:
+        document = workspace(read, cycle, unit).document
+        progress = progress_of(read.session, document.id, request.args.get("of", ""))
+    return Response(status=204, headers={} if progress is Progress.WAITING else {"HX-Trigger": "duplicates-sought"})
+
+
+@blueprint.post("/offers/duplicates")
+@signed_in
+def seek_duplicates(cycle: str, unit: str) -> Response:
+    """Order the search for a page's script; for its button do it at once, where no worker does or it has failed."""
+    with reading() as read:
+        duplicates = duplicates_of(read, workspace(read, cycle, unit))
+    is_script = bool(request.headers.get("HX-Request"))
+    if duplicates is not None and duplicates.progress is not Progress.READY:
+        transact(lambda uow: order_search(uow, duplicates.question))
+        if not is_script:
+            with _ONE_AT_A_TIME:
+                Seeker(composition().engine).seek_due(duplicates.question.document_id)
+    if is_script:
+        return Response(status=204)
+    return redirect(sent_from() or url_for("projects.offers", cycle=cycle, unit=unit), code=303)
+
+
+@blueprint.post("/offers")
+@signed_in
+def send_offers(cycle: str, unit: str) -> Response:
+    """Offer the ticked projects."""
+    key, form = _key(cycle, unit), request.form
+    uids, note, provinces = form.getlist("uid"), form.get("note", ""), form.getlist("province")
+    late = transact(lambda uow: [bool(one.input_id) for one in offer(uow, key, uids, note=note, provinces=provinces)])
+    if any(late):
+        flash(_("Projects that were offered after the closing, as an addendum: %(count)s", count=len(late)), "done")
+    elif count := len(late):
+        flash(_("Projects that were sealed and offered to the cluster: %(count)s", count=count), "done")
+    else:
+        flash(_("The cluster already has the current versions of these projects."), "due")
+    return redirect(url_for("projects.offers", cycle=cycle, unit=unit), code=303)
+
+
+@blueprint.get("/offers/<int:offer_id>")
+@signed_in
+def show_offer(cycle: str, unit: str, offer_id: int) -> str:
+    """Show an offer as it was sealed, with its answer; to the cluster beside its likely duplicates."""
+    with reading() as read:
+        space = workspace(read, cycle, unit)
+        shown = one_offer(read, space, offer_id)
+        return render_template("projects/offer.html", space=space, longest=LONGEST_TEXT, answers=ANSWER_WORDS, **shown)
+
+
+@blueprint.post("/offers/<int:offer_id>")
+@signed_in
+def answer_offer(cycle: str, unit: str, offer_id: int) -> Response:
+    """Take, merge or decline an offer, and go back to the others, unless some of it stays where it was."""
+    key, form = _key(cycle, unit), request.form
+    reply = Reply(
+        outcome=form.get("outcome", ""), reason=form.get("reason", ""), turn=form.get("turn", 0, type=int),
+        into=form.get("into", ""), with_parts="with_parts" in form,
+    )  # fmt: skip
+    left = transact(lambda uow: answer(uow, key, offer_id, reply))
+    told = _("The province is notified of the answer.")
+    following = _("On the project page, choose what it supports in this plan.")
+    flash(f"{told} {following}" if reply.outcome == State.TAKEN else told, "done")
+    if left:
+        return redirect(url_for("projects.show_offer", cycle=cycle, unit=unit, offer_id=offer_id, left=left), code=303)
+    return redirect(url_for("projects.offers", cycle=cycle, unit=unit), code=303)
+
+
+@blueprint.post("/offers/<int:offer_id>/withdraw")
+@signed_in
+def withdraw_offer(cycle: str, unit: str, offer_id: int) -> Response:
+    """Take back an offer that has no answer."""
+    key = _key(cycle, unit)
+    transact(lambda uow: withdraw(uow, key, offer_id))
+    flash(_("The offer is withdrawn, and the cluster is notified."), "done")
+    return redirect(url_for("projects.offers", cycle=cycle, unit=unit), code=303)
+
+
+def _key(cycle: str, unit: str) -> str:
+    with reading() as read:
+        return plan_to_write(read, cycle, unit).plan_key

@@ -1,0 +1,166 @@
+"""A project with its activities as texts, and what is typed in the same spelling.
+
+A field that lists has an entry a line. Those of an activity are called `<uid>:<field>`. Empty ones are left out.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Mapping
+from typing import Final
+
+from web.core.text.plan_content import SCHEMES
+from web.plans.projects.choices import read_amount
+from workflows.core.fiscal_years import to_buddhist_year
+from workflows.core.money import format_baht
+from workflows.core.thai import canonical
+from workflows.imports.readers.values.amounts import says_nothing
+from workflows.imports.readers.values.areas import full_name
+from workflows.imports.readers.values.dates import read_date
+from workflows.imports.readers.values.years import read_typed_year
+from workflows.organization.geography import provinces
+from workflows.plans.content.editing.form_fields import TICKED
+from workflows.plans.content.imports.lines import MONEY, TOTAL
+from workflows.plans.content.imports.project_money import EXPENSE, SOURCE
+from workflows.plans.content.objects.codec import clean
+from workflows.plans.content.objects.kinds import Activity, Project
+from workflows.plans.content.objects.tree import Content, Item
+from workflows.plans.content.objects.values import YEARS, Code, Kind, Link, Part, Party, Place, Stage
+from workflows.plans.content.project_reader.headings import BRIEF
+from workflows.plans.content.projects.coordinates import point_words, read_point
+
+TEXTS: Final = BRIEF
+PERIOD: Final = ("first_year", "last_year")
+LINKED: Final = (Kind.GUIDELINE, Kind.INDICATOR, Kind.ISSUE, Kind.PROGRAMME)
+PARTIES: Final = {"unit": Part.LEADS, "partners": Part.TAKES_PART}
+CODES: Final = {f"code.{scheme}": scheme for scheme in SCHEMES}
+PLACE, SET = "place", "set"
+SERVED: Final = "province."
+"""Stands before the code of a province; the field is ticked where a cluster's project serves it."""
+OF_MONEY: Final = (SOURCE, EXPENSE)
+"""What is typed once for all the money that an activity asks for."""
+EXPENSES: Final = ("งบดำเนินงาน", "งบลงทุน", "งบเงินอุดหนุน", "งบรายจ่ายอื่น", "งบบุคลากร")
+"""The kinds of expense of the national budget; another may be typed."""
+AS_TYPED: Final = "?"
+"""Stands before the name of a link that leads to nothing yet."""
+
+_AT: Final = " @ "
+_OF_BOTH: Final = ("name", PLACE, *PARTIES)
+_OF_PROJECT: Final = frozenset({*_OF_BOTH, *TEXTS, *PERIOD, *LINKED, *CODES, SET, TOTAL})
+_OF_ACTIVITY: Final = re.compile(rf"[\w-]{{1,64}}:(?:{'|'.join(_OF_BOTH + OF_MONEY)}|{MONEY}\.(?P<year>[0-9]{{4}}))")
+
+
+def fields_of(content: Content, project: Item[Project], *, blank: str = "") -> dict[str, str]:
+    """Return all fields; money that a list gave and nobody could read stands at the first activity, else at `blank`."""
+    body = project.body
+    said = {name: getattr(body, name) for name in TEXTS} | _of_both(body)
+    said |= {name: str(to_buddhist_year(year)) for name in PERIOD if (year := getattr(body, name))}
+    said |= {str(kind): _lines(token_of(one) for one in body.links if one.kind is kind) for kind in LINKED}
+    said |= {name: _lines(code_line(one) for one in body.codes if one.scheme == its) for name, its in CODES.items()}
+    said |= {SERVED + code: TICKED for code in body.provinces}
+    said |= {SET: project.parent or "", TOTAL: format_baht(body.stated_total)}
+    activities = content.parts(project.uid, Activity)
+    for activity in activities:
+        said |= {f"{activity.uid}:{name}": text for name, text in _of_activity(activity.body).items()}
+    first = activities[0].uid if activities else blank
+    said |= {one.field if one.field in _OF_PROJECT else f"{first}:{one.field}": one.text for one in body.typed}
+    return {name: spelt(name, text.split("\n")) for name, text in said.items() if text and is_field(name)}
+
+
+def is_field(name: str) -> bool:
+    """Tell whether a project or an activity has a field of this name."""
+    if name.startswith(SERVED):
+        return name.removeprefix(SERVED) in provinces()
+    found = _OF_ACTIVITY.fullmatch(name)
+    return name in _OF_PROJECT or (found is not None and (not found["year"] or int(found["year"]) in YEARS))
+
+
+def spelt(name: str, entries: Iterable[str]) -> str:
+    """Return what was typed as it is shown back: money in baht, years in the Buddhist era, the rest as it is."""
+    field, texts = name.rpartition(":")[2], [entry and clean(entry) for entry in entries]
+    if field in TEXTS or not any(texts):
+        return "\n".join(texts).strip()
+    texts = [" ".join(text.split()) for text in texts]
+    if field == TOTAL or field.startswith(MONEY):
+        amounts = ["" if says_nothing(text) else format_baht(read_amount(text)) or text for text in texts]
+        return "\n".join(amount or "0" for amount in amounts) if any(amounts) else ""
+    if field in PERIOD:
+        return _lines(str(to_buddhist_year(year)) if (year := read_typed_year(text)) else text for text in texts)
+    if field in CODES:
+        return _lines(code_line(code_in(CODES[field], text)) if has_its_day(text) else text for text in texts)
+    if field == PLACE:
+        return _lines(place_line(place_in(text)) for text in texts if text)
+    return " ".join(filter(None, texts)) if field in ("name", *OF_MONEY) else _lines(texts)
+
+
+def token_of(link: Link) -> str:
+    """Return the entry of a link."""
+    return link.uid or AS_TYPED + " ".join(link.typed.split())
+
+
+def party_line(party: Party) -> str:
+    """Return the entry of an office."""
+    return " ".join((party.name or party.unit or "").split())
+
+
+def place_line(place: Place) -> str:
+    """Return the entry of a place, its coordinates behind its name."""
+    name = " ".join((place.text or full_name(place.area or "")).split())
+    return joined_halves(name, point_words(place)).strip()
+
+
+def code_line(code: Code) -> str:
+    """Return the entry of a code, its day behind it."""
+    day = code.since
+    return joined_halves(code.value, f"{day.day}/{day.month}/{to_buddhist_year(day.year)}" if day else "")
+
+
+def code_in(scheme: str, line: str) -> Code:
+    """Return the code of an entry, without a day where that cannot be read."""
+    value, day = halves(line)
+    return Code(scheme=scheme, value=canonical(value), since=read_date(day))
+
+
+def has_its_day(line: str) -> bool:
+    """Tell whether all of a code's entry can be read: it names no day, or a code and a day."""
+    value, day = halves(line)
+    return not day or bool(value and read_date(day))
+
+
+def joined_halves(first: str, second: str) -> str:
+    """Return the entry of a place or a code from its two inputs."""
+    return f"{first}{_AT}{second}" if second.strip() else first
+
+
+def halves(line: str) -> tuple[str, str]:
+    """Return the name of a place and what was typed as its coordinates; or a code, and its day."""
+    name, _at, point = f" {line}".partition(_AT)
+    return name.strip(), point
+
+
+def place_in(line: str) -> Place:
+    """Return the place of an entry, without its area; coordinates that are none stay in its text."""
+    name, point = halves(line)
+    found = read_point(point)
+    return Place(text=name, latitude=found[0], longitude=found[1]) if found else Place(text=line)
+
+
+def _of_both(body: Project | Activity) -> dict[str, str]:
+    parties = {
+        name: _lines(party_line(one) for one in body.parties if one.part is part) for name, part in PARTIES.items()
+    }
+    return {"name": body.name, PLACE: _lines(map(place_line, body.places)), **parties}
+
+
+def _of_activity(body: Activity) -> Mapping[str, str]:
+    asked = [one for one in body.money if one.stage is Stage.ASKED]
+    money = {
+        f"{MONEY}.{one.year}": "\n".join(format_baht(its.satang) for its in asked if its.year == one.year)
+        for one in asked
+    }
+    of_all = {name: " · ".join(dict.fromkeys(filter(None, (getattr(one, name) for one in asked)))) for name in OF_MONEY}
+    return _of_both(body) | money | of_all | {one.field: one.text for one in body.typed}
+
+
+def _lines(entries: Iterable[str]) -> str:
+    return "\n".join(dict.fromkeys(filter(None, entries)))

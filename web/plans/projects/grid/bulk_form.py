@@ -1,0 +1,75 @@
+"""The form that chooses a bulk change."""
+
+from __future__ import annotations
+
+import re
+from decimal import Decimal
+from typing import Final
+
+from flask import request
+from flask_babel import gettext as _
+from sqlalchemy.orm import Session
+
+from web.core.text.bulk_changes import CHANGES
+from web.core.text.imports.spreadsheets import year_words
+from web.plans.projects.grid.cells import FieldError
+from web.plans.projects.grid.listing import NONE
+from workflows.core.thai import canonical
+from workflows.plans.content.editing.name_resolution import meanings
+from workflows.plans.content.objects.kinds import Issue, ProjectSet
+from workflows.plans.content.objects.tree import Content
+from workflows.plans.content.objects.unmatched_names import OFFICE
+from workflows.plans.content.objects.values import Party
+from workflows.plans.content.projects.bulk_changes import Change, MoveToIssue, MoveToSet, Reassign, Scale, Shift
+
+_PERCENT: Final = re.compile(r"(?:ร้อยละ)? ?(\d{1,3}(?:\.\d{1,4})?) ?%?")
+_WHOLE: Final = 100
+
+
+class BulkForm:
+    """The options of each field, and the change that the submitted values describe."""
+
+    def __init__(self, session: Session, content: Content, *, is_office: bool) -> None:
+        issues = {one.uid: one.body.name or _("Development issue") for one in content.every(Issue)}
+        sets = {} if is_office else {one.uid: one.body.name or _("Project set") for one in content.every(ProjectSet)}
+        self.options: dict[str, dict[str, str]] = {
+            "year": {"": _("Every year"), **{str(year): year_words(year) for year in content.frame.years}},
+            "step": {"1": _("the nearest satang"), "100": _("the nearest baht"), "10000": _("the nearest 100 baht")},
+            "to_issue": issues,
+            "to_set": sets and {**sets, NONE: _("Not in a set")},
+            "to_office": {} if is_office else meanings(session, content, OFFICE),
+        }
+        self.options["change"] = {name: str(title) for name, title in CHANGES.items() if self.options.get(name, True)}
+        self.values = {name: request.form.get(name, "") for name in (*self.options, "percent")}
+        self.values["step"] = self.values["step"] or "1"
+
+    def label(self, name: str) -> str:
+        """Return the text of the option that is chosen in a field."""
+        return self.options[name][self.values[name]]
+
+    def change(self) -> Change | FieldError:
+        """Return the chosen change, or the first field that needs correcting."""
+        kind = self.values["change"]
+        for name in ("change", "year", "step", kind):
+            if name in self.options and self.values[name] not in self.options[name]:
+                return FieldError(f"bulk-{name}", _("Choose an option from the list."))
+        match kind:
+            case "later" | "earlier":
+                return Shift(1 if kind == "later" else -1)
+            case "to_issue":
+                return MoveToIssue(self.values[kind])
+            case "to_set":
+                return MoveToSet(None if self.values[kind] == NONE else self.values[kind])
+            case "to_office":
+                return Reassign(Party(name=self.label(kind), unit=self.values[kind]))
+        return self._scale(is_cut=kind == "cut")
+
+    def _scale(self, *, is_cut: bool) -> Scale | FieldError:
+        found = _PERCENT.fullmatch(canonical(self.values["percent"]))
+        if not found or not (percent := Decimal(found[1])) or (is_cut and percent > _WHOLE):
+            message = _(
+                "Enter a percentage above 0, such as 10 or 2.5. The limit is 100 for a cut and 999 for a raise."
+            )
+            return FieldError("bulk-percent", message)
+        year = self.values["year"]
+        return Scale(-percent if is_cut else percent, int(self.values["step"]), int(year) if year else None)

@@ -1,0 +1,121 @@
+"""The cells of the grid as form fields. The field `cell:UID:COLUMN` has its original text in `base:UID:COLUMN`."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Final, NamedTuple
+
+from flask import request
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from workflows.core.money import format_baht
+from workflows.plans.content.objects.kinds import Activity, Body
+from workflows.plans.content.objects.tree import Content, Item
+from workflows.plans.content.objects.values import YEARS
+from workflows.plans.content.projects.cell_edits import OFFICE, Edit, Problem, cells_of
+
+_MESSAGES: Final = {
+    Problem.NOT_AN_AMOUNT: _l("Enter an amount in baht, such as 1,250,000."),
+    Problem.NOT_AN_OFFICE: _l("Enter the name of an office, not an amount."),
+    Problem.WHICH_ACTIVITY: _l("Enter this amount in one of the activities below."),
+    Problem.SUM_DIFFERS: _l("The activities below add up to a different amount."),
+    Problem.UNAVAILABLE: _l("This row was removed, or you can no longer edit it."),
+}
+
+
+class FieldError(NamedTuple):
+    """An entry of the error summary."""
+
+    html_id: str
+    message: str
+
+
+class Cell(NamedTuple):
+    """One cell as the page shows it."""
+
+    key: str
+    base: str
+    text: str
+    error: str
+
+
+class Row(NamedTuple):
+    """A project or an activity."""
+
+    uid: str
+    name: str
+    office: Cell
+    years: Sequence[Cell]
+    total: str
+
+
+@dataclass(frozen=True, slots=True)
+class Refused:
+    """What a refused form returns to the grid."""
+
+    edits: Sequence[Edit] = ()
+    problems: Mapping[Edit, Problem] = field(default_factory=dict)
+    bulk_error: FieldError | None = None
+
+
+def submitted_edits() -> list[Edit]:
+    """Return all submitted cells of the rows in which a text differs from the original."""
+    edits = []
+    for name, text in request.form.items():
+        kind, _colon, key = name.partition(":")
+        if kind == "cell":
+            uid, _colon, column = key.rpartition(":")
+            edits.append(Edit(uid, column, request.form.get(f"base:{key}", ""), text))
+    edited = {one.uid for one in edits if one.text != one.base}
+    return [one for one in edits if one.uid in edited]
+
+
+class Grid:
+    """The stored cells, overlaid with the edits of a refused form."""
+
+    def __init__(self, content: Content, years: Sequence[int], refused: Refused) -> None:
+        self._content, self._refused = content, refused
+        edits = [*(one for one in refused.edits if one.text != one.base), *refused.problems]
+        self._edits = {(one.uid, one.column): one for one in edits}
+        columns = {one.column for one in edits}
+        self.years = sorted({*years, *(year for year in YEARS if columns and str(year) in columns)})
+        edited = [content.items[one.uid] for one in refused.edits if one.uid in content.items]
+        parents = {one.parent or "" for one in edited if isinstance(one.body, Activity)}
+        self.edited = parents | {one.uid for one in edited}
+        self._expanded = parents | {one.uid for one, why in refused.problems.items() if why is Problem.WHICH_ACTIVITY}
+
+    def rows(self, uid: str) -> list[Row]:
+        """Return a project's row, followed by those of its activities if they are shown."""
+        is_expanded = request.args.get("activities") or uid in self._expanded
+        activities = self._content.parts(uid, Activity) if is_expanded else ()
+        return [self._row(self._content.items[uid]), *map(self._row, activities)]
+
+    def errors(self) -> list[FieldError]:
+        """Return the errors with the typed text, which a row that is gone can no longer show."""
+        errors = [self._refused.bulk_error] if self._refused.bulk_error else []
+        for edit, problem in self._refused.problems.items():
+            if problem is Problem.UNAVAILABLE or (item := self._content.items.get(edit.uid)) is None:
+                errors.append(FieldError("project-grid", f"“{edit.text}”: {_MESSAGES[Problem.UNAVAILABLE]}"))
+            else:
+                cell = self._cell(edit.uid, edit.column, cells_of(self._content, item))
+                errors.append(FieldError(f"cell:{cell.key}", f"{item.body.name}, “{edit.text or '-'}”: {cell.error}"))
+        return errors
+
+    def _row(self, item: Item[Body]) -> Row:
+        stored = cells_of(self._content, item)
+        amounts = [one for one in stored.values() if isinstance(one, int)]
+        office, *years = (self._cell(item.uid, str(column), stored) for column in (OFFICE, *self.years))
+        return Row(item.uid, item.body.name, office, years, format_baht(sum(amounts)) if amounts else "")
+
+    def _cell(self, uid: str, column: str, stored: Mapping[str, int | str]) -> Cell:
+        key, value = f"{uid}:{column}", stored.get(column, "")
+        present = format_baht(value) if isinstance(value, int) else value
+        if (edit := self._edits.get((uid, column))) is None:
+            return Cell(key, present, present, "")
+        problem = self._refused.problems.get(edit)
+        if problem is Problem.CONFLICT:
+            message = _("A colleague has changed this to “%(value)s”. Save again to replace it.", value=present or "-")
+            return Cell(key, present, edit.text, message)
+        return Cell(key, edit.base, edit.text, str(_MESSAGES[problem]) if problem else "")

@@ -1,0 +1,104 @@
+"""Filters and sorts the projects of the grid as the query string asks."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from typing import Any, Final, NamedTuple
+
+from flask import request, url_for
+
+from engine import sought_words
+from web.plans.projects.working_copy import Office
+from web.plans.working_copy import Workspace
+from workflows.organization.name_order import name_order
+from workflows.plans.content.objects.kinds import Activity, Project
+from workflows.plans.content.objects.tree import Content, Item
+from workflows.plans.content.objects.unmatched_names import issue_number
+from workflows.plans.content.objects.values import YEARS
+from workflows.plans.content.projects.lead_offices import leads_in, office_key, office_name
+from workflows.plans.content.projects.project_issues import issues_of
+from workflows.plans.content.projects.summaries import Summary, summary_of
+
+NONE: Final = "none"
+FILTERS: Final = ("q", "set", "issue", "office")
+_VIEW: Final = (*FILTERS, "sort", "activities", "page")
+_YEARS: Final = {str(year): year for year in YEARS}
+
+
+class Facets(NamedTuple):
+    """What a project can be filtered by."""
+
+    issues: tuple[str, ...]  # IDs, or typed names that are not matched yet
+    offices: Mapping[str, str]  # names by code
+
+
+def grid_url(endpoint: str = "projects.index", **changed: object) -> str:
+    """Return an address in the current plan that keeps the grid's filters, order and page."""
+    query: dict[str, Any] = {name: request.args.get(name) or None for name in _VIEW}
+    return url_for(endpoint, **(request.view_args or {}), **(query | changed))
+
+
+def facets_of(content: Content, project: Item[Project]) -> Facets:
+    """Return a project's issues, and the offices that lead it or one of its activities."""
+    leads = leads_in(project.body, *(one.body for one in content.parts(project.uid, Activity)))
+    issues = tuple(one if isinstance(one, str) else one.uid for one in issues_of(content, project))
+    return Facets(issues, {office_key(one): office_name(one) for one in leads})
+
+
+def issue_name(content: Content, key: str) -> str:
+    """Return the name of one of `Facets.issues`."""
+    return content.items[key].body.name if key in content.items else key
+
+
+class Listing:
+    """The projects that a person may read, and those among them that match the filters."""
+
+    def __init__(self, space: Workspace, office: Office | None) -> None:
+        self._content = space.whole
+        self.summaries, self._facets = space.whole.of_projects(summary_of), space.whole.of_projects(facets_of)
+        if office is not None:
+            self.summaries = {uid: one for uid, one in self.summaries.items() if uid in office.reads.projects}
+            self._facets = {uid: self._facets[uid] for uid in self.summaries}
+        self.is_filtered = any(request.args.get(name) for name in FILTERS)
+        self.found = self._matching() if self.is_filtered else list(self.summaries.values())
+        order = request.args.get("sort", "")
+        if key := _order(order.removeprefix("-")):
+            self.found.sort(key=key, reverse=order.startswith("-"))
+
+    def issues(self) -> dict[str, str]:
+        """Return the issues that have projects, in the plan's order."""
+        used, places = {key for one in self._facets.values() for key in one.issues}, self._content.places
+        ordered = sorted(used, key=lambda key: (places.get(key, len(places)), issue_number(key), key))
+        return {key: issue_name(self._content, key) for key in ordered}
+
+    def offices(self) -> dict[str, str]:
+        """Return the offices that have projects, in alphabetical order."""
+        used = {key: name for one in self._facets.values() for key, name in one.offices.items()}
+        return dict(sorted(used.items(), key=lambda one: name_order(one[1])))
+
+    def issues_of(self, uid: str) -> str:
+        """Return the names of a project's issues."""
+        return " · ".join(issue_name(self._content, key) for key in self._facets[uid].issues)
+
+    def _matching(self) -> list[Summary]:
+        text, parent, issue, office = (request.args.get(name, "") for name in FILTERS)
+        words = sought_words(text)
+        return [
+            one
+            for one in self.summaries.values()
+            if parent in ("", one.parent or NONE)
+            and (not issue or issue in (self._facets[one.uid].issues or (NONE,)))
+            and (not office or office in (self._facets[one.uid].offices or (NONE,)))
+            and all(word in one.words for word in words)
+        ]
+
+
+def _order(column: str) -> Callable[[Summary], Any] | None:
+    if column in _YEARS:
+        return lambda one: one.money.get(_YEARS[column], 0)
+    orders: dict[str, Callable[[Summary], Any]] = {
+        "name": lambda one: name_order(one.name),
+        "office": lambda one: name_order(one.leads),
+        "total": lambda one: one.satang,
+    }
+    return orders.get(column)

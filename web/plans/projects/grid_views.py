@@ -1,0 +1,144 @@
+"""Saves the grid's cells, and previews and applies bulk changes.
+
+What the preview of a bulk change shows: totals by year, each project before and after, and warnings.
+"""
+
+from __future__ import annotations
+
+from collections import Counter
+from http import HTTPStatus
+from typing import Any, cast
+
+from flask import flash, redirect, render_template, request
+from flask_babel import gettext as _
+from werkzeug.wrappers import Response
+
+from web.core.composition import reading, transact
+from web.core.http.request_limits import takes_long_form
+from web.core.permissions.route_guards import signed_in
+from web.core.text.imports.spreadsheets import year_words
+from web.plans.projects.blueprint import blueprint
+from web.plans.projects.grid.bulk_form import BulkForm
+from web.plans.projects.grid.cells import FieldError, Refused, submitted_edits
+from web.plans.projects.grid.listing import Listing, facets_of, grid_url, issue_name
+from web.plans.projects.views import grid_page
+from web.plans.projects.working_copy import plan_for_lists, project_space
+from web.plans.writing.views import plan_of
+from workflows.core.money import format_baht
+from workflows.plans.content.objects.kinds import Activity, Project
+from workflows.plans.content.objects.tree import Content, Item
+from workflows.plans.content.projects import bulk_changes
+from workflows.plans.content.projects.amounts import total_of
+from workflows.plans.content.projects.batches import Saved
+from workflows.plans.content.projects.budget_totals import unread_by_project
+from workflows.plans.content.projects.bulk_changes import (
+    Change,
+    MoveToIssue,
+    MoveToSet,
+    Preview,
+    Reassign,
+    Scale,
+    Shift,
+)
+from workflows.plans.content.projects.cell_edits import Problem, save_cells
+
+
+@blueprint.post("/project-cells")
+@signed_in
+@takes_long_form
+def save_grid(cycle: str, unit: str) -> Response | tuple[str, int]:
+    """Save the edited cells, or return all of them to the grid with their errors."""
+    key, edits = plan_of(cycle, unit), submitted_edits()
+    result = transact(lambda uow: save_cells(uow, key, edits))
+    if isinstance(result, dict):
+        status = HTTPStatus.CONFLICT if Problem.CONFLICT in result.values() else HTTPStatus.UNPROCESSABLE_ENTITY
+        return grid_page(cycle, unit, Refused(edits, result)), status
+    if result is None:
+        flash(_("The plan already has these values."), "done")
+    return _to_grid(result)
+
+
+@blueprint.post("/project-changes")
+@signed_in
+def change_many(cycle: str, unit: str) -> Response | str | tuple[str, int]:
+    """Preview a change to the ticked projects, or to all listed ones. With a preview's token, apply it."""
+    token = request.form.get("token")
+    uids = request.form.get("selected", "").split() if token else request.form.getlist("uid")
+    with reading() as read:
+        share = plan_for_lists(read, cycle, unit)[1]
+        space, office = project_space(read, cycle, unit)
+        form = BulkForm(read.session, space.content, is_office=share is not None)
+        change = form.change()
+        if not token and not isinstance(change, FieldError):
+            uids = uids or [one.uid for one in Listing(space, office).found]
+            preview = bulk_changes.preview(space.content, share, uids, change)
+            return render_template(
+                "projects/grid/preview.html", space=space, form=form, preview=preview, grid_url=grid_url,
+                unavailable=len(set(uids)) - len(preview.selected), **describe(preview, change),
+            )  # fmt: skip
+    if isinstance(change, FieldError):
+        return grid_page(cycle, unit, Refused(bulk_error=change)), HTTPStatus.UNPROCESSABLE_ENTITY
+    if "back" in request.form:
+        return grid_page(cycle, unit, Refused())
+    result = transact(lambda uow: bulk_changes.apply(uow, space.key, uids, change, token or ""))
+    if isinstance(result, Saved):
+        return _to_grid(result)
+    if result is bulk_changes.NotApplied.ALREADY_DONE:
+        flash(_("This change has already been made. It was not applied again."), "done")
+        return _to_grid(None)
+    message = _(
+        "These projects have changed since the preview, so nothing was applied this time. "
+        "Check whether the change is still needed before you preview it again."
+    )
+    return grid_page(cycle, unit, Refused(bulk_error=FieldError("project-grid", message))), HTTPStatus.CONFLICT
+
+
+def _to_grid(saved: Saved | None) -> Response:
+    return redirect(grid_url("projects.index", **(saved._asdict() if saved else {})), code=HTTPStatus.SEE_OTHER)
+
+
+def describe(preview: Preview, change: Change) -> dict[str, Any]:
+    """Return the variables of the preview's template."""
+    sides, years = (preview.before, preview.after), preview.before.frame.years
+    before, after, outside = Counter[int](), Counter[int](), Counter[str]()
+    for uid in preview.selected if isinstance(change, Scale | Shift) else ():
+        before.update(preview.before.money(uid))
+        after.update(money := preview.after.money(uid))
+        outside[uid] = sum(satang for year, satang in money.items() if year not in years)
+    unread = unread_by_project(preview.before) if isinstance(change, Scale) else Counter()
+    unchanged = set(preview.selected) - set(preview.changed)
+    only = change.year if isinstance(change, Scale) else None
+    unfunded = sum(
+        not total_of(preview.before.parts(uid, Activity), only)
+        for uid in unchanged
+        if isinstance(change, Scale | Shift)
+    )
+    return {
+        "unfunded": unfunded,
+        "unchanged": len(unchanged) - unfunded,
+        "years": [(year_words(year), year not in years, before[year], after[year]) for year in sorted(before | after)],
+        "totals": (before.total(), after.total()),
+        "largest": max((before | after).values(), default=0),
+        "outside": outside,
+        "unread": sum(unread[uid] for uid in preview.selected),
+        "percent": abs(change.percent) if isinstance(change, Scale) else None,
+        "rows": [
+            (preview.before.items[uid], *(_value(side, uid, change) for side in sides)) for uid in preview.changed
+        ],
+    }
+
+
+def _value(content: Content, uid: str, change: Change) -> str:
+    project = cast("Item[Project]", content.items[uid])
+    match change:
+        case Scale():
+            return format_baht(sum(content.money(uid).values()))
+        case Shift():
+            years = [*content.money(uid)] or [project.body.first_year or 0, project.body.last_year or 0]
+            return " – ".join(year_words(year) for year in dict.fromkeys((years[0], years[-1])) if year)
+        case MoveToIssue():
+            return " · ".join(issue_name(content, key) for key in facets_of(content, project).issues)
+        case Reassign():
+            return " · ".join(facets_of(content, project).offices.values())
+        case MoveToSet():
+            return content.items[project.parent].body.name if project.parent else ""

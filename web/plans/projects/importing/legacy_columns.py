@@ -1,0 +1,83 @@
+"""Translates the column form of earlier releases into choices. The preview has taken the place of its page."""
+
+from __future__ import annotations
+
+from flask import redirect, request
+from flask_babel import gettext as _
+from werkzeug.wrappers import Response
+
+from engine import UnitOfWork
+from web.core.composition import reading, transact
+from web.core.permissions.route_guards import signed_in
+from web.imports import flow, pages
+from web.imports.importer import own_office
+from web.plans.projects.blueprint import blueprint
+from web.plans.projects.importing.views import ListImporter
+from workflows.imports.layouts import header_layouts
+from workflows.imports.readers.columns import NOT_READ
+from workflows.imports.readers.interpretation.choices import Aspect, choice_key
+from workflows.imports.readers.interpretation.model import Interpretation
+from workflows.imports.readers.sheets import Opened, letters
+from workflows.imports.remembered_choices import remember
+from workflows.imports.store import source_of
+
+
+@blueprint.get("/import/<int:sent_id>/columns")
+@signed_in
+def list_columns(cycle: str, unit: str, sent_id: int) -> str:
+    """Show the preview."""
+    return pages.import_page(ListImporter.at(cycle, unit), sent_id)
+
+
+@blueprint.post("/import/<int:sent_id>/columns")
+@signed_in
+def list_map(cycle: str, unit: str, sent_id: int) -> tuple[str, int] | Response:
+    """Read a list again with the meanings in the fields `column-N`, and remember them."""
+    importer = ListImporter.at(cycle, unit)
+    try:
+        _map_columns(importer, sent_id)
+    except flow.ReadingRefused as refused:
+        return pages.import_page(importer, sent_id, errors=refused.args), 422
+    return redirect(importer.url(sent_id), code=303)
+
+
+def _map_columns(importer: ListImporter, import_id: int) -> None:
+    with reading() as read:
+        stored = importer.find(read, import_id)
+        if (source := source_of(stored)) is None:
+            return
+        kind, revision = request.args.get("kind", stored.table_kind), stored.revision
+        choices = _choices(source, flow.read_again(read, importer, stored, {}, kind=kind).interpretation)
+        parsed = flow.read_again(read, importer, stored, choices, kind=kind)
+    if not parsed.rows:
+        raise flow.ReadingRefused(
+            _("No rows can be read with this mapping. Choose at least the columns for names and figures.")
+        )
+
+    def save(uow: UnitOfWork) -> None:
+        flow.save_reading(uow, importer, import_id, parsed, revision)
+        remember(
+            uow.session,
+            own_office(),
+            parsed.table_kind,
+            source,
+            parsed.interpretation,
+            now=uow.now,
+            import_id=importer.find(uow, import_id).id,
+        )
+
+    transact(save)
+
+
+def _choices(source: Opened, proposal: Interpretation) -> dict[str, str]:
+    """The form numbers the visible columns of all tables, counting each heading once."""
+    layouts, hidden = header_layouts(source, proposal), {one.name: one.hidden_columns for one in source.sheets}
+    numbers: dict[str, int] = {}
+    choices = {}
+    for table in proposal.tables:
+        headings = layouts[table.sheet].headings if table.sheet in layouts else {}
+        for column in map(letters, sorted(table.columns.keys() - hidden[table.sheet])):
+            number = numbers.setdefault(headings.get(column, column), len(numbers))
+            if meaning := request.form.get(f"column-{number}"):
+                choices[choice_key(Aspect.COLUMN, column, table.sheet)] = "ignore" if meaning == NOT_READ else meaning
+    return choices

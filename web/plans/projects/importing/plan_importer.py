@@ -1,0 +1,42 @@
+"""The permission that the imports of lists and of text into a plan share."""
+
+from __future__ import annotations
+
+from typing import Self
+
+from flask import abort
+from typing_extensions import override
+
+from engine import UnitOfWork
+from web.core.composition import Reading, reading
+from web.imports.importer import Importer
+from web.plans.projects.working_copy import plan_for_lists
+from web.plans.working_copy import place_of
+from workflows.plans.content.objects.rows import frame_of
+from workflows.plans.models import Document
+
+
+class PlanImporter(Importer):
+    """An import by a writer of the plan, or by an office that writes a part of it."""
+
+    def __init__(self, read: Reading, cycle: str, unit: str) -> None:
+        document, self.share = plan_for_lists(read, cycle, unit)
+        self.scope, self.only_own, self.province = str(document.id), self.share is not None, document.unit
+        self.plan_key, self.place = document.plan_key, place_of(document.plan_key)
+        self.frame = frame_of(read.session, document)
+        self.context = {"plan_title": document.title, "place": self.place, "is_office": self.only_own}
+
+    @classmethod
+    def at(cls, cycle: str, unit: str) -> Self:
+        """Return the importer for the plan of a URL."""
+        with reading(hand_on=True) as read:
+            return cls(read, cycle, unit)
+
+    @classmethod
+    @override
+    def for_scope(cls, read: Reading, scope: str, /) -> Self:
+        return cls(read, **place_of((read.session.get(Document, int(scope)) or abort(404)).plan_key))
+
+    @override
+    def lock(self, uow: UnitOfWork, /) -> None:
+        plan_for_lists(uow, **self.place, holds=True)

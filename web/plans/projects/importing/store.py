@@ -1,0 +1,146 @@
+"""Reads and applies the stored imports of a plan. The pages and `saanphaen content import` share this module."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+from dataclasses import fields, replace
+from typing import Any
+
+import orjson
+from typing_extensions import override
+
+from engine import UnitOfWork
+from web.plans.projects.importing import word_preview
+from web.plans.projects.importing.preview import Review
+from workflows.core.files.errors import ImageRefused
+from workflows.core.files.store import FileStore
+from workflows.core.richtext.blocks import Block
+from workflows.imports.codec import build, dump, parse
+from workflows.imports.models import StoredImport
+from workflows.imports.readers.errors import FileUnreadable
+from workflows.imports.readers.findings import Place
+from workflows.imports.readers.formats.docx.passages import Note, Odd, Passage, Piece, Shape, Text
+from workflows.imports.readers.interpretation.choices import Choices
+from workflows.imports.readers.sheets import Opened
+from workflows.imports.reading import TableReader
+from workflows.imports.store import Parsed, mark_applied
+from workflows.plans.content.document_reader.refused_images import without_images
+from workflows.plans.content.history.undo_import import recording_content
+from workflows.plans.content.imports import chapters
+from workflows.plans.content.imports.applying import take, take_text
+from workflows.plans.content.imports.lines import FILE_KINDS, Line, Listed, ListKind, State
+from workflows.plans.content.imports.preview import Proposal
+from workflows.plans.content.imports.reading import no_list, read_as, read_list
+from workflows.plans.content.imports.workbook import is_ours
+from workflows.plans.content.objects.codec import plain, read
+from workflows.plans.content.objects.tree import Frame
+from workflows.plans.content.storage.images import add_image
+
+
+class ListReader(TableReader):
+    """Reads projects or indicators for a plan. Without a valid `kind`, it tries both."""
+
+    def __init__(self, frame: Frame, kind: str | None) -> None:
+        self.frame, self.kind = frame, next((one for one in FILE_KINDS if one == kind), None)
+        self.kinds = [one.value for one in FILE_KINDS if self.kind in (None, one)]
+
+    @override
+    def read(self, opened: Opened, kind: str, choices: Choices, /) -> Parsed:
+        is_export = is_ours(opened)  # It may hold both kinds, and has nothing to correct.
+        listed = (
+            read_list(opened, self.frame, self.kind)
+            if is_export
+            else read_as(opened, self.frame, ListKind(kind), choices)
+        )
+        source = None if is_export else self.mask(opened, choices)
+        return Parsed(dump_list(listed), listed.interpretation, source, rows=len(listed.lines))
+
+    @override
+    def refusal(self, opened: Opened, errors: Sequence[FileUnreadable], /) -> FileUnreadable:
+        return no_list(opened, self.frame, self.kind, errors)
+
+
+def dump_list(listed: Listed) -> str:
+    """Return a list as the content of an import."""
+    return dump({"lines": listed.lines, "findings": listed.findings, "confirmed": sorted(listed.confirmed)})
+
+
+def load_list(content: str) -> Listed:
+    """Return the list in the content of an import."""
+    return build(parse(content), Listed)
+
+
+def apply_list(
+    uow: UnitOfWork, stored: StoredImport, plan_key: str, listed: Listed, *, review: Review | None = None,
+    skipped: Collection[Place] = (), overriding: Collection[Place] = (), only_sure: bool = False,
+) -> Proposal:  # fmt: skip
+    """Import a list and record the outcome. To leave rows out, pass the `review` of the whole list."""
+    held = {line.at for line in review.lines(State.DOUBTFUL)} if review and only_sure else set()
+    with recording_content(uow, stored, plan_key):
+        taken = Review(take(uow, plan_key, listed, without={*held, *skipped}, overriding=overriding))
+    review = review or taken
+    left = rejected_lines(listed, review, also=State.DOUBTFUL if held else State.LEFT)
+    outcome = {
+        "done": taken.done(),
+        "reasons": [why for _line, why in left],
+        "notices": review.notices(),
+        "without_set": taken.without_set(),
+        "in_part": taken.in_part(),
+        "as_typed": sum(one.key not in listed.confirmed for one, _lines in taken.proposal.guesses()),
+        "meant": taken.meant() or review.meant(),
+    }
+    rejected = dump_list(replace(listed, lines=[line for line, _why in left]))
+    keys = [line.uid for line in taken.lines() if line.uid]
+    mark_applied(stored, outcome=outcome, rejected=rejected, now=uow.now, item_keys=keys)
+    return taken.proposal
+
+
+def rejected_lines(listed: Listed, review: Review, *, also: State) -> list[tuple[Line, str]]:
+    """Return the lines that cannot be imported, and those in a further state, with their reasons."""
+    back = {line.at for state in (State.LEFT, also) for line in review.lines(state)}
+    pairs = zip(listed.lines, review.lines(), strict=True)
+    return [(line, review.reasons(proposed)) for line, proposed in pairs if line.at in back]
+
+
+def dump_text(text: Text) -> str:
+    """Return a document as the content of an import. Its images are stored separately, with `store_images`."""
+    passages = [{field.name: plain(getattr(one, field.name)) for field in fields(one)} for one in text.passages]
+    return orjson.dumps({"text": {"passages": passages, "notes": text.notes, "leading": plain(text.leading)}}).decode()
+
+
+def load_text(content: str) -> Text:
+    """Return the document in the content of an import."""
+    stored = orjson.loads(content)["text"]
+    notes = [Note(**one | {"code": Odd(one["code"])}) for one in stored["notes"]]
+    return Text(list(map(_passage, stored["passages"])), notes, [read(Block, one) for one in stored.get("leading", ())])
+
+
+def _passage(stored: dict[str, Any]) -> Passage:
+    built: dict[str, Any] = {
+        "shape": Shape(stored["shape"]),
+        "pieces": [Piece(*one) for one in stored["pieces"]],
+        "form": read(Block, stored.get("form", {})),
+        "attached": [read(Block, one) for one in stored.get("attached", ())],
+    }
+    return Passage(**stored | built)
+
+
+def store_images(uow: UnitOfWork, store: FileStore, plan_key: str, text: Text) -> Text:
+    """Store the images of a document that has just been read, and return it without those past the plan's limit."""
+    refused = set()
+    for sha256, image in text.images.items():
+        try:
+            add_image(uow, store, plan_key, image)
+        except ImageRefused:
+            refused.add(sha256)
+    return without_images(text, refused) if refused else text
+
+
+def apply_text(
+    uow: UnitOfWork, stored: StoredImport, plan_key: str, text: Text, choices: chapters.Choices
+) -> chapters.TextProposal:
+    """Import a document and record the outcome."""
+    with recording_content(uow, stored, plan_key):
+        taken = take_text(uow, plan_key, text, choices)
+    mark_applied(stored, outcome=word_preview.told_of(taken), rejected=dump_text(Text((), ())), now=uow.now)
+    return taken

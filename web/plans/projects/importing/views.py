@@ -1,0 +1,335 @@
+"""The import of projects and indicators into a plan, and the export that can be imported again.
+
+A list that an office has attached to its data: the way from there into the plan.
+
+Keeps the ticks and answers of a list's preview across its pages and across corrections.
+"""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Collection, Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import replace
+from typing import IO, Any, ClassVar, Final
+
+from flask import abort, g, request, url_for
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from flask_login import current_user
+from typing_extensions import override
+from werkzeug.wrappers import Response
+
+from engine import NotAuthorized, UnitOfWork
+from web.core.composition import Reading, reading, reading_at_hand
+from web.core.http.downloads import download
+from web.core.http.request_limits import takes_files
+from web.core.pagination import offset_page
+from web.core.permissions.route_guards import signed_in
+from web.core.stored_files import open_stored
+from web.core.text.imports.spreadsheets import place_words
+from web.core.text.plan_content import STATES, lacking_words
+from web.imports import flow, pages
+from web.imports.importer import Page, TableImporter
+from web.plans.attachments.files import write_down
+from web.plans.checks.display import kinds_among, waiting_in
+from web.plans.projects.blueprint import blueprint
+from web.plans.projects.importing.exports import as_sheets
+from web.plans.projects.importing.plan_importer import PlanImporter
+from web.plans.projects.importing.preview import EDITED, SHOWN, Review, totals
+from web.plans.projects.importing.store import ListReader, apply_list, dump_list, load_list, rejected_lines
+from web.plans.projects.working_copy import plan_for_lists, project_space
+from web.plans.working_copy import place_of
+from web.plans.writing.offices import office_names
+from workflows.core.files.kinds import XLSX
+from workflows.core.spreadsheets import as_workbook
+from workflows.imports.drafts import draft_of, record_keys, update_draft, with_draft
+from workflows.imports.errors import PreviewOutdated
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.readers.errors import FileUnreadable
+from workflows.imports.readers.findings import Place
+from workflows.imports.store import Parsed, outcome_of
+from workflows.plans.access.read_log import ReadingWay
+from workflows.plans.content.imports.applying import preview
+from workflows.plans.content.imports.lines import OF_PEOPLE, Doubt, Listed, ListKind, State
+from workflows.plans.content.imports.workbook import Table, returned_tables, tables_of
+from workflows.plans.content.objects.unmatched_names import typed_names, without_issue
+from workflows.plans.content.objects.values import Kind
+from workflows.plans.data_requests.agency_files import readable_file
+from workflows.plans.errors import PlanClosed, PlanNotFound
+from workflows.plans.models import ReturnFile
+
+_LONGEST_ID: Final = 18
+
+
+class ListImporter(PlanImporter, TableImporter):
+    """Imports projects or indicators."""
+
+    kind = ImportKind.CONTENT
+    title = _l("Import a list")
+    outdated = _l("The plan has changed in the meantime. Review the list again, then import it.")
+    table_kinds: ClassVar[Mapping[str, LazyString]] = {
+        ListKind.PROJECTS: _l("Read this file as projects"),
+        ListKind.INDICATORS: _l("Read this file as indicators"),
+    }
+
+    @override
+    def url(self, import_id: int | None = None, /) -> str:
+        return url_for("projects.list_show" if import_id else "projects.list_form", sent_id=import_id, **self.place)
+
+    @override
+    def form(self, read: Reading, /) -> Page:
+        return Page("projects/list_form.html", self.context | {"attached": attached_list(read, **self.place)})
+
+    @override
+    def reader(self, _name: str, options: Mapping[str, Any], /) -> ListReader:
+        return ListReader(self.frame, options.get("kind"))
+
+    @override
+    def refusal(self, error: FileUnreadable, name: str, /) -> list[str]:
+        words = super().refusal(error, name)
+        if error.facts.get("kind") == "document":
+            words.insert(-1, _("If it is the text of a chapter, open that chapter and choose “Import text from Word”."))
+        return words
+
+    @override
+    def carry_over(self, _read: Reading, parsed: Parsed, previous: StoredImport | None, /) -> Parsed:
+        if not (parsed.rows or parsed.source):
+            raise flow.ReadingRefused(_("The file has no row of this kind."))
+        return parsed if previous is None else with_answers(parsed, previous)
+
+    @override
+    def save_draft(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        listed = load_list(stored.content)
+        _save(uow, stored, listed, self._review(uow, listed))
+
+    @override
+    def preview(self, read: Reading, stored: StoredImport, /) -> Page:
+        review = self._review(read, load_list(stored.content))
+        proposal, share = review.proposal, self.share
+        show = next((state for state in SHOWN if state == request.args.get("show")), "")
+        lines = review.lines(show)
+        part = offset_page("page", len(lines))
+        context = {
+            "review": review, "show": show, "part": part, "lines": part.slice(lines), "states": STATES,
+            "home": proposal.after.linked(share.home) if share and share.home else None, "place_words": place_words,
+            "ticks": saved_ticks(stored, review), "on_page": set(map(review.number, part.slice(lines))),
+            "not_in_plan": lacking_words(proposal.lacking) if proposal.lacking else "",
+            "headline": review.headline(),
+            **totals(proposal.after, review.meant(or_asked_about=True), len(review.lines(State.NEW))),
+        }  # fmt: skip
+        return Page("projects/list_review.html", self.context | context)
+
+    @override
+    def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        listed, act = load_list(stored.content), request.form.get("act")
+        review = self._review(uow, listed)
+        if review.stamp() != request.form.get("seen"):
+            raise PreviewOutdated(target=True)
+        answered = _answered(listed, review)
+        is_open = answered.lines != list(listed.lines) or review.unanswered() or act in ("answer", "others")
+        shown, listed = review, replace(answered, confirmed=_confirmed(review))
+        if listed.confirmed != answered.confirmed and not is_open:
+            review = self._review(uow, listed)
+        if is_open or review.new() != shown.new():  # what follows from the answers is shown first
+            _save(uow, stored, listed, shown)
+            return
+        if overriding := _overriding(review):
+            review = Review(preview(uow, self.plan_key, listed, overriding=overriding))
+        apply_list(
+            uow, stored, self.plan_key, listed, review=review, skipped=review.ticked(request.form.getlist("skip")),
+            overriding=overriding, only_sure=act == "sure",
+        )  # fmt: skip
+
+    @override
+    def result(self, read: Reading, stored: StoredImport, /) -> Page:
+        outcome, (space, office), share = outcome_of(stored), project_space(read, **self.place), self.share
+        content = share.to_choose_from(space.whole) if share and not office else space.content
+        typed = [] if share else typed_names(content)
+        context = {
+            "outcome": outcome, "states": STATES, "place_words": place_words, "without_issue": without_issue(typed),
+            "names": sum(one.field != Kind.INDICATOR for one in typed),
+            "causes": 0 if share else len(kinds_among(waiting_in(content))),
+            **totals(content, outcome.get("meant"), outcome["done"].get(State.NEW, 0)),
+        }  # fmt: skip
+        return Page("projects/list_taken.html", self.context | context)
+
+    @override
+    def rejected(self, read: Reading, stored: StoredImport, /) -> bytes:
+        """Include the doubtful rows of a preview."""
+        listed, outcome = load_list(stored.content), outcome_of(stored)
+        if stored.is_preview:
+            review = self._review(read, listed)
+            left, notices = rejected_lines(listed, review, also=State.DOUBTFUL), review.notices()
+        else:
+            left, notices = list(zip(listed.lines, outcome["reasons"], strict=True)), outcome["notices"]
+        tables = returned_tables(left, heading=_("What to check"))
+        if notices or not tables:
+            tables.append(Table(_("About the file"), [_("What to check")], [[words] for words in notices]))
+        return as_workbook(as_sheets(tables))
+
+    def _review(self, read: Reading, listed: Listed) -> Review:
+        return Review(preview(read, self.plan_key, listed, actor=current_user.actor))
+
+
+@blueprint.get("/import")
+@signed_in
+def list_form(cycle: str, unit: str) -> str:
+    """Ask for a list."""
+    return pages.upload_page(ListImporter.at(cycle, unit))
+
+
+@blueprint.post("/import")
+@signed_in
+@takes_files
+def list_submit(cycle: str, unit: str) -> tuple[str, int] | Response:
+    """Read an uploaded list, or one that an office has attached to its task."""
+    with reading() as read:
+        importer, attached = ListImporter(read, cycle, unit), attached_list(read, cycle, unit)
+    if attached is None or flow.uploaded_file():
+        return flow.upload(importer)
+    with open_attached(attached) as stream:
+        return flow.upload(importer, (attached.name, stream))
+
+
+@blueprint.get("/import/<int:sent_id>")
+@signed_in
+def list_show(cycle: str, unit: str, sent_id: int) -> str:
+    """Show what a list would do, or what it has done."""
+    return pages.import_page(ListImporter.at(cycle, unit), sent_id)
+
+
+@blueprint.post("/import/<int:sent_id>")
+@signed_in
+def list_take(cycle: str, unit: str, sent_id: int) -> Response:
+    """Import a list as it was shown, or only its rows without warnings."""
+    return flow.apply(ListImporter.at(cycle, unit), sent_id)
+
+
+@blueprint.get("/import/<int:sent_id>/returned")
+@signed_in
+def list_returned(cycle: str, unit: str, sent_id: int) -> Response:
+    """Send the rows to fix."""
+    return pages.rejected_rows(ListImporter.at(cycle, unit), sent_id)
+
+
+@blueprint.get("/export")
+@signed_in
+def list_export(cycle: str, unit: str) -> Response:
+    """Give the projects and indicators of the working copy as a workbook that can come back."""
+    with reading() as read:
+        space, office = project_space(read, cycle, unit)
+        own = {uid for uid in space.content.items if office.reads.has(space.content, uid)} if office else None
+        offices = [office.reads.office.name] if office else office_names(read, space.document.unit)
+        sheets = as_sheets(tables_of(space.content, only=own, offices=offices))
+        return download(as_workbook(sheets), f"{space.document.title}.xlsx", XLSX)
+
+
+def _save(uow: UnitOfWork, stored: StoredImport, listed: Listed, review: Review) -> None:
+    stored.content = dump_list(replace(_answered(listed, review), confirmed=_confirmed(review)))
+    stored.changed_at = uow.now
+    overriding = _overriding(review) if review.stamp() == request.form.get("seen") else set()
+    save_ticks(stored, review, skip=review.ticked(request.form.getlist("skip")), override=overriding)
+
+
+def _overriding(review: Review) -> set[Place]:
+    ticks = set(request.form.getlist("override"))
+    return review.ticked(ticks, EDITED) | review.ticked(ticks - {"all"}, State.CONFLICT)
+
+
+def _answered(listed: Listed, review: Review) -> Listed:
+    """Return a list with what the form says of its namesakes."""
+    lines, of_the_rest = list(listed.lines), "" if request.form.get("act") == "others" else None
+    for number, line in review.questions():
+        said = request.form.get(f"same-{number}", of_the_rest if line.same_as is None else None)
+        if said in ("", *(one.uid for one in line.namesakes)):
+            lines[number] = replace(lines[number], same_as=said)
+    return replace(listed, lines=lines)
+
+
+def _confirmed(review: Review) -> frozenset[str]:
+    """Return those of the guesses that were shown to which the form says yes."""
+    ticks = request.form.getlist("confirm")
+    return frozenset(key for key, *_words in review.guesses() if key in ticks or "all" in ticks)
+
+
+@blueprint.app_template_test()
+def a_list(file: ReturnFile) -> bool:
+    """Tell whether a file is a table."""
+    return file.name.lower().endswith((".xlsx", ".xlsm", ".xls", ".ods", ".csv"))
+
+
+@blueprint.app_template_global()
+def way_into_plan(key: str, file: ReturnFile) -> str:
+    """Return where the signed-in person takes an attached list into a plan; empty where they cannot."""
+    may: dict[str, bool] = g.setdefault("takes_lists", {})
+    if key not in may:
+        with reading_at_hand() as read:
+            try:
+                may[key] = bool(plan_for_lists(read, **place_of(key)))
+            except (NotAuthorized, PlanClosed, PlanNotFound):
+                may[key] = False
+    return url_for("projects.list_form", **place_of(key), attached=file.id) if may[key] else ""
+
+
+def attached_list(read: Reading, cycle: str, unit: str) -> ReturnFile | None:
+    """Return the attached file that a request names; raises PlanNotFound where it is not for the person."""
+    named = request.values.get("attached", "")
+    if not named.isdecimal() or len(named) > _LONGEST_ID:
+        return None
+    file = readable_file(read.session, plan_for_lists(read, cycle, unit)[0], int(named), current_user.actor)
+    read.session.expunge(file)
+    return file
+
+
+@contextmanager
+def open_attached(file: ReturnFile) -> Iterator[IO[bytes]]:
+    """Open a file, and log who reads it."""
+    stream, _size = open_stored(file) or abort(409)
+    with stream:
+        write_down(file, ReadingWay.SHOWN, goes_on=False)
+        yield stream
+
+
+def save_ticks(stored: StoredImport, review: Review, **ticked: Collection[Place]) -> None:
+    """Store the rows to `skip` and to `override`."""
+    boxes = _boxes(review)
+    update_draft(stored, **{name: [key for at, key in boxes[name].items() if at in ticked[name]] for name in ticked})
+
+
+def saved_ticks(stored: StoredImport, review: Review) -> Mapping[str, list[str]]:
+    """Return the form values of the ticked boxes, by field name."""
+    ticks = {}
+    for name, boxes in _boxes(review).items():
+        saved = set(draft_of(stored).get(name, ()))
+        ticks[name] = [review.number(line) for line in review.lines() if boxes.get(line.at) in saved]
+    return ticks
+
+
+def with_answers(parsed: Parsed, previous: StoredImport) -> Parsed:
+    """Apply the confirmed names and the answers about namesakes to a new reading of the same file."""
+    draft: dict[str, Any] = {"confirmed": [], "same": {}} | draft_of(previous)
+    if previous.content:
+        before = load_list(previous.content)
+        lines = zip(record_keys(line.at for line in before.lines), before.lines, strict=True)
+        draft["same"] |= {key: line.same_as for key, line in lines if line.same_as is not None}
+        draft["confirmed"] = sorted(before.confirmed)
+    if parsed.content and (draft["same"] or draft["confirmed"]):
+        listed = load_list(parsed.content)
+        lines = zip(record_keys(line.at for line in listed.lines), listed.lines, strict=True)
+        answered = [replace(line, same_as=draft["same"].get(key)) for key, line in lines]
+        parsed = replace(parsed, content=dump_list(replace(listed, lines=answered, confirmed=draft["confirmed"])))
+    return with_draft(parsed, draft)
+
+
+def _boxes(review: Review) -> Mapping[str, Mapping[Place, str]]:
+    """Return a key for each box. Consent to overwrite covers only the edits that the user saw."""
+    skip, override, lines = {}, {}, review.lines()
+    for key, line in zip(record_keys(line.at for line in lines), lines, strict=True):
+        if line.state in (State.CHANGED, State.REMOVED):
+            skip[line.at] = key
+        if line.state is State.CONFLICT or review.is_edited(line):
+            edits = [(cell.field, cell.old) for cell in line.cells if cell.doubt in (*OF_PEOPLE, Doubt.CONFLICT)]
+            override[line.at] = hashlib.sha256(ascii((key, line.uid, edits)).encode()).hexdigest()[:16]
+    return {"skip": skip, "override": override}

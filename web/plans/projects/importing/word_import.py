@@ -1,0 +1,128 @@
+"""The import of a plan's text from a Word document."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from flask import request, url_for
+from flask_babel import lazy_gettext as _l
+from flask_login import current_user
+from typing_extensions import override
+from werkzeug.wrappers import Response
+
+from engine import UnitOfWork
+from web.core.composition import Reading, composition
+from web.core.http.request_limits import takes_files
+from web.core.permissions.route_guards import signed_in
+from web.core.text.imports.word_documents import refusal_words
+from web.imports import flow, pages
+from web.imports.importer import Page
+from web.plans.projects.blueprint import blueprint
+from web.plans.projects.importing import word_preview
+from web.plans.projects.importing.plan_importer import PlanImporter
+from web.plans.projects.importing.store import apply_text, dump_text, load_text, store_images
+from workflows.imports.errors import PreviewOutdated
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.readers.errors import FileUnreadable
+from workflows.imports.readers.formats.docx.passages import MOST_PARAGRAPHS, Text
+from workflows.imports.store import Parsed, outcome_of
+from workflows.plans.content.document_reader.reader import read_text
+from workflows.plans.content.imports.applying import preview_text
+from workflows.plans.content.imports.chapters import Choices
+
+
+class TextImporter(PlanImporter):
+    """Imports chapters."""
+
+    kind = ImportKind.TEXT
+    title = _l("Import text from Word")
+    outdated = _l("The plan has changed in the meantime. Review the chapters again, then import them.")
+    endings = (".docx", ".docm")
+    _skipped: Sequence[str] = ()
+    _uploaded = Text((), ())
+
+    @override
+    def url(self, import_id: int | None = None, /) -> str:
+        """Carry the form's target chapter to the preview."""
+        if import_id is None:
+            return url_for("projects.text_form", **self.place)
+        into = request.form.get("into") or None
+        return url_for("projects.text_show", sent_id=import_id, into=into, skip=list(self._skipped), **self.place)
+
+    @override
+    def form(self, _read: Reading, /) -> Page:
+        return Page("projects/text_form.html", self.context | {"most": MOST_PARAGRAPHS})
+
+    @override
+    def read(self, _read: Reading, _name: str, file: bytes, /) -> Parsed:
+        self._uploaded = read_text(file)
+        return Parsed(dump_text(self._uploaded))
+
+    @override
+    def store_files(self, uow: UnitOfWork, parsed: Parsed, /) -> Parsed:
+        text = store_images(uow, composition().files, self.plan_key, self._uploaded)
+        return parsed if text is self._uploaded else replace(parsed, content=dump_text(text))
+
+    @override
+    def refusal(self, error: FileUnreadable, name: str, /) -> list[str]:
+        return refusal_words(error, name)
+
+    @override
+    def preview(self, read: Reading, stored: StoredImport, /) -> Page:
+        choices = Choices(into=request.args.get("into"))
+        proposal = preview_text(read, self.plan_key, load_text(stored.content), choices, actor=current_user.actor)
+        texts = {one.at: one.text for one in proposal.chapters}
+        return self._page(told=word_preview.told_of(proposal), proposal=proposal, texts=texts)
+
+    @override
+    def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        form = request.form
+        if form.get("into", "") != form.get("seen_into", "") or form.get("act") == "show":
+            return  # another target chapter is shown first
+        shown = preview_text(uow, self.plan_key, load_text(stored.content), Choices(into=form.get("into")))
+        if shown.stamp != form.get("seen"):
+            self._skipped = form.getlist("skip")  # Ticks that overwrite text were meant for the outdated preview only.
+            raise PreviewOutdated(target=True)
+        skipped, overriding = (
+            {one.at for one in shown.chapters if str(one.at) in ticked}
+            for ticked in (set(form.getlist(name)) for name in ("skip", "override"))
+        )
+        choices = Choices(into=shown.into, without=skipped, overriding=overriding)
+        apply_text(uow, stored, self.plan_key, shown.text, choices)
+
+    @override
+    def result(self, _read: Reading, stored: StoredImport, /) -> Page:
+        return self._page(told=outcome_of(stored), proposal=None)
+
+    def _page(self, **context: object) -> Page:
+        return Page("projects/text_review.html", {**self.context, **context, "words": word_preview})
+
+
+@blueprint.get("/import/text")
+@signed_in
+def text_form(cycle: str, unit: str) -> str:
+    """Ask for a document."""
+    return pages.upload_page(TextImporter.at(cycle, unit))
+
+
+@blueprint.post("/import/text")
+@signed_in
+@takes_files
+def text_submit(cycle: str, unit: str) -> tuple[str, int] | Response:
+    """Read an uploaded document."""
+    return flow.upload(TextImporter.at(cycle, unit))
+
+
+@blueprint.get("/import/text/<int:sent_id>")
+@signed_in
+def text_show(cycle: str, unit: str, sent_id: int) -> str:
+    """Show what a document would do, or what it has done."""
+    return pages.import_page(TextImporter.at(cycle, unit), sent_id)
+
+
+@blueprint.post("/import/text/<int:sent_id>")
+@signed_in
+def text_take(cycle: str, unit: str, sent_id: int) -> Response:
+    """Import a document as it was shown."""
+    return flow.apply(TextImporter.at(cycle, unit), sent_id)

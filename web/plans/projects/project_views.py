@@ -1,0 +1,159 @@
+"""The page of a project: its brief, activities, money, places, offices and links, saved as one types."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any, Final, cast
+
+from flask import flash, redirect, render_template, url_for
+from flask_babel import gettext as _
+from werkzeug.wrappers import Response
+
+from engine import UnitOfWork
+from web.core.composition import Reading, reading, transact
+from web.core.permissions.route_guards import signed_in
+from web.plans.projects.blueprint import blueprint
+from web.plans.projects.cluster_offers.page import offers_at
+from web.plans.projects.fields import CODES, EXPENSES, LINKED, SERVED, TEXTS, fields_of
+from web.plans.projects.list_fields import slots_for, slots_in, spread
+from web.plans.projects.office_notices import alike_elsewhere
+from web.plans.projects.page import ClashWords, choices, entry_words, label_of, sums_of, whereabouts, years_of
+from web.plans.projects.working_copy import Office, plan_for_lists, space_around
+from web.plans.working_copy import Workspace
+from web.plans.writing.offices import office_names
+from web.plans.writing.removing import remove_as_seen, say_it_stays
+from web.plans.writing.views import rival
+from workflows.imports.readers.values.areas import names_within
+from workflows.organization.geography import provinces_around
+from workflows.plans.content import commands
+from workflows.plans.content.checks.findings import OF_A_BRIEF
+from workflows.plans.content.editing.chapter_text import differences
+from workflows.plans.content.editing.merging_save import Outcome
+from workflows.plans.content.history.changes_by_others import done_by_others
+from workflows.plans.content.objects.kinds import Activity, Indicator, Project
+from workflows.plans.content.objects.tree import Item
+from workflows.plans.content.objects.values import Kind
+from workflows.plans.content.offers.queries import held_in
+from workflows.plans.content.projects.served_provinces import offered_by, provinces_served
+from workflows.plans.content.storage.working_copy import new_uid
+from workflows.plans.errors import PlanNotFound
+from workflows.plans.states import Level
+
+_BLANK: Final = 4
+"""Empty activities of a page; it shows one at a time."""
+
+
+@blueprint.get("/projects/<uid>")
+@signed_in
+def show(cycle: str, unit: str, uid: str) -> str | Response:
+    """Show a project; the address of an activity shows its project with that one open."""
+    with reading() as read:
+        space, office = space_around(read, cycle, unit, uid)
+        if office is not None and uid not in space.content.items:
+            lost = done_by_others(read.session, space.document, space.whole, office.reads)
+            if any(one.uid == uid for one in lost):
+                flash(_("This project is no longer among those of your office. The list says why."), "due")
+                return redirect(url_for("projects.index", cycle=cycle, unit=unit), code=303)
+        if space.document.is_action_plan:
+            return redirect(url_for("proposals.show", document_id=space.document.id, uid=uid), code=303)
+        return page(read, space, office, project_of(space, uid), focus=uid)
+
+
+@blueprint.get("/projects/<uid>/remove")
+@signed_in
+def remove_form(cycle: str, unit: str, uid: str) -> str:
+    """Ask whether a project or an activity is to go, with all its money."""
+    with reading() as read:
+        space = _to_remove(read, cycle, unit, uid)
+        satang = sum(space.content.money(uid).values())
+        item = space.content.items[uid]
+        held = held_in(read.session, space.document, [item]) if space.may_write else ()
+        return render_template("projects/remove.html", space=space, item=item, satang=satang, held=held)
+
+
+@blueprint.post("/projects/<uid>/remove")
+@signed_in
+def remove(cycle: str, unit: str, uid: str) -> Response:
+    """Take a project or an activity out; the log keeps what it said."""
+
+    def act(uow: UnitOfWork) -> str:
+        space = _to_remove(uow, cycle, unit, uid)
+        remove_as_seen(uow, space.key, uid)
+        return project_of(space, uid).uid
+
+    try:
+        project = transact(act)
+    except commands.StaleRevision:
+        say_it_stays()
+        return redirect(url_for("projects.show", cycle=cycle, unit=unit, uid=uid), code=303)
+    flash(_("It is removed from the plan. “Undo my changes” brings it back."), "done")
+    if project == uid:
+        return redirect(url_for("projects.index", cycle=cycle, unit=unit), code=303)
+    return redirect(url_for("projects.show", cycle=cycle, unit=unit, uid=project), code=303)
+
+
+def project_of(space: Workspace, uid: str) -> Item[Project]:
+    """Return a project, or that of an activity; raises PlanNotFound for anything else."""
+    item = space.content.items.get(uid)
+    item = space.content.above(item) if item is not None and isinstance(item.body, Activity) else item
+    if item is None or not isinstance(item.body, Project):
+        raise PlanNotFound(f"Expected a project {uid!r} in {space.key}, but there is none.", uid=uid)
+    return cast("Item[Project]", item)
+
+
+def page(
+    read: Reading,
+    space: Workspace,
+    office: Office | None,
+    project: Item[Project],
+    *,
+    focus: str,
+    left: Outcome | None = None,
+    clashing: Mapping[str, Any] | None = None,
+    template: str = "projects/project.html",
+    **context: Any,
+) -> str:
+    """Return the page; where a save has met another's, with the form as that left it."""
+    content, own = space.content, provinces_around(space.document.unit)
+    offered = {kind: choices(content, kind) for kind in (*LINKED, Kind.PROJECT_SET)}
+    if office is not None:
+        space = replace(space, may_write=office.writes is not None and project.uid in office.writes.projects)
+        offered[Kind.PROJECT_SET] = {uid: name for uid, name in offered[Kind.PROJECT_SET].items() if office.fills(uid)}
+    if left is None:
+        blank = [new_uid() for _one in range(_BLANK)]
+        fields = fields_of(content, project, blank=blank[0])
+        activities = [*(one.uid for one in content.parts(project.uid, Activity)), *blank]
+        members = sorted({*own, *project.body.provinces}) if space.document.level == Level.CLUSTER else ()
+        slots = slots_for(fields, activities, years_of(content, fields), members)
+        values = base = spread(slots, fields)
+    else:
+        slots, values, base = slots_in(left.base), left.values, left.base
+    return render_template(
+        template, **context, space=space, project=project, focus=focus, clashing=clashing,
+        slots=slots, values=values, base=json.dumps(base), years=years_of(content, slots), texts=TEXTS, linked=LINKED,
+        activities=list(dict.fromkeys(name.partition(":")[0] for name in slots if ":" in name)),
+        offered=offered, office=office, needed=OF_A_BRIEF, codes=CODES, expenses=EXPENSES,
+        measures=[one.body.called for one in content.within(project.uid) if isinstance(one.body, Indicator)],
+        areas=names_within(own), register=office_names(read, space.document.unit), sums=sums_of(content, project),
+        where=whereabouts(content, project), label_of=label_of,
+        members=[(name, name.removeprefix(SERVED)) for name in slots if name.startswith(SERVED)],
+        served=provinces_served(content, project.uid), offers=None if office else offers_at(read, space, project.uid),
+        whose=offered_by(content, project.uid),
+        entry_words=entry_words, alike=alike_elsewhere(space, office).get(project.uid, ()),
+    )  # fmt: skip
+
+
+def clashes_in_words(read: Reading, space: Workspace, outcome: Outcome) -> dict[str, Any]:
+    """Return what the workspace's template of two versions gets."""
+    first = outcome.clashes[0].key.rpartition(":")[0] or outcome.uid
+    told = {"words": ClashWords(space.content, outcome.clashes), "differences": differences}
+    return {"clashes": outcome.clashes, "kind": outcome.kind, "rival": rival(read, space.key, first), **told}
+
+
+def _to_remove(read: Reading, cycle: str, unit: str, uid: str) -> Workspace:
+    plan_for_lists(read, cycle, unit)
+    space, _office = space_around(read, cycle, unit, uid)
+    project_of(space, uid)
+    return space

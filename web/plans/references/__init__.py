@@ -1,0 +1,7 @@
+"""The import of national and regional goals."""
+
+from __future__ import annotations
+
+from web.plans.references.imports import blueprint
+
+__all__ = ["blueprint"]

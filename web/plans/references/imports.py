@@ -1,0 +1,170 @@
+"""The pages on which an administrator imports a reference tree."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Mapping
+from typing import Any, Final, Self
+
+from flask import Blueprint, abort, request, url_for
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from typing_extensions import override
+from werkzeug.wrappers import Response
+
+from engine import UnitOfWork
+from web.core.composition import Reading
+from web.core.error_pages.field_errors import own_words
+from web.core.pagination import offset_page
+from web.core.permissions.route_guards import opens, requires_role
+from web.core.text.areas import area_name
+from web.core.text.imports.spreadsheets import finding_words, tree_notices
+from web.imports import flow, pages
+from web.imports.importer import TABLE_ENDINGS, Page, TableImporter, own_office
+from workflows.core.thai import tidy
+from workflows.imports.errors import PreviewOutdated
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.readers.formats.format_detection import open_file
+from workflows.imports.readers.values.years import read_typed_year
+from workflows.imports.reading import read_table
+from workflows.imports.store import Parsed, outcome_of
+from workflows.organization.geography import NATION, regions
+from workflows.organization.roles import ADMINISTRATOR
+from workflows.plans.references.importing import (
+    MOST_NODES,
+    TREE_CODE,
+    Heading,
+    TreeRefused,
+    current_version,
+    is_stored_as,
+    nodes_of,
+)
+from workflows.plans.references.shipped import shipped_trees
+from workflows.plans.references.stored_imports import TreeReader, apply_tree, load_tree, lock_trees
+from workflows.plans.references.trees import all_versions
+
+blueprint = Blueprint("references", __name__)
+
+_LONGEST: Final = 500
+_REGIONAL: Final = "region"
+
+
+class TreeImporter(TableImporter):
+    """Imports a reference tree, for administrators."""
+
+    kind = ImportKind.REFERENCES
+    title = _l("Import national or regional goals")
+    outdated = _l("Somebody has changed some of this in the meantime. Review it again, then save.")
+    endings = (*TABLE_ENDINGS, ".json")
+    most_rows = MOST_NODES
+    scope = ""
+
+    def __init__(self) -> None:
+        if not opens("references.upload_tree"):
+            abort(403)
+
+    @classmethod
+    @override
+    def for_scope(cls, _read: Reading, _scope: str, /) -> Self:
+        return cls()
+
+    @override
+    def url(self, import_id: int | None = None, /) -> str:
+        return url_for("imports.show" if import_id else "references.tree_form", import_id=import_id)
+
+    @override
+    def form(self, read: Reading, /) -> Page:
+        versions, shipped = all_versions(read.session), shipped_trees().values()
+        kinds = {"nesd": _("the national economic and social development plan")}
+        kinds[_REGIONAL] = _("the targets of the region")
+        trees = [*((one, None) for one in reversed(versions)), *((one.version, one.last_year) for one in shipped)]
+        for version, _last in trees:
+            kinds.setdefault(version.code, version.title)
+        areas = {code: area_name(code) for code in (NATION, *regions())}
+        return Page("references/import.html", {"kinds": kinds, "trees": trees, "areas": areas})
+
+    @override
+    def reader(self, _name: str, options: Mapping[str, Any], /) -> TreeReader:
+        return TreeReader(Heading(**options["heading"]))
+
+    @override
+    def read(self, read: Reading, name: str, file: bytes, /) -> Parsed:
+        reader = TreeReader(_heading(request.form))
+        try:
+            parsed = reader.read_json(name, file)
+        except TreeRefused as error:
+            raise flow.ReadingRefused(own_words(error), error.message) from error
+        return parsed or read_table(read.session, reader, open_file(file), {}, office=own_office())
+
+    @override
+    def preview(self, read: Reading, stored: StoredImport, /) -> Page:
+        tree = load_tree(stored.content)
+        current = current_version(read.session, tree.heading)
+        before, after = nodes_of(read.session, current), {one.code: one for one in tree.nodes}
+        rows = [(one, "dropped") for code, one in before.items() if code not in after]
+        rows += [
+            (one, "new" if code not in before else "same" if one == before[code] else "changed")
+            for code, one in after.items()
+        ]
+        page = offset_page("page", len(rows))
+        context = {
+            "tree": tree.heading, "area": area_name(tree.heading.area), "current": current, "before": before,
+            "is_stored": is_stored_as(current, tree.heading, tree.nodes), "notices": tree_notices(tree.findings),
+            "counts": Counter(state for _node, state in rows), "goals": page.slice(rows), "page": page,
+        }  # fmt: skip
+        return Page("references/preview.html", context)
+
+    @override
+    def lock(self, uow: UnitOfWork, /) -> None:
+        lock_trees(uow)
+
+    @override
+    def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        current = current_version(uow.session, load_tree(stored.content).heading)
+        if request.form.get("seen", type=int) != (current.id if current else None):
+            raise PreviewOutdated(target=True)
+        apply_tree(uow, stored)
+
+    @override
+    def result(self, _read: Reading, stored: StoredImport, /) -> Page:
+        context = {"tree": load_tree(stored.content).heading, "outcome": outcome_of(stored)}
+        return Page("references/result.html", context)
+
+    @override
+    def rejected(self, _read: Reading, stored: StoredImport, /) -> bytes:
+        findings = load_tree(stored.content).findings
+        return pages.reasons_workbook((one.at, one.text, finding_words(one)) for one in findings if one.at)
+
+
+@blueprint.get("/references/import")
+@requires_role(ADMINISTRATOR)
+def tree_form() -> str:
+    """Ask for a file, and list the trees."""
+    return pages.upload_page(TreeImporter())
+
+
+@blueprint.post("/references/import")
+@requires_role(ADMINISTRATOR)
+def upload_tree() -> Response | tuple[str, int]:
+    """Preview an uploaded file, or import the preview that the form names."""
+    importer, import_id = TreeImporter(), request.form.get("import_id", type=int)
+    return flow.apply(importer, import_id) if import_id else flow.upload(importer)
+
+
+def _heading(form: Mapping[str, str]) -> Heading:
+    code, area = (form.get("other", "").strip() or form.get("tree", "")).lower(), form.get("area", NATION)
+    title, source = tidy(form.get("title", "")), tidy(form.get("source", ""))
+    year = read_typed_year(form.get("year", ""))
+    errors = []
+    if not TREE_CODE.fullmatch(code):
+        errors.append(_("Give the other list a short code in English letters, such as sdg."))
+    if not all(0 < len(text) <= _LONGEST and text.isprintable() for text in (title, source)):
+        errors.append(_("Enter the title and the source, each with at most %(most)s characters.", most=_LONGEST))
+    if year is None:
+        errors.append(_("Enter the first fiscal year, such as 2571."))
+    allowed = [*([] if code == _REGIONAL else [NATION]), *([] if code in shipped_trees() else regions())]
+    if area not in allowed:
+        errors.append(_("Choose a region for regional goals, and the whole country for national goals."))
+    if errors or year is None:
+        raise flow.ReadingRefused(*errors)
+    return Heading(code=code, title=title, from_year=year, source=source, area=area)

@@ -1,0 +1,70 @@
+"""Describes a registration and its errors, for pages and for the command line."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from typing import Final, cast
+
+from flask_babel import gettext as _
+
+from web.core.error_pages.field_errors import own_words
+from web.core.text.imports.spreadsheets import finding_words, place_words, refusal_words, year_words
+from web.plans.registration.questions import answer_text
+from workflows.core.errors import DomainError
+from workflows.core.fiscal_years import to_buddhist_year
+from workflows.core.money import format_baht
+from workflows.imports.readers.errors import FileUnreadable
+from workflows.imports.readers.findings import Place
+from workflows.plans.registration.commands import RegisterPlan
+from workflows.plans.registration.lists import ListReport
+
+_MOST_ROWS: Final = 20
+
+
+def total_facts(command: RegisterPlan) -> Iterator[tuple[str, str]]:
+    """Yield the counts and totals to compare with the plan book."""
+    lists, period = command.lists, command.period
+    yield _("Number of projects"), f"{lists.projects:,}"
+    yield _("Number of indicators"), f"{lists.indicators:,}"
+    if lists.projects:
+        yield _("Total (baht)"), format_baht(lists.satang)
+    for year, satang in lists.by_year:
+        is_inside = period.first <= to_buddhist_year(year) <= period.last
+        yield (
+            year_words(year),
+            format_baht(satang) if is_inside else f"{format_baht(satang)} · {_('outside the plan period')}",
+        )
+    if lists.without_year:
+        yield _("Not divided by year (baht)"), format_baht(lists.without_year)
+
+
+def list_facts(command: RegisterPlan) -> Iterator[tuple[str, str]]:
+    """Yield each list with everything that its reader left out or found odd."""
+    for report in command.lists.reports:
+        answers = (answer_text(key, value, report.kind) for key, value in report.choices)
+        yield list_label(report.kind), "\n".join((report.name, *answers, *_notes(report)))
+
+
+def list_label(kind: str) -> str:
+    """Return the name of a list's field."""
+    return str(_("Project list") if kind == "projects" else _("Indicator list"))
+
+
+def error_words(error: DomainError) -> str:
+    """Return what is wrong and how to correct it."""
+    if isinstance(error, FileUnreadable):
+        return " ".join(refusal_words(error, str(error.facts["file_name"])))
+    return _with_rows(own_words(error) or error.message, cast("Sequence[Place]", error.facts.get("rows", ())))
+
+
+def _notes(report: ListReport) -> list[str]:
+    rows: defaultdict[str, list[Place]] = defaultdict(list)
+    for finding in report.findings:
+        rows[finding_words(finding)] += [finding.at] if finding.at else []
+    return [_with_rows(words, places) for words, places in rows.items()]
+
+
+def _with_rows(words: str, rows: Sequence[Place]) -> str:
+    more = f" +{len(rows) - _MOST_ROWS}" if len(rows) > _MOST_ROWS else ""
+    return f"{words} ({', '.join(map(place_words, rows[:_MOST_ROWS]))}{more})" if rows else words

@@ -1,0 +1,95 @@
+"""What the plan page, the audit pages and the confirmation page show of a registration."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+
+from flask import url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+
+from web.core.composition import Reading, directory, reading_at_hand
+from web.core.display.change_authors import by_command
+from web.core.text.formatting import date_time, long_date
+from web.core.text.translated_names import translated
+from web.organization.approvals.descriptions import Description
+from web.plans.registration.labels import list_facts, total_facts
+from workflows.core.form_values import as_day, text
+from workflows.organization.approvals.commands import command_of
+from workflows.organization.approvals.queries import may_read
+from workflows.organization.units import get_unit
+from workflows.plans.registration.commands import RegisterPlan
+from workflows.plans.registration.queries import Registered, find_registered, registered_for, successor_of, units_for
+
+
+@dataclass(frozen=True, slots=True)
+class RegistrationView:
+    """A registration as a signed-in person sees it."""
+
+    source: str
+    facts: Sequence[tuple[str, str]]
+    successor_url: str
+    request_url: str
+    correction_url: str
+
+
+def registration_view(plan_key: str) -> RegistrationView:
+    """Return the source and totals of a registered plan, with the links that the reader may follow."""
+    with reading_at_hand() as read:
+        found = find_registered(read.session, plan_key)
+        assert found is not None
+        request, successor = found.request, successor_of(read.session, found.document)
+        command = command_of(request)
+        assert isinstance(command, RegisterPlan)
+        names = directory().names_then(read.session, {request.asked_by, request.answered_by or ""})
+        who = by_command(request.operator) if request.operator else names.shown(request.asked_by, request.asked_at)
+        entered = found.cycle.opened_at
+        facts = [*_letter_facts(read, command), (_("Registered on"), date_time(entered))]
+        if request.answered_by:
+            facts.append((_("Checked by"), names.shown(request.answered_by, entered)))
+        reads_request = may_read(current_user.actor.groups, request.unit)
+        may_correct = successor is None and request.unit in units_for(read, current_user.actor)
+        return RegistrationView(
+            source=_("Recorded from letter %(letter)s by %(who)s.", letter=command.letter, who=who),
+            facts=[*facts, *total_facts(command)],
+            successor_url=_plan_url(successor) if successor else "",
+            request_url=url_for("confirmations.show", number=request.id) if reads_request else "",
+            correction_url=url_for("registration.new", again=request.id, supersedes=plan_key) if may_correct else "",
+        )
+
+
+def describe_registration(read: Reading, command: RegisterPlan) -> Description:
+    """Return what the second person compares with the letter and the book."""
+    current = registered_for(read.session, [command.unit])
+    result = next((one for one in current if command_of(one.request) == command), None)
+    return Description(
+        facts=[*_letter_facts(read, command), *total_facts(command), *list_facts(command)],
+        effect=_("The plan is sealed, and its book and projects appear on the public site."),
+        result_url=_plan_url(result) if result else "",
+        form_url=url_for("registration.new"),
+    )
+
+
+def trail_facts(read: Reading, details: Mapping[str, object]) -> Iterator[str]:
+    """Yield the letter and the people that an audit trail entry of a registration names."""
+    if letter := text(details, "letter"):
+        yield f"{_('Number of the approval letter')}: {letter}"
+        yield f"{_('Approval date')}: {long_date(as_day(details['approved_on']))}"
+    if operator := text(details, "operator"):
+        yield by_command(operator)
+    if person := text(details, "confirmed_by"):
+        yield f"{_('Checked by')}: {directory().names_then(read.session, {person}).shown(person, read.now)}"
+
+
+def _letter_facts(read: Reading, command: RegisterPlan) -> Iterator[tuple[str, str]]:
+    yield _("Plan of"), translated(get_unit(read.session, command.unit).name_th)
+    yield _("Plan period"), command.period.text
+    yield _("Approval date"), long_date(command.approved_on)
+    yield _("Number of the approval letter"), command.letter
+    if command.supersedes and (earlier := find_registered(read.session, command.supersedes)):
+        yield _("Supersedes"), translated(earlier.document.title)
+
+
+def _plan_url(registered: Registered) -> str:
+    return url_for("plans.plan", cycle=registered.cycle.code, unit=registered.document.unit)

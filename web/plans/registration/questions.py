@@ -1,0 +1,68 @@
+"""The questions about a list in the registration form, and their answers."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from dataclasses import dataclass, field
+
+from flask import request
+
+from web.core.text.areas import find_area
+from web.core.text.imports.interpretation import choice_label, question_text, value_label
+from workflows.imports.readers.interpretation.choices import Aspect, Choice, split_key
+from workflows.imports.readers.interpretation.model import Question
+from workflows.imports.readers.pipeline.validation import InvalidChoice, normalize
+
+
+@dataclass(slots=True)
+class ListQuestions:
+    """The answers for one file. Their field names contain its hash, so that they never apply to another file."""
+
+    kind: str
+    sha256: str
+    answers: dict[str, str] = field(default_factory=dict)
+    question: Question | None = None
+
+    def name(self, key: str) -> str:
+        """Return the name of the field for a choice."""
+        return f"{self.kind}:{self.sha256[:12]}:{key}"
+
+    def receive(self) -> None:
+        """Read the answers in the form. An invalid one is dropped, so that its question is asked again."""
+        prefix = self.name("")
+        for name, values in request.form.lists():
+            key, value = name.removeprefix(prefix), next(filter(None, map(str.strip, reversed(values))), "")
+            if name.startswith(prefix) and value:
+                with suppress(InvalidChoice):
+                    key, value = normalize(key, (key.startswith(Aspect.AREA) and find_area(value)) or value)
+                    self.answers[key] = value
+
+    @property
+    def text(self) -> str:
+        """The wording of the open question."""
+        return question_text(self.question, self.kind) if self.question else ""
+
+    @property
+    def options(self) -> dict[str, str]:
+        """The labels of the answers that are offered."""
+        if self.question is None:
+            return {}
+        choice = self.question.choice
+        return {one: value_label(choice.aspect, one, self.kind) for one in choice.options or [choice.value] if one}
+
+    @property
+    def is_typed(self) -> bool:
+        """Whether the user may type another answer."""
+        choice = self.question.choice if self.question else None
+        return choice is not None and (not choice.options or choice.aspect in (Aspect.AREA, Aspect.PERIOD))
+
+    def describe(self, key: str) -> str:
+        """Return an answer in words."""
+        return answer_text(key, self.answers[key], self.kind)
+
+
+def answer_text(key: str, value: str, kind: str) -> str:
+    """Return a choice as `label: value`."""
+    aspect, subject, sheet = split_key(key)
+    label = choice_label(Choice(aspect=aspect, subject=subject, sheet=sheet, value=value))
+    return f"{label}: {value_label(aspect, value, kind)}"

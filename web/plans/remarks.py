@@ -1,0 +1,102 @@
+"""The register of remarks: the owner closes one with edition and proof, or carries it on with a reason."""
+
+from __future__ import annotations
+
+from flask import Blueprint, flash, make_response, redirect, request, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+from werkzeug.wrappers import Response as AnyResponse
+
+from engine import NotAuthorized, UnitOfWork
+from web.core.composition import Reading, reading, transact
+from web.core.http.uploads import UploadProblem
+from web.core.permissions.route_guards import signed_in
+from web.core.task_forms.values import clean_text
+from web.core.text.typed_text import whole
+from web.plans.plan_page.page import Closing, build_view, may_draft, render_page, visible_document
+from workflows.plans import commands
+from workflows.plans.errors import ObservationClosed, PlanNotFound
+from workflows.plans.models import Document, Observation
+from workflows.plans.review.answering_editions import answerers_in
+from workflows.plans.rules.plan_types import concerns
+from workflows.plans.schedule.cycles import plan_key
+
+remarks = Blueprint("observations", __name__)
+LONGEST_PROOF = 5_000
+
+
+@remarks.post("/<cycle>/<unit>/observations/<int:observation_id>/close")
+@signed_in
+def close(cycle: str, unit: str, observation_id: int) -> AnyResponse:
+    """Close a remark."""
+    key = plan_key(cycle, unit)
+    answer = request.form.get("answer") or request.form.get("proof", "")  # as pages of earlier versions call it
+    closing = Closing(observation_id, request.form.get("edition", "")[:10], whole(clean_text(answer), LONGEST_PROOF))
+    with reading() as read:
+        document = _owned(read, key, observation_id)
+        remark = read.session.get_one(Observation, observation_id)
+        known = {str(number) for number in answerers_in(read.session, document).of(remark)}
+        problems = _problems(closing, known)
+        if problems:
+            view = build_view(read, current_user, document)
+            page = render_page(read, document, view, tab="observations", closing=closing, problems=problems)
+            return make_response(page, 422)
+
+    def act(uow: UnitOfWork) -> None:
+        commands.close_observation(uow, observation_id, plan_key=key, edition=int(closing.edition), proof=closing.proof)
+
+    try:
+        transact(act)
+    except ObservationClosed:
+        with reading() as read:
+            if read.session.get_one(Observation, observation_id).proof != closing.proof:
+                raise  # a colleague was faster: the page comes back with what was typed
+        flash(_("Someone has already closed this remark. Their evidence is kept."), "due")
+    else:
+        flash(_("The remark is closed, answered in edition %(edition)s.", edition=closing.edition), "done")
+    return redirect(url_for("plans.plan", cycle=cycle, unit=unit, tab="observations", _anchor="parts"), code=303)
+
+
+@remarks.post("/<cycle>/<unit>/observations/<int:observation_id>/carry")
+@signed_in
+def carry(cycle: str, unit: str, observation_id: int) -> AnyResponse:
+    """Carry a remark on to the next edition."""
+    key = plan_key(cycle, unit)
+    reason = whole(clean_text(request.form.get("reason", "")), LONGEST_PROOF)
+    with reading() as read:
+        document = _owned(read, key, observation_id)
+        if not reason:
+            problems = [
+                UploadProblem(f"reason-{observation_id}", _("Say why this edition does not answer the remark."))
+            ]
+            view, typed = build_view(read, current_user, document), Closing(observation_id, carries=True)
+            page = render_page(read, document, view, tab="observations", closing=typed, problems=problems)
+            return make_response(page, 422)
+    transact(lambda uow: commands.carry_observation(uow, observation_id, plan_key=key, reason=reason))
+    flash(_("The remark is carried over to the next edition; decision makers read your reason."), "done")
+    return redirect(url_for("plans.plan", cycle=cycle, unit=unit, tab="observations", _anchor="parts"), code=303)
+
+
+def _owned(read: Reading, key: str, observation_id: int) -> Document:
+    """Return the plan in which this person answers a remark."""
+    document = visible_document(read, current_user, key)
+    if not may_draft(current_user, document):
+        raise NotAuthorized
+    observation = read.session.get(Observation, observation_id)
+    if observation is None or not concerns(read.session, observation, document):
+        raise PlanNotFound(f"Expected a remark on {key}, but {observation_id} is none.", observation=observation_id)
+    return document
+
+
+def _problems(closing: Closing, known: set[str]) -> list[UploadProblem]:
+    problems = []
+    if closing.edition not in known:
+        problems.append(
+            UploadProblem(
+                f"edition-{closing.observation}",
+                _("Choose an edition that was written after the remark and was not sent back."),
+            )
+        )
+    if not closing.proof:
+        problems.append(UploadProblem(f"proof-{closing.observation}", _("Say where and how the remark is answered.")))
+    return problems

@@ -1,0 +1,21 @@
+"""Who gets which answer at the addresses of this room: its lines of the access table."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.core.permissions.access_terms import (
+    ADMINISTRATORS,
+    OVERSEERS,
+    Route,
+    page_lines,
+    under,
+)
+
+ROUTES: Final = under(
+    "administration",
+    Route("GET", "enclosures.index", _l("View a step's required files"), page_lines(OVERSEERS)),
+    Route("POST", "enclosures.save", _l("Change a step's required files"), page_lines(ADMINISTRATORS)),
+)  # fmt: skip

@@ -1,0 +1,149 @@
+"""The page on which administrators say which files a step asks for."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping
+from dataclasses import dataclass
+from itertools import groupby
+from typing import Final
+
+from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from werkzeug.wrappers import Response
+
+from web.core.composition import Reading, reading
+from web.core.display.change_authors import who_did
+from web.core.display.diagrams import steps_of
+from web.core.forms.change_commands import submit_change, value_kind
+from web.core.forms.repair_fields import reason_problem
+from web.core.permissions.route_guards import oversees, requires_role
+from web.core.text.labels import FILE_ROLES
+from web.core.text.translated_names import translated
+from workflows.organization.approvals.stored_forms import StoredForm, converts
+from workflows.organization.roles import ADMINISTRATOR
+from workflows.plans.editions.required_files import STEPS, Demand, Rule, RuleChanged, SendingStep, rules_of
+from workflows.plans.process.step_rule_commands import ChangeRequiredFiles, RuleChange
+from workflows.plans.states import UPLOADED, FileRole
+from workflows.processes.definitions import bundle
+
+DEMANDS: Final[dict[Demand, LazyString]] = {
+    Demand.REQUIRED: _l("mandatory"),
+    Demand.REASON: _l("may be omitted with a reason"),
+    Demand.FREE: _l("not required"),
+}
+"""What a step can ask of a file, the strictest first."""
+PROCESSES: Final[dict[str, LazyString]] = {
+    "provincial-plan": _l("Plan of a province"),
+    "cluster-plan": _l("Plan of a cluster"),
+    "action-plan": _l("Annual action plan"),
+    "consultation": _l("Consultation"),
+}
+blueprint = Blueprint("enclosures", __name__, url_prefix="/enclosures")
+
+value_kind("sending_step", lambda _read, code: step_titles()[SendingStep(*code.split("/"))])
+value_kind("enclosures", lambda _read, code: FILE_ROLES[FileRole(code)])
+value_kind("enclosures_demand", lambda _read, code: DEMANDS[Demand(code)])
+
+
+@dataclass(frozen=True, slots=True)
+class Asked:
+    """A step with what it asks for; `changed_at` and `changed_by` tell of the last change."""
+
+    key: str
+    process: LazyString
+    name: str
+    rules: dict[FileRole, Rule]
+    changed_at: dt.datetime | None
+    changed_by: str
+
+
+@blueprint.get("")
+@oversees
+def index() -> str:
+    """Show what each step asks for."""
+    return _page({})
+
+
+@blueprint.post("")
+@requires_role(ADMINISTRATOR)
+def save() -> Response | tuple[str, int]:
+    """Change what steps ask for; only what was chosen anew is written, so that two who change it undo nothing."""
+    command = _command(request.form)
+    typed, reason = {(rule.step, FileRole(rule.code)): rule.demand for rule in command.rules}, command.reason
+    if (command.relaxes or reason) and (problem := reason_problem(reason)):
+        return _page(typed, reason=reason, problem=problem), 422
+    try:
+        changed = submit_change(command)
+    except RuleChanged:
+        flash(_("Somebody has changed some of this in the meantime. Review it again, then save."), "late")
+        return _page(typed, reason=reason), 409
+    if changed:
+        flash(_("Saved. It applies to every edition that is submitted from now on."), "done")
+    else:
+        flash(_("Nothing was changed."), "done")
+    return redirect(url_for("enclosures.index"), code=303)
+
+
+def _command(form: Mapping[str, str]) -> ChangeRequiredFiles:
+    rules = tuple(
+        RuleChange(step, str(role), Demand(before), Demand(after))
+        for step in STEPS
+        for role in UPLOADED
+        if (after := form.get(name := f"ask:{_key(step)}:{role}", "")) in set(Demand)
+        and (before := form.get(f"was:{name}", "")) in set(Demand)
+        and after != before
+    )
+    return ChangeRequiredFiles(rules, form.get("reason", "").strip())
+
+
+@converts("enclosures.save")
+def _from_stored_form(_read: Reading, sent: StoredForm) -> ChangeRequiredFiles:
+    return _command(sent.fields)
+
+
+def _page(chosen: Mapping[tuple[SendingStep, FileRole], Demand], *, reason: str = "", problem: str = "") -> str:
+    """Show what each step asks for, with what somebody has chosen anew but not saved."""
+    with reading() as read:
+        by_process = [(process, list(steps)) for process, steps in groupby(_asked(read), lambda asked: asked.process)]
+    typed = {f"ask:{_key(step)}:{role}": demand for (step, role), demand in chosen.items()}
+    return render_template(
+        "enclosures/index.html", processes=by_process, demands=DEMANDS, typed=typed, reason=reason, problem=problem
+    )
+
+
+def _asked(read: Reading) -> list[Asked]:
+    found = {step: rules_of(read.session, step) for step in STEPS}
+    changes = {
+        (rule.changed_by, rule.changed_at, rule.request_id) for rules in found.values() for rule in rules.values()
+    }
+    names = who_did(read.session, ["enclosures"], changes)
+    called = step_names()
+    asked = []
+    for step, rules in found.items():
+        changed = [(rule.changed_by, rule.changed_at, rule.request_id) for rule in rules.values() if rule.changed_at]
+        last = max(changed, key=lambda one: (one[1], one[2] or 0)) if changed else None
+        at, by = (last[1], names[last]) if last else (None, "")
+        asked.append(Asked(_key(step), PROCESSES[step.process_id], called[step], rules, at, by))
+    return asked
+
+
+def step_names() -> dict[SendingStep, str]:
+    """Return what the steps of the shipped processes are called."""
+    return {
+        SendingStep(process, step.element_id): step.name
+        for process in PROCESSES
+        for step in steps_of(bundle(process)[f"{process}.bpmn"], process)
+    }
+
+
+def step_titles() -> dict[SendingStep, str]:
+    """Return the name of each sending step with its process, in the reader's language."""
+    names = step_names()
+    return {step: f"{PROCESSES[step.process_id]} · {translated(names[step])}" for step in STEPS}
+
+
+def _key(step: SendingStep) -> str:
+    return f"{step.process_id}/{step.element_id}"

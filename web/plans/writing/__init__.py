@@ -1,0 +1,21 @@
+"""The workspace in which a unit writes its plan: chapters, text and numbers, findings, parts given to offices."""
+
+from __future__ import annotations
+
+from web.core.task_panels.registry import Panels
+from web.plans.writing import actions as acts  # noqa: F401  # each adds its routes
+from web.plans.writing import baselines, comments, editor, images, presence  # noqa: F401
+from web.plans.writing import member_projects as members  # noqa: F401
+from web.plans.writing import own_changes as changes  # noqa: F401
+from web.plans.writing.live import views as live_views  # noqa: F401  # adds its routes
+from web.plans.writing.offices import open_parts_slots, part_slots
+from web.plans.writing.views import blueprint
+
+
+def install_panels(panels: Panels) -> None:
+    """Lead from the task of an office to its part, and tell the plan's writers which are still out."""
+    panels.contribute(part_slots, order=2)
+    panels.contribute(open_parts_slots, order=5)
+
+
+__all__ = ["blueprint", "install_panels"]

@@ -1,0 +1,127 @@
+"""What is done to the parts of a plan: begin it, add, order, move and remove one, look at it, give it to an office."""
+
+from __future__ import annotations
+
+from http import HTTPStatus
+from typing import TYPE_CHECKING
+
+from flask import flash, redirect, request, url_for
+from flask_babel import gettext as _
+from flask_babel import ngettext
+from werkzeug.wrappers import Response
+
+from web.core.composition import transact
+from web.core.permissions.route_guards import signed_in
+from web.plans.writing.offices import give_part
+from web.plans.writing.removing import remove_as_seen, say_it_stays
+from web.plans.writing.views import blueprint, part_page, plan_of
+from workflows.plans.content import commands
+from workflows.plans.content.assignments import assign_parts
+from workflows.plans.content.editing import form_fields
+from workflows.plans.content.errors import ContentRefused
+from workflows.plans.content.new_plan.copying import carry_over
+from workflows.plans.content.new_plan.default_chapters import begin_with_chapters
+from workflows.plans.content.objects.kinds import BODIES
+from workflows.plans.content.objects.tree import Item
+from workflows.plans.content.objects.values import Kind
+from workflows.plans.content.storage.working_copy import uid_of, writing_parts
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+
+@blueprint.post("/begin")
+@signed_in
+def begin(cycle: str, unit: str) -> Response:
+    """Begin a plan with last year's, or with the chapters of the template."""
+    key, act = plan_of(cycle, unit), carry_over if request.form.get("from") == "last_year" else begin_with_chapters
+    count = transact(lambda uow: act(uow, key))
+    flash(ngettext("The plan has %(num)d part to review.", "The plan has %(num)d parts to review.", count), "done")
+    return _to(cycle, unit, None)
+
+
+@blueprint.post("/add")
+@signed_in
+def add(cycle: str, unit: str) -> Response:
+    """Add an object by its name; the same form twice adds one."""
+    key, form = plan_of(cycle, unit), request.form
+    kind, parent = next((one for one in form_fields.OWN if one == form.get("kind")), None), form.get("parent") or None
+    name = form_fields.normal("name", form.get("name", ""))
+    uid = uid_of(key, form.get("ticket"), kind, parent, name)
+
+    def add_once(uow: UnitOfWork) -> None:
+        with writing_parts(uow, key) as copy:
+            if kind is None:
+                raise ContentRefused("Expected a kind that is written here, but got another.", field="kind")
+            if copy.find(uid) is None:
+                copy.add(Item(uid=uid, body=BODIES[kind](name=name), parent=parent))
+
+    transact(add_once)
+    return _to(cycle, unit, parent, anchor=f"add-{kind}") if kind is Kind.GUIDELINE else _to(cycle, unit, uid)
+
+
+@blueprint.post("/arrange")
+@signed_in
+def arrange(cycle: str, unit: str) -> Response:
+    """Let an object stand before another, or as the last below a parent."""
+    key, form = plan_of(cycle, unit), request.form
+    uid, parent, before = form.get("uid", ""), form.get("parent") or None, form.get("before") or None
+    transact(lambda uow: commands.move(uow, key, uid, parent=parent, before=before))
+    return _to(cycle, unit, form.get("page"), anchor=f"part-{uid}")
+
+
+@blueprint.post("/remove")
+@signed_in
+def remove(cycle: str, unit: str) -> Response:
+    """Take an object out as it was seen, with all below it."""
+    key, form = plan_of(cycle, unit), request.form
+    uid = form.get("uid", "")
+    try:
+        transact(lambda uow: remove_as_seen(uow, key, uid))
+    except commands.StaleRevision as stale:
+        say_it_stays()
+        return _to(cycle, unit, stale.theirs.uid if stale.theirs else uid)
+    flash(_("It is removed from the plan. “Undo my changes” brings it back."), "done")
+    return _to(cycle, unit, form.get("page"))
+
+
+@blueprint.post("/seen")
+@signed_in
+def seen(cycle: str, unit: str) -> Response:
+    """Say that objects were looked at and stay as they are, and go on to the next."""
+    key = plan_of(cycle, unit)
+
+    def mark(uow: UnitOfWork) -> None:
+        with writing_parts(uow, key) as copy:
+            for uid in filter(copy.find, request.form.getlist("uid")):
+                copy.mark_seen(uid)
+
+    transact(mark)
+    return _to(cycle, unit, request.form.get("page"))
+
+
+@blueprint.post("/assign")
+@signed_in
+def assign(cycle: str, unit: str) -> Response:
+    """Give a part to an office."""
+    uid = request.form.get("uid", "")
+    if (bound := give_part(cycle, unit, uid)) is not None:
+        return part_page(cycle, unit, uid, assignment=bound, status=HTTPStatus.UNPROCESSABLE_ENTITY)
+    return _to(cycle, unit, uid)
+
+
+@blueprint.post("/take-back")
+@signed_in
+def take_back(cycle: str, unit: str) -> Response:
+    """Take a part back from an office."""
+    key, uid = plan_of(cycle, unit), request.form.get("uid", "")
+    transact(lambda uow: assign_parts.take_back(uow, key, uid))
+    flash(_("The office no longer has this part. What it wrote stays."), "done")
+    return _to(cycle, unit, uid)
+
+
+def _to(cycle: str, unit: str, uid: str | None, *, anchor: str | None = None) -> Response:
+    if uid:
+        return redirect(url_for(".part", cycle=cycle, unit=unit, uid=uid, _anchor=anchor), code=303)
+    listed, page = request.form.get("list") or None, request.form.get("at") or None
+    return redirect(url_for(".index", cycle=cycle, unit=unit, list=listed, page=page, _anchor=anchor), code=303)

@@ -1,0 +1,96 @@
+"""The comments on a working copy, or on one of its objects: reading, writing and settling them."""
+
+from __future__ import annotations
+
+from flask import flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+from sqlalchemy import func, select
+from werkzeug.wrappers import Response
+
+from web.core.composition import Reading, directory, reading, transact
+from web.core.pagination import PAGE_SIZE, offset_page
+from web.core.permissions.route_guards import signed_in
+from web.core.task_forms.values import clean_text
+from web.plans.editions.block_labels import place_name
+from web.plans.working_copy import workspace
+from web.plans.writing.presence import office_share
+from web.plans.writing.views import blueprint, id_asked
+from workflows.core.thai import shortened
+from workflows.plans.content.editing import comments as verbs
+from workflows.plans.content.editing.anchors import cell_anchor, figures_in, find_anchor
+from workflows.plans.content.models import ContentComment
+from workflows.plans.content.objects.kinds import Body, Section
+from workflows.plans.states import FINAL_STATES
+
+
+@blueprint.get("/comments")
+@signed_in
+def comments(cycle: str, unit: str) -> str:
+    """List the comments, the open ones first; those `about` an object come with the form for another."""
+    actor, about = current_user.actor, request.args.get("about", "")
+    with reading() as read:
+        space = workspace(read, cycle, unit, or_parts=True)
+        whole, share = space.whole, office_share(read, space)
+        known = {uid: one for uid, one in whole.items.items() if share is None or share.has(whole, uid)}
+        wanted = select(ContentComment).filter_by(document_id=space.document.id)
+        wanted = wanted.where(verbs.seen_by(actor.groups if share else None))
+        if item := known.get(about):
+            below = [item] if isinstance(item.body, Section) else whole.within(about)
+            wanted = wanted.where(ContentComment.uid.in_([one.uid for one in below]))
+        part = offset_page("page", read.session.scalar(select(func.count()).select_from(wanted.subquery())) or 0)
+        order = (verbs.IS_OPEN.desc(), ContentComment.id.desc())
+        rows = read.session.scalars(wanted.order_by(*order).offset(part.offset).limit(PAGE_SIZE)).all()
+        is_open = space.document.state not in FINAL_STATES
+        owners = verbs.owners_for(read, space.document, whole, about, of=actor if share else None) if item else []
+        people = {one for row in rows for one in (row.owner, row.asked_by, row.settled_by) if one}
+        return render_template(
+            "writing/comments.html", space=space, item=item, known=known, rows=rows, part=part, is_open=is_open,
+            owners=owners, titles=directory().group_titles(read.session, {one.position for one in owners}),
+            names=directory().names_of(read.session, people), is_office=share is not None, longest=verbs.LONGEST,
+            settles={row.id for row in rows if verbs.may_settle(row, space.document, actor.id, actor.groups)},
+            quote=shortened(clean_text(request.args.get("quote", "")), verbs.LONGEST_QUOTE),
+            places={row.id: _place(known[row.uid].body, row.anchor) for row in rows if row.uid in known},
+            anchors=_anchors(item.body) if item else {},
+        )  # fmt: skip
+
+
+@blueprint.post("/comments")
+@signed_in
+def comment(cycle: str, unit: str) -> Response:
+    """Comment on an object, for one of those who write it."""
+    text, quote, uid = (clean_text(request.form.get(name, "")) for name in ("text", "quote", "uid"))
+    position, _gap, owner = request.form.get("owner", "").partition(" ")
+
+    def write(uow: Reading) -> None:
+        space, anchor = workspace(uow, cycle, unit, or_parts=True), request.form.get("anchor", "")
+        if uid in space.content.items and (request.form.get("row") or request.form.get("column")):
+            body = space.content.items[uid].body
+            anchor = cell_anchor(body, anchor.partition("/")[0], id_asked("row"), id_asked("column"))
+        verbs.comment(uow, space.key, uid, text, owner=owner, position=position, quote=quote, anchor=anchor)
+
+    transact(write)
+    flash(_("The comment is saved, and its owner is notified."), "done")
+    return redirect(url_for(".comments", cycle=cycle, unit=unit, about=uid), code=303)
+
+
+@blueprint.post("/comments/settle")
+@signed_in
+def settle(cycle: str, unit: str) -> Response:
+    """Settle a comment, with an answer or without."""
+    number = id_asked("comment")
+    answer = clean_text(request.form.get("answer", ""))
+    transact(lambda uow: verbs.settle(uow, workspace(uow, cycle, unit, or_parts=True).key, number, answer))
+    flash(_("The comment is resolved."), "done")
+    return redirect(url_for(".comments", cycle=cycle, unit=unit, about=request.form.get("about") or None), code=303)
+
+
+def _place(body: Body, anchor: str) -> str:
+    found = find_anchor(body, anchor)
+    return place_name(*found) if found else ""
+
+
+def _anchors(body: Body) -> dict[str, str]:
+    """Return the choices of the form: the tables and figures, and the cell from which the editor came."""
+    names = {one: _place(body, one) for one in (*figures_in(body), request.args.get("anchor", ""))}
+    return {anchor: name for anchor, name in names.items() if name}

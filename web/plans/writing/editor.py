@@ -1,0 +1,44 @@
+"""Provides the numbers and limits that the chapter editor needs."""
+
+from __future__ import annotations
+
+from itertools import takewhile
+from typing import NamedTuple
+
+from flask import url_for
+
+from engine import Task
+from web.plans.working_copy import place_of
+from web.plans.writing.images import refusal_text
+from web.plans.writing.views import blueprint
+from workflows.core.files.errors import ImageRefused
+from workflows.core.files.reencoding import MAX_BYTES
+from workflows.core.form_values import text
+from workflows.core.richtext.numbering import number_book, with_pending_caption
+from workflows.organization.assignees import PART_OF_A_PLAN
+from workflows.plans.content.objects.kinds import Section
+from workflows.plans.content.objects.tree import Content
+
+
+class EditorFacts(NamedTuple):
+    """The counts of tables, figures and footnotes in earlier chapters, and the image size limit with its message."""
+
+    numbers_before: tuple[int, int, int]
+    max_image_bytes: int
+    too_large: str
+
+
+@blueprint.app_template_global()
+def editor_facts(content: Content, uid: str) -> EditorFacts:
+    """Return the facts for the editor of the chapter `uid`."""
+    earlier = takewhile(lambda one: one.uid != uid, content.every(Section))
+    numbers = number_book((one.uid, [*map(with_pending_caption, one.body.blocks)]) for one in earlier)
+    counts = len(numbers.tables), len(numbers.figures), sum(map(len, numbers.footnotes.values()))
+    return EditorFacts(counts, MAX_BYTES, refusal_text(ImageRefused("The image is too large.", reason="too_large")))
+
+
+@blueprint.app_template_global()
+def submitted_plan_url(task: Task, *, seals: bool) -> str:
+    """Return the URL of the plan whose content a task submits, or "". The browser stores unsaved text by URL."""
+    key = text(task.variables, "plan") if task.process_id == PART_OF_A_PLAN else task.business_key if seals else None
+    return url_for("plans.plan", **place_of(key)) if key else ""

@@ -1,0 +1,97 @@
+"""Receives the images of chapters, and serves each to those who read content that holds it."""
+
+from __future__ import annotations
+
+from http import HTTPStatus
+
+from flask import abort, has_request_context, jsonify, make_response, request, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+from werkzeug.wrappers import Response
+
+from web.core.composition import Reading, composition, reading, transact
+from web.core.http.request_limits import takes_files
+from web.core.http.uploads import told_refusal
+from web.core.permissions.route_guards import signed_in
+from web.core.text.formatting import file_size
+from web.plans.attachments.images import send_image
+from web.plans.attachments.read_permissions import readable_contents
+from web.plans.plan_page.page import visible
+from web.plans.working_copy import reads_working_copy, written_plan
+from web.plans.writing.views import blueprint, plan_of
+from workflows.core.files.errors import FileRefused, ImageRefused
+from workflows.core.files.reencoding import MAX_BYTES, MAX_PIXELS, reencode
+from workflows.plans.content.queries import whole_and_parts
+from workflows.plans.content.storage.images import (
+    MAX_UPLOADED_BYTES,
+    UPLOADS_KEPT,
+    add_image,
+    is_in_editions,
+    is_in_working_copy,
+    verify_images_in,
+)
+from workflows.plans.content.storage.working_copy import writable_share
+
+verify_images_in(lambda: composition().files if has_request_context() else None)
+
+
+@blueprint.post("/images")
+@signed_in
+@takes_files
+def upload_image(cycle: str, unit: str) -> Response:
+    """Store an image for the editor, which then inserts it into a chapter."""
+    key = plan_of(cycle, unit)
+    with reading() as read:
+        writable_share(read, key, actor=current_user.actor)
+    file = request.files.get("file")
+    try:
+        encoded = reencode(file.stream.read(MAX_BYTES + 1) if file is not None else b"")
+        added = transact(lambda uow: add_image(uow, composition().files, key, encoded))
+    except (ImageRefused, FileRefused) as error:
+        name = file.filename if file is not None else None
+        message = refusal_text(error) if isinstance(error, ImageRefused) else told_refusal(error, name or "")
+        return make_response(jsonify(code=error.code, message=message), HTTPStatus.UNPROCESSABLE_ENTITY)
+    url = url_for(".image", cycle=cycle, unit=unit, sha256=added.sha256)
+    return jsonify(sha256=added.sha256, pixel_width=added.pixel_width, pixel_height=added.pixel_height, url=url)
+
+
+@blueprint.get("/images/<sha256>")
+@signed_in
+def image(cycle: str, unit: str, sha256: str) -> Response:
+    """Serve an image. One that the user may not see is answered like one that does not exist."""
+    with reading() as read:
+        if not _may_see(read, cycle, unit, sha256):
+            abort(HTTPStatus.NOT_FOUND)
+    return send_image(sha256, "no-store")
+
+
+def refusal_text(error: ImageRefused) -> str:
+    """Return why an image was refused, and what to do."""
+    texts = {
+        "too_large": _(
+            "The image is larger than %(size)s. Save a smaller copy and insert that.", size=file_size(MAX_BYTES)
+        ),
+        "too_many_pixels": _(
+            "The image has more than %(count)s million pixels. Save a smaller copy and insert that.",
+            count=MAX_PIXELS // 1_000_000,
+        ),
+        "other_type": _("The file is not a PNG, JPEG, GIF, BMP, TIFF or WebP image. Save it as PNG and insert that."),
+        "broken": _("The image is damaged. Save a new copy and insert that."),
+        "quota": _(
+            "A plan accepts %(size)s of images in %(days)s days. Use smaller images, or try again later.",
+            size=file_size(MAX_UPLOADED_BYTES),
+            days=UPLOADS_KEPT.days,
+        ),
+    }
+    return str(texts[str(error.facts["reason"])])
+
+
+def _may_see(read: Reading, cycle: str, unit: str, sha256: str) -> bool:
+    (document, has_parts), actor = written_plan(read, cycle, unit), current_user.actor
+    parts = whole_and_parts(read, document.plan_key, actor)[1].items if has_parts else None
+    if (has_parts or reads_working_copy(read, document)) and is_in_working_copy(
+        read.session, document, sha256, actor, parts
+    ):
+        return True
+    editions = readable_contents(read, visible(read, current_user, document))
+    return is_in_editions(read.session, reversed(editions), sha256)

@@ -1,0 +1,59 @@
+"""The fields and lists of the workspace in words."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Final
+
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from web.core.text.imports.spreadsheets import year_words
+from web.core.text.plan_content import KINDS, field_title
+from web.plans.editions.object_descriptions import WORDS
+from workflows.plans.content.imports.lines import VALUES
+from workflows.plans.content.objects.values import Direction, Horizon, Kind, NeedSource
+
+LISTS: Final[Mapping[Kind, LazyString]] = {
+    Kind.SECTION: _l("Chapters"),
+    Kind.NEED: KINDS[Kind.NEED],
+    Kind.TARGET: KINDS[Kind.TARGET],
+    Kind.ISSUE: _l("Issues and their guidelines"),
+    Kind.PROGRAMME: KINDS[Kind.PROGRAMME],
+    Kind.INDICATOR: _l("Indicator library"),
+}
+"""What stands directly in the plan."""
+_LABELS: Final[Mapping[str, LazyString]] = {
+    "place": _l("Area concerned"),
+    "who_can_act": _l("Who can act on it"),
+    "horizon": _l("Time frame"),
+    "unit": _l("Unit of measure"),
+    "direction": _l("Desired direction"),
+    "baseline_provisional": _l("The baseline is provisional"),
+    "source": _l("Source of the data"),
+    "owner": _l("Office in charge"),
+    "formula": _l("How it is computed"),
+    "blocks": _l("Chapter text"),
+}
+_CHOICES: Final[Mapping[tuple[Kind, str], tuple[str, ...]]] = {
+    (Kind.NEED, "source"): ("", *NeedSource),
+    (Kind.TARGET, "horizon"): tuple(Horizon),
+    (Kind.INDICATOR, "direction"): ("", *Direction),
+}
+
+
+def label_of(kind: Kind, key: str) -> str:
+    """Return what a field of an object is called."""
+    if key == "name":
+        return str(_("Title of the chapter") if kind is Kind.SECTION else KINDS[kind])
+    if (kind, key) == (Kind.NEED, "source"):
+        return str(_("Where it was raised"))
+    if key.startswith(f"{VALUES}."):
+        return str(_("Actual value for %(year)s", year=year_words(int(key.partition(".")[2]))))
+    return str(_LABELS.get(key) or field_title(key))
+
+
+def choices_of(kind: Kind, key: str) -> dict[str, str]:
+    """Return the values of a field that is chosen, in words; none of one that is typed."""
+    return {value: str(WORDS.get(value, "–")) for value in _CHOICES.get((kind, key), ())}

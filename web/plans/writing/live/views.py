@@ -1,0 +1,232 @@
+"""The routes and template helpers of live blocks.
+
+The choices of the picker. A choice that does not fit the selected data falls back to the first one that does.
+
+Shows a live block to a writer. Those who read the catalogue see its current data, marked if it is not released.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import Final, NamedTuple
+
+from flask import flash, jsonify, redirect, render_template, request, url_for
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from sqlalchemy.orm import Session
+from werkzeug.wrappers import Response
+
+from web.core.composition import current_access, reading, reading_at_hand, transact
+from web.core.permissions.route_guards import signed_in
+from web.core.text.periods import period_label
+from web.core.text.plan_content import GAPS
+from web.plans.editions.baselines import usable_catalogues
+from web.plans.editions.block_labels import LIVE_VIEWS
+from web.plans.working_copy import Workspace, place_of, workspace
+from web.plans.writing.views import blueprint, plan_of
+from workflows.core.richtext.blocks import Block, BlockKind, Live
+from workflows.data.models import Measure
+from workflows.data.permissions import DataAccess
+from workflows.plans.content.checks.finding_types import Gap
+from workflows.plans.content.checks.live_findings import live_gap
+from workflows.plans.content.live import drafting
+from workflows.plans.content.live.building import View, id_parameter, live_of
+from workflows.plans.content.live.data_blocks import data_result
+from workflows.plans.content.live.datasets import Cited, cited_measures, current_dataset, list_measures
+from workflows.plans.content.live.plan_blocks import PLAN_QUERIES, plan_views
+from workflows.plans.content.live.resolving import filled, measure_of, resolve
+from workflows.plans.content.live.series import compared, offered, own_first
+from workflows.plans.content.live.task_answers import waiting_answers
+from workflows.plans.content.objects.codec import plain
+from workflows.plans.content.objects.kinds import Issue, Section
+
+_MAX_OPTIONS: Final = 300
+_SEARCH_FROM: Final = 20
+_MAX_WORDS: Final = 8
+_PLAN: Final = "plan"
+_LABELS: Final[Mapping[str, LazyString]] = {
+    "trend": _l("Over time"),
+    "groups": _l("By category"),
+    "districts": _l("District by district"),
+    "nearby": _l("Compared with nearby provinces and the country"),
+    "provinces": _l("All provinces"),
+    "money_by_issue": _l("Budget by development issue"),
+    "money_by_year": _l("Budget by year"),
+    "money_by_office": _l("Budget by office"),
+    "money_by_district": _l("Budget by district"),
+    "projects": _l("List of projects"),
+    **LIVE_VIEWS,
+}
+
+_PARAMETERS: Final = ("measure", "series", "period", "issue")
+
+
+@dataclass(frozen=True, slots=True)
+class Preview:
+    """A filled block, with the reason why an edition would show something else."""
+
+    block: Block | None  # None if the person may not see it
+    gap: Gap | None = None
+    cited: Cited | None = None
+
+
+def may_see(space: Workspace, live: Live | None) -> bool:
+    """Tell whether the person sees a query's result. An office that writes one part does not see the other projects."""
+    return live is None or live.query not in PLAN_QUERIES or space.content is space.whole
+
+
+def preview_of(session: Session, space: Workspace, live: Live) -> Preview:
+    """Run a query for the signed-in person."""
+    if not may_see(space, live):
+        return Preview(None)
+    unit, block = space.document.unit, Block(kind=BlockKind.LIVE, live=live)
+    cited = cited_measures(session, unit, [measure_of(live)]).get(measure_of(live))
+    gap = live_gap(session, space.whole, live, cited)
+    if cited and cited.measure.catalogue not in usable_catalogues(unit):
+        cited = None
+    if cited and not cited.is_current and (dataset := current_dataset(session, cited)):
+        return Preview(filled(block, data_result(dataset, unit, live)), gap, cited)
+    return Preview(resolve(session, space.whole, [block])[0], gap, cited)
+
+
+class Choice(NamedTuple):
+    """One select box."""
+
+    label: str
+    options: Mapping[str, str]
+    value: str
+
+
+class Picker:
+    """The select boxes for a request, and the query that they describe."""
+
+    def __init__(self, session: Session, space: Workspace, asked: Mapping[str, str]) -> None:
+        self._session, self._space, self._asked = session, space, asked
+        self._unit = space.document.unit
+        self.choices: dict[str, Choice] = {}
+        self.search = asked.get("q", "")
+        self.live: Live | None = None
+        sources = self._sources()
+        self.has_search = bool(self.search) or len(sources) > _SEARCH_FROM
+        if sources:
+            source = self._choose("measure", _("Data"), sources)
+            self.live = self._of_plan() if source == _PLAN else self._of_measure(int(source))
+
+    def _sources(self) -> dict[str, str]:
+        readable = Measure.catalogue.in_(usable_catalogues(self._unit))
+        words = [Measure.name.icontains(word, autoescape=True) for word in self.search.split()[:_MAX_WORDS]]
+        chosen = Measure.id == id_parameter(live_of("", "", measure=self._asked.get("measure")), "measure")
+        measures = [
+            *list_measures(self._session, readable, *words, limit=_MAX_OPTIONS),
+            *list_measures(self._session, readable, *words, chosen, limit=1),
+        ]
+        has_plan = self._space.content is self._space.whole and not words
+        sources = {_PLAN: _("Projects and budget of this plan")} if has_plan else {}
+        return sources | {str(one.id): f"{one.name} ({one.unit})" if one.unit else one.name for one in measures}
+
+    def _of_plan(self) -> Live:
+        query, view = self._query_and_view({query: plan_views(query, self._unit) for query in PLAN_QUERIES})
+        issues = {"": _("All")} | {one.uid: one.body.name for one in self._space.content.every(Issue)}
+        return live_of(query, view, issue=self._choose("issue", _("Development issue"), issues))
+
+    def _of_measure(self, measure_id: int) -> Live | None:
+        dataset = current_dataset(self._session, cited_measures(self._session, self._unit, [measure_id])[measure_id])
+        if dataset is None:
+            return None
+        every = {str(one.series_id): one for one in own_first(dataset, self._unit)}
+        listed = [*list(every)[:_MAX_OPTIONS], *every.keys() & {self._asked.get("series", "")}]
+        main = every[self._choose("series", _("Area and category"), {key: every[key].label for key in listed})]
+        query, view = self._query_and_view(offered(dataset, self._unit, main))
+        values = dataset.values(compared(dataset, self._unit, main, query)[:_MAX_OPTIONS])
+        periods = sorted({one.period for one in values}, reverse=True)[:_MAX_OPTIONS]
+        options = {"": _("Always the latest")} | {one: period_label(one, main.period_kind) for one in periods}
+        period = self._choose("period", _("Last period shown"), options)
+        return live_of(query, view, measure=measure_id, series=main.series_id, period=period)
+
+    def _query_and_view(self, views: Mapping[str, Sequence[View]]) -> tuple[str, str]:
+        query = self._choose("query", _("What to show"), {one: str(_LABELS[one]) for one in views})
+        return query, self._choose("view", _("Show as"), {one.value: str(_LABELS[one]) for one in views[query]})
+
+    def _choose(self, name: str, label: str, options: Mapping[str, str]) -> str:
+        value = self._asked.get(name, "")
+        self.choices[name] = Choice(label, options, value if value in options else next(iter(options)))
+        return self.choices[name].value
+
+
+@blueprint.get("/live")
+@signed_in
+def live_block(cycle: str, unit: str) -> Response:
+    """Return the preview of a query for the editor. With `pick`, return the picker's choices too."""
+    asked = request.args
+    with reading() as read:
+        space = workspace(read, cycle, unit, or_parts=True)
+        picker = Picker(read.session, space, asked) if "pick" in asked else None
+        parameters = {name: asked.get(name) for name in _PARAMETERS}
+        live = picker.live if picker else live_of(asked.get("query", ""), asked.get("view", ""), **parameters)
+        preview = preview_of(read.session, space, live) if live else Preview(None)
+        block = preview.block or Block()
+        html = render_template(
+            "writing/live/preview.html", picker=picker, preview=preview, drawn=replace(block, caption=""),
+            problem=preview.gap and GAPS[preview.gap], plan_key=space.key,
+        )  # fmt: skip
+        return jsonify(html=html, live=plain(live), caption=block.caption, source=block.source)
+
+
+@blueprint.post("/draft")
+@signed_in
+def draft_chapters(cycle: str, unit: str) -> Response:
+    """Append the catalogue's measures, or the answers to tasks, to their chapters."""
+    key = plan_of(cycle, unit)
+    if request.form.get("from") == "tasks":
+        chapters = transact(lambda uow: drafting.add_task_answers(uow, key))
+    else:
+        chapters, has_more = transact(lambda uow: drafting.draft_data_chapter(uow, key))
+        if has_more:
+            flash(_("The catalogue has more measures. Repeat the action to add them."), "due")
+    if not chapters:
+        flash(_("There is nothing new to add to the chapters."), "done")
+        return redirect(url_for(".index", cycle=cycle, unit=unit), code=303)
+    names = ", ".join(chapters.values())
+    flash(_("Added at the end of: %(chapters)s. “Undo my changes” removes it again.", chapters=names), "done")
+    return redirect(url_for(".part", cycle=cycle, unit=unit, uid=next(iter(chapters))), code=303)
+
+
+@blueprint.app_template_global()
+def resolved_blocks(plan_key: str, blocks: Sequence[Block]) -> Sequence[Block]:
+    """Return blocks of a working copy as an edition would show them, without those that the person may not see."""
+    if not any(one.live for one in blocks):
+        return blocks
+    with reading_at_hand() as read:
+        space = workspace(read, **place_of(plan_key), or_parts=True)
+        return resolve(read.session, space.whole, (one for one in blocks if may_see(space, one.live)))
+
+
+@blueprint.app_template_global()
+def drafts_on_offer(space: Workspace, chapter: Section | None) -> list[str]:
+    """Return which of `data` and `tasks` have something new for a chapter, or for the whole plan."""
+    purpose, offers = drafting.purpose_of(space.whole.frame, chapter) if chapter else None, []
+    with reading_at_hand() as read:
+        of_data = purpose in {None, "data", "profile", "comparison"}
+        if of_data and list_measures(read.session, drafting.not_shown(space.whole), limit=1):
+            offers.append("data")
+        if purpose in {None, "analysis", "survey"} and waiting_answers(read, space.document, space.whole):
+            offers.append("tasks")
+    return offers
+
+
+@blueprint.app_template_global()
+def measures_to_release(unit: str, chapter: Section) -> list[Measure]:
+    """Return the measures of a chapter's live blocks whose current data is not released."""
+    with reading_at_hand() as read:
+        cited = cited_measures(read.session, unit, {measure_of(one.live) for one in chapter.blocks})
+    waiting = (one.measure for _id, one in sorted(cited.items()) if not one.is_current)
+    return [one for one in waiting if one.catalogue in usable_catalogues(unit)]
+
+
+@blueprint.app_template_global()
+def release_url(measure: Measure) -> str:
+    """Return the page that releases a measure, or for other people the page that names its owner."""
+    may_release = current_access(DataAccess).may_edit(measure)
+    return url_for("data_releases.show" if may_release else "data.measure", measure_id=measure.id)

@@ -1,0 +1,110 @@
+"""Offices in the workspace: their names, the form that gives one a part, and the way from its task to that part."""
+
+from __future__ import annotations
+
+import datetime as dt
+from typing import Final
+
+from flask import flash, request, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+
+from engine import Task
+from web.core.composition import Reading, directory, reading, transact
+from web.core.forms.page_forms import choice_field, choices, date_field, mark, page_form, schema, text_field, years_away
+from web.core.task_forms import BoundForm, TaskForm
+from web.core.task_forms.date_limits import TODAY
+from web.core.task_panels.slots import Contribution
+from web.plans.checks.display import is_own, shown
+from web.plans.working_copy import place_of, plan_to_write
+from workflows.core.form_values import text
+from workflows.organization.assignees import PART_OF_A_PLAN
+from workflows.organization.geography import provinces_around
+from workflows.organization.structure.offices import offices_by_name
+from workflows.plans.content.assignments.assign_parts import assign, offices_to_ask
+from workflows.plans.content.assignments.submit_parts import part_of_run
+from workflows.plans.content.ownership.assigned_parts import Assigned, assigned_parts
+from workflows.plans.content.projects.budget_totals import unread_amounts
+from workflows.plans.editions.lifecycle import find_document, has_content
+from workflows.plans.editions.required_files import SENDING_STEPS, SendingStep
+
+_DUE: Final = {"earliest": TODAY, "latest": years_away(2)}
+
+
+def assignment_form(read: Reading, unit: str) -> TaskForm:
+    """Return the form that asks which office writes a part, and until when."""
+    offices = choices(list(offices_to_ask(read.session, unit, read.now).items()))
+    note = text_field("note", _("Instructions for the office"), longest=2000, required=False)
+    asked = (
+        choice_field("position", _("Office that writes it"), values=offices),
+        date_field("due", _("To be written by"), within=_DUE),
+        {**note, "type": "textarea"},
+    )
+    return page_form(read, schema("assignment", *asked))
+
+
+def give_part(cycle: str, unit: str, uid: str) -> BoundForm | None:
+    """Give a part to the office that the request's form names; return that form where it has errors."""
+    with reading() as read:
+        document = plan_to_write(read, cycle, unit)
+        key, had = document.plan_key, assigned_parts(read, document).get(uid)
+        bound = assignment_form(read, unit).submit({}, request.form.to_dict(flat=False))
+        if not bound.errors and had and had.position not in (bound.values["position"], request.form.get("instead_of")):
+            office = directory().group_titles(read.session, {had.position})[had.position]
+            asked = _("This part is with %(office)s. To give it to another instead, tick the box below.", office=office)
+            mark(bound, next(one for one in bound.walk() if one.field.key == "position"), asked)
+    if bound.errors:
+        return bound
+    position, note = str(bound.values["position"]), str(bound.values.get("note") or "")
+    due = dt.date.fromisoformat(str(bound.values["due"]))
+    transact(lambda uow: assign(uow, key, uid, position=position, due=due, note=note))
+    flash(_("The office has this part among its tasks now."), "done")
+    return None
+
+
+def said_on_handing_in(read: Reading, given: Assigned | None) -> str:
+    """Return what an office has written to the plan's writers with its part."""
+    return (text(read.instances.get(given.run).variables, "comment") or "") if given and not given.task else ""
+
+
+def part_slots(read: Reading, task: Task) -> Contribution | None:
+    """What an office is asked to write, and the way there."""
+    plan, uid = text(task.variables, "plan"), text(task.variables, "part")
+    if task.process_id != PART_OF_A_PLAN or not plan or not uid or find_document(read.session, plan) is None:
+        return None
+    context: dict[str, object] = {"address": url_for("writing.part", **place_of(plan), uid=uid)}
+    context["projects"] = url_for("projects.index", **place_of(plan))
+    context["workbook"] = url_for("projects.list_form", **place_of(plan))
+    context["request"] = text(task.variables, "request") or ""
+    is_offered = task.ended_at is None and task.is_offered_to(current_user.person_id, current_user.actor.groups)
+    if is_offered and (part := part_of_run(read.session, task.instance_id)) is not None:
+        satang = sum(sum(part.whole.money(one).values()) for one in part.share.projects)
+        context |= {"count": len(part.share.projects), "satang": satang, "others": shown(read, part.whole, part.others)}
+        context["unread"] = sum(unread_amounts(part.whole, one) for one in part.share.projects)
+        context |= {"comments": part.comments, "comments_block": part.comments_block}
+        context["comments_address"] = url_for("writing.comments", **place_of(plan))
+        context["lines"] = shown(read, part.whole, part.in_the_way)
+    return Contribution("writing/slots/part.html", context)
+
+
+def open_parts_slots(read: Reading, task: Task) -> Contribution | None:
+    """The offices that still write, for whoever is about to send the plan on."""
+    key = task.business_key or ""
+    if task.ended_at or SendingStep(task.process_id, task.element_id) not in SENDING_STEPS:
+        return None
+    document = find_document(read.session, key) if has_content(read.session, key) else None
+    if document is None or not is_own(document):
+        return None
+    waiting = {one.position for one in assigned_parts(read, document).values() if one.task}
+    if not waiting:
+        return None
+    offices = sorted(directory().group_titles(read.session, waiting).values())
+    context = {"offices": offices, "address": url_for("writing.index", **place_of(key))}
+    template = "writing/slots/open_parts.html"
+    return Contribution(template, context)
+
+
+def office_names(read: Reading, unit: str) -> list[str]:
+    """Return what a field for an office offers: the open ones of the register, against which it is matched."""
+    offices = (one for code in provinces_around(unit) for one in offices_by_name(read.session, code).values())
+    return [one.name_th for one in sorted(offices, key=lambda one: one.name_order) if one.closed_at is None]

@@ -1,0 +1,172 @@
+"""Somebody's own changes in a working copy, and taking one back."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from http import HTTPStatus
+from typing import Any, Final
+from urllib.parse import parse_qsl, urlencode
+
+from flask import flash, make_response, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+from werkzeug.wrappers import Response
+
+from web.core.composition import Reading, directory, reading, transact
+from web.core.pagination import CursorPage, int_cursor
+from web.core.permissions.route_guards import signed_in
+from web.core.text.bulk_changes import step_title
+from web.core.text.plan_content import KINDS
+from web.plans.editions.block_labels import titled_differences
+from web.plans.editions.object_descriptions import name_of, said_by
+from web.plans.working_copy import content_address, workspace, written_plan
+from web.plans.writing.presence import office_share
+from web.plans.writing.views import blueprint, id_asked, plan_of
+from workflows.core.money import format_baht
+from workflows.core.richtext.blocks import Block
+from workflows.core.thai import shortened
+from workflows.plans.content.history import undo as undoing
+from workflows.plans.content.history.budgets import budget_of
+from workflows.plans.content.history.change_units import body_of
+from workflows.plans.content.history.own_changes import Touched, own_steps
+from workflows.plans.content.objects.codec import plain
+from workflows.plans.content.objects.codec import read as read_value
+from workflows.plans.content.objects.kinds import Activity, Body
+from workflows.plans.content.objects.rows import item_in
+from workflows.plans.content.objects.tree import Content
+from workflows.plans.content.objects.values import Kind
+from workflows.plans.content.storage.working_copy import writable_share
+
+_LONGEST_SHOWN: Final = 3_000
+
+
+@dataclass(frozen=True, slots=True)
+class Told:
+    """What a step did to one object, in words."""
+
+    act: str
+    name: str
+    address: str = ""
+    old: str = ""
+    new: str = ""
+
+
+@blueprint.get("/changes")
+@signed_in
+def changes(cycle: str, unit: str) -> str:
+    """List the person's own steps, the latest first; all, or those `about` an object with its parts."""
+    actor = current_user.actor
+    with reading() as read:
+        writable_share(read, written_plan(read, cycle, unit)[0].plan_key, actor=actor)
+        space = workspace(read, cycle, unit, or_parts=True)
+        whole, share = space.whole, office_share(read, space)
+        seen = share.to_choose_from(whole) if share else whole
+        item = seen.items.get(request.args.get("about", ""))
+        about = [one.uid for one in seen.within(item.uid)] if item else None
+        steps, earlier = own_steps(
+            read.session, space.document, actor, about=about, before=int_cursor("before") or None
+        )
+        told = [(step, [_told(whole, seen, one) for one in step.touched[:5]]) for step in steps]
+        return render_template(
+            "writing/changes.html",
+            space=space,
+            item=item,
+            steps=told,
+            step_title=step_title,
+            pagination=CursorPage("before", earlier),
+        )
+
+
+@blueprint.post("/changes")
+@signed_in
+def undo(cycle: str, unit: str) -> Response:
+    """Take a step back; where anybody has gone on from it, ask first."""
+    key, first, last = plan_of(cycle, unit), id_asked("first"), id_asked("last")
+    done = transact(lambda uow: undoing.undo(uow, key, first, last, answer=request.form.get("answer", "")))
+    back = url_for(".changes", cycle=cycle, unit=unit, about=request.form.get("about") or None)
+    if isinstance(done, undoing.Question):
+        with reading() as read:
+            return make_response(
+                _asked(read, cycle, unit, done, first=first, last=last, back=back), HTTPStatus.CONFLICT
+            )
+    if done and "grid" in request.form:  # the query string of the project grid
+        back = f"{url_for('projects.index', cycle=cycle, unit=unit)}?{urlencode(parse_qsl(request.form['grid']))}"
+    if isinstance(done, undoing.PartlyUndone):
+        flash(_partly_undone(done), "due")
+    elif done and "grid" in request.form:
+        flash(_("The change is undone."), "done")
+    elif done:
+        flash(_("The change is undone. The undo appears first in this list, and can be undone in turn."), "done")
+    else:
+        flash(_("Nothing of this change is left to undo."), "due")
+    return redirect(back, code=303)
+
+
+def _partly_undone(done: undoing.PartlyUndone) -> str:
+    kept = list({one.uid: one.item for one in done.kept}.values())
+    names = [f"“{shortened(name_of(one), 60)}”" if one else _("a part that is no longer here") for one in kept[:3]]
+    if more := len(kept) - len(names):
+        names.append(_("and %(count)s more", count=more))
+    return str(
+        _("The change is only partly undone. Not undone (%(count)s): %(names)s", count=len(kept), names=" ".join(names))
+    )
+
+
+def _asked(read: Reading, cycle: str, unit: str, question: undoing.Question, **form: object) -> str:
+    space = workspace(read, cycle, unit, or_parts=True)
+    share = office_share(read, space)
+    seen = share.to_choose_from(space.whole) if share else space.whole
+    names = directory().names_of(read.session, {person for one in question.obstacles for person in one.by})
+    lines = [(one, *_versions(seen, one)) for one in question.obstacles[:50]]
+    ways = {"sparing": question.answer(undoing.SPARING), "over": question.answer(undoing.OVER)}
+    return render_template(
+        "writing/undo.html", space=space, question=question, lines=lines, names=names, ways=ways, **form
+    )
+
+
+def _versions(content: Content, one: undoing.Obstacle) -> Sequence[str]:
+    if one.budgets:
+        return [_budget(content, side) for side in one.budgets]
+    return _both(content, one.item.body.kind, one.present, one.undone) if one.item and one.present else ("", "")
+
+
+def _budget(content: Content, bodies: Sequence[Body]) -> str:
+    """Return all years of a project and its activities, with their total."""
+    lines, total = [], 0
+    for body in bodies:
+        budget = body_of(body.kind, budget_of(plain(body)))
+        if isinstance(budget, Activity):
+            total += sum(one.satang for one in budget.money)
+            lines += [body.name] if body.name != bodies[0].name else []
+        lines += said_by(content, budget)
+    title = _("Total (baht)")
+    return "\n".join([*lines, f"{title}: {format_baht(total)}"])
+
+
+def _told(whole: Content, seen: Content, touched: Touched) -> Told:
+    item = seen.items.get(touched.uid)
+    address = content_address(whole, touched.uid) if item else ""
+    if (shown := item or (item_in(touched.whole) if touched.whole else None)) is None:
+        return Told(touched.act, _("a part that is no longer here"))
+    name = f"{KINDS[shown.body.kind]}: {name_of(shown)}" if shown.body.name.strip() else name_of(shown)
+    return Told(touched.act, name, address, *_both(seen, shown.body.kind, touched.old, touched.new))
+
+
+def _both(content: Content, kind: Kind, one: Mapping[str, Any], other: Mapping[str, Any]) -> tuple[str, str]:
+    """Return what two sets of pieces say, without the lines and table cells that they share."""
+    tables = [
+        key
+        for key in one
+        if key.startswith("blocks/") and all("table" in (side.get(key) or ()) for side in (one, other))
+    ]
+    cells = list(titled_differences(*([read_value(Block, side[key]) for key in tables] for side in (one, other))))
+    if cells:
+        one, other = ({key: side[key] for key in side if key not in tables} for side in (one, other))
+    first, second = (said_by(content, body_of(kind, side)) if side else [] for side in (one, other))
+    own, others = (
+        [line for line in side if line not in rest] for side, rest in ((first, {*second}), (second, {*first}))
+    )
+    own += [f"{title}: {cell.old}" for title, cell in cells if cell.old]
+    others += [f"{title}: {cell.new}" for title, cell in cells if cell.new]
+    return "\n".join(own)[:_LONGEST_SHOWN], "\n".join(others)[:_LONGEST_SHOWN]

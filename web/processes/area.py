@@ -1,0 +1,66 @@
+"""Declares the inbox, the task page and process administration to the web application."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.core.declarations.web_area import WebArea
+from web.core.navigation import PEOPLE, SYSTEM, Place
+from web.core.task_panels.registry import Panels
+from web.organization.approvals.refusals import MARK_REFUSAL
+from web.processes.access import ROUTES as PROCESSES_ACCESS
+from web.processes.error_messages import MESSAGES as PROCESSES_MESSAGES
+from web.processes.instances.case_status import standing_slots
+from web.processes.instances.earlier_answers import earlier_slots
+from web.processes.routes import blueprint as processes_blueprint
+from web.processes.start import name_matters
+from web.processes.tasks import blueprint as tasks_blueprint
+from web.processes.tasks.access import ROUTES as TASKS_ACCESS
+from web.processes.tasks.completion.error_display import mark_refusal
+from workflows.core.ordering import Ordered
+
+
+def _install_processes_panels(panels: Panels) -> None:
+    """Add what the task page shows about the processes that administrators have added."""
+    panels.add_subjects(name_matters)
+    panels.contribute(standing_slots, order=0)
+    panels.contribute(earlier_slots, order=1)
+
+
+AREA: Final = WebArea(
+    blueprints=(tasks_blueprint, processes_blueprint),
+    access=(Ordered(30, TASKS_ACCESS), Ordered(70, PROCESSES_ACCESS)),
+    navigation=(
+        Place(
+            endpoint="tasks.inbox",
+            label=_l("My work"),
+            icon="inbox",
+            key="KeyI",
+            about=_l("Tasks for you and your office"),
+            order=20,
+        ),
+        Place(
+            endpoint="processes.index",
+            label=_l("Processes"),
+            icon="diagram-3",
+            key="KeyD",
+            about=_l("Diagrams in use and their versions"),
+            group=SYSTEM,
+            order=160,
+        ),
+        Place(
+            endpoint="processes.roles",
+            label=_l("Role names"),
+            icon="pencil",
+            key="KeyN",
+            about=_l("Rename roles and see where they are used"),
+            group=PEOPLE,
+            order=270,
+        ),
+    ),
+    task_panels=(Ordered(240, _install_processes_panels),),
+    error_messages=(PROCESSES_MESSAGES,),
+    provides=(MARK_REFUSAL.provided_by(mark_refusal),),
+)

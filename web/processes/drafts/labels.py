@@ -1,0 +1,99 @@
+"""Drafts in words: their states, what happened to one, and why it is not proposed or approved."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from engine import (
+    DeploymentRejected,
+    DraftOvertaken,
+    DraftState,
+    InvalidArgument,
+    NotAuthorized,
+    Severity,
+)
+from web.core.text.translated_names import translated
+from web.processes.drafts.approvers import approves_alone
+from web.processes.drafts.comments import CommentsOpen
+from web.processes.test_runs.scenarios import ScenariosChanged
+from web.processes.text.findings import ToldProblem
+from workflows.processes.deploy_rules.required_steps import NEED_GROUNDS
+from workflows.simulation.test_runs.scenarios import SET_ASIDE
+
+STATES: Final[dict[DraftState, LazyString]] = {
+    DraftState.EDITING: _l("being edited"),
+    DraftState.PROPOSED: LazyString(
+        lambda: _("waiting for approval") if approves_alone() else _("waiting for a second person")
+    ),
+    DraftState.APPROVED: _l("approved, not yet effective"),
+    DraftState.DEPLOYED: _l("in force"),
+    DraftState.DISCARDED: _l("draft set aside"),
+}
+EVENTS: Final[dict[str, LazyString]] = {
+    "created": _l("Created"),
+    "proposed": _l("Proposed"),
+    "withdrawn": _l("Withdrawn for editing"),
+    "returned": _l("Returned to its author"),
+    "approved": _l("Approved by a second person"),
+    "approved_alone": _l("Approved by its author alone, as this installation allows"),
+    "deployed": _l("Put in force"),
+    "unchanged": _l("Put in force; identical to the current version, so no new version was created"),
+    "refused": _l("Failed validation on its effective date and was returned to its author"),
+    "grounds_named": _l("Legal change cited"),
+    "grounds_confirmed": _l("Confirmed that the law no longer requires this step as before"),
+    "merged": _l("Merged with the version in force"),
+    "undoes_newer": _l("Confirmed that this draft undoes changes of the version in force"),
+    "adopted": _l("Reviewed the others' edits and took responsibility for the whole draft"),
+    "discarded": _l("Draft set aside"),
+    "restored": _l("Editing resumed"),
+    SET_ASIDE: _l("Scenarios set aside, because going back undoes what they expect"),
+}
+_MISSING: Final[dict[str, LazyString]] = {
+    "note": _l("Write in one sentence what changes and why."),
+    "merge": _l("Nothing is approved yet: merge the draft with the version in force first."),
+    "keep": _l("Nothing has changed yet: choose whose change is kept, and confirm what is undone."),
+    "read": _l("Nothing has changed yet: confirm that you have read all changes of the draft."),
+}
+_WITHOUT: Final = _l("omits “%(step)s”")
+_BY_ANOTHER: Final = _l("gives “%(step)s” to another role or unit")
+_TO_THE_STEP: Final[dict[str, LazyString]] = {
+    "out": _WITHOUT,
+    "required_step_avoided": _WITHOUT,
+    "doer": _BY_ANOTHER,
+    "required_step_unit": _BY_ANOTHER,
+    "required_step_moved": _l("moves “%(step)s” to another place"),
+    "otherwise": _l("changes the nature of “%(step)s”"),
+}
+_WHEN_NEEDED: Final = _l("changes when “%(step)s” is needed")
+
+
+def law_words(finding: ToldProblem) -> str:
+    """Return what a draft does to a step that the law asks for, as a part of a sentence."""
+    words = _TO_THE_STEP.get(finding.facts.get("how", finding.rule), _WHEN_NEEDED)
+    return str(words) % {"step": translated(finding.facts["name"])}
+
+
+def refusal_words(refused: Exception) -> str:
+    """Return why a draft was not proposed, approved or returned."""
+    if isinstance(refused, DeploymentRejected):
+        if all(one.rule in NEED_GROUNDS for one in refused.problems if one.severity is Severity.ERROR):
+            return str(_("Nothing is approved yet: confirm the legal change for each step that it concerns."))
+        return str(_("Fix the validation errors listed below first."))
+    if isinstance(refused, CommentsOpen):
+        return str(_("A comment at a step has no answer yet. It is listed below: have it answered, then approve."))
+    if isinstance(refused, ScenariosChanged):
+        return str(_("A scenario gives a different result: fix the draft, or accept what has changed."))
+    if isinstance(refused, NotAuthorized):
+        return str(_("Another administrator has to approve it: you cannot approve what you proposed or edited."))
+    return str(_MISSING[_lacking(refused)])
+
+
+def _lacking(refused: Exception) -> str:
+    if isinstance(refused, DraftOvertaken):
+        return "merge"
+    field = refused.facts.get("field") if isinstance(refused, InvalidArgument) else None
+    return str(field) if field in _MISSING else "note"

@@ -1,0 +1,99 @@
+"""What a field does for who fills it in: what stands there at first, what is pasted, and what is asked or refused."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any, Final
+
+from flask_babel import gettext as _
+
+from engine import FeelError, compile_expression
+from web.core.forms.page_forms import add_error, text_field
+from web.core.task_forms import BoundForm
+from web.processes.editor.forms.document import GROUP, LIST, Component, own_part
+from web.processes.editor.forms.field_types import OUTCOME, WITHOUT_ANSWER
+
+LONGEST: Final = 1000
+CHECKS: Final = "checks"
+Row = Mapping[str, Any]
+
+
+def care_fields(kind: str) -> list[Mapping[str, object]]:
+    """Return the group of fields about it; nothing where there is nothing to say."""
+    if kind in {"", OUTCOME, *WITHOUT_ANSWER}:
+        return []
+    hint = _("A value from an earlier step, such as meeting.place. This lets a returned step keep its answers.")
+    fields = [text_field("source", _("Default value"), hint=hint, longest=LONGEST, required=False)]
+    if kind == LIST:
+        fields.append({"type": "checkbox", "key": "paste", "label": _("Allow pasting rows from Excel or Word")})
+        fields.append({"type": "checkbox", "key": "table", "label": _("Show as a table, one line per row")})
+    else:
+        fields += [
+            {"type": "checkbox", "key": "said", "label": _("Read-only")},
+            _checks_field(),
+        ]
+    return [{"type": GROUP, "label": _("Input options"), "components": fields}]
+
+
+def _checks_field() -> dict[str, object]:
+    when = _("Condition, for example due < previous.due; previous is the row before")
+    rows = [
+        text_field("when", when, longest=LONGEST, required=False),
+        text_field("say", _("Message to show"), longest=LONGEST, required=False),
+        {"type": "checkbox", "key": "refuse", "label": _("Reject the answer instead of warning")},
+    ]
+    return {
+        "type": LIST,
+        "path": CHECKS,
+        "label": _("Ask whether the answer is right"),
+        "description": _("A row without a condition is ignored."),
+        "components": rows,
+    }
+
+
+def check_rows(component: Component) -> list[dict[str, Any]]:
+    """Return the conditions of a field as rows."""
+    found = own_part(component).get(CHECKS)
+    rows = [row for row in found if isinstance(row, dict)] if isinstance(found, list) else []
+    return [{"when": row.get("when"), "say": row.get("say"), "refuse": row.get("refuse") is True} for row in rows]
+
+
+def add_unreadable(bound: BoundForm) -> None:
+    """Say which expressions cannot be read."""
+    for key, text in _expressions(bound.values):
+        try:
+            compile_expression(text.removeprefix("="))
+        except FeelError as error:
+            add_error(bound, key, _("This is not valid FEEL: %(error)s", error=error))
+
+
+def write_checks(component: Component, rows: Sequence[Row]) -> None:
+    """Write rows as the conditions of a field."""
+    said = [row for row in rows if row.get("when")]
+    if said == check_rows(component) or [*map(_written, said)] == own_part(component).get(CHECKS):
+        return
+    own = component.setdefault("saanphaen", {})
+    own[CHECKS] = [_written(row) for row in said]
+    if not said:
+        del own[CHECKS]
+    if not own:
+        del component["saanphaen"]
+
+
+def as_expression(text: object) -> object:
+    """Return what was typed as forms write an expression."""
+    return f"={text}" if isinstance(text, str) and text and not text.startswith("=") else text
+
+
+def _written(row: Row) -> dict[str, Any]:
+    written = {"when": as_expression(row["when"]), "say": row.get("say") or ""}
+    return {**written, "refuse": True} if row.get("refuse") else written
+
+
+def _expressions(values: Mapping[str, object]) -> Iterator[tuple[str, str]]:
+    source, rows = values.get("source"), values.get(CHECKS)
+    if isinstance(source, str) and source:
+        yield "source", source
+    for row in rows if isinstance(rows, list) else ():
+        if row.get("when"):
+            yield CHECKS, str(row["when"])

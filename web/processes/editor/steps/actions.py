@@ -1,0 +1,170 @@
+"""The changes that the list editor makes to a diagram, and keeping one of them."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from typing import Final
+
+from flask import flash, redirect, url_for
+from flask_babel import LazyString
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from werkzeug.wrappers import Response
+
+from engine import (
+    ChangeRefused,
+    DeploymentRejected,
+    DiagramSteps,
+    DraftChanged,
+    DraftNotEditable,
+    LimitExceeded,
+    UnitOfWork,
+)
+from web.core.composition import reading, transact
+from web.core.task_forms import BoundForm
+from web.core.task_forms.values import clean_text
+from web.core.text.typed_text import whole
+from web.processes.editor.building_blocks import EVENTS, PIECES
+from web.processes.editor.steps.page import open_page, seal_of
+from web.processes.editor.views import chosen_diagram
+from web.processes.text.lanes import lanes_by_role
+from web.processes.text.step_rows import BEFORE
+from workflows.processes.step_edits import remove_step
+
+Sent = Mapping[str, str]
+LONGEST_NAME: Final = 255
+REFUSALS: Final[dict[str, LazyString]] = {
+    "unknown": _l("This step or path no longer exists. Nothing was changed."),
+    "start": _l("This step cannot have incoming paths or be moved."),
+    "end": _l("Nothing can follow an end."),
+    "several": _l("This step has several outgoing paths. Remove all but one first."),
+    "apart": _l("These two are not in the same sub-process; a path cannot lead from one into the other."),
+    "itself": _l("A step cannot follow itself."),
+    "twice": _l("This path already exists."),
+    "event": _l("Events can only be attached to steps that take time."),
+    "join": _l("This step joins several paths. Put the new step after it, or on one of those paths."),
+    "too_early": _l("This step finds out who does the tasks of a case. Put the new step after it."),
+    "roles": _l("No task has a role yet. First say who does the tasks."),
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Act:
+    """A change from the list, and the words for having done it; it returns the step to look at next, if any."""
+
+    do: Callable[[DiagramSteps, Sent], str] | None  # None removes the step, which also changes other files
+    done: LazyString
+    onward: str = "processes.draft_step"  # the page of that step that comes next
+
+
+def _add(steps: DiagramSteps, sent: Sent) -> str:
+    piece = PIECES.get(sent.get("piece", ""))
+    if piece is None:
+        raise ChangeRefused(why="unknown")
+    place, name = sent.get("place", ""), whole(sent.get("name", "").strip(), LONGEST_NAME)
+    if place.startswith(BEFORE):
+        return steps.insert_before(piece.content, place.removeprefix(BEFORE), name=name)
+    return steps.insert(piece.content, place, name=name)
+
+
+def _move(steps: DiagramSteps, sent: Sent) -> str:
+    steps.move(sent.get("step", ""), sent.get("place", ""))
+    return ""
+
+
+def _connect(steps: DiagramSteps, sent: Sent) -> str:
+    steps.connect(sent.get("step", ""), sent.get("target", ""))
+    return sent.get("step", "")
+
+
+def _redirect(steps: DiagramSteps, sent: Sent) -> str:
+    steps.redirect(sent.get("ways", "").split(", "), sent.get("target", ""))
+    return sent.get("step", "")
+
+
+def _part(steps: DiagramSteps, sent: Sent) -> str:
+    steps.disconnect(sent.get("way", ""))
+    return sent.get("step", "")
+
+
+def _attach(steps: DiagramSteps, sent: Sent) -> str:
+    """Let something happen while a step is under way: its time is over, or a message comes."""
+    event = next((event for event in EVENTS if event == sent.get("event")), None)
+    if event is None:
+        raise ChangeRefused(why="unknown")
+    interrupts, target = sent.get("then") == "stops", sent.get("target", "")
+    return steps.attach(sent.get("step", ""), event, interrupts=interrupts, target=target)
+
+
+def _arrange(steps: DiagramSteps, _sent: Sent) -> str:
+    steps.lay_out()
+    return ""
+
+
+def _lane(steps: DiagramSteps, sent: Sent) -> str:
+    steps.put_into_lanes({sent.get("step", ""): whole(clean_text(sent.get("lane", "")), LONGEST_NAME)})
+    return ""
+
+
+def _lanes(steps: DiagramSteps, _sent: Sent) -> str:
+    lanes = lanes_by_role(steps.steps(), steps.inner_lanes())
+    if not lanes:
+        raise ChangeRefused(why="roles")
+    steps.put_into_lanes(lanes)
+    return ""
+
+
+ACTS: Final[dict[str, Act]] = {
+    "add": Act(_add, _l("Added. Now configure it.")),
+    "move": Act(_move, _l("Moved.")),
+    "connect": Act(_connect, _l("Path added.")),
+    "redirect": Act(_redirect, _l("Path redirected. Its name and condition are unchanged.")),
+    "part": Act(_part, _l("Path removed.")),
+    "remove": Act(None, _l("Removed. The steps before and after it are now connected.")),
+    "attach": Act(_attach, _l("Added. Now configure it.")),
+    "arrange": Act(_arrange, _l("The diagram has been rearranged.")),
+    "lane": Act(_lane, _l("Moved.")),
+    "lanes": Act(_lanes, _l("Each task appears in the lane of its role.")),
+}
+
+
+def keep_change(draft_id: int, sent: Sent, act: Act, *, form: BoundForm | None = None) -> Response | tuple[str, int]:
+    """Do a change if its step is as the page showed it; else say why not, with all that was typed still there."""
+    revision, file = sent.get("revision", ""), sent.get("file", "")
+
+    def change(uow: UnitOfWork) -> str:
+        draft, files = uow.drafts.get(draft_id), uow.drafts.files(draft_id)
+        name = chosen_diagram(files, file)
+        steps = DiagramSteps(files[name], name)
+        if str(draft.revision) != revision and sent.get("seen") not in {seal_of(one) for one in steps.steps()}:
+            raise DraftChanged(revision=draft.revision)
+        if act.do is None:
+            changes = remove_step(files, name, sent.get("step", "")).changes
+            uow.drafts.save(draft_id, changes, revision=draft.revision, undoable=True)
+            return ""
+        following = act.do(steps, sent)
+        forms = PIECES[sent["piece"]].forms if act is ACTS["add"] else {}
+        brought = {form: content for form, content in forms.items() if form not in files}
+        uow.drafts.save(draft_id, {name: steps.written(), **brought}, revision=draft.revision, undoable=True)
+        return following
+
+    try:
+        following = transact(change)
+    except (DraftChanged, DraftNotEditable):
+        refused, status = "", 409
+    except ChangeRefused as error:
+        refused, status = str(REFUSALS[str(error.facts["why"])]), 422
+    except (DeploymentRejected, LimitExceeded):
+        refused, status = str(_("This cannot be saved: the file is too large or contains no diagram.")), 422
+    else:
+        flash(str(act.done), "done")
+        if following:
+            asked = sent.get("condition") if act.onward == "processes.draft_condition" else None
+            address = url_for(act.onward, draft_id=draft_id, file=file, step=following, condition=asked)
+            return redirect(address, code=303)
+        anchor = f"step-{sent['step']}" if sent.get("step") else None
+        return redirect(url_for("processes.draft_steps", draft_id=draft_id, file=file, _anchor=anchor), code=303)
+    with reading() as read:
+        page = open_page(read, draft_id, file)
+        return page.again(sent, refused=refused or page.faster(), form=form), status

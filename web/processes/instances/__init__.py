@@ -1,0 +1,1 @@
+"""The page of a process instance, with its state, data and history."""

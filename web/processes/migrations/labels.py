@@ -1,0 +1,136 @@
+"""Migrations in words: why a plan cannot go over to another version, and what can become of a time that runs."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import Final, NamedTuple
+
+from flask_babel import LazyString
+from flask_babel import lazy_gettext as _l
+
+from engine import MigrationVerdict, Obstacle, ObstacleCode, StepOutlook, TimeChoice, TimeMove
+from web.core.text.translated_names import translated
+from web.processes.text.repairs import time_words
+
+OBSTACLES: Final[Mapping[ObstacleCode, LazyString]] = {
+    ObstacleCode.UNKNOWN_ELEMENT: _l("“%(step)s”, or the step that was chosen for it, is not in the diagram."),
+    ObstacleCode.KIND_CHANGED: _l("“%(step)s” is a step of another kind in the new version."),
+    ObstacleCode.SCOPE_CHANGED: _l("“%(step)s” appears in another part of the process in the new version."),
+    ObstacleCode.REPETITION_CHANGED: _l("“%(step)s” is done once in one version, and several times in the other."),
+    ObstacleCode.EVENTS_CHANGED: _l("“%(step)s” waits for something else in the new version."),
+    ObstacleCode.HOST_CHANGED: _l("“%(step)s” belongs to another step in the new version."),
+    ObstacleCode.DOUBLED: _l("“%(step)s” and another step would go to the same place."),
+    ObstacleCode.NOT_RUNNING: _l("It has ended."),
+    ObstacleCode.OTHER_VERSION: _l("It does not run on this version any more."),
+    ObstacleCode.NOT_AT_REST: _l("It is in the middle of a step. Try again in a moment."),
+    ObstacleCode.NO_PLACE: _l("It is at “%(step)s”, which is not mapped to a step in the new version yet."),
+    ObstacleCode.NO_SUCH_STATE: _l(
+        "The case's state would be invalid in the new version: a parallel path never started, or a step would run "
+        "twice. Migrate it later. If it is stuck, first use “Repair the plan” on its page to move it back to a step "
+        "before the paths split."
+    ),
+    ObstacleCode.CANNOT_TELL: _l("The system could not determine whether this state is valid in the new version."),
+    ObstacleCode.TARGET_GETS_STUCK: _l(
+        "Cases get stuck at “%(step)s” in that version. "
+        "Correct it in a new draft, and migrate to the corrected version."
+    ),
+    ObstacleCode.JOIN_CHANGED: _l("Different paths now join at “%(step)s”."),
+    ObstacleCode.INPUTS_CHANGED: _l("“%(step)s” has started with other data than the new version gives it."),
+    ObstacleCode.ITEMS_CHANGED: _l("“%(step)s” repeats over different items in the new version."),
+    ObstacleCode.WORK_CHANGED: _l("Another system is working on “%(step)s”, and that work would change."),
+    ObstacleCode.DECIDED_THERE: _l("It would bypass “%(step)s”, where others decide."),
+    ObstacleCode.AWAITS_WORD: _l(
+        "It was decided under this version and is waiting at “%(step)s” for the result. Leave it there: it ends with "
+        "the circular."
+    ),
+    ObstacleCode.CALL_CHANGED: _l("Below “%(step)s” another process, or another version of it, would run."),
+    ObstacleCode.CHOICES_CHANGED: _l("What may be chosen in “%(step)s” is not the same."),
+    ObstacleCode.COMPLEX_GATEWAY: _l("It is waiting at “%(step)s” for several paths to join."),
+    ObstacleCode.UNDOING: _l("At “%(step)s” something is being undone."),
+    ObstacleCode.UNDO_CHANGED: _l("“%(step)s” is done, and would be undone differently."),
+    ObstacleCode.EXPRESSION_FAILED: _l("For “%(step)s” the new version needs data that this case does not have."),
+    ObstacleCode.TIME_UNDECIDED: _l("Choose how to handle the deadline of “%(step)s”."),
+    ObstacleCode.NOTHING_TO_KEEP: _l("The deadline of “%(step)s” is new or of a different type, so it cannot be kept."),
+    ObstacleCode.HAS_FIRED: _l("The reminder “%(step)s” has already been triggered. It can be kept or restarted."),
+    ObstacleCode.BEGINNING_UNKNOWN: _l("The start of “%(step)s” is unknown, so its deadline can only be restarted."),
+    ObstacleCode.DATE_WAS_SET: _l("The due date of “%(step)s” was set by an order or a person: it can only be kept."),
+    ObstacleCode.OTHER_PLAN: _l("The preview showed a different migration from the one that was confirmed."),
+    ObstacleCode.MISSES_STEP: _l("The case has moved on since the preview and could now miss “%(step)s”."),
+    ObstacleCode.MISSES_VARIABLE: _l(
+        "The case has moved past “%(step)s” since the preview, without a value that the new version needs from it."
+    ),
+    ObstacleCode.GAINS_STEP: _l("The case has moved since the preview and could now do or repeat “%(step)s”."),
+    ObstacleCode.CANCELS_STEP: _l("The case has reached “%(step)s” since the preview. Migrating would cancel it."),
+    ObstacleCode.BECOMES_OVERDUE: _l("The new deadline of “%(step)s” has passed, which the preview did not show."),
+}
+_OF_TIMES: Final = frozenset(
+    {
+        ObstacleCode.TIME_UNDECIDED,
+        ObstacleCode.NOTHING_TO_KEEP,
+        ObstacleCode.HAS_FIRED,
+        ObstacleCode.BEGINNING_UNKNOWN,
+        ObstacleCode.DATE_WAS_SET,
+    }
+)
+_AT_ONCE: Final = _l("%(time)s. This has passed, so the timeout takes effect immediately.")
+CHOICES: Final[Mapping[TimeChoice, LazyString]] = {
+    TimeChoice.KEEP: _l("Keep the date"),
+    TimeChoice.REBASE: _l("New period, from the original start"),
+    TimeChoice.RESTART: _l("New period, from today"),
+}
+_OUTLOOKS: Final[Mapping[StepOutlook, LazyString]] = {
+    StepOutlook.WILL: _l("will do"),
+    StepOutlook.MAY: _l("may do, depending on the path"),
+    StepOutlook.IF_RETURNED: _l("already past, unless returned"),
+    StepOutlook.PASSED: _l("already past, will not do"),
+    StepOutlook.OFF_ROUTE: _l("not on its path"),
+    StepOutlook.LOST: _l("will no longer do"),
+}
+_NEW: Final = _l("“%(step)s” (new)")
+_AGAIN: Final = _l("“%(step)s” (again)")
+_CANCELLED: Final = _l("leaves unfinished")
+_STARTS: Final = _l("continues at")
+_RESUMES: Final = _l("is stuck, and will try again at")
+
+
+class StepLine(NamedTuple):
+    """The steps that have the same outlook for one plan."""
+
+    code: str
+    label: str
+    steps: list[str]
+
+
+def step_lines(verdict: MigrationVerdict, old: Mapping[str, str], new: Mapping[str, str]) -> list[StepLine]:
+    """Group the steps that a migration changes by outlook; `old` and `new` are the step names of both versions."""
+    lines = {outlook: StepLine(outlook, str(label), []) for outlook, label in _OUTLOOKS.items()}
+    for change in verdict.changes:
+        if change.calls:
+            name = f"{new[change.calls[0]]}: {translated(change.name)}"
+        else:
+            name = (old if change.outlook is StepOutlook.LOST else new)[change.element_id]
+        words = _NEW if change.is_new else _AGAIN if change.again else "“%(step)s”"
+        lines[change.outlook].steps.append(str(words) % {"step": name})
+    resumes = StepLine("resumes", str(_RESUMES), [f"“{new[one]}”" for one in verdict.resumes_at])
+    left = StepLine("cancelled", str(_CANCELLED), [f"“{old[one]}”" for one, _to in verdict.redirected])
+    starts = StepLine("starts", str(_STARTS), [f"“{new[to]}”" for _one, to in verdict.redirected])
+    return [line for line in (left, starts, resumes, *lines.values()) if line.steps]
+
+
+def reason(obstacle: Obstacle, old: Mapping[str, str], new: Mapping[str, str]) -> str:
+    """Return an obstacle in words; `old` and `new` are the names of the steps of both versions.
+
+    A step is called as where the plan stands now, a time as where it is chosen what becomes of it: in the new version.
+    """
+    standing, going = old.get(obstacle.element_id), new.get(obstacle.to)
+    step = going or standing if obstacle.code in _OF_TIMES else standing or going
+    return str(OBSTACLES[obstacle.code]) % {"step": step or obstacle.element_id}
+
+
+def told_times(times: Iterable[TimeMove], new: Mapping[str, str]) -> list[str]:
+    """Return what becomes of each time, one sentence each."""
+    told = []
+    for time in times:
+        words = time_words(new.get(time.element_id, time.element_id), time.before, time.after)
+        told.append(str(_AT_ONCE) % {"time": words} if time.at_once and time.after != time.before else words)
+    return told

@@ -1,1 +1,0 @@
-"""One run of a process: where it stands, what it knows, what has happened."""

@@ -1,0 +1,97 @@
+"""The "check your answers" page: when a task needs it, and what it shows."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from contextlib import nullcontext, suppress
+from dataclasses import dataclass, replace
+from typing import Final
+
+from flask import render_template, request
+
+from engine import Task, TaskNotActive, UnitOfWork
+from web.core.composition import Reading, transact
+from web.core.forms.confirm_effects import NotShown, confirmed_mark, sent_again, told_effects
+from web.core.forms.confirm_questions import Questions
+from web.core.task_forms.checks import SURE
+from web.processes.tasks.page import TaskPageView
+from web.processes.tasks.page_sections.answers import answers_of
+from workflows.plans.process.action_preview import Effects, effects_of
+from workflows.plans.process.irreversible_steps import is_irreversible, opens_work_for_others
+from workflows.processes.claiming import claim_for_work
+
+FROM_PAGE: Final = "check_answers"
+"""The task page sends this field. A program that omits it is not asked to confirm a signature or a publication."""
+
+
+@dataclass(frozen=True, slots=True)
+class Completion:
+    """The result of completing a task."""
+
+    task: Task
+    is_new: bool  # False if the same submission had arrived before
+    effects: Effects
+
+
+class _NeedsSnapshot(Exception):
+    """The completion affects other people, so it must be repeated in a way that can be undone."""
+
+
+def complete_if_confirmed(
+    task: Task, outcome: str | None, questions: Questions, act: Callable[[UnitOfWork, bool], Task], key: str | None
+) -> Completion:
+    """Claim and complete a task in one transaction, which is rolled back if the user has to confirm first.
+
+    Args:
+        task: The task as it was read.
+        outcome: The chosen outcome.
+        questions: The questions about the answers.
+        act: Completes the task. Its second argument tells whether the task may be reopened later.
+        key: The idempotency key.
+
+    Raises:
+        NotShown: The user has not confirmed, or the consequences have changed since the confirmation page.
+    """
+    seen, from_page = confirmed_mark(), FROM_PAGE in request.form
+    must_ask = seen is not None or (from_page and is_irreversible(task, outcome))
+
+    def attempt(uow: UnitOfWork, *, keeps: bool) -> Completion:
+        uow.prepare_reads()
+        if task.assignee != uow.actor.id and (from_page or keeps):
+            with suppress(TaskNotActive):  # completing tells a repeated submission from a late one
+                claim_for_work(uow, task.id)
+        since = len(uow.happened)
+        with uow.reopenings.keeping(task.id) if keeps else nullcontext():
+            done = act(uow, keeps)
+        if not uow.happened:
+            return Completion(done, is_new=False, effects=Effects())
+        effects = effects_of(uow, since=since)
+        if effects.found and not keeps:
+            raise _NeedsSnapshot
+        effects = replace(effects, can_be_taken_back=keeps and uow.reopenings.refusal(task.id) is None)
+        asks = must_ask or (effects.found and (not effects.can_be_taken_back or opens_work_for_others(uow)))
+        if questions.are_open or (asks and effects.mark != seen):
+            raise NotShown(effects)
+        return Completion(done, is_new=True, effects=effects)
+
+    with suppress(_NeedsSnapshot):
+        return transact(lambda uow: attempt(uow, keeps=False), idempotency_key=key)
+    return transact(lambda uow: attempt(uow, keeps=True), idempotency_key=key)
+
+
+def confirmation_page(read: Reading, page: TaskPageView, effects: Effects, questions: Questions) -> str:
+    """Render the page. It carries the submission unchanged, including the mark of the edition that was shown."""
+    form = page.form
+    outcome = str(form.outcome.value) if form and form.outcome else None
+    current = {SURE: questions.mark, "draft_version": str(page.draft_version), "draft_base": page.draft_base}
+    return render_template(
+        "tasks/confirm.html",
+        page=page,
+        task=page.task,
+        now=read.now,
+        answers=answers_of(form) if form else None,
+        questions=questions.texts,
+        shown=told_effects(read, effects),
+        is_final=bool(effects.found) or is_irreversible(page.task, outcome),
+        sent=sent_again(current),
+    )

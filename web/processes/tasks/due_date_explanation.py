@@ -1,0 +1,19 @@
+"""Why a task is due that day."""
+
+from __future__ import annotations
+
+from flask_login import current_user
+
+from web.core.composition import reading
+from web.core.display.due_date_explanations import find_sum, render_sum
+from web.core.permissions.route_guards import signed_in
+from web.core.permissions.visibility import readable_task
+from web.processes.tasks.views import blueprint
+
+
+@blueprint.get("/tasks/<task_id>/due")
+@signed_in
+def due_sum(task_id: str) -> str:
+    """Tell how the due date of a task came about."""
+    with reading() as read:
+        return render_sum(read, find_sum(read, readable_task(read, current_user, task_id).id))

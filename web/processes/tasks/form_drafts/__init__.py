@@ -1,0 +1,1 @@
+"""Stores and merges the answers that people have typed into a task form but not yet submitted."""

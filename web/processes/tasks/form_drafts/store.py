@@ -1,0 +1,127 @@
+"""Drafts of task forms: kept on the server while typing, never overwritten unseen."""
+
+from __future__ import annotations
+
+import datetime as dt
+import json
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Final
+
+from sqlalchemy import bindparam, delete, select
+from sqlalchemy.dialects import postgresql, sqlite
+from sqlalchemy.orm import Session
+
+from engine import Prepared
+from web.processes.tasks.models import TaskDraft
+from workflows.core.database.read_cache import once_per_reading
+
+_DROP: Final = Prepared(delete(TaskDraft).where(TaskDraft.task_id == bindparam("task")))
+
+Typed = Mapping[str, Sequence[str]]
+_ADD = {
+    "sqlite": sqlite.insert(TaskDraft).on_conflict_do_nothing().returning(TaskDraft.task_id),
+    "postgresql": postgresql.insert(TaskDraft).on_conflict_do_nothing().returning(TaskDraft.task_id),
+}
+LONGEST = 6_000_000  # characters of one draft
+_ROW: Final = "row of "  # begins the names under which a draft says what its rows are about
+
+
+@dataclass(frozen=True, slots=True)
+class Draft:
+    """A draft as it was read."""
+
+    person_id: str
+    version: int
+    typed: dict[str, list[str]]
+    updated_at: dt.datetime
+    previous: dict[str, list[str]] | None = None
+    rows: dict[str, list[str]] = field(default_factory=dict)  # see web.processes.tasks.form_drafts.rows
+
+
+class StaleDraft(Exception):
+    """Expected the draft as this window knew it, but another window or person has saved since."""
+
+    def __init__(self, present: Draft) -> None:
+        self.present = present
+        super().__init__("Expected the draft as this window knew it, but another one was saved since.")
+
+
+class DraftTooLarge(Exception):
+    """Expected a draft of a size that a form can have, but it is larger."""
+
+
+@once_per_reading
+def find_draft(session: Session, task_id: str) -> Draft | None:
+    """Return the draft of a task, None when nothing was typed yet."""
+    row = session.get(TaskDraft, task_id)
+    return None if row is None else _draft(row)
+
+
+def drafted(session: Session, task_ids: Collection[str]) -> set[str]:
+    """Return those of these tasks that have a draft."""
+    return set(session.scalars(select(TaskDraft.task_id).where(TaskDraft.task_id.in_(task_ids))))
+
+
+def save_draft(
+    session: Session,
+    task_id: str,
+    typed: Typed,
+    *,
+    person_id: str,
+    version: int,
+    force: bool,
+    now: dt.datetime,
+    rows: Typed | None = None,
+) -> Draft:
+    """Keep what is typed; `rows` say what its rows are about, beside what the draft knows of them.
+
+    Raises:
+        StaleDraft: Another one was saved since `version`, with other content, and `force` is not set.
+        DraftTooLarge: It is larger than any form.
+    """
+    row = session.get(TaskDraft, task_id, with_for_update=True)
+    about = {**(_draft(row).rows if row is not None else {}), **(rows or {})}
+    whole = {**typed, **{f"{_ROW}{name}": said for name, said in about.items()}}
+    content = json.dumps({name: list(values) for name, values in sorted(whole.items())}, ensure_ascii=False)
+    if len(content) > LONGEST:
+        raise DraftTooLarge
+    if row is None:
+        values = {"person_id": person_id, "version": 1, "typed": content, "updated_at": now}
+        add = _ADD[session.connection().dialect.name]
+        added = session.connection().execute(add, {"task_id": task_id, **values}).first()
+        # Another window may have kept the first draft in this very moment: then this is the second one.
+        row = session.get_one(TaskDraft, task_id, with_for_update=True)
+        if added is not None:
+            return _draft(row)
+    if _inputs(row.typed) == _inputs(content):
+        row.person_id, row.typed = person_id, content
+        return _draft(row)
+    if row.version != version:
+        if not force:
+            raise StaleDraft(_draft(row))
+        row.previous = row.typed
+    row.person_id, row.version, row.typed, row.updated_at = person_id, row.version + 1, content, now
+    session.flush()
+    return _draft(row)
+
+
+def drop_draft(session: Session, task_id: str) -> None:
+    """Forget the draft of a task that is done."""
+    _DROP.put(session.connection(), {"task": task_id})
+
+
+def _draft(row: TaskDraft) -> Draft:
+    rows = {name.removeprefix(_ROW): said for name, said in json.loads(row.typed).items() if name.startswith(_ROW)}
+    previous = _inputs(row.previous) if row.previous else None
+    return Draft(row.person_id, row.version, _inputs(row.typed), row.updated_at, previous, rows)
+
+
+def _inputs(content: str) -> dict[str, list[str]]:
+    return {name: texts for name, texts in json.loads(content).items() if not name.startswith(_ROW)}
+
+
+def sent_version(sent: Mapping[str, str]) -> int:
+    """Return the version of the draft that a form knew when it was sent; 0 where it says none."""
+    text = sent.get("draft_version", "0")
+    return int(text) if text.isdecimal() and len(text) < 10 else 0  # noqa: PLR2004  # far more saves than anyone makes

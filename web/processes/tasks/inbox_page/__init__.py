@@ -1,0 +1,1 @@
+"""Builds the lists and rows of the task inbox."""

@@ -1,0 +1,51 @@
+"""What the office of a cluster waits for although it has passed nothing on: the input of its provinces."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, replace
+from typing import Final
+
+from sqlalchemy import select
+
+from engine import TaskList
+from web.core.composition import Reading
+from web.core.text.translated_names import translated
+from web.core.users.current_user import SignedIn
+from web.processes.tasks.inbox_page.lists import Inbox
+from workflows.plans.data_requests.inputs import missing_of
+from workflows.plans.editions.lifecycle import drafts_for
+from workflows.plans.models import Cycle, Document
+from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
+from workflows.plans.states import DocumentState, Level
+
+_MOST_PLANS: Final = 10
+
+
+@dataclass(frozen=True, slots=True)
+class OwedInput:
+    """A province whose input a plan of its cluster waits for."""
+
+    province: str
+    title: str
+    cycle: str
+    unit: str
+
+
+def owed_inputs(read: Reading, user: SignedIn) -> list[OwedInput]:
+    """Return what has not come to the cluster for which somebody acts, while it takes input."""
+    if user.capacity is None or not drafts_for(user.actor.groups, Level.CLUSTER, user.capacity.unit):
+        return []
+    taking = (Document.state == DocumentState.DRAFTING, Document.inputs_closed_at.is_(None), DEVELOPMENT_CYCLE)
+    plans = select(Document, Cycle).join(Cycle, Cycle.id == Document.cycle_id).order_by(Document.id).limit(_MOST_PLANS)
+    return [
+        OwedInput(translated(member.name), translated(plan.title), cycle.code, plan.unit)
+        for plan, cycle in read.session.execute(plans.where(Document.unit == user.capacity.unit, *taking)).all()
+        for member in missing_of(read.session, cycle, plan)
+    ]
+
+
+def counted_with(inbox: Inbox, more: Mapping[TaskList, int]) -> Inbox:
+    """Return an inbox whose tabs also count entries that are not tasks. A capped count stays as it is."""
+    exact = {tab: int(count) for tab, count in inbox.counts.items() if count.isdecimal()}
+    return replace(inbox, counts=inbox.counts | {tab: str(count + more.get(tab, 0)) for tab, count in exact.items()})

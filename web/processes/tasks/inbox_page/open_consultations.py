@@ -1,0 +1,45 @@
+"""Opinions that planners can answer while the plan has no task because it waits for the closing date."""
+
+from __future__ import annotations
+
+from typing import Final, NamedTuple
+
+from sqlalchemy import select
+
+from web.core.composition import Reading
+from web.core.users.current_user import SignedIn
+from workflows.participation.opinions.listing import progress
+from workflows.plans.editions.lifecycle import drafts_for
+from workflows.plans.models import Consultation, Cycle, Document
+from workflows.plans.states import FINAL_STATES, Level
+
+_MOST_ROUNDS: Final = 10
+
+
+class OpenConsultation(NamedTuple):
+    """A round whose minutes are recorded and whose comment period is still open."""
+
+    consultation: Consultation
+    document: Document
+    cycle: str
+    unanswered: int
+
+
+def open_consultations(read: Reading, user: SignedIn) -> list[OpenConsultation]:
+    """Return the rounds of a planner's unit that have unanswered opinions, but no answering task yet."""
+    unit = user.capacity.unit if user.capacity else ""
+    if not unit or not any(drafts_for(user.actor.groups, level, unit) for level in Level):
+        return []
+    wanted = (
+        select(Consultation, Document, Cycle.code)
+        .join(Document, Document.id == Consultation.document_id)
+        .join(Cycle, Cycle.id == Document.cycle_id)
+        .where(Document.unit == unit, Document.state.not_in(FINAL_STATES), Consultation.closed_at.is_(None))
+        .where(Consultation.held_on.is_not(None), Consultation.window_closes_at > read.now)
+    )
+    found = []
+    for one, document, cycle in read.session.execute(wanted.order_by(Consultation.id).limit(_MOST_ROUNDS)).all():
+        answered, total = progress(read.session, [one.id])[one.id]
+        if answered < total:
+            found.append(OpenConsultation(one, document, cycle, total - answered))
+    return found

@@ -1,0 +1,69 @@
+"""A run keeps the forms with which it began. This module applies the current safeguards to those older forms."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from functools import lru_cache
+from typing import Final
+
+from web.core.task_forms import FieldType, parse_form
+from web.core.task_forms.date_limits import NOT_PAST
+from web.core.task_forms.schema import Field, FormSchema
+from workflows.processes import definitions
+
+_MINUTES: Final = "consultation-record"
+_PLANNED: Final = frozenset({("held_on", "=meeting.date"), ("began_at", "=meeting.time")})
+"""The fields that older minutes prefilled from the invitation, with their sources."""
+
+
+@lru_cache(maxsize=256)  # a form never changes within its version
+def schema_of(form_id: str, content: bytes) -> FormSchema:
+    """Return a stored form with the current date limits and without preset facts.
+
+    Raises:
+        FormSchemaError: The stored form cannot be shown.
+    """
+    stored = _with_date_limits(form_id, parse_form(content))
+    if form_id != _MINUTES or (shipped := definitions.form(form_id)) is None:
+        return stored
+    current = {field.key: field for field in parse_form(shipped).walk()}
+    return replace(stored, fields=tuple(_without_presets(field, current) for field in stored.fields))
+
+
+def _without_presets(field: Field, current: Mapping[str, Field]) -> Field:
+    """Drop a planned date or time. Add "Mark all present", whose column ignores the status that older runs stored."""
+    if (field.key, field.source) in _PLANNED:
+        return replace(field, source="")
+    shipped = current.get(field.key)
+    if shipped and (button := shipped.mark_all) and any(one.value == button.value for one in field.options):
+        return replace(field, mark_all=field.mark_all or button)
+    if shipped and field.type is FieldType.LIST:
+        current = {child.key: child for child in shipped.children}
+    return replace(field, children=tuple(_without_presets(child, current) for child in field.children))
+
+
+def _with_date_limits(form_id: str, stored: FormSchema) -> FormSchema:
+    """Give a form with no date limits but form-js's own the limits of the shipped form of the same name.
+
+    Limits that name a variable are left out, because an older run may use that name for something else.
+    """
+    dates = _dates(stored)
+    is_older = dates and all(field.limits in {(), NOT_PAST} for field in dates)
+    shipped = definitions.form(form_id) if is_older else None
+    if shipped is None:
+        return stored
+    today = {field.key: field for field in _dates(parse_form(shipped))}
+    return replace(stored, fields=tuple(_limited(field, today) for field in stored.fields))
+
+
+def _dates(schema: FormSchema) -> list[Field]:
+    """Return the date fields of a form, also those in the rows of its lists."""
+    return [one for field in schema.walk() for one in (field, *field.children) if one.type is FieldType.DATETIME]
+
+
+def _limited(field: Field, today: Mapping[str, Field]) -> Field:
+    if field.type is not FieldType.DATETIME or field.key not in today:
+        return replace(field, children=tuple(_limited(child, today) for child in field.children))
+    limits = field.limits + tuple(one for one in today[field.key].limits if not one.day.startswith("="))
+    return replace(field, limits=limits, tells_day_off=today[field.key].tells_day_off)

@@ -1,0 +1,89 @@
+"""Giving a task to a colleague who may do it: in a dialog of the task, or on a page of its own."""
+
+from __future__ import annotations
+
+from contextlib import AbstractContextManager
+from dataclasses import replace
+
+import structlog
+from flask import flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_login import current_user
+from werkzeug.wrappers import Response
+
+from engine import NotAuthorized, Task, TaskNotActive
+from web.core.composition import Reading, composition, directory, reading, unit_of_work
+from web.core.http.double_submit import was_done
+from web.core.permissions.route_guards import signed_in
+from web.core.permissions.visibility import visible_task
+from web.core.task_forms.record_search import Lookup, look_up
+from web.core.text.typed_text import whole
+from web.processes.tasks.page import colleagues
+from web.processes.tasks.views import blueprint
+
+log = structlog.get_logger("web.tasks")
+LONGEST_REASON = 1_000
+
+
+@blueprint.get("/tasks/<task_id>/hand-over")
+@signed_in
+def choose_colleague(task_id: str) -> str:
+    """Ask to whom a task is to go, and why."""
+    with _as_oneself() as read:
+        task = _task(read, task_id)
+        return _page(task, _lookup(read, task))
+
+
+@blueprint.post("/tasks/<task_id>/hand-over")
+@signed_in
+def hand_over(task_id: str) -> str | tuple[str, int] | Response:
+    """Give a task to a colleague who may do it."""
+    with reading() as read:
+        run = visible_task(read, current_user, task_id).instance_id
+    colleague, reason = request.form.get("colleague", ""), whole(request.form.get("reason", "").strip(), LONGEST_REASON)
+    try:
+        with _as_oneself() as read:
+            task = _task(read, task_id)
+            found = _lookup(read, task)
+            if found.searched or found.chosen is None or not reason:
+                if colleague and found.chosen is None:  # the page offers colleagues only; one may have left meanwhile
+                    log.warning("access_denied", endpoint=request.endpoint, code="no_colleague", task_id=task_id)
+                return _page(task, found, reason=reason, sent=not found.searched), 422
+            if read.tasks.refusal("assign", task, current_user.actor, assignee=found.chosen.code) is not None:
+                wrong = _("%(name)s may not do this task. Choose another colleague.", name=found.chosen.label)
+                return _page(task, replace(found, chosen=None, wrong=wrong), reason=reason, sent=True), 422
+        with unit_of_work() as uow:
+            uow.tasks.assign(task_id, found.chosen.code, reason=reason)
+        name = found.chosen.label
+    except NotAuthorized:
+        if not was_done(run, "task_assigned", task=task_id, assignee=colleague, reason=reason):
+            raise
+        with reading() as read:
+            name = directory().names_of(read.session, [colleague]).get(colleague, "")
+    flash(_("Reassigned to %(name)s.", name=name), "done")
+    return redirect(url_for("tasks.inbox"), code=303)
+
+
+def _as_oneself() -> AbstractContextManager[Reading]:
+    """Open a reading in the name of the signed-in person, so that the policy is asked about them."""
+    return composition().engine.reading(current_user.actor)
+
+
+def _task(read: Reading, task_id: str) -> Task:
+    """Return a task that the signed-in person may give on: whoever may give it back may."""
+    task = visible_task(read, current_user, task_id)
+    if task.completed_by is not None:
+        raise TaskNotActive
+    read.tasks.check("release", task)
+    return task
+
+
+def _lookup(read: Reading, task: Task) -> Lookup:
+    return look_up(
+        colleagues(read, task, current_user), "colleague", request.form.to_dict(flat=False), label=_("Colleague")
+    )
+
+
+def _page(task: Task, found: Lookup, *, reason: str = "", sent: bool = False) -> str:
+    alone = not found.text and not found.chosen and not found.hits.options
+    return render_template("tasks/hand_over.html", task=task, found=found, reason=reason, sent=sent, alone=alone)

@@ -1,0 +1,24 @@
+"""What an edition still lacks, asked anew when another one is chosen or a file is added."""
+
+from __future__ import annotations
+
+from flask import render_template, request
+from flask_login import current_user
+
+from web.core.composition import reading
+from web.core.permissions.route_guards import signed_in
+from web.core.permissions.visibility import visible_task
+from web.processes.tasks.page import build_page, read_form
+from web.processes.tasks.views import blueprint
+
+
+@blueprint.get("/tasks/<task_id>/enclosures")
+@signed_in
+def enclosures(task_id: str) -> str:
+    """Tell what the edition lacks that is chosen in the form of a task."""
+    with reading() as read:
+        task = visible_task(read, current_user, task_id)
+        form = read_form(read, task)
+        bound = form.open(task.variables, request.args.to_dict(flat=False)) if form else None
+        page = build_page(read, current_user, task, back={}, bound=bound)
+        return render_template("tasks/_enclosures.html", page=page, task=task)

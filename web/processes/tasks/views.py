@@ -1,0 +1,197 @@
+"""The inbox and the task page: read, take, give back."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from urllib.parse import urlencode
+
+from flask import Blueprint, Response, flash, make_response, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from flask_login import current_user
+from werkzeug.wrappers import Response as AnyResponse
+
+from engine import (
+    PART_LIMIT,
+    StateConflict,
+    TaskList,
+    TaskNotFound,
+)
+from web.core.composition import Reading, composition, directory, present_user, reading, unit_of_work
+from web.core.forms.change_commands import ACTS
+from web.core.http.double_submit import was_done
+from web.core.permissions.approvals import waiting_acts, waiting_proposals, waiting_repairs
+from web.core.permissions.route_guards import opens, signed_in
+from web.core.permissions.visibility import readable_task, visible_task
+from web.core.task_panels.slots import DETAILS
+from web.core.text.escalation import diagram_for_reader
+from web.core.text.formatting import Urgency
+from web.organization.staffing.absence_notices import absent
+from web.processes.tasks.assignees import held_by
+from web.processes.tasks.inbox_page.awaited_inputs import counted_with, owed_inputs
+from web.processes.tasks.inbox_page.lists import TABS, Wish, read_inbox
+from web.processes.tasks.inbox_page.open_consultations import open_consultations
+from web.processes.tasks.inbox_page.optional_work import OptionalPage, optional_work
+from web.processes.tasks.inbox_page.other_positions import work_elsewhere
+from web.processes.tasks.inbox_page.rows import row_writer
+from web.processes.tasks.inbox_page.submitted_plans import plans_above
+from web.processes.tasks.page import (
+    TaskPageView,
+    build_page,
+)
+from web.processes.tasks.return_url import back_asked, to_task
+from workflows.organization.approvals.queries import to_confirm
+from workflows.organization.authority import administers
+from workflows.plans.queries import any_cycle
+
+blueprint = Blueprint("tasks", __name__)
+URGENCY_NAMES = {
+    Urgency.OVERDUE: _l("Overdue"),
+    Urgency.CAME_LATE: _l("overdue on arrival"),
+    Urgency.TODAY: _l("Today"),
+    Urgency.THIS_WEEK: _l("This week"),
+    Urgency.LATER: _l("Later"),
+}
+
+
+@blueprint.get("/")
+@signed_in
+def home() -> AnyResponse:
+    """Lead to the inbox; an administrator of an installation without any cycle to what comes first there."""
+    if opens("audit.index"):  # an auditor has no tasks
+        return redirect(url_for("audit.index"), code=303)
+    if administers(current_user.actor.groups):
+        with reading() as read:
+            if not any_cycle(read.session):
+                return redirect(url_for("first_steps.index"), code=303)
+    return redirect(url_for("tasks.inbox"), code=303)
+
+
+@blueprint.get("/tasks")
+@signed_in
+def inbox() -> str:
+    """Show one list, and beside it the opened task."""
+    wish = Wish.from_query(request.args)
+    with reading() as read:
+        count_days = directory().day_counter(read.session, read.now)
+        found = read_inbox(
+            read,
+            present_user(),
+            wish,
+            panels=composition().panels,
+            count_days=count_days,
+            holders=lambda tasks: held_by(read, tasks, reader=present_user()),
+        )
+        owed = [] if found.searched else owed_inputs(read, current_user)
+        above = [] if found.searched else plans_above(read, current_user)
+        rounds = [] if found.searched else open_consultations(read, current_user)
+        shows_own = found.wish.shown_tab is TaskList.TO_DO
+        shows_waits = found.wish.tab is TaskList.WAITING and not (found.filtered or found.wish.after)
+        optional = OptionalPage()
+        if shows_own and not (found.filtered or found.wish.after):
+            optional = optional_work(read, current_user, after=request.args.get("runs_after", ""))
+        proposals, repairs, acts = waiting_proposals(read), waiting_repairs(read), waiting_acts(read)
+        confirmations = to_confirm(read.session, current_user.actor)
+        approvals = 0 if found.searched else len(proposals) + len(repairs) + len(acts) + len(confirmations)
+        open_id = request.args.get("task", "")
+        page = _pane(read, open_id, found.wish) if open_id else None
+        return render_template(
+            "tasks/inbox.html",
+            inbox=counted_with(
+                found, {TaskList.TO_DO: approvals + len(rounds), TaskList.WAITING: len(owed) + len(above)}
+            ),
+            rounds=rounds if shows_own else (),
+            owed=owed if shows_waits else (),
+            above=above if shows_waits else (),
+            optional=optional,
+            tabs=TABS,
+            urgency_names=URGENCY_NAMES,
+            open_id=open_id if page else "",
+            page=page,
+            task=page.task if page else None,
+            now=read.now,
+            part_limit=PART_LIMIT,
+            written=row_writer(found.wish.tab, open_id if page else "", read.now),
+            pane_query=urlencode({"pane": 1, **found.wish.query()}),
+            proposals=proposals if shows_own else (),
+            repairs=repairs if shows_own else (),
+            action_labels=ACTS,
+            acts=acts if shows_own else (),
+            confirmations=confirmations if shows_own else (),
+            absent=absent(read, current_user.person_id),
+            elsewhere=work_elsewhere(read, current_user) if shows_own else (),
+        )
+
+
+@blueprint.get("/tasks/<task_id>")
+@signed_in
+def show(task_id: str) -> str:
+    """Show one task, as a page or as the right side of the inbox. `detail` opens one of its details, or all."""
+    with reading() as read:
+        task = readable_task(read, present_user(), task_id)
+        query, detail = request.args, request.args.get("detail", "")
+        opened = [name for name in DETAILS if detail in {name, "all"}]
+        page = build_page(read, present_user(), task, back=back_asked(query), chosen=_chosen(query), opened=opened)
+        if detail in DETAILS and request.headers.get("HX-Target") == f"detail-{detail}":
+            return render_template("tasks/_detail.html", page=page, task=task, name=detail)
+        return _render(read, page)
+
+
+@blueprint.post("/tasks/<task_id>/claim")
+@signed_in
+def claim(task_id: str) -> AnyResponse:
+    """Take a task of one's group."""
+    with unit_of_work() as uow:
+        visible_task(uow, current_user, task_id)
+        uow.tasks.claim(task_id)
+    flash(_("You have claimed the task."), "done")
+    return to_task(task_id, tab=TaskList.TO_DO)
+
+
+@blueprint.post("/tasks/<task_id>/release")
+@signed_in
+def release(task_id: str) -> AnyResponse:
+    """Give a task back to the group; the draft stays with it."""
+    with reading() as read:
+        run = visible_task(read, current_user, task_id).instance_id
+    try:
+        with unit_of_work() as uow:
+            uow.tasks.release(task_id)
+    except StateConflict:
+        if not was_done(run, "task_released", task=task_id):
+            raise
+    flash(_("The task has been released for others to claim. Your draft stays with it."), "done")
+    return redirect(url_for("tasks.inbox"), code=303)
+
+
+@blueprint.get("/tasks/<task_id>/diagram.bpmn")
+@signed_in
+def diagram(task_id: str) -> Response:
+    """Answer the diagram of the task's process version."""
+    with reading() as read:
+        task = readable_task(read, current_user, task_id)
+        answer = make_response(diagram_for_reader(read.deployments.drawing(task.definition_id)))
+    answer.mimetype = "application/xml"
+    return answer
+
+
+def _pane(read: Reading, task_id: str, wish: Wish) -> TaskPageView | None:
+    try:
+        task = readable_task(read, current_user, task_id)
+    except TaskNotFound:
+        return None
+    return build_page(read, current_user, task, back={"pane": "1", **wish.query()})
+
+
+def _render(read: Reading, page: TaskPageView) -> str:
+    draft_now = page.draft
+    by = ""
+    if draft_now and draft_now.person_id != current_user.person_id:
+        by = directory().names_of(read.session, [draft_now.person_id]).get(draft_now.person_id, "")
+    template = "tasks/_task.html" if request.headers.get("HX-Request") else "tasks/task.html"
+    return render_template(template, page=page, task=page.task, draft=draft_now, draft_by=by, now=read.now, level=2)
+
+
+def _chosen(query: Mapping[str, str]) -> dict[str, str]:
+    """Return the record that was made beside the form and is to be chosen in it, by kind."""
+    return {"edition": query["edition"][:20]} if query.get("edition") else {}

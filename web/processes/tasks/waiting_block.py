@@ -1,0 +1,79 @@
+"""Prepares the block that says what a record waits for. The macro `waiting_block` shows it."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
+
+from engine import Task
+from web.core.composition import Reading, directory, present_user
+from web.core.users.current_user import Capacity
+from web.processes.tasks.inbox_page.other_positions import position_for
+from workflows.processes.bindings.binding import Binding, Record
+from workflows.processes.bindings.waiting import AddedDecision, OpenStep, Waiting, added_decisions, waiting_of
+from workflows.processes.claiming import can_work_on
+
+
+@dataclass(frozen=True, slots=True)
+class StepLine:
+    """An open step as the signed-in person sees it."""
+
+    step: OpenStep
+    holder: str
+    can_work: bool
+
+
+@dataclass(frozen=True, slots=True)
+class WaitingBlock:
+    """What a record waits for, with the person's own steps first."""
+
+    case: Waiting
+    lines: Sequence[StepLine]
+    now: dt.datetime
+    switch_to: Capacity | None = None  #: The person's other position, if only that one can do a step.
+    decisions: Sequence[tuple[AddedDecision, str]] = ()  #: Each with the name of the person who decided.
+
+
+def waiting_block(read: Reading, binding: Binding[Record], record: Record) -> WaitingBlock:
+    """Return the block for the page of one record."""
+    (block,) = waiting_blocks(read, binding, [record])
+    if decisions := added_decisions(read, binding, record, block.case):
+        names = directory().names_of(read.session, {decision.person for decision in decisions})
+        block = replace(block, decisions=[(decision, names.get(decision.person, "")) for decision in decisions])
+    if any(line.can_work for line in block.lines):
+        return block
+    positions = (position_for(read, present_user(), step.task) for step in block.case.steps if not step.is_blocked)
+    return replace(block, switch_to=next(filter(None, positions), None))
+
+
+def waiting_blocks(read: Reading, binding: Binding[Record], records: Sequence[Record]) -> list[WaitingBlock]:
+    """Return the blocks for a list of records, in their order."""
+    cases = waiting_of(read, binding, records)
+    tasks = [step.task for case in cases for step in case.steps if step.task]
+    groups = {group for task in tasks for group in task.candidate_groups}
+    titles = directory().group_titles(read.session, groups) if groups else {}
+    names = directory().names_of(read.session, {person for task in tasks for person in _people(task)})
+    actor = present_user().actor
+
+    def line(step: OpenStep) -> StepLine:
+        if step.task is None:
+            return StepLine(step, "", can_work=False)
+        can_work = step.is_for(actor) and can_work_on(read, step.task, actor)
+        return StepLine(step, _holder(step.task, names, titles), can_work)
+
+    return [
+        WaitingBlock(case, sorted(map(line, case.steps), key=lambda line: not line.can_work), read.now)
+        for case in cases
+    ]
+
+
+def _people(task: Task) -> Sequence[str]:
+    return [task.assignee] if task.assignee else task.candidate_users
+
+
+def _holder(task: Task, names: Mapping[str, str], titles: Mapping[str, str]) -> str:
+    """Return the person who has claimed a task, or else those to whom it is offered."""
+    people = [names[person] for person in _people(task) if person in names]
+    positions = [] if task.assignee and people else [titles[group] for group in task.candidate_groups]
+    return ", ".join([*people, *positions])

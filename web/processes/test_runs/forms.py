@@ -1,0 +1,240 @@
+"""The forms of a trial: how it begins, what a message brings, how long time goes on; and tasks answered by example."""
+
+from __future__ import annotations
+
+import datetime as dt
+import re
+from collections.abc import Mapping, Sequence
+from functools import cache
+from typing import Any, Final
+
+from flask_babel import gettext as _
+
+from engine import Task
+from web.core.composition import Reading, evaluate, typed_feel
+from web.core.forms.page_forms import (
+    add_error,
+    choice_field,
+    choices,
+    date_field,
+    page_form,
+    schema,
+    text_field,
+    years_away,
+)
+from web.core.http.preferences import select_locale
+from web.core.permissions.installation_scope import served_choices
+from web.core.task_forms import BoundForm, Control, Field, FieldType, FormSchemaError, Option, TaskForm, parse_form
+from web.core.task_forms.binding import BLANK
+from web.core.task_forms.checks import SURE
+from web.core.task_forms.date_limits import TODAY
+from web.core.task_forms.process_variables import KIND_NAMES, UnreadableValue, described, read_value
+from web.core.task_forms.schema import FormSchema
+from web.core.task_forms.translation import translated_form
+from web.core.task_forms.values import show_value
+from web.core.text.formatting import bangkok_date
+from web.core.text.translated_names import translated
+from workflows.core.calendar import BANGKOK
+from workflows.core.numbers import format_plain
+from workflows.plans.queries.cycle import cycles
+from workflows.plans.states import CycleKind
+from workflows.simulation.test_runs.runner import Trial
+from workflows.simulation.test_runs.script import Script
+from workflows.simulation.test_runs.start_data import planning_data
+
+Typed = Mapping[str, Sequence[str]]
+_ROUNDS: Final = 4
+_FOR_EXAMPLE: Final = re.compile(r"เช่น (https?://\S+)")  # an address that the refusal of a field gives
+"""How often examples are filled in: what one choice shows may ask for more."""
+_ROW: Final = "n0"
+
+
+# -- how it begins ----------------------------------------------------------------------------------------------------
+
+
+def begin_form(read: Reading, known: Script | None, typed: Typed | None = None) -> BoundForm:
+    """Return the form with which a trial begins: as a former one did, or with what was typed and what is wrong."""
+    form, offered = page_form(read, _beginning(select_locale())), _offered(read)
+    if typed is not None:
+        return form.submit(offered, typed)
+    newest = next((one.code for one in cycles(read.session) if one.kind != CycleKind.ACTION_PLAN), None)
+    data = known.variables if known is not None else {"cycle": newest} if newest else {}
+    unit, cycle = data.get("unit") or _first_province(), data.get("cycle")
+    day = bangkok_date(known.begins if known is not None else read.now)
+    usual = planning_data(read.session, str(unit), str(cycle or ""), day)
+    own = {name: value for name, value in data.items() if name not in usual}
+    return form.open(offered | {"day": day, "unit": unit, "cycle": cycle, "data": rows_of(own)})
+
+
+def beginning_of(read: Reading, bound: BoundForm) -> tuple[dt.date, dict[str, object]]:
+    """Return the day and the data that were chosen; what cannot be read is said in the form."""
+    day, unit, cycle = (bound.values[name] for name in ("day", "unit", "cycle"))
+    assert isinstance(day, dt.date)
+    return day, planning_data(read.session, str(unit), str(cycle or ""), day) | data_of(bound)
+
+
+def _offered(read: Reading) -> dict[str, object]:
+    known = [(cycle.code, translated(cycle.name)) for cycle in cycles(read.session)]
+    return {"units": choices(served_choices(clusters_too=True)), "cycles": choices(known)}
+
+
+def _first_province() -> str:
+    return next(code for code, _name in served_choices() if code.startswith("TH-"))
+
+
+@cache
+def _beginning(_locale: str) -> FormSchema:
+    return schema(
+        "trial",
+        date_field("day", _("The process starts on"), within={"earliest": years_away(-10), "latest": years_away(10)}),
+        choice_field("unit", _("Province or cluster"), valuesKey="units"),
+        choice_field(
+            "cycle",
+            _("Planning cycle"),
+            hint=_("Scheduled due dates are taken from this cycle."),
+            required=False,
+            valuesKey="cycles",
+        ),
+        _data_list(_("Additional start data")),
+    )
+
+
+# -- data by name -----------------------------------------------------------------------------------------------------
+
+
+def message_form(read: Reading, values: Mapping[str, object], typed: Typed | None = None) -> BoundForm:
+    """Return the form in which somebody says what a message brings."""
+    return _data_form(read, str(_("Message data")), values, typed)
+
+
+def system_form(read: Reading, values: Mapping[str, object], typed: Typed | None = None) -> BoundForm:
+    """Return the form in which somebody says what the system answers."""
+    return _data_form(read, str(_("Response data")), values, typed)
+
+
+def rows_of(values: Mapping[str, object]) -> list[dict[str, str]]:
+    """Return values as rows of a form."""
+    return [{"name": one.name, "kind": str(one.kind), "value": one.typed} for one in described(values)]
+
+
+def data_of(bound: BoundForm) -> dict[str, object]:
+    """Return the values that stand in the rows of a form; one that cannot be read is said there."""
+    found: dict[str, object] = {}
+    rows: Any = bound.values.get("data") or ()
+    for row in rows:
+        try:
+            found[row["name"]] = read_value(row["kind"], row["value"] or "", typed_feel)
+        except UnreadableValue as error:
+            add_error(bound, "data", f"{row['name']}: {error}")
+    return found
+
+
+def _data_form(read: Reading, label: str, values: Mapping[str, object], typed: Typed | None) -> BoundForm:
+    form = page_form(read, _data_schema(select_locale(), label))
+    return form.open({"data": rows_of(values)}) if typed is None else form.submit({}, typed)
+
+
+@cache
+def _data_schema(_locale: str, label: str) -> FormSchema:
+    return schema("trial-data", _data_list(label))
+
+
+def _data_list(label: str) -> dict[str, object]:
+    kinds = choices([(str(kind), str(words)) for kind, words in KIND_NAMES.items()])
+    return {
+        "type": "dynamiclist",
+        "path": "data",
+        "label": label,
+        "components": [
+            text_field("name", _("Name in the diagram"), longest=100),
+            choice_field("kind", _("Kind"), values=kinds),
+            text_field("value", _("Value"), longest=2000, required=False),
+        ],
+    }
+
+
+# -- until when -------------------------------------------------------------------------------------------------------
+
+
+def day_form(trial: Trial, typed: Typed | None = None) -> BoundForm:
+    """Return the form that asks for the day to which time goes on."""
+    form = TaskForm(_day(select_locale()), evaluate=evaluate, today=bangkok_date(trial.now))
+    return form.open({}) if typed is None else form.submit({}, typed)
+
+
+@cache
+def _day(_locale: str) -> FormSchema:
+    within = {"earliest": TODAY, "latest": years_away(10)}  # today is that of the trial
+    return schema("trial-day", date_field("day", _("Advance to this date"), within=within))
+
+
+# -- tasks ------------------------------------------------------------------------------------------------------------
+
+
+def task_form(trial: Trial, task: Task) -> TaskForm:
+    """Return the form of a task as whoever does it sees it; records of a plan are there as one example each."""
+    content = trial.form(task)
+    try:
+        found = translated_form(parse_form(content or b'{"id": "", "components": []}'))
+    except FormSchemaError:
+        found = parse_form('{"id": "", "components": []}')
+    example = Option(str(_("Example")), 1)
+    return TaskForm(found, evaluate=trial.evaluate, today=bangkok_date(trial.now), references=lambda _kind: (example,))
+
+
+def answered(form: TaskForm, variables: Mapping[str, object], typed: Typed | None, today: dt.date) -> BoundForm:
+    """Submit a form in which examples stand where it insists on something that nobody has typed.
+
+    Args:
+        form: Of the task.
+        variables: That the task sees.
+        typed: What was typed; None for what the form shows at first.
+        today: For dates.
+    """
+    if typed is None:
+        opened = form.open(variables)
+        typed = opened.controls[0].shown if opened.controls else {}
+    bound, given = form.submit(variables, typed), typed
+    for _round in range(_ROUNDS):
+        missing = {
+            name: texts
+            for control in bound.walk()
+            if control.error
+            for name, texts in _example(control, today).items()
+            if not any((given if control.nearest else typed).get(name, ()))
+        }
+        if not missing:
+            break
+        typed = {**typed, **missing}
+        bound = form.submit(variables, typed)
+    if bound.to_confirm:  # nobody else has to be sure of examples
+        bound = form.submit(variables, {**typed, SURE: [bound.to_confirm]})
+    return bound
+
+
+def _example(control: Control, today: dt.date) -> dict[str, list[str]]:
+    """Return what somebody could have typed into a field."""
+    field = control.field
+    if field.type is FieldType.LIST:
+        row = control.blank.children if control.blank is not None else ()
+        typed = {name.replace(BLANK, _ROW): texts for child in row for name, texts in _example(child, today).items()}
+        return {f"{field.name}:row": [_ROW], **typed}
+    if control.options:
+        return {field.name: [control.options[0].code]}
+    if field.type is FieldType.DATETIME:
+        return show_value(field, dt.datetime.combine(control.nearest or today, dt.time(9), BANGKOK))
+    return {field.name: [_example_text(field)]}
+
+
+def _example_text(field: Field) -> str:
+    if field.type is FieldType.CHECKBOX:
+        return "1"
+    if field.type is FieldType.NUMBER:
+        return format_plain(field.minimum or 1)
+    if field.pattern and (shown := next(filter(field.pattern.matches, field.hint.split()), None)):
+        return shown  # the example that the form itself gives
+    if given := next(filter(None, (_FOR_EXAMPLE.search(check.say) for check in field.checks)), None):
+        return given[1]
+    special = {"email": "name@example.go.th", "phone": "054 265 014"}.get(field.text_kind)
+    word = str(_("Example"))
+    return special or word * -(-(field.min_length or 1) // len(word))

@@ -1,0 +1,255 @@
+"""The form of a condition in the list editor: each clause has the control that fits its value, and one may be added.
+
+The answer that a way most likely means, as the first one of its condition; condition-fields.js does the same.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping, Sequence
+from decimal import Decimal
+from typing import Final
+
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from engine import ElementKind, Step, Way, walk_from
+from web.core.composition import Reading
+from web.core.forms.page_forms import add_error, choice_field, date_field, page_form, schema, text_field
+from web.core.task_forms import BoundForm
+from web.core.task_forms.numbers import with_commas
+from web.core.text.formatting import bangkok_date, long_date
+from web.core.text.translated_names import translated
+from web.processes.text.choices import Choice
+from web.processes.text.expressions.conditions import (
+    AND,
+    COMPARISONS,
+    EMPTY,
+    FILLED,
+    FITTING,
+    OR,
+    Clause,
+    Condition,
+    guessed,
+    read_condition,
+    write_condition,
+)
+from web.processes.text.expressions.known_values import ANY, KnownValue
+
+ALWAYS: Final = "always"
+OTHERWISE: Final = "default"
+CLICKED: Final = "simple"
+WRITTEN: Final = "other"
+_WITHOUT_VALUE: Final = frozenset({EMPTY, FILLED})
+_YES: Final = "true"
+_CHOSEN: Final = {"=": _l("%(what)s is “%(value)s”"), "!=": _l("%(what)s is not “%(value)s”")}
+"""How a text or a choice is told; the controls' own words suit numbers and dates."""
+
+
+class ConditionForm:
+    """The form of one condition: of a way on, or of something in a step."""
+
+    def __init__(
+        self, read: Reading, text: str, values: Sequence[KnownValue], way: Way | None, steps: Sequence[Step]
+    ) -> None:
+        self._read, self._text, self._way, self._steps = read, text, way, steps
+        self._values = {value.name: value for value in values}
+        self._clicked = read_condition(text) or Condition(())
+        self._known: dict[str, object] = {}
+        self._form = page_form(read, schema("condition", *self._fields()))
+
+    def open(self) -> BoundForm:
+        """Return the form with what the diagram says."""
+        return self._form.open(self._known)
+
+    def submit(self, typed: Mapping[str, Sequence[str]]) -> BoundForm:
+        """Return the form with what was typed, and what is wrong with it."""
+        bound = self._form.submit(self._known, typed)
+        if bound.errors:
+            return bound
+        kind = self._kind(bound.values)
+        if kind == WRITTEN and not bound.values.get("expression"):
+            add_error(bound, "expression", _("Write the expression, or choose another kind of condition."))
+        if kind != CLICKED:
+            return bound
+        if not self._kept(bound.values) and not bound.values.get("more"):
+            add_error(bound, "more", _("Choose what is compared."))
+        for number, _clause in self._kept(bound.values):
+            empty = bound.values.get(f"value{number}") is None
+            if empty and bound.values.get(f"comparison{number}") not in _WITHOUT_VALUE:
+                add_error(bound, f"value{number}", _("Say what it is compared with."))
+        return bound
+
+    def condition_in(self, values: Mapping[str, object]) -> tuple[str, bool]:
+        """Return the condition that a filled form says, as diagrams have it, and whether it is the way for the rest."""
+        kind = self._kind(values)
+        if kind == WRITTEN:
+            return f"={str(values.get('expression') or '').strip().removeprefix('=')}", False
+        if kind != CLICKED:
+            return "", kind == OTHERWISE
+        clauses = [self._clause(number, clause, values) for number, clause in self._kept(values)]
+        added = self._values.get(str(values.get("more") or ""))
+        if added is not None:
+            clauses.append(self._first(added))
+        return write_condition(Condition(tuple(clauses), OR if values.get("joint") == OR else AND)), False
+
+    def _kind(self, values: Mapping[str, object]) -> str:
+        return CLICKED if values.get("more") else str(values.get("when") or ALWAYS)
+
+    def _kept(self, values: Mapping[str, object]) -> list[tuple[int, Clause]]:
+        numbered = enumerate(self._clicked.clauses, start=1)
+        return [(number, clause) for number, clause in numbered if values.get(f"gone{number}") is not True]
+
+    def _fields(self) -> list[Mapping[str, object]]:
+        """Return the fields, and note what is known of them."""
+        fields: list[Mapping[str, object]] = []
+        holds = {CLICKED: _("When this condition is met"), WRITTEN: _("By an expression")}
+        whens = {ALWAYS: _("Without a condition"), **holds}
+        present = CLICKED if self._clicked.clauses else WRITTEN if self._text else ALWAYS
+        if self._way is not None:
+            whens = {ALWAYS: _("Always"), OTHERWISE: _("When no other condition is met"), **holds}
+            present = OTHERWISE if self._way.otherwise else present
+            self._known["name"] = self._way.name
+            fields.append(text_field("name", _("Path label"), required=False, longest=255))
+        self._known["when"] = present
+        fields.append(choice_field("when", _("When"), values=_options(whens)))
+        for number, clause in enumerate(self._clicked.clauses, start=1):
+            fields.append(self._group(number, clause))
+        if len(self._clicked.clauses) > 1:
+            self._known["joint"] = self._clicked.joint
+            joints = {AND: _("All conditions are met"), OR: _("Any condition is met")}
+            fields.append(choice_field("joint", _("Combine conditions"), values=_options(joints)))
+        known = {name: value.label for name, value in self._values.items()}
+        hint = _("Choose a value and save, then set what to compare it with.")
+        fields.append(choice_field("more", _("Add a condition on"), hint=hint, required=False, values=_options(known)))
+        self._known["expression"] = self._text
+        expression = text_field("expression", _("Expression"), required=False, longest=1000)
+        fields.append({"type": "group", "label": _("Advanced"), "components": [expression]})
+        return fields
+
+    def _group(self, number: int, clause: Clause) -> Mapping[str, object]:
+        value = self._values.get(clause.variable, KnownValue(clause.variable, clause.variable))
+        fitting = FITTING.get(value.kind, tuple(COMPARISONS))
+        signs = {sign: _(words) for sign, words in COMPARISONS.items() if sign in fitting or sign == clause.comparison}
+        unless_gone = {"conditional": {"hide": f"=gone{number} = true"}}  # what is taken away is not checked
+        self._known[f"comparison{number}"] = clause.comparison
+        self._known[f"value{number}"] = _shown(value, clause)
+        parts = [
+            {**choice_field(f"comparison{number}", _("Comparison"), values=_options(signs)), **unless_gone},
+            {**_value_field(f"value{number}", value, clause), **unless_gone},
+            {"type": "checkbox", "key": f"gone{number}", "label": _("Remove this condition")},
+        ]
+        return {"type": "group", "label": value.label, "components": parts}
+
+    def _clause(self, number: int, clause: Clause, values: Mapping[str, object]) -> Clause:
+        known = self._values.get(clause.variable)
+        comparison, value = str(values[f"comparison{number}"]), values.get(f"value{number}")
+        if comparison in _WITHOUT_VALUE or value is None:
+            return Clause(clause.variable, comparison)
+        text = (
+            value.isoformat()
+            if isinstance(value, dt.date)
+            else format(value, "f")
+            if isinstance(value, Decimal)
+            else str(value)
+        )
+        kind = known.kind if known is not None else ANY
+        if kind == ANY:
+            kind = clause.kind if text == clause.value else guessed(text)
+        return Clause(clause.variable, comparison, text, kind)
+
+    def _first(self, value: KnownValue) -> Clause:
+        """Return a clause about a value that holds something, to be changed by whoever added it."""
+        firsts = {"number": "0", "date": bangkok_date(self._read.now).isoformat()}
+        if value.kind == "yes-no" or (value.kind == "choice" and value.choices):
+            return Clause(value.name, "=", first_answer(value, self._way, self._steps), value.kind)
+        if value.kind in firsts:
+            return Clause(value.name, "=", firsts[value.kind], value.kind)
+        return Clause(value.name, FILLED)
+
+
+def condition_words(text: str, values: Sequence[KnownValue]) -> str:
+    """Return a condition in words; one that cannot be clicked together is quoted as the expression that it is."""
+    condition = read_condition(text)
+    if condition is None:
+        return quoted_expression(text)
+    known = {value.name: value for value in values}
+    joint = _("and") if condition.joint == AND else _("or")
+    return f" {joint} ".join(_clause_words(clause, known.get(clause.variable)) for clause in condition.clauses)
+
+
+def quoted_expression(text: str) -> str:
+    """Return an expression for people, who see that it is one."""
+    return str(_("the expression “%(text)s”", text=text.strip().removeprefix("=").strip()))
+
+
+def _clause_words(clause: Clause, known: KnownValue | None) -> str:
+    label = known.label if known is not None else clause.variable
+    if clause.comparison in _WITHOUT_VALUE:
+        return f"{label} {_(COMPARISONS[clause.comparison])}"
+    if clause.kind == "yes-no" and clause.comparison == "=":
+        return f"{label}: {_('yes') if clause.value == _YES else _('no')}"
+    value = dict(known.choices).get(clause.value, clause.value) if known is not None else clause.value
+    if clause.kind == "number":
+        value = with_commas(value)
+    if clause.kind == "date":
+        value = long_date(dt.date.fromisoformat(clause.value))
+    if clause.kind == "text" and clause.comparison in _CHOSEN:
+        return str(_CHOSEN[clause.comparison]) % {"what": label, "value": value}
+    return f"{label} {_(COMPARISONS[clause.comparison])} {value}"
+
+
+def _value_field(key: str, value: KnownValue, clause: Clause) -> Mapping[str, object]:
+    label = _("Compared with")
+    if value.kind == "choice":
+        options = dict(value.choices) | (
+            {clause.value: clause.value} if clause.value not in dict(value.choices) else {}
+        )
+        return choice_field(key, label, required=False, values=_options({k: v for k, v in options.items() if k}))
+    if value.kind == "yes-no":
+        return choice_field(key, label, required=False, values=_options({_YES: _("yes"), "false": _("no")}))
+    if value.kind == "date":
+        return date_field(key, label, required=False)
+    if value.kind == "number":
+        return {"type": "number", "key": key, "label": label, "appearance": {"suffixAdorner": value.unit}}
+    return text_field(key, label, required=False)
+
+
+def _shown(value: KnownValue, clause: Clause) -> object:
+    if value.kind == "date" and clause.kind == "date":
+        return dt.date.fromisoformat(clause.value)
+    return clause.value or None
+
+
+def _options(words: Mapping[str, str]) -> list[Choice]:
+    return [{"value": value, "label": label} for value, label in words.items()]
+
+
+def first_answer(value: KnownValue, way: Way | None, steps: Sequence[Step]) -> str:
+    """Return the answer by which a way is called, of a way back one that is against; none that a way beside has."""
+    is_yes_no = value.kind == "yes-no"
+    likely = ["true", "false"] if is_yes_no else [code for code, _words in value.choices]
+    source = next((step for step in steps if way in step.ways), None)
+    if way is None or source is None:
+        return likely[0]
+    if _leads_back(source, way, {step.id: step for step in steps}):
+        likely = [*(["false"] if is_yes_no else value.against), *likely]
+    likely = [*(code for code, words in value.choices if words == translated(way.name.strip())), *likely]
+    beside = filter(None, (read_condition(other.condition) for other in source.ways if other != way))
+    asked = (clause for condition in beside for clause in condition.clauses)
+    taken = {clause.value for clause in asked if (clause.variable, clause.comparison) == (value.name, "=")}
+    return next((one for one in likely if one not in taken), likely[0])
+
+
+def _leads_back(source: Step, way: Way, steps: Mapping[str, Step]) -> bool:
+    """Tell whether a way comes to its beginning again: by a step done before, or by steps that lead nowhere else."""
+
+    def following(name: str) -> list[str]:
+        return [one.target for one in steps[name].ways] if name in steps and name != source.id else []
+
+    def up_to_it(*first: str) -> set[str]:
+        return steps.keys() & walk_from(first, following)
+
+    ahead = up_to_it(way.target)
+    done = up_to_it(*(step.id for step in steps.values() if step.kind is ElementKind.START_EVENT))
+    return source.id in ahead and (way.target in done or all(steps[name].ways for name in ahead))

@@ -1,0 +1,1 @@
+"""Parses the cells of decision tables and describes their rules and gaps."""

@@ -1,0 +1,210 @@
+"""Cells of a decision table as people write them: `เห็นชอบ, เลื่อน`, `5–10`, `> 30`, `1/10/2570`, and as FEEL has them.
+
+What these words cannot say is written in FEEL behind an equals sign, and shown so. What fits its column in no way is
+kept as a text, which the check tells at its cell.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+import json
+import re
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from decimal import Decimal
+from types import MappingProxyType
+from typing import Final
+
+from flask_babel import gettext as _
+
+from engine import GridColumn
+from web.core.task_forms.numbers import BAHT, plain_figures, unit_in, with_commas
+from web.core.task_forms.values import plain_digits
+from web.core.text.translated_names import translated
+from web.processes.text.expressions.known_values import Known
+from web.processes.text.tables.ranges import bounds_in
+from workflows.core.fiscal_years import to_buddhist_year, to_common_year
+from workflows.core.thai import whole_year
+
+Words = Mapping[str, str]
+"""What people read for the values that can be chosen, by value."""
+TEXT, NUMBER, YES_NO, DATE = "string", "number", "boolean", "date"
+NO_WORDS: Final[Words] = MappingProxyType({})
+_ANYTHING: Final = frozenset({"", "-"})
+_LITERAL: Final = r'"(?:[^"\\]|\\.)*"'
+_LITERALS: Final = re.compile(rf"{_LITERAL}(?:\s*,\s*{_LITERAL})*")
+_ONE: Final = re.compile(_LITERAL)
+_DAY: Final = re.compile(r"(?<!\d)(\d{1,2})/(\d{1,2})/(\d{4}|\d{2})(?!\d)")
+_WRITTEN_DAY: Final = re.compile(r'date\(\s*"(\d{4})-(\d{2})-(\d{2})"\s*\)')
+_VALUES: Final = {NUMBER: r"-?\d+(?:\.\d+)?", DATE: r'date\(\s*"\d{4}-\d{2}-\d{2}"\s*\)'}
+_SPANS: Final = {kind: re.compile(rf"({value})\s*[-–]\s*({value})") for kind, value in _VALUES.items()}
+_RANGES: Final = {
+    kind: re.compile(rf"([\[(\]])\s*({value})\s*\.\.\s*({value})\s*([\])\[])") for kind, value in _VALUES.items()
+}
+_RESULTS: Final = {kind: re.compile(value) for kind, value in _VALUES.items()}
+_TESTS: Final = {
+    kind: re.compile(rf"{test}(?:\s*,\s*{test})*")
+    for kind, test in (
+        (kind, rf"(?:(?:[<>]=?\s*)?{value}|\[\s*{value}\s*\.\.\s*{value}\s*\])") for kind, value in _VALUES.items()
+    )
+}
+_OR: Final = re.compile(r", |หรือ(?!เท่ากับ)")
+_SIGNS: Final = (("≥", ">="), ("≤", "<="))
+_EARLIEST_BUDDHIST: Final = 2400
+
+
+def plain_words(choices: Iterable[tuple[str, str]]) -> Words:
+    """Return the choices whose words can stand in a cell: each means one value, and holds no sign of ours."""
+    found = {value: " ".join(words.split()) for value, words in choices}
+    said = [*found, *found.values()]
+    return {
+        value: words
+        for value, words in found.items()
+        if words and words[0] not in '="-' and "," not in words and said.count(words) == 1
+    }
+
+
+def words_of(column: GridColumn, known: Known) -> Words:
+    """Return what people read for the values that a column's value can have."""
+    return plain_words(known[column.text].choices) if column.text in known else NO_WORDS
+
+
+def heading_of(column: GridColumn) -> str:
+    """Return a column's heading in the reader's language, or else its expression or name."""
+    return translated(column.label) or column.text
+
+
+def allowed_texts(column: GridColumn) -> list[str]:
+    """Return the allowed values of a column if they are a list of texts, as a result cell shows them."""
+    literals = _ONE.findall(column.values) if _LITERALS.fullmatch(column.values) else []
+    return [literal[1:-1] for literal in literals if "\\" not in literal]
+
+
+def unit_of(column: GridColumn, known: Known) -> str:
+    """Return what may stand behind the numbers of a column: the unit of its value, else that which its name says."""
+    return (known[column.text].unit if column.text in known else "") or unit_in(column.label or column.text)
+
+
+def told_cells(columns: Sequence[GridColumn], cells: Sequence[str], known: Known | None = None) -> list[str]:
+    """Return the cells of a rule for reading: tests of `known` values, or what comes of the rule."""
+    is_test = known is not None
+    shown = (
+        shown_cell(text, column.type, is_test=is_test, words=words_of(column, known or {}))
+        for column, text in zip(columns, cells, strict=False)
+    )
+    told = (with_commas(text) if column.type == NUMBER else text for column, text in zip(columns, shown, strict=False))
+    return [text or (str(_("any")) if is_test else "–") for text in told]
+
+
+def shown_cell(text: str, kind: str, *, is_test: bool, words: Words = NO_WORDS) -> str:
+    """Return a cell as people read it; a test is that of an input, which may name several values."""
+    text = " ".join(text.split())
+    if text in _ANYTHING:
+        return ""
+    span = _RANGES[kind].fullmatch(text) if is_test and kind in _VALUES else None
+    if span or (kind in _VALUES and (_TESTS if is_test else _RESULTS)[kind].fullmatch(text)):
+        text = _shown_range(*span.groups()) if span else text
+        for sign, written in _SIGNS:
+            text = text.replace(written, sign)
+        return _WRITTEN_DAY.sub(lambda day: f"{int(day[3])}/{int(day[2])}/{to_buddhist_year(int(day[1]))}", text)
+    if kind == YES_NO and text in {"true", "false"}:
+        return str(_("yes") if text == "true" else _("no"))
+    return _shown_texts(text, words, is_test=is_test) if kind in {TEXT, YES_NO, *_VALUES} else text
+
+
+def written_cell(typed: str, kind: str, *, is_test: bool, words: Words = NO_WORDS, unit: str = "") -> str:
+    """Return as FEEL what somebody has typed into a cell; `unit` may stand behind its numbers."""
+    typed = typed.strip()
+    if typed in _ANYTHING or typed.startswith("="):
+        return typed.removeprefix("=").strip() if typed != "-" else ""
+    if typed.startswith('"') or kind not in {TEXT, YES_NO, *_VALUES}:
+        amount = written_cell(typed, NUMBER, is_test=is_test, unit=unit) if not kind else typed
+        return typed if amount.startswith('"') else amount  # FEEL would read `เกิน 500,000` as a name and a zero
+    if kind == YES_NO:
+        return _truth(typed) or _quoted(typed)
+    if kind == TEXT:
+        values = {said: value for value, said in words.items()}
+        items = [item.strip() for item in typed.split(",")] if is_test else [typed]
+        return ", ".join(_quoted(values.get(item, values.get(translated(item), item))) for item in items if item)
+    plain = _plain(typed, kind, unit)
+    if (_TESTS if is_test else _RESULTS)[kind].fullmatch(plain):
+        return plain
+    tests = [_written_bounds(one, kind, unit) for one in _OR.split(typed)]
+    return ", ".join(tests) if is_test and all(tests) else _quoted(typed)
+
+
+def value_of(
+    typed: str, kind: str, evaluate: Callable[[str], object], words: Words = NO_WORDS, unit: str = ""
+) -> object:
+    """Return the value that somebody has typed for a try; `evaluate` answers FEEL."""
+    text = typed.strip()
+    if not text:
+        return None
+    if text.startswith("="):
+        return evaluate(text[1:])
+    if kind in {TEXT, YES_NO}:
+        truth = {"true": True, "false": False}.get(_truth(text)) if kind == YES_NO else None
+        return truth if truth is not None else next((value for value, said in words.items() if said == text), text)
+    if kind == DATE:
+        found = _WRITTEN_DAY.fullmatch(_DAY.sub(_written_day, plain_digits(text)))
+        return dt.date(int(found[1]), int(found[2]), int(found[3])) if found else text
+    number = plain_figures(text, unit or BAHT)
+    return Decimal(number) if _RESULTS[NUMBER].fullmatch(number) else text
+
+
+def _shown_texts(text: str, words: Words, *, is_test: bool) -> str:
+    if not _LITERALS.fullmatch(text):
+        return f"={text}"
+    items = [str(json.loads(item)) for item in _ONE.findall(text)]
+    plain = all(item and item == item.strip() and item[0] not in '="-' for item in items)
+    if not plain or (is_test and any("," in item for item in items)) or (not is_test and len(items) > 1):
+        return text
+    return ", ".join(words.get(item, item) for item in items)
+
+
+def _shown_range(opens: str, low: str, high: str, closes: str) -> str:
+    if opens + closes == "[]":
+        return f"{low}–{high}"
+    return f"{'>=' if opens == '[' else '>'} {low} {_('and')} {'<=' if closes == ']' else '<'} {high}"
+
+
+def _written_bounds(typed: str, kind: str, unit: str) -> str:
+    """Return as FEEL the limits that are said in words or by a dash; empty where they cannot be read."""
+    bounds = bounds_in(" ".join(plain_digits(typed).split()))
+    values = _plain("–".join(value for _sign, value in bounds), kind, unit)
+    if len(bounds) == 1:
+        return f"{bounds[0][0]} {values}".strip() if _RESULTS[kind].fullmatch(values) else ""
+    span = _SPANS[kind].fullmatch(values)
+    if span is None:
+        return ""
+    return f"{'[' if bounds[0][0] == '>=' else '('}{span[1]}..{span[2]}{']' if bounds[1][0] == '<=' else ')'}"
+
+
+def _plain(typed: str, kind: str, unit: str) -> str:
+    """Return numbers and days as FEEL writes them, with its signs."""
+    text = plain_digits(typed)
+    for sign, written in _SIGNS:
+        text = text.replace(sign, written)
+    if kind == DATE:
+        return _DAY.sub(_written_day, text)
+    return plain_figures(text, unit or BAHT)
+
+
+def _quoted(text: str) -> str:
+    return json.dumps(text, ensure_ascii=False)
+
+
+def _truth(typed: str) -> str:
+    """Return `true` or `false`, empty for what is neither."""
+    known = {"yes": "true", "no": "false", str(_("yes")): "true", str(_("no")): "false"}
+    return known.get(typed.lower(), typed if typed in {"true", "false"} else "")
+
+
+def _written_day(found: re.Match[str]) -> str:
+    """Return a day as FEEL writes it; one that there is not stays as it was typed, and the check says so."""
+    day, month, year = (int(part) for part in found.groups())
+    year = whole_year(year)
+    try:
+        date = dt.date(to_common_year(year) if year >= _EARLIEST_BUDDHIST else year, month, day)
+    except ValueError:
+        return found[0]
+    return f'date("{date.isoformat()}")'

@@ -1,0 +1,65 @@
+"""The decisions of a process for reading: the cells of tables in words, columns by what their values are called."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
+
+from engine import DecisionGrids, DeploymentRejected, Grid, Process, WrittenDecision
+from web.core.text.translated_names import translated
+from web.processes.text.decisions import decisions_in
+from web.processes.text.expressions.known_values import Known, KnownValues
+from web.processes.text.tables.analysis import Remark, otherwise_of, remarks_on
+from web.processes.text.tables.cells import told_cells
+from web.processes.text.tables.legend import Legend, legend_of
+
+
+@dataclass(frozen=True, slots=True)
+class ToldDecision(WrittenDecision):
+    """A decision with what the rules of its table do not show."""
+
+    otherwise: str = ""
+    remarks: Sequence[Remark] = ()
+    legend: Legend = field(default_factory=list)
+
+
+def told_decisions(processes: Iterable[Process], files: Mapping[str, bytes]) -> list[WrittenDecision]:
+    """Return the decisions among the files; what is no table stays as it is written."""
+    grids = {grid.id: grid for grid in _grids(files)}
+    values = KnownValues(processes, files)
+    return [
+        _told(decision, grids[decision.id], {value.name: value for value in values.before_decision(decision.id)})
+        if decision.id in grids
+        else decision
+        for decision in decisions_in(files)
+    ]
+
+
+def _grids(files: Mapping[str, bytes]) -> Iterator[Grid]:
+    for name, content in files.items():
+        if name.lower().endswith(".dmn"):
+            with suppress(DeploymentRejected):
+                yield from DecisionGrids(content, name).grids()
+
+
+def _told(decision: WrittenDecision, grid: Grid, known: Known) -> WrittenDecision:
+    if decision.table is None:
+        return decision
+    looked_at = [known[column.text].label if column.text in known else column.text for column in grid.inputs]
+    headings = [translated(column.label) for column in grid.inputs]
+    inputs = tuple(
+        (heading or value, value if heading and heading != value else "")
+        for heading, value in zip(headings, looked_at, strict=True)
+    )
+    rules = tuple(
+        replace(
+            written,
+            inputs=tuple(told_cells(grid.inputs, rule.inputs, known)),
+            outputs=tuple(map(translated, told_cells(grid.outputs, rule.outputs))),
+        )
+        for written, rule in zip(decision.table.rules, grid.rules, strict=True)
+    )
+    table = replace(decision.table, inputs=inputs, outputs=tuple(map(translated, decision.table.outputs)), rules=rules)
+    remarks = remarks_on(grid, known)
+    return ToldDecision(decision.id, decision.name, table, decision.text, otherwise_of(grid), remarks, legend_of(grid))

@@ -1,6 +1,0 @@
-"""The pages that request and show project changes."""
-
-from web.project_changes.page import install_panels
-from web.project_changes.views import blueprint
-
-__all__ = ["blueprint", "install_panels"]

@@ -1,0 +1,84 @@
+"""Where a plan stands, its forum and its money, in the words of pages, posters and previews alike."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from web.core.text.formatting import clock_time, number, short_date, weekday_date
+from web.core.text.labels import BODIES, FORUM_NOTES, label
+from workflows.core.money import MILLION_BAHT, format_baht, to_million_baht
+from workflows.participation.opinions.public_queries import Forum, PublicPlan
+from workflows.participation.opinions.public_stages import FORUM, Stage, Station
+from workflows.plans.states import DocumentState
+
+STAGES: Final = {
+    Stage.GATHERING: _l("Gather problems and facts"),
+    Stage.WRITING: _l("Write a draft of the plan"),
+    Stage.HEARING: _l("Public consultation"),
+    Stage.ANSWERING: _l("Answer, amend and agree"),
+    Stage.REVIEW: _l("The government considers it"),
+    Stage.ANNOUNCING: _l("The plan comes into use"),
+}
+_AT_STAGE: Final = {
+    Stage.GATHERING: _l("Problems and facts are being gathered for the plan"),
+    Stage.WRITING: _l("The draft of the plan is being written"),
+    Stage.HEARING: _l("The draft is written, but not open for opinions here yet"),
+    Stage.ANSWERING: _l("The time for opinions is over; the draft is being considered"),
+    Stage.REVIEW: _l("The plan was sent to the government"),
+    Stage.ANNOUNCING: _l("The plan is approved and will be announced"),
+}
+_SKIPPED: Final = {**BODIES, FORUM: _l("The forum")}
+_IN_STATE: Final = {
+    DocumentState.RETURNED: _l("The plan is being amended as the government has asked"),
+    DocumentState.ANNOUNCED: _l("The plan is in use"),
+    DocumentState.UNCHANGED: _l("This year the plan stays as it was"),
+    DocumentState.REJECTED: _l("This draft has ended without approval"),
+}
+
+
+def headline(plan: PublicPlan | None) -> str:
+    """Say in one sentence where a plan stands."""
+    if plan is None:
+        return str(_("No plan has been started here yet"))
+    if plan.open_round:
+        day = weekday_date(plan.open_round.consultation.window_closes_at)
+        day = "\u00a0".join(day.rsplit(" ", 2))  # day, month and year stay on one line
+        return str(_("Have your say on the draft until %(day)s", day=day))
+    if plan.has_skipped_review and plan.stage is not Stage.REVIEW:
+        coming = _("The plan will be announced, but a review step was skipped")
+        return str(coming if plan.stage else _("The plan was announced, but a review step was skipped"))
+    if plan.stage is Stage.ANSWERING and not plan.rounds:
+        return str(_("The draft is being considered"))
+    return str(_IN_STATE.get(DocumentState(plan.document.state)) or _AT_STAGE[plan.stage or Stage.ANNOUNCING])
+
+
+def day_words(plan: PublicPlan, station: Station) -> str:
+    """Say when a stage ended, or is to end."""
+    day = short_date(station.day) if station.day else ""
+    if station.skipped:
+        return str(_("skipped: %(bodies)s", bodies=", ".join(label(_SKIPPED, body) for body in station.skipped)))
+    if station.is_left_out:
+        return str(_("not held this time"))
+    if station.is_done or not day:
+        return day
+    if station.is_now and plan.open_round:
+        return str(_("open until %(day)s", day=day))
+    return str(_("was planned for %(day)s", day=day) if station.is_outdated else _("expected %(day)s", day=day))
+
+
+def forum_facts(forum: Forum) -> list[tuple[str, str]]:
+    """Return when and where a forum is, then what the unit says of it."""
+    when = " ".join([weekday_date(forum.day), *([clock_time(forum.time)] if forum.time else [])])
+    where = " · ".join(filter(None, [forum.place, _("can be joined online") if forum.is_online else ""]))
+    notes = ((str(FORUM_NOTES[name]), text) for name, text in forum.notes.items())
+    return [one for one in ((_("Day and time"), when), (_("Where it is"), where), *notes) if one[1]]
+
+
+def money_words(satang: int) -> str:
+    """Say an amount as people do, large ones in millions; nothing of none."""
+    if satang < MILLION_BAHT:
+        return str(_("%(amount)s baht", amount=format_baht(satang))) if satang else ""
+    return str(_("%(amount)s million baht", amount=number(to_million_baht(satang), 2).rstrip("0").rstrip(".")))

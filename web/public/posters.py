@@ -1,0 +1,106 @@
+"""The poster, the one-page summary and the picture for LINE: set once for what they say, and only so many a minute."""
+
+from __future__ import annotations
+
+import datetime as dt
+import threading
+from collections import deque
+from typing import Final
+
+import structlog
+from flask import Response, abort, current_app, request, url_for
+from flask_babel import gettext as _
+
+from engine import Cache
+from web.core.composition import Reading, reading
+from web.core.display.provenance import public_provenance
+from web.core.permissions.route_guards import public
+from web.core.runtime.cpu_slots import computing
+from web.public import labels as plain_words
+from web.public.blueprint import blueprint, full_address, shared
+from web.public.outline import outline_of
+from workflows.core.calendar import BANGKOK
+from workflows.core.thai import shortened
+from workflows.participation.opinions import public_queries as seen
+from workflows.participation.opinions.public_stages import Station
+from workflows.plans.content.public_editions import find_sealed
+from workflows.plans.documents.errors import NotPrinted
+from workflows.plans.documents.posters import Notice, NoticeKind, Part, printed_notice
+
+log = structlog.get_logger("web")
+MOST_A_MINUTE: Final = 20
+_MOST_KEPT: Final = 300  # three of each province and cluster
+_MOST_TOPICS: Final = 8
+
+
+class _Shelf:
+    """What a process has set lately. Anybody may ask, so nobody can make it set more than `MOST_A_MINUTE`."""
+
+    def __init__(self) -> None:
+        self._kept: Cache[Notice, bytes] = Cache(_MOST_KEPT)
+        self._begun: deque[dt.datetime] = deque(maxlen=MOST_A_MINUTE)
+        self._turn = threading.Lock()
+
+    def get(self, notice: Notice, now: dt.datetime) -> bytes:
+        if made := self._kept.get(notice):
+            return made
+        with computing(), self._turn:
+            return self._kept.get_or_load(notice, lambda: self._render(notice, now))
+
+    def _render(self, notice: Notice, now: dt.datetime) -> bytes:
+        if len(self._begun) == MOST_A_MINUTE and now - self._begun[0] < dt.timedelta(minutes=1):
+            abort(503)
+        self._begun.append(now)
+        return printed_notice(notice, now.astimezone(BANGKOK).date())
+
+
+@blueprint.get("/<unit>/share/<any('poster.pdf', 'summary.pdf', 'preview.png'):sheet>")
+@public
+def notice(unit: str, sheet: str) -> Response:
+    """Answer one of them, of the present plan or that of `?year=`."""
+    kind = NoticeKind(sheet)
+    with reading() as read:
+        said, now = _notice(read, unit, kind), read.now
+    try:
+        made = current_app.extensions.setdefault(__name__, _Shelf()).get(said, now)
+    except NotPrinted:
+        log.exception("notice_not_printed")
+        abort(503)
+    return shared(Response(made, mimetype="image/png" if kind is NoticeKind.PREVIEW else "application/pdf"))
+
+
+def _notice(read: Reading, code: str, kind: NoticeKind) -> Notice:
+    unit, year = seen.public_unit(read.session, code), request.args.get("year")
+    plan = seen.find_plan(read.session, unit, year, now=read.now)
+    is_open = plan and plan.open_round
+    invites = (
+        _("No account, no name. Every opinion is answered.") if is_open else _("Follow the plan on your telephone.")
+    )
+    head = (plan.document.title if plan else unit.name_th, plain_words.headline(plan), invites)
+    if kind is NoticeKind.PREVIEW:
+        return Notice(kind, *head)
+    path = url_for("public.year", unit=unit.code, cycle=year) if year else url_for("public.status", unit=unit.code)
+    parts = _parts(read, plan, in_full=kind is NoticeKind.SUMMARY) if plan else []
+    return Notice(kind, *head, full_address(path), _("Scan with LINE or the camera of your telephone"), tuple(parts))
+
+
+def _parts(read: Reading, plan: seen.PublicPlan, *, in_full: bool) -> list[Part]:
+    parts, heard = [], plan.current_round
+    if in_full:
+        approved = find_sealed(read.session, plan.document, plan.approved)
+        content = approved if plan.approved or heard is None else seen.find_draft(read.session, heard)
+        topics = [one for one in outline_of(content).topics if one.hint] if content else []
+        rows = [(shortened(one.name, 120), one.hint) for one in topics[:_MOST_TOPICS]]
+        rows += [(_("Read the other topics on the site"), "")] if topics[_MOST_TOPICS:] else []
+        stages = (
+            (f"{one.stage}. {plain_words.STAGES[one.stage]}", _day_with_source(plan, one)) for one in plan.stations
+        )
+        parts += [Part(_("What the plan is about"), tuple(rows)), Part(_("How far the plan has come"), tuple(stages))]
+    if heard and (forum := seen.find_forum(read, heard)) and not forum.is_over:
+        parts.append(Part(_("The forum"), tuple(plain_words.forum_facts(forum)), is_labelled=True))
+    return [one for one in parts if one.rows]
+
+
+def _day_with_source(plan: seen.PublicPlan, station: Station) -> str:
+    day = plain_words.day_words(plan, station)
+    return f"{day}\n{public_provenance(station.paper)}" if station.paper else day

@@ -1,7 +1,0 @@
-"""The import of national and regional goals."""
-
-from __future__ import annotations
-
-from web.references.imports import blueprint
-
-__all__ = ["blueprint"]

@@ -1,7 +1,0 @@
-"""The form that registers the plan in force, and what other pages show of a registration."""
-
-from __future__ import annotations
-
-from web.registration.views import blueprint
-
-__all__ = ["blueprint"]

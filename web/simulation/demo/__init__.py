@@ -1,0 +1,17 @@
+"""The demo's start page, toolbar, clock controls and mailbox. A real installation registers none of them."""
+
+from __future__ import annotations
+
+from flask import Flask
+
+from web.core.composition import EXTENSION, Composition
+from web.core.demo_clock import DemoClock
+
+
+def register(app: Flask) -> None:
+    """Register the demo tools if the engine runs on the demo clock, which only a demo database gets."""
+    parts: Composition = app.extensions[EXTENSION]
+    if parts.settings.demo and isinstance(parts.engine.clock, DemoClock):
+        from web.simulation.demo.views import install_demo  # a real installation does not load the invented people
+
+        install_demo(app)

@@ -1,0 +1,41 @@
+"""The invented people of the demo tour, their email addresses and their language."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+from sqlalchemy import select
+
+from engine import UnitOfWork
+from workflows.notifications.models import Preference
+from workflows.notifications.preference_commands import save_language
+from workflows.organization.models import Person
+from workflows.simulation.replay.people import people
+
+PLANNER: Final = "demo-th52-planner"
+GOVERNOR: Final = "demo-th52-governor"
+ADMINISTRATOR: Final = "demo-th-system-admin"
+TOUR_PEOPLE: Final = {
+    PLANNER: _l("Planner"),
+    GOVERNOR: _l("Governor"),
+    ADMINISTRATOR: _l("Admin 1"),
+    "demo-th-second-admin": _l("Admin 2"),
+}
+
+
+def _add_email_addresses(uow: UnitOfWork) -> None:
+    """Give the invented people addresses in a reserved domain. Earlier notifications produce no email."""
+    missing = select(Person).where(Person.id.in_(people()), Person.email.is_(None), Person.left_at.is_(None))
+    for person in uow.session.scalars(missing):
+        person.email = f"{person.id.removeprefix('demo-')}@demo.example"
+
+
+def set_language(uow: UnitOfWork, language: str) -> None:
+    """Set the language of all invented people, because one visitor reads the pages and emails of them all."""
+    _add_email_addresses(uow)  # only now, so that no email is written before the visitor has chosen a language
+    already = select(Preference.person_id).where(Preference.language == language)
+    for person in uow.session.scalars(
+        select(Person.id).where(Person.id.in_(people()), Person.id.not_in(already))
+    ).all():
+        save_language(uow.session, person, language, now=uow.now)

@@ -1,0 +1,198 @@
+"""Routes and template values of the demo tools. They answer only browsers on the same machine.
+
+Reads stored emails for the demo's mailbox page.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+import json
+import re
+import threading
+from dataclasses import dataclass
+from email import message_from_bytes, policy
+from pathlib import Path
+from typing import Final
+
+from flask import Blueprint, Flask, abort, flash, redirect, render_template, request, url_for
+from flask_babel import force_locale
+from flask_babel import gettext as _
+from sqlalchemy import select
+from werkzeug.wrappers import Response
+
+from engine import SYSTEM
+from web.core.composition import Reading, composition, directory, reading, transact
+from web.core.http.preferences import LANGUAGES, own_page, select_locale, speak
+from web.core.outbound.smtp.demo_mailbox import DemoMailbox
+from web.core.pagination import offset_page
+from web.core.permissions.route_guards import public
+from web.core.runtime.context_locals import present_app
+from web.core.text.formatting import bangkok_date
+from web.core.users.current_user import Capacity
+from web.organization.accounts.authentication.sign_in import is_demo_visitor
+from web.simulation.demo.fast_forward import FastForward
+from web.simulation.demo.people import ADMINISTRATOR, GOVERNOR, PLANNER, TOUR_PEOPLE, set_language
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.models import Notification
+from workflows.organization.models import Person
+from workflows.plans.models import Document
+from workflows.simulation.demo import action_plan as demo_action_plan
+from workflows.simulation.demo import data_catalogue
+from workflows.simulation.demo.build import CYCLE
+
+_ANY_LOCAL_PORT: Final = r"http://(?:127\.0\.0\.1|localhost|\[::1\]):\d+"  # the port may differ after a restart
+_NOTIFICATION: Final = re.compile(r"/notifications/(\d{1,15})\b")
+
+PAGE_SIZE: Final = 30
+_SHARE_LANGUAGE: Final = frozenset({"accounts.demo_switch", "preferences.language", "demo.advance"})
+_ADVANCING: Final = threading.Lock()
+blueprint = Blueprint("demo", __name__, url_prefix="/demo")
+
+
+@dataclass(frozen=True, slots=True)
+class Span:
+    """A piece of an email's text. If it is a link into the demo, `path` is its target."""
+
+    text: str
+    path: str = ""
+
+    @property
+    def needs_sign_in(self) -> bool:
+        """Whether the link only works for the signed-in recipient, unlike password links and the public site."""
+        return not self.path.startswith(("/begin", "/p/"))
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Email:
+    """An email with its recipient. `person` and `position` are empty if the recipient is not a staff member."""
+
+    subject: str
+    sent_at: dt.datetime
+    address: str
+    person: str
+    position: Capacity | None
+    body: list[Span]
+    is_escalation: bool
+
+
+def read_email(read: Reading, file: Path) -> Email:
+    """Parse a stored email and look up its recipient."""
+    message = message_from_bytes(file.read_bytes(), policy=policy.default)
+    plain, address = message.get_body(("plain",)), str(message["To"])
+    body = _split_links(plain.get_content().strip() if plain is not None else "")
+    ids = [int(found[1]) for span in body if (found := _NOTIFICATION.match(span.path))]
+    notifications = read.session.scalars(select(Notification).where(Notification.id.in_(ids))).all()
+    groups = {json.loads(each.facts).get("group") for each in notifications}
+    person = read.session.scalar(select(Person.id).where(Person.email == address).limit(1)) or ""
+    positions = directory().capacities_of(read.session, person, read.now)
+    return Email(
+        subject=str(message["Subject"]),
+        sent_at=message["Date"].datetime,
+        address=address,
+        person=person,
+        position=max(positions, key=lambda held: not groups.isdisjoint(held.groups), default=None),
+        body=body,
+        is_escalation=any(each.kind == MessageKind.OVERDUE_BELOW for each in notifications),
+    )
+
+
+def _split_links(text: str) -> list[Span]:
+    site = composition().settings.site_url
+    pieces = re.split(rf"(?:{re.escape(site)}|{_ANY_LOCAL_PORT})(/\S*)", text)
+    return [Span(site + piece, own_page(piece, "")) if index % 2 else Span(piece) for index, piece in enumerate(pieces)]
+
+
+def install_demo(app: Flask) -> None:
+    """Register the demo tools on an application whose engine runs on the demo clock."""
+    app.register_blueprint(blueprint)
+    app.jinja_env.globals.update(demo_toolbar=_toolbar, demo_uses=_uses)
+
+
+@blueprint.before_request
+def _only_local_visitors() -> None:
+    if not is_demo_visitor():
+        abort(404)
+
+
+@blueprint.before_app_request
+def _share_language() -> None:
+    """Apply the visitor's language to all invented people before it matters for a page or an email."""
+    if request.method == "POST" and request.endpoint in _SHARE_LANGUAGE and is_demo_visitor():
+        if (chosen := request.form.get("language", "")) in LANGUAGES:
+            speak(chosen)
+        transact(lambda uow: set_language(uow, select_locale()), actor=SYSTEM)
+
+
+@blueprint.post("/clock")
+@public
+def advance() -> Response:
+    """Advance the clock to the next working day or the next escalation, then show the mailbox."""
+    target = request.form.get("to")
+    if target not in {"day", "escalation"}:
+        abort(400)
+    with _ADVANCING:
+        forward = FastForward(present_app())
+        if target == "day":
+            forward.to_next_working_day()
+        elif not forward.to_next_escalation():
+            flash(_("No deadline is about to escalate. Complete a task to start a new deadline."), "due")
+    return redirect(url_for("demo.mailbox"), code=303)
+
+
+@blueprint.get("/mailbox")
+@public
+def mailbox() -> str:
+    """List the emails to all recipients: the latest day first, and each day's escalations first."""
+    files = _mailbox().files()
+    page = offset_page("page", len(files), size=PAGE_SIZE)
+    with reading() as read:
+        emails = [read_email(read, file) for file in page.slice(files)]
+    emails.sort(key=lambda email: (bangkok_date(email.sent_at), email.is_escalation), reverse=True)
+    return render_template("demo/mailbox.html", emails=emails, pagination=page, now=composition().engine.clock.now())
+
+
+def _mailbox() -> DemoMailbox:
+    return DemoMailbox(composition().settings.demo_dir)
+
+
+def _toolbar() -> dict[str, object] | None:
+    """Return the toolbar's values without a database query, because error pages show it too."""
+    if not is_demo_visitor():
+        return None
+    return {"people": TOUR_PEOPLE, "now": composition().engine.clock.now(), "emails": len(_mailbox().files())}
+
+
+def _uses() -> list[dict[str, object]]:
+    """Return the uses of the start page, each with its texts in every language."""
+    with reading() as read:
+        diagram = url_for("processes.version", definition_id=read.deployments.latest("consultation").id)
+        action_plan = read.session.scalar(select(Document.id).filter_by(plan_key=demo_action_plan.KEY))
+    indicator = url_for("writing.part", cycle=CYCLE, unit=data_catalogue.UNIT, uid=data_catalogue.TOUR_INDICATOR)
+    starts = [
+        (PLANNER, url_for("tasks.inbox")),
+        (ADMINISTRATOR, diagram),
+        (PLANNER, url_for("demo.mailbox")),
+        (PLANNER, indicator),
+    ]
+    if action_plan:  # demo data from an earlier release has neither an action plan nor a budget year
+        starts += [(PLANNER, url_for("ranking.show", document_id=action_plan)), (GOVERNOR, url_for("monitoring.index"))]
+    texts = {language: _use_texts(language) for language in LANGUAGES}
+    return [
+        {"person": person, "next": page, "texts": {code: each[index] for code, each in texts.items()}}
+        for index, (person, page) in enumerate(starts)
+    ]
+
+
+def _use_texts(language: str) -> list[tuple[str, str]]:
+    with force_locale(language):
+        return [
+            (_("Work an inbox"), _("Submit a meeting invitation as the planner, then sign it as the governor.")),
+            (_("Change a diagram"), _("Edit a process as one administrator, then approve it as the other.")),
+            (_("Watch a deadline escalate"), _("Advance the clock and read the email that a superior receives.")),
+            (
+                _("Trace a number to its source"),
+                _("Click a baseline in the plan, then update it to the revised value."),
+            ),
+            (_("Rank a year's projects"), _("Move a project up the list and see what still fits the envelope.")),
+            (_("Monitor the budget"), _("See spending, a late project and early warnings as the governor.")),
+        ]

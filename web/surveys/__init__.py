@@ -1,8 +1,0 @@
-"""Pages of needs surveys."""
-
-from __future__ import annotations
-
-from web.surveys import editing, exports, imports, invitees, views  # noqa: F401 (they add their pages)
-from web.surveys.task_page import install_panels
-
-__all__ = ["install_panels"]

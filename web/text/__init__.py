@@ -1,1 +1,0 @@
-"""Wording that all rooms share: dates, numbers, codes, areas; no page and no query stands here."""

@@ -1,0 +1,12 @@
+"""What the administration area contributes to the engine."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from workflows.administration.exchange.data_values import SubmitValues
+from workflows.administration.exchange.progress_reports import SubmitProgress
+from workflows.administration.service_accounts.commands import AddServiceAccount
+from workflows.organization.declarations import Area
+
+AREA: Final = Area(commands=(AddServiceAccount, SubmitProgress, SubmitValues))

@@ -1,0 +1,124 @@
+"""Values that another system submits for the data catalogue."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Hashable, Sequence
+from dataclasses import dataclass
+from decimal import Decimal
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+from typing_extensions import override
+
+from engine import UnitOfWork
+from workflows.administration.exchange.queries import measure_of
+from workflows.administration.exchange.submissions import InvalidSubmission, Submission
+from workflows.administration.service_accounts.authentication import Caller
+from workflows.core.calendar import day_of
+from workflows.data import recording
+from workflows.data.errors import InvalidPeriod, MeasureNotFound, PeriodMismatch
+from workflows.data.models import Measure, Series
+from workflows.data.observations import Changes, Observation, Origin, Outcome
+from workflows.data.periods import containing, is_fiscal, require_fit
+from workflows.data.states import Channel, Status
+from workflows.data.versions import source_key
+from workflows.organization.approvals.models import ApprovalRequest
+
+
+@dataclass(frozen=True, slots=True)
+class ValueEntry:
+    """One number. Without a series, it describes the catalogue's whole area."""
+
+    measure_id: int
+    period: str
+    number: Decimal
+    series_id: int | None = None
+    status: str = Status.FINAL
+
+    def period_kind(self, session: Session) -> str:
+        """Return the kind of period that the entry must have."""
+        if self.series_id is None:
+            return session.get_one(Measure, self.measure_id).period_kind
+        series = session.get(Series, self.series_id)
+        if series is None or series.measure_id != self.measure_id:
+            raise MeasureNotFound(f"Measure {self.measure_id} has no series {self.series_id}.")
+        return series.period_kind
+
+
+@dataclass(frozen=True)
+class SubmitValues(Submission):
+    """Numbers from one source for existing measures of one catalogue."""
+
+    kind = "submitted_values"
+    key: str
+    source: str
+    entries: tuple[ValueEntry, ...]
+
+    @override
+    def entry_keys(self, session: Session) -> Sequence[Hashable]:
+        defaults = (
+            select(Series.id)
+            .join(Measure, Measure.id == Series.measure_id)
+            .where(
+                Series.id.in_({one.series_id for one in self.entries if one.series_id}),
+                Series.area == Measure.catalogue,
+                Series.period_kind == Measure.period_kind,
+                Series.dimension_key == "",
+            )
+        )
+        # An entry may name the series of the whole area or leave it out.
+        whole, source = set(session.scalars(defaults)), source_key(self.source)
+        return [
+            (source, one.measure_id, None if one.series_id in whole else one.series_id, one.period)
+            for one in self.entries
+        ]
+
+    @override
+    def validate(self, uow: UnitOfWork, caller: Caller, skipped: Collection[int]) -> str:
+        measures: dict[int, Measure] = {}
+        for index, one in enumerate(self.entries):
+            try:
+                if one.measure_id not in measures:
+                    measures[one.measure_id] = measure_of(uow.session, caller, one.measure_id)
+                kind = one.period_kind(uow.session)
+                require_fit(one.period, kind)
+            except MeasureNotFound as error:
+                raise MeasureNotFound(f"entries.{index}: {error.message}", **error.facts) from error
+            except (InvalidPeriod, PeriodMismatch) as error:
+                raise InvalidSubmission(f"entries.{index}.period: {error.message}") from error
+            if one.status != Status.ESTIMATE and one.period > containing(day_of(uow.now), kind):
+                raise InvalidSubmission(f"entries.{index}.period: A future period needs the status `estimate`.")
+        if len(catalogues := {one.catalogue for one in measures.values()}) > 1:
+            raise InvalidSubmission("The measures belong to several units. Send one submission for each unit.")
+        for index, change in enumerate(self.preview(uow).items):
+            if change.outcome is Outcome.DUPLICATE:
+                raise InvalidSubmission(f"entries.{index}: An earlier entry has another number for this period.")
+        return catalogues.pop()
+
+    def preview(self, uow: UnitOfWork) -> Changes:
+        """Return what recording would change now. This checks no permission."""
+        origin, measures = Origin(channel=Channel.API, source=self.source), {one.measure_id for one in self.entries}
+        observed = self._observations(uow.session)
+        return recording.preview(uow.session, *observed, origin, actor=uow.actor, now=uow.now, requested=measures)
+
+    @override
+    def record(self, uow: UnitOfWork, request: ApprovalRequest, skipped: Collection[int]) -> None:
+        origin = Origin(channel=Channel.API, source=self.source, reference=str(request.id), note=request.title)
+        catalogue, observed = self._observations(uow.session)
+        kept = [one for index, one in enumerate(observed) if index not in skipped]
+        recording.record(uow.session, catalogue, kept, origin, actor=uow.actor, now=uow.now, confirmed=True)
+
+    def _observations(self, session: Session) -> tuple[str, list[Observation]]:
+        catalogue = session.get_one(Measure, self.entries[0].measure_id).catalogue
+        return catalogue, [
+            Observation(
+                one.period,
+                one.number,
+                area=catalogue,
+                fiscal=is_fiscal(one.period_kind(session)),
+                status=one.status,
+                measure_id=one.measure_id,
+                series_id=one.series_id,
+            )
+            for one in self.entries
+        ]

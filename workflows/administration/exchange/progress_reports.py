@@ -1,0 +1,108 @@
+"""Progress reports that another system submits. They follow the rules of the report form."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection, Hashable, Sequence
+from dataclasses import asdict, dataclass, replace
+from typing import Final
+
+from sqlalchemy.orm import Session
+from typing_extensions import override
+
+from engine import UnitOfWork
+from workflows.administration.exchange.queries import budget_access
+from workflows.administration.exchange.submissions import InvalidSubmission, Submission
+from workflows.administration.service_accounts.authentication import Caller
+from workflows.budget.ledger.errors import BudgetNotFound
+from workflows.budget.ledger.follow_up import first_day
+from workflows.budget.ledger.permissions import readable_project, readable_year
+from workflows.budget.monitoring.reports.form_input import problems_of
+from workflows.budget.monitoring.reports.queries import progress_of
+from workflows.budget.monitoring.reports.recording import NewReport, record_reports
+from workflows.budget.monitoring.reports.states import Milestone, Source
+from workflows.budget.monitoring.reports.status import COMPLETE, HALFWAY, Status
+from workflows.core.calendar import day_of
+from workflows.organization.approvals.models import ApprovalRequest
+
+_REMEDIES: Final = {
+    "no_milestone": "State the milestone reached.",
+    "no_reason": "Say in the note why the work went back or stopped.",
+    "too_long": "Use at most 1,000 characters in each text.",
+    "no_date": "State an expected end within five years, in the Common Era.",
+    "future_end": "Finished work cannot end after the day of the report.",
+    "early_end": "Another report says that the work was unfinished after this end. Correct it, or add a note.",
+    "past_end": "The expected end has passed. State a new one, or report the work as finished.",
+}
+
+
+@dataclass(frozen=True, slots=True)
+class ProgressEntry:
+    """The report on one project. None leaves the earlier value in force."""
+
+    project_id: int
+    milestone: str
+    expected_end: dt.date | None = None
+    percent: int | None = None
+    outputs: str | None = None
+    obstacles: str | None = None
+    risks: str | None = None
+    note: str | None = None
+
+
+@dataclass(frozen=True)
+class SubmitProgress(Submission):
+    """The state of some projects of one budget year on one day."""
+
+    kind = "submitted_progress"
+    key: str
+    year_id: int
+    as_of: dt.date
+    entries: tuple[ProgressEntry, ...]
+
+    @override
+    def entry_keys(self, session: Session) -> Sequence[Hashable]:
+        return [(one.project_id, self.as_of) for one in self.entries]
+
+    @override
+    def validate(self, uow: UnitOfWork, caller: Caller, skipped: Collection[int]) -> str:
+        access = budget_access(caller)
+        year = readable_year(uow.session, self.year_id, access, whole=False)
+        if not first_day(year) <= self.as_of <= day_of(uow.now):
+            raise InvalidSubmission("asOf: State a day between the start of the fiscal year and today.")
+        unreported = {one.project.id: one.status for one in progress_of(uow.session, year.id, self.as_of)}
+        for index, report in self._reports(skipped).items():
+            try:
+                readable_project(uow.session, year, report.project_id, access)
+            except BudgetNotFound as error:
+                detail = f"This account can read no project with the id {report.project_id} in this year."
+                raise BudgetNotFound(f"entries.{index}.projectId: {detail}", **error.facts) from error
+            if report.project_id not in unreported:
+                raise InvalidSubmission(f"entries.{index}: The project has no budget in force, or is listed twice.")
+            if remedy := _remedy(report, unreported.pop(report.project_id)):
+                raise InvalidSubmission(f"entries.{index}: {remedy}")
+        return year.unit
+
+    @override
+    def record(self, uow: UnitOfWork, request: ApprovalRequest, skipped: Collection[int]) -> None:
+        record_reports(uow, self.year_id, list(self._reports(skipped).values()))
+
+    def _reports(self, skipped: Collection[int]) -> dict[int, NewReport]:
+        return {
+            index: NewReport(as_of=self.as_of, source=Source.API, **asdict(one))
+            for index, one in enumerate(self.entries)
+            if index not in skipped
+        }
+
+
+def _remedy(report: NewReport, last: Status | None) -> str:
+    if report.percent is not None and (report.percent == COMPLETE) != (report.milestone == Milestone.FINISHED):
+        return "Report 100 percent for finished work, and less for other work."
+    if report.percent and report.milestone == Milestone.NOT_STARTED:
+        return "Report 0 percent for work that has not started."
+    if report.percent is not None and report.percent < HALFWAY and report.milestone == Milestone.HALF:
+        return "Report the milestone `started` for work below 50 percent."
+    if report.expected_end and report.milestone == Milestone.STOPPED:
+        return "Leave out the expected end of work that has stopped."
+    report = replace(report, note=(report.note or "").strip())
+    return " ".join(_REMEDIES[code] for code in problems_of(report, last).values() if code)

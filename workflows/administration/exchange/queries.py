@@ -1,0 +1,110 @@
+"""What a service account reads: the pages' rules, limited to its unit and those below it, without working copies."""
+
+from __future__ import annotations
+
+import datetime as dt
+from dataclasses import replace
+
+from sqlalchemy import ColumnElement, Select, select, true
+from sqlalchemy.orm import Session
+
+from engine import InvalidArgument
+from workflows.administration.service_accounts.authentication import Caller
+from workflows.budget.ledger.permissions import BudgetAccess
+from workflows.data.errors import MeasureNotFound
+from workflows.data.models import Measure
+from workflows.deadlines.overview.visibility import Extent, extent_of, home_of
+from workflows.deadlines.overview.worklist import WorkItem
+from workflows.organization.geography import province_of, regions
+from workflows.organization.roles import group
+from workflows.plans.access.edition_access import KNOWS_SPEAKERS, readable, reader_of, reads_file
+from workflows.plans.access.visibility import Sight
+from workflows.plans.content.projects.project_search import Source, searched_by
+from workflows.plans.content.storage.sealing import contents_of
+from workflows.plans.editions.required_files import OPINING
+from workflows.plans.errors import PlanNotFound
+from workflows.plans.models import Cycle, CycleUnit, Document, Edition, PlanFile
+from workflows.plans.states import EditionState
+
+
+def plans_of(caller: Caller) -> Select[Document]:
+    """Return the query for the account's plans, joined with their cycles."""
+    its_unit = (CycleUnit.cycle_id == Document.cycle_id) & (CycleUnit.unit == Document.unit)
+    joined = select(Document).join(Cycle, Cycle.id == Document.cycle_id).join(CycleUnit, its_unit)
+    return joined.where(_sight(caller).of_units())
+
+
+def plan_of(session: Session, caller: Caller, plan_id: int) -> Document:
+    """Return a plan. Raise `PlanNotFound` alike for an unknown one and for another unit's."""
+    if (document := session.scalar(plans_of(caller).where(Document.id == plan_id))) is None:
+        raise PlanNotFound(f"This account can read no plan with the id {plan_id}.")
+    return document
+
+
+def editions_of(session: Session, caller: Caller, document: Document) -> dict[int, tuple[Edition, PlanFile | None]]:
+    """Return the readable sealed editions of a visible plan by number, each with its content file if it has one."""
+    reader = reader_of(_position(caller), document)
+    ids = readable(session, document, reader, tuple).editions
+    files = {
+        edition.id: file
+        for edition, file in contents_of(session, document)
+        if reads_file(reader, file.role, withheld=file.withheld)
+    }
+    sealed = select(Edition).where(Edition.id.in_(ids), Edition.state != EditionState.DRAFT).order_by(Edition.number)
+    return {one.number: (one, files.get(one.id)) for one in session.scalars(sealed)}
+
+
+def searchable(session: Session, caller: Caller, cycle: str) -> dict[str, Source]:
+    """Return the editions in which the account searches for projects."""
+    return searched_by(session, _sight(caller), _position(caller), cycle=cycle).sources
+
+
+def deadlines_of(session: Session, caller: Caller, now: dt.datetime, unit: str = "") -> Extent:
+    """Return the units whose deadlines the account reads, optionally only one of them with its offices."""
+    if home_of(unit) != unit:  # Filtering by office would reveal what `masked_deadline` hides.
+        raise InvalidArgument("unit: Name a province or cluster. Its offices are included.")
+    if _is_office(caller):
+        return Extent((), frozenset({caller.unit} if unit in {"", home_of(caller.unit)} else ()))
+    return extent_of(session, _sight(caller), now).cut(unit=unit)
+
+
+def masked_deadline(caller: Caller, item: WorkItem) -> WorkItem:
+    """Hide from a plan's partner which other office is asked for its opinion, by naming only the province."""
+    if (item.process_id, item.element_id) != OPINING or item.unit == caller.unit:
+        return item
+    reader = reader_of(_position(caller), replace(item, unit=item.business_key.partition("/")[2]))
+    return item if reader in KNOWS_SPEAKERS else replace(item, unit=item.home)
+
+
+def budget_access(caller: Caller) -> BudgetAccess:
+    """Return which ledgers the account reads. An office reads only the projects that it owns."""
+    return BudgetAccess(frozenset({_position(caller)}))
+
+
+def measures_of(caller: Caller) -> ColumnElement[bool]:
+    """Return the condition for the account's measures. As on the pages, a cluster reads no province's catalogue."""
+    own = true() if caller.is_national else (Measure.catalogue == caller.unit) | (Measure.owner == caller.unit)
+    return own & Measure.archived_at.is_(None)
+
+
+def measure_of(session: Session, caller: Caller, measure_id: int) -> Measure:
+    """Return a measure, or raise `MeasureNotFound`."""
+    if (measure := session.scalar(select(Measure).where(measures_of(caller), Measure.id == measure_id))) is None:
+        raise MeasureNotFound(f"This account can read no measure with the id {measure_id}.", measure_id=measure_id)
+    return measure
+
+
+def _is_office(caller: Caller) -> bool:
+    return province_of(caller.unit) not in {None, caller.unit}
+
+
+def _sight(caller: Caller) -> Sight:
+    # No invitation names an account, so a consultation never opens another unit's plan to it.
+    return Sight(caller.unit, upward=False, seat=caller.actor.id)
+
+
+def _position(caller: Caller) -> str:
+    """Return a position that the reading rules treat like the account. It is never used to act."""
+    if caller.is_national or caller.unit in regions():
+        return group("nesdc", caller.unit)
+    return group("agency" if _is_office(caller) else "service", caller.unit)

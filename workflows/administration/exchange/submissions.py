@@ -1,0 +1,132 @@
+"""Stores a service account's drafts as approval requests, once for each idempotency key."""
+
+from __future__ import annotations
+
+import hashlib
+from abc import abstractmethod
+from collections.abc import Collection, Hashable, Sequence
+from typing import Final
+
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session
+from typing_extensions import override
+
+from engine import Actor, UnitOfWork
+from workflows.administration.service_accounts.authentication import Caller, caller_of
+from workflows.core.errors import DomainError
+from workflows.organization.approvals import requests
+from workflows.organization.approvals.commands import Attachment, Command, Target, command_of
+from workflows.organization.approvals.lifecycle import RequestNotFound
+from workflows.organization.approvals.models import ApprovalRequest, RequestState
+from workflows.organization.approvals.queries import latest_about
+from workflows.organization.safeguards.last_administrator import take_turns
+
+MAX_ENTRIES: Final = 200
+MAX_WAITING: Final = 20
+
+
+class InvalidSubmission(DomainError):
+    """Expected entries that can be recorded. The message names the one to correct."""
+
+    code = "invalid_submission"
+
+
+class SubmissionKeyReused(DomainError):
+    """Expected a new idempotency key, but this one was used for different content."""
+
+    code = "submission_key_reused"
+
+
+class TooManySubmissions(DomainError):
+    """Expected fewer than 20 waiting submissions. Withdraw one, or ask the planning office to answer them."""
+
+    code = "too_many_submissions"
+
+
+class Submission(Command):
+    """A draft from another system. It is recorded in the name and with the rights of the planner who confirms it."""
+
+    from_system = True
+    key: str
+    entries: Sequence[object]
+
+    @abstractmethod
+    def entry_keys(self, session: Session) -> Sequence[Hashable]:
+        """Return what each entry describes. A later entry with the same key corrects it."""
+
+    @abstractmethod
+    def validate(self, uow: UnitOfWork, caller: Caller, skipped: Collection[int]) -> str:
+        """Check the entries, and return the unit whose planners confirm them."""
+
+    @abstractmethod
+    def record(self, uow: UnitOfWork, request: ApprovalRequest, skipped: Collection[int]) -> None:
+        """Record the entries, except those at the skipped indexes."""
+
+    def subject(self, actor: Actor) -> str:
+        """Return what identifies the submission among all requests."""
+        return f"{actor.id}:{hashlib.sha256(self.key.encode()).hexdigest()}"
+
+    @override
+    def check(self, uow: UnitOfWork) -> Target:
+        caller = caller_of(uow.session, uow.actor, uow.now)
+        caller.require("submit")
+        if not 0 < len(self.entries) <= MAX_ENTRIES:
+            raise InvalidSubmission(f"Send between 1 and {MAX_ENTRIES} entries.")
+        stored = latest_about(uow.session, self.subject(uow.actor))
+        skipped = corrected_entries(uow.session, stored) if stored else []
+        return Target(self.validate(uow, caller, skipped), self.subject(uow.actor), caller.name)
+
+    @override
+    def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
+        assert request.answered_by is not None
+        with uow.acting_as(Actor(request.answered_by, request.answered_capacity)):
+            self.record(uow, request, corrected_entries(uow.session, request))
+        _close_corrected(uow, request)
+
+    @override
+    def attachments(self) -> Sequence[Attachment]:
+        return ()
+
+
+def submit(uow: UnitOfWork, submission: Submission) -> ApprovalRequest:
+    """Store a draft. A repetition returns the first request in its present state."""
+    take_turns(uow.session)
+    if (earlier := latest_about(uow.session, submission.subject(uow.actor))) is not None:
+        if command_of(earlier) != submission:
+            raise SubmissionKeyReused
+        return earlier
+    waiting = (ApprovalRequest.state == RequestState.WAITING, ApprovalRequest.asked_by == uow.actor.id)
+    if uow.session.execute(select(func.count()).where(*waiting)).scalar_one() >= MAX_WAITING:
+        raise TooManySubmissions
+    return requests.submit(uow, submission)
+
+
+def submission_of(session: Session, caller: Caller, number: int) -> ApprovalRequest:
+    """Return one of the account's own submissions, or raise `RequestNotFound`."""
+    request = session.get(ApprovalRequest, number)
+    if request is None or request.asked_by != caller.actor.id:
+        raise RequestNotFound(request_id=number)
+    return request
+
+
+def corrected_entries(session: Session, request: ApprovalRequest) -> list[int]:
+    """Return the indexes of a draft's entries for which a later draft has been confirmed."""
+    later = select(ApprovalRequest).filter_by(state=RequestState.APPROVED, unit=request.unit, kind=request.kind)
+    keys = {key for one in session.scalars(later.where(ApprovalRequest.id > request.id)) for key in _keys(session, one)}
+    return [index for index, key in enumerate(_keys(session, request)) if key in keys]
+
+
+def _close_corrected(uow: UnitOfWork, confirmed: ApprovalRequest) -> None:
+    """Close the earlier drafts that have nothing left to record."""
+    session, recorded = uow.session, set(_keys(uow.session, confirmed))
+    waiting = select(ApprovalRequest).filter_by(state=RequestState.WAITING, unit=confirmed.unit, kind=confirmed.kind)
+    for one in session.scalars(waiting.where(ApprovalRequest.id < confirmed.id)).all():
+        keys = _keys(session, one)
+        if not recorded.isdisjoint(keys) and len(corrected_entries(session, one)) == len(keys):
+            requests.expire(session, one.subject, uow.now)
+
+
+def _keys(session: Session, request: ApprovalRequest) -> Sequence[Hashable]:
+    submission = command_of(request)
+    assert isinstance(submission, Submission)
+    return submission.entry_keys(session)

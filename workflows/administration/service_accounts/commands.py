@@ -1,0 +1,157 @@
+"""Creates and revokes service accounts, and issues their tokens."""
+
+from __future__ import annotations
+
+import datetime as dt
+import secrets
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, ClassVar, Final
+
+from typing_extensions import override
+
+from engine import SYSTEM, NotAuthorized, NotFound, StateConflict
+from workflows.administration.service_accounts.authentication import SCOPES, TOKEN_PREFIX, hash_of
+from workflows.administration.service_accounts.models import ServiceAccount
+from workflows.administration.service_accounts.queries import OPERATOR_PREFIX, active_named, state_of
+from workflows.core.calendar import day_of, moment_of
+from workflows.organization.approvals import changes
+from workflows.organization.approvals.commands import ChangeCommand, InvalidChange
+from workflows.organization.approvals.differences import Difference, Value, day, text
+from workflows.organization.assignees import OWN_WORK
+from workflows.organization.authority import administers
+from workflows.organization.models import Unit
+from workflows.organization.positions.capacities import Directory
+from workflows.organization.safeguards.two_person_rule import guard
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+ACTION: Final = "service_account"
+DEFAULT_DAYS: Final = 365
+MAX_DAYS: Final = 730
+MAX_TEXT: Final = 200
+MAX_ENTRIES: Final = 100
+LISTS: Final = ("processes", "job_types", "messages")
+
+
+@dataclass(frozen=True, slots=True)
+class AddServiceAccount(ChangeCommand[ServiceAccount]):
+    """Create an account without a token, so that no secret is stored in the request or shown to its approver."""
+
+    kind: ClassVar[str] = ACTION
+    covers: ClassVar[tuple[str, ...]] = (ACTION,)
+
+    name: str
+    unit: str
+    scopes: tuple[str, ...]
+    responsible: str
+    last_day: dt.date
+    processes: tuple[str, ...] = ()
+    job_types: tuple[str, ...] = ()
+    messages: tuple[str, ...] = ()
+
+    @override
+    def check(self, uow: UnitOfWork) -> None:
+        _require_administrator(uow)
+        for field in ("name", "unit", "responsible"):
+            _expect(field, _is_line(getattr(self, field)), f"one line of 1 to {MAX_TEXT} characters")
+        if active_named(uow.session, self.name, uow.now):
+            message = f"An account named {self.name!r} already exists. Choose another name, or revoke it first."
+            raise InvalidChange(message, field="name")
+        unit = uow.session.get(Unit, self.unit)
+        _expect("unit", unit and not unit.closed_at, "the code of an open unit, such as TH or TH-52")
+        _expect("scopes", self.scopes and set(self.scopes) <= set(SCOPES), f"some of {', '.join(SCOPES)}")
+        days = (self.last_day - day_of(uow.now)).days
+        _expect("last_day", 0 <= days <= MAX_DAYS, f"a day within the next {MAX_DAYS} days")
+        for field in LISTS:
+            names = getattr(self, field)
+            is_valid = len(names) <= MAX_ENTRIES and all(map(_is_line, names))
+            _expect(field, is_valid, f"at most {MAX_ENTRIES} names of 1 to {MAX_TEXT} characters")
+        _expect("job_types", all(one.startswith(OWN_WORK) for one in self.job_types), f"types like {OWN_WORK}archive")
+
+    @override
+    def differences(self, uow: UnitOfWork) -> Sequence[Difference]:
+        unlimited = (Value("service_field", "unlimited"),)
+        after = {
+            "name": (text(self.name),),
+            "unit": (Value("service_unit", self.unit),),
+            "responsible": (text(self.responsible),),
+            "scopes": tuple(Value("service_scope", scope) for scope in self.scopes),
+            "last_day": (day(self.last_day),),
+            **{field: tuple(map(text, getattr(self, field))) or unlimited for field in LISTS},
+        }
+        return [Difference((Value("service_field", field),), (), values) for field, values in after.items()]
+
+    @override
+    def apply(self, uow: UnitOfWork) -> ServiceAccount:
+        guard(uow.session, uow.actor, ACTION)
+        account = ServiceAccount(
+            name=self.name,
+            unit=self.unit,
+            responsible=self.responsible,
+            created_at=uow.now,
+            created_by=uow.actor.id,
+            expires_at=moment_of(self.last_day + dt.timedelta(days=1), dt.time()),
+            **{field: "\n".join(getattr(self, field)) for field in ("scopes", *LISTS)},
+        )
+        uow.session.add(account)
+        uow.session.flush()
+        return account
+
+
+def split_names(typed: str) -> tuple[str, ...]:
+    """Return the distinct entries of a comma-separated list."""
+    return tuple(dict.fromkeys(filter(None, map(str.strip, typed.split(",")))))
+
+
+def add_as_operator(uow: UnitOfWork, command: AddServiceAccount, *, operator: str) -> tuple[ServiceAccount, str]:
+    """Create an account and its token without a second person, and record the operator's system account."""
+    if uow.actor.id != SYSTEM.id or (account := changes.submit(uow, command).result) is None:
+        raise NotAuthorized("Only the server's operator creates an account without a second person.")
+    token = issue_token(uow, account.id)
+    account.created_by = OPERATOR_PREFIX + operator
+    return account, token
+
+
+def issue_token(uow: UnitOfWork, account_id: int) -> str:
+    """Give the administrator who requested an account its token. This works once, and only a hash is stored."""
+    account = _locked(uow, account_id)
+    if state_of(account, uow.now) != "no_token":
+        raise StateConflict("This account's token cannot be issued any more. Create another account.")
+    if account.created_by != uow.actor.id:
+        raise NotAuthorized("Only the administrator who requested an account gets its token.")
+    token = TOKEN_PREFIX + secrets.token_hex(32)
+    account.token_hash = hash_of(token)
+    return token
+
+
+def revoke(uow: UnitOfWork, account_id: int, *, operator: str = "") -> None:
+    """End an account at once. This needs no second person, because a leaked token cannot wait."""
+    account = _locked(uow, account_id)
+    if account.revoked_at is None:
+        account.revoked_at = uow.now
+        account.revoked_by = OPERATOR_PREFIX + operator if uow.actor.id == SYSTEM.id else uow.actor.id
+
+
+def _locked(uow: UnitOfWork, account_id: int) -> ServiceAccount:
+    _require_administrator(uow)
+    account = uow.session.get(ServiceAccount, account_id, with_for_update=True)
+    if account is None:
+        raise NotFound("There is no such service account.")
+    return account
+
+
+def _require_administrator(uow: UnitOfWork) -> None:
+    if uow.actor.id != SYSTEM.id and not administers(Directory().groups_of(uow.session, uow.actor, uow.now)):
+        raise NotAuthorized("Only administrators manage service accounts.", act=ACTION)
+
+
+def _is_line(typed: str) -> bool:
+    visible = typed.replace("\u200b", "").replace("\xa0", " ")  # Pasted Thai text often has these spaces.
+    return bool(visible.strip()) and len(typed) <= MAX_TEXT and visible.isprintable()
+
+
+def _expect(field: str, is_valid: object, expected: str) -> None:
+    if not is_valid:
+        raise InvalidChange(f"Invalid {field.replace('_', ' ')}: expected {expected}.", field=field)

@@ -1,0 +1,250 @@
+"""What service accounts may do. The engine asks this policy, so the rules hold for every entry point.
+
+Keeps a service account from sending user tasks to units that are neither above nor below its instance's unit.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from dataclasses import replace
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+from typing_extensions import override
+
+from engine import Actor, Base, DecidedByOthers, Instance, NotAuthorized, NotFound, Process, Task, Tenancy
+from workflows.administration.service_accounts import statutory_processes
+from workflows.administration.service_accounts.authentication import (
+    ACTOR_PREFIX,
+    Caller,
+    account_id_of,
+    caller_of,
+    is_service,
+    sees,
+    units_of,
+)
+from workflows.administration.service_accounts.models import ServiceAccount
+from workflows.administration.service_accounts.statutory_processes import STATUTORY, is_statutory
+from workflows.organization.assignees import OFFICE, OWN_WORK, UNIT, first_positions
+from workflows.organization.authority import HEADS, Authority
+from workflows.organization.bodies import Body
+from workflows.organization.geography import NATION, containing_units
+from workflows.organization.models import Unit
+from workflows.organization.positions.capacities import Directory
+from workflows.organization.roles import split_group
+from workflows.organization.structure.tenants import unit_of_instance
+from workflows.plans.signing.decision_steps import BodiesDecide
+from workflows.processes.deploy_rules.required_steps import lawful_steps
+
+if TYPE_CHECKING:
+    from engine import CommandTarget
+
+
+def task_refusal(
+    session: Session, at: dt.datetime, *, tenant: str, starter: str, groups: Collection[str], people: Collection[str]
+) -> str:
+    """Check a task when it opens, because its candidates may be computed (engine.Tenancy)."""
+    if tenant == NATION:
+        return ""
+    candidates = [*({one} for one in groups), *(Directory().groups_of(session, Actor(one), at) for one in people)]
+    refusal = next(filter(None, (positions_refusal(session, tenant, one) for one in candidates)), "")
+    account_id = account_id_of(starter)
+    account = session.get(ServiceAccount, account_id) if refusal and account_id else None
+    return "" if account and account.unit == NATION else refusal
+
+
+def positions_refusal(session: Session, tenant: str, positions: Collection[str]) -> str:
+    """Return a refusal if all of these positions are in units unrelated to the tenant, or else an empty string."""
+    units = {split_group(one)[1] for one in positions}
+    if not units or any(
+        one in containing_units(tenant) or tenant in containing_units(one) or not session.get(Unit, one)
+        for one in units
+    ):
+        return ""
+    return (
+        f"An instance of {tenant} cannot send a task to {min(units)}. "
+        f"Start it in {min(units)} or a unit above it, with an account that sees that unit."
+    )
+
+
+__all__ = ["STATUTORY", "TENANCY", "ServiceAuthority", "is_statutory"]
+
+TENANCY: Final = Tenancy(
+    unit_of_instance,
+    default=NATION,
+    protected=STATUTORY,
+    restricts_author=is_service,
+    call_refusal=statutory_processes.call_refusal,
+    task_refusal=task_refusal,
+)
+_SCOPE_OF: Final = {
+    "start": "start",
+    "deploy": "deploy",
+    **dict.fromkeys(("fetch_jobs", "finish_job", "fail_job", "throw_error"), "jobs"),
+    **dict.fromkeys(("correlate", "broadcast"), "messages"),
+    **dict.fromkeys(("assign", "release", "complete"), "tasks"),
+    **dict.fromkeys(("cancel", "set_variables", "retry_incident"), "operate"),
+}
+_DECIDING_ROLES: Final = frozenset({*HEADS, "deputy_governor", *map(str, Body)})
+_RESERVED: Final = BodiesDecide(lawful_steps)
+
+
+class ServiceAuthority(Authority):
+    """Adds the rules for service accounts to those for people. An account holds no position."""
+
+    @override
+    def check(self, session: Session, act: str, actor: Actor, at: dt.datetime, instance: Instance | None) -> None:
+        if not is_service(actor.id):
+            super().check(session, act, actor, at, instance)
+        elif act not in _SCOPE_OF or (_SCOPE_OF[act] == "operate" and instance is None):
+            raise NotAuthorized(f"No service account may do this ({act}). A person must do it on the pages.", act=act)
+        else:
+            caller_of(session, actor, at).require(_SCOPE_OF[act])
+
+    @override
+    def check_task(
+        self, session: Session, act: str, task: Task, actor: Actor, at: dt.datetime, *, assignee: str | None = None
+    ) -> None:
+        if not is_service(actor.id):
+            super().check_task(session, act, task, actor, at, assignee=assignee)
+            return
+        self.check(session, act, actor, at, None)
+        positions = set(task.candidate_groups)
+        for person in filter(None, () if positions else (task.assignee, *task.candidate_users)):
+            positions |= self.positions(session, Actor(person), at)
+        roles, units = ({split_group(one)[part] for one in positions} for part in (0, 1))
+        if roles & _DECIDING_ROLES:
+            raise DecidedByOthers("This task belongs to a head or a committee, so a person must do it on the pages.")
+        caller = caller_of(session, actor, at)
+        if units and not any(sees(session, caller, unit) for unit in units):
+            raise NotAuthorized(
+                f"This task belongs to the unit {min(units)}, whose staff can do it on the pages.", act=act
+            )
+        if act == "assign" and not (assignee and self.may_do(session, task, assignee, at)):
+            raise NotAuthorized(f"{assignee!r} may not do this task. Assign it to one of its candidates.", act=act)
+
+    def restricts(self, actor: Actor) -> bool:
+        """Tell the engine to describe the targets of service accounts' commands (engine.TargetPolicy)."""
+        return is_service(actor.id)
+
+    def check_target(self, session: Session, act: str, actor: Actor, at: dt.datetime, target: CommandTarget) -> None:
+        """Keep an account within its units and lists, and away from statutory work (engine.TargetPolicy)."""
+        caller, scope = caller_of(session, actor, at), _SCOPE_OF[act]
+        if scope == "deploy":
+            _check_deployment(caller, target)
+            return
+        is_new = scope in {"start", "messages"}
+        if is_new and not all(target.tenants or [None]):
+            raise NotAuthorized("A service account must name the unit for which it acts.")
+        _check_units(session, caller, target)
+        _check_listed(caller.processes, [one.id for one in target.processes[: None if is_new else 1]], "process")
+        if scope == "jobs":
+            _check_job(caller, act, target)
+            return
+        if scope == "messages":
+            if target.name in statutory_processes.shipped_events():
+                raise DecidedByOthers(f"Only the statutory processes may send {target.name!r}. Use another name.")
+            _check_listed(caller.messages, [target.name], "message or signal")
+            receivers = _approved_receivers(session, target)
+            _check_processes(receivers, replace(target, isolated=False), statutory_processes.shipped_events())
+        _check_processes(target.processes, target, statutory_processes.shipped_events())
+        if scope == "start" and not caller.is_national:
+            _check_first_task(session, target)
+        if scope == "tasks" and target.element_id in _reserved_steps(target.processes[0]):
+            raise DecidedByOthers("The law requires this step, so a person must do it.")
+
+
+def _check_units(session: Session, caller: Caller, target: CommandTarget) -> None:
+    if caller.is_national:
+        return
+    others = {None} if target.tenants is None else set(target.tenants) - {caller.unit}
+    if others and others.difference(units_of(session, caller) or ()):
+        raise NotFound("The account's unit and the units below it have no such record.")
+    for name, code in _unit_variables(target.variables):
+        is_unit = session.get(Unit, code) is not None
+        if not sees(session, caller, code) and is_unit and not caller.unit.startswith(f"{code}-"):
+            raise NotAuthorized(f"The variable {name!r} names {code!r}, outside the account's unit {caller.unit}.")
+
+
+def _check_first_task(session: Session, target: CommandTarget) -> None:
+    positions = first_positions(target.processes[0], target.variables)
+    for tenant in filter(None, target.tenants or ()):
+        if refusal := positions_refusal(session, tenant, positions):
+            raise NotAuthorized(refusal)
+
+
+def _unit_variables(variables: Mapping[str, object]) -> list[tuple[str, str]]:
+    return [(name, code) for name in (UNIT, OFFICE) if isinstance(code := variables.get(name), str)]
+
+
+def _check_job(caller: Caller, act: str, target: CommandTarget) -> None:
+    """Allow external jobs. In statutory work, only the diagram's output mappings decide what a result changes."""
+    if not target.name.startswith(OWN_WORK):
+        raise NotAuthorized(
+            f"Job types must begin with {OWN_WORK!r}. Use `{OWN_WORK}{target.name}`, also in the diagram."
+        )
+    _check_listed(caller.job_types, [target.name], "job type")
+    if not target.processes:
+        _check_listed(caller.processes, ["*"] if target.process_ids is None else target.process_ids, "process")
+        return
+    if target.element_id in _reserved_steps(target.processes[0]):
+        raise DecidedByOthers("The law requires this step, so a service account cannot do it.")
+    element = target.processes[0].elements.get(target.element_id)
+    is_mapped = act == "finish_job" and element is not None and element.outputs and not element.brings_all
+    if target.variables and not is_mapped and _refusal(target.processes, target, statutory_processes.shipped_events()):
+        raise DecidedByOthers("A job in statutory work returns variables only through its task's output mappings.")
+
+
+def _check_deployment(caller: Caller, target: CommandTarget) -> None:
+    if not caller.is_national:
+        raise NotAuthorized("All units share the deployed processes, so only an account of the unit TH may deploy.")
+    ids = {process.id for process in target.processes}
+    _check_listed(caller.processes, ids, "process")
+    in_use = list(statutory_processes.with_called(target.versions(STATUTORY), target.versions))
+    events = statutory_processes.names_in(name for process in in_use for name in statutory_processes.events_of(process))
+    _check_processes([*target.processes, *target.versions(ids)], target, events | statutory_processes.shipped_events())
+    called = statutory_processes.names_in(call for process in in_use for call in statutory_processes.calls_of(process))
+    elements = (one for process in in_use for one in process.elements.values())
+    tables = statutory_processes.names_in(one.decision.decision_id for one in elements if one.decision)
+    decisions = {
+        one for one in target.decisions if one in tables or one.startswith(statutory_processes.DECISION_PREFIX)
+    }
+    if taken := ids & called | decisions:
+        raise NotAuthorized(f"A statutory process uses {min(taken)!r}. Give yours another ID.")
+    if lawful := next((one.id for one in target.versions(ids) if _reserved_steps(one)), ""):
+        raise NotAuthorized(f"{lawful!r} has legally required steps. Change it on the pages, or use another ID.")
+
+
+def _approved_receivers(session: Session, target: CommandTarget) -> Iterator[Process]:
+    """Yield the administrators' own processes that use a message or signal. People may have started them."""
+    version = Base.metadata.tables["bpm_process_definition"].c
+    own = select(version.key).where(version.key.not_in(STATUTORY), ~version.author.startswith(ACTOR_PREFIX))
+    for process in target.versions(session.scalars(own.distinct()).all()):
+        if target.name in statutory_processes.names_in(statutory_processes.events_of(process)):
+            yield process
+
+
+def _check_processes(processes: Iterable[Process], target: CommandTarget, events: Collection[str]) -> None:
+    if refusal := _refusal(processes, target, events):
+        raise NotAuthorized(refusal)
+
+
+def _refusal(processes: Iterable[Process], target: CommandTarget, events: Collection[str]) -> str:
+    for process in statutory_processes.with_called(processes, target.versions):
+        if refusal := statutory_processes.process_refusal(process, events, isolated=target.isolated):
+            return refusal
+    # A call activity passes the variable `business_key` to the called process as its key.
+    return statutory_processes.key_refusal(target.business_key) or statutory_processes.key_refusal(
+        target.variables.get("business_key")
+    )
+
+
+def _reserved_steps(process: Process) -> set[str]:
+    return {*_RESERVED.steps(process), *_RESERVED.required(process)}
+
+
+def _check_listed(allowed: frozenset[str], names: Iterable[str], kind: str) -> None:
+    if allowed and (others := set(names) - allowed):
+        raise NotAuthorized(f"The {kind} {min(others)!r} is not in the account's list: {', '.join(sorted(allowed))}.")

@@ -1,0 +1,41 @@
+"""Lists service accounts, and tells their state."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Sequence
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.administration.service_accounts.models import ServiceAccount
+from workflows.core.calendar import day_of
+
+OPERATOR_PREFIX: Final = "operator:"  # marks a system account in `created_by` and `revoked_by`
+
+
+def list_accounts(session: Session, *, limit: int, before: int | None = None) -> Sequence[ServiceAccount]:
+    """Return a page of accounts, newest first."""
+    newest = select(ServiceAccount).order_by(ServiceAccount.id.desc()).limit(limit)
+    return session.scalars(newest.where(ServiceAccount.id < before) if before else newest).all()
+
+
+def active_named(session: Session, name: str, at: dt.datetime) -> ServiceAccount | None:
+    """Return the account of this name that is neither revoked nor expired."""
+    named = select(ServiceAccount).filter_by(name=name, revoked_at=None)
+    return session.scalar(named.where(ServiceAccount.expires_at > at))
+
+
+def state_of(account: ServiceAccount, at: dt.datetime) -> str:
+    """Return `revoked`, `expired`, `no_token` or `active`."""
+    if account.revoked_at:
+        return "revoked"
+    if account.expires_at <= at:
+        return "expired"
+    return "active" if account.token_hash else "no_token"
+
+
+def last_day_of(account: ServiceAccount) -> dt.date:
+    """Return the last day on which an account works."""
+    return day_of(account.expires_at - dt.timedelta(seconds=1))

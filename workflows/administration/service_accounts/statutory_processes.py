@@ -1,0 +1,107 @@
+"""Tells which processes are statutory, and finds the ways in which another process could affect them."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from functools import cache
+from typing import Final
+
+from lxml import etree
+
+from engine import EventKind, Expression, Process
+from workflows.core.process_ids import SHIPPED
+from workflows.organization.assignees import OWN_WORK
+from workflows.processes.definitions import bundle
+
+_QUOTED: Final = re.compile(r'"([^"]+)"')
+_LEADING_TEXT: Final = re.compile(r'\s*"([^"\\]*)"\s*(\+|\Z)')
+_PLAN_KEY: Final = re.compile(r"FY\d+-(NEW|REV|ACT|REG\d+)(/.*)?")
+
+STATUTORY: Final = frozenset(SHIPPED)
+DECISION_PREFIX: Final = "saanphaen-"
+Versions = Callable[[Collection[str]], Sequence[Process]]
+
+
+def is_statutory(process_id: str) -> bool:
+    """Tell whether a process ships with the product. An office's own versions of it count too."""
+    return process_id in STATUTORY
+
+
+@cache
+def shipped_events() -> frozenset[str]:
+    """Return the names of the messages and signals in the shipped processes."""
+    parser = etree.XMLParser(resolve_entities=False, no_network=True)
+    diagrams = (etree.fromstring(bundle(process_id)[f"{process_id}.bpmn"], parser) for process_id in SHIPPED)
+    nodes = (node for diagram in diagrams for node in diagram.iter("{*}message", "{*}signal"))
+    return frozenset(str(node.get("name")) for node in nodes)
+
+
+def with_called(processes: Iterable[Process], versions: Versions) -> Iterator[Process]:
+    """Yield these processes, and then every version of those that they call, directly or indirectly."""
+    level, seen = list(processes), set[str]()
+    while level:
+        yield from level
+        called = names_in(call for process in level for call in calls_of(process)) - seen
+        seen |= called
+        level = list(versions(called)) if called else []
+
+
+def key_refusal(key: object) -> str:
+    """Say why a service account may not use a business key: tasks under a plan's key count as steps of that plan."""
+    if isinstance(key, str) and _PLAN_KEY.fullmatch(key):  # The form decides, because the plan may be opened later.
+        return f"The business key {key!r} is reserved for a plan or cycle. Use another one, such as 'archive:{key}'."
+    return ""
+
+
+def call_refusal(process: Process, key: str | None) -> str:
+    """Check a call when it happens, because its process and business key may be computed (engine.Tenancy)."""
+    return process_refusal(process, shipped_events()) or key_refusal(key)
+
+
+def process_refusal(process: Process, events: Collection[str], *, isolated: bool = True) -> str:
+    """Say how a process could itself affect statutory work and what to do, or return an empty string."""
+    subject = f"The process {process.id!r}"
+    if is_statutory(process.id):
+        return f"{subject} is statutory, so only people may start, deploy or change it, on the pages."
+    for work in (one.work.type for one in process.elements.values() if one.work):
+        if not _known_part(work)[0].startswith(OWN_WORK):
+            better = f'="{OWN_WORK}" + ({work.text})' if work.is_feel else OWN_WORK + work.text
+            return f"{subject} has the job type {work.text!r}. Job types must begin with {OWN_WORK!r}: use `{better}`."
+    for name in events_of(process):
+        known, is_whole = _known_part(name)
+        if any(one == known if is_whole else one.startswith(known) for one in events):
+            remedy = "Rename it" if is_whole else 'Begin the name with your own text, as in `="order-" + id`'
+            return f"{subject} has the message or signal {name.text!r}, which can match a statutory one. {remedy}."
+    for call in calls_of(process):
+        if names_in([call]) & STATUTORY or not (isolated or _known_part(call)[1]):
+            return f"{subject} can call a statutory process ({call.text!r}). Call one of your own by its ID instead."
+    return ""
+
+
+def _known_part(name: Expression) -> tuple[str, bool]:
+    """Return the text with which a name always begins, and whether that is the whole name."""
+    if not name.is_feel:
+        return name.text.strip(), True
+    found = _LEADING_TEXT.match(name.text)
+    return (found[1].strip(), not found[2]) if found else ("", False)
+
+
+def calls_of(process: Process) -> list[Expression]:
+    """Return the IDs of the processes that a process calls."""
+    return [one.call.process_id for one in process.elements.values() if one.call]
+
+
+def events_of(process: Process) -> Iterator[Expression]:
+    """Yield the names of the messages and signals that a process sends or receives."""
+    for element in process.elements.values():
+        events = list(element.events)
+        if loop := element.multi_instance:
+            events += filter(None, (loop.none_event, loop.one_event, *(event for _when, event in loop.complex_events)))
+        yield from (message.name for message in (element.message, *(one.message for one in events)) if message)
+        yield from (one.name for one in events if one.kind == EventKind.SIGNAL and one.name)
+
+
+def names_in(expressions: Iterable[Expression]) -> set[str]:
+    """Return the fixed names, and the strings from which FEEL expressions choose one."""
+    return {name for one in expressions for name in (_QUOTED.findall(one.text) if one.is_feel else [one.text.strip()])}

@@ -1,1 +1,0 @@
-"""One declaration for each area that contributes something to the engine."""

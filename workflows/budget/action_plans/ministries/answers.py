@@ -1,0 +1,108 @@
+"""Records and reads the ministries' answers to a submitted plan's requests."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session
+from typing_extensions import override
+
+from workflows.budget.action_plans.ministries.errors import EntryMissing, InvalidFunding
+from workflows.budget.action_plans.ministries.models import MinistryAnswer
+from workflows.budget.action_plans.screening.submission import get_submission
+from workflows.core.money import MAX_SATANG
+from workflows.organization.approvals.commands import Attachment, Command, Target
+from workflows.organization.approvals.models import ApprovalRequest
+from workflows.plans.content.annual.ranked_list import Ranked, ranked_list
+from workflows.plans.editions.lifecycle import drafters_of
+from workflows.plans.errors import PlanNotFound
+from workflows.plans.models import Cycle, Document
+from workflows.plans.paper_records.recording import ensure_date, ensure_position
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+ACCEPTED: Final = "accepted"
+DECLINED: Final = "declined"
+ANSWERS: Final = (ACCEPTED, "considering", DECLINED)
+_YEARS_AHEAD: Final = 10
+_MOST_LISTED: Final = 50
+
+
+@dataclass(frozen=True, kw_only=True)
+class RecordAnswer(Command):
+    """Record a ministry's letter. A later answer corrects an earlier one, so one planner is enough."""
+
+    kind = "ministry_answer"
+    needs_second = False
+
+    document_id: int
+    project: str
+    answer: str
+    letter: str
+    dated: dt.date
+    fiscal_year: int | None = None  # of an accepted request; by default the plan's year
+    satang: int | None = None  # of an accepted request; by default the requested amount
+    reason: str = ""
+    scan: Attachment | None = None
+
+    @override
+    def attachments(self) -> Sequence[Attachment]:
+        return [self.scan] if self.scan else []
+
+    @override
+    def check(self, uow: UnitOfWork) -> Target:
+        document = uow.session.get_one(Document, self.document_id)
+        ensure_position(uow, drafters_of(document))
+        request = submitted_request(uow.session, document, self.project)
+        given = {
+            "answer": self.answer in ANSWERS,
+            "letter": self.letter,
+            "reason": self.reason or self.answer != DECLINED,
+        }
+        if missing := next((name for name, value in given.items() if not value), None):
+            raise EntryMissing(field=missing)
+        ensure_date(uow, self.dated, earliest=None, field="dated")
+        year = uow.session.get_one(Cycle, document.cycle_id).fiscal_year
+        limits = (("amount", self.satang, 1, MAX_SATANG), ("year", self.fiscal_year, year, year + _YEARS_AHEAD))
+        for name, value, least, most in limits:
+            if value is not None and not (self.answer == ACCEPTED and least <= value <= most):
+                raise InvalidFunding(field=name)
+        return Target(document.unit, f"ministry:{document.id}:{self.project}", request.item.body.name)
+
+    @override
+    def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
+        session, document = uow.session, uow.session.get_one(Document, self.document_id)
+        row = MinistryAnswer(
+            document_id=document.id, request_id=request.id, project=self.project, answer=self.answer,
+            reason=self.reason, letter=self.letter, dated=self.dated,
+        )  # fmt: skip
+        if self.answer == ACCEPTED:
+            row.fiscal_year = self.fiscal_year or session.get_one(Cycle, document.cycle_id).fiscal_year
+            row.satang = self.satang or submitted_request(session, document, self.project).satang
+        session.add(row)
+        session.flush()
+
+
+def submitted_request(session: Session, document: Document, uid: str) -> Ranked:
+    """Return a request to a ministry from the submitted edition."""
+    for row in ranked_list(get_submission(session, document).content, ministries=True).rows:
+        if row.uid == uid:
+            return row
+    raise PlanNotFound("Expected a submitted request to a ministry.")
+
+
+def answers_of(session: Session, document: Document) -> dict[str, MinistryAnswer]:
+    """Return the present answers by project."""
+    last = select(func.max(MinistryAnswer.id)).filter_by(document_id=document.id).group_by(MinistryAnswer.project)
+    return {row.project: row for row in session.scalars(select(MinistryAnswer).where(MinistryAnswer.id.in_(last)))}
+
+
+def answer_history(session: Session, document: Document, uid: str) -> Sequence[MinistryAnswer]:
+    """Return the answers to one request, newest first."""
+    wanted = select(MinistryAnswer).filter_by(document_id=document.id, project=uid)
+    return session.scalars(wanted.order_by(MinistryAnswer.id.desc()).limit(_MOST_LISTED)).all()

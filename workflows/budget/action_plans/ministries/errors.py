@@ -1,0 +1,23 @@
+"""Why an answer, an agency's plan or an objection is refused. The fact `field` names the entry to correct."""
+
+from __future__ import annotations
+
+from workflows.core.errors import DomainError
+
+
+class EntryMissing(DomainError):
+    """Expected a value for an entry that this record needs."""
+
+    code = "ministry_entry_missing"
+
+
+class InvalidFunding(DomainError):
+    """Expected a positive amount and a fiscal year from the plan's onwards, and only for an accepted request."""
+
+    code = "ministry_funding_invalid"
+
+
+class ObjectionOpen(DomainError):
+    """Expected an agency's plan without an unanswered objection."""
+
+    code = "agency_objection_open"

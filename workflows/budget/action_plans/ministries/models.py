@@ -1,0 +1,57 @@
+"""The tables of ministries' answers and agencies' plans. Each row's request holds its author and its file."""
+
+from __future__ import annotations
+
+from sqlalchemy import ForeignKey
+from sqlalchemy.orm import Mapped, mapped_column
+
+from engine import Base
+from workflows.core.database.columns import BIG, Day, Key, Ref, Txt
+
+
+class MinistryAnswer(Base):
+    """An answer to a request. The table is append-only, and a project's last answer counts."""
+
+    __tablename__ = "action_ministry_answer"
+
+    id: Mapped[Key]
+    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), index=True)  # read by plan
+    request_id: Mapped[Ref] = mapped_column(ForeignKey("approval_request.id"))
+    project: Mapped[Txt]  # its uid
+    answer: Mapped[Txt]
+    fiscal_year: Mapped[int | None]
+    satang: Mapped[int | None] = mapped_column(BIG)
+    reason: Mapped[Txt]
+    letter: Mapped[Txt]
+    dated: Mapped[Day]
+
+
+class AgencyPlan(Base):
+    """An agency's own annual plan, as it was reported to the governor."""
+
+    __tablename__ = "action_agency_plan"
+
+    id: Mapped[Key]
+    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), index=True)  # read by plan
+    request_id: Mapped[Ref] = mapped_column(ForeignKey("approval_request.id"))
+    office: Mapped[Txt]
+    reference: Mapped[Txt]
+
+
+class Objection(Base):
+    """The governor's objection to an agency's plan, with the agency's reply."""
+
+    __tablename__ = "action_objection"
+
+    id: Mapped[Key]
+    agency_plan_id: Mapped[Ref] = mapped_column(ForeignKey("action_agency_plan.id"), index=True)  # listed below it
+    request_id: Mapped[Ref] = mapped_column(ForeignKey("approval_request.id"))
+    instance_id: Mapped[Txt] = mapped_column(index=True)  # the events of its task
+    reason: Mapped[Txt]
+    letter: Mapped[Txt]  # empty if the governor objected online
+    dated: Mapped[Day]
+    due_on: Mapped[Day]
+    outcome: Mapped[Txt]  # empty while the task is open
+    reply: Mapped[Txt]
+    replied_on: Mapped[Day | None]
+    reply_request_id: Mapped[int | None] = mapped_column(BIG, ForeignKey("approval_request.id"))  # a reply on paper

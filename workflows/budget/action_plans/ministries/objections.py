@@ -1,0 +1,256 @@
+"""Agencies report their annual plans, the governor objects, and the agency gets a task to reply."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+from typing_extensions import override
+
+import engine
+from workflows.budget.action_plans.ministries.errors import EntryMissing, ObjectionOpen
+from workflows.budget.action_plans.ministries.models import AgencyPlan, Objection
+from workflows.core.calendar import day_of
+from workflows.core.database.handler_context import Acting
+from workflows.core.form_values import text
+from workflows.organization.approvals.commands import Attachment, Command, Target
+from workflows.organization.approvals.models import ApprovalRequest
+from workflows.organization.assignees import AGENCY_OBJECTION
+from workflows.organization.models import Unit
+from workflows.organization.positions.capacities import filled
+from workflows.organization.roles import UnitKind, group
+from workflows.organization.units import get_unit, members_at
+from workflows.plans.editions.lifecycle import drafters_of, signer_of
+from workflows.plans.models import Document
+from workflows.plans.paper_records.errors import DateOutOfOrder, PlanMovedOn
+from workflows.plans.paper_records.recording import ensure_date, ensure_position
+from workflows.processes.bindings.binding import Binding, Effects
+from workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+REPLY: Final = Action("objection.reply", "answer_objection", outcomes=("adjusted", "explained"))
+_REPLY: Final = Reason(
+    Ground.RECORD,
+    "The agency replies to the governor's objection at this step.",
+    "หน่วยงานตอบข้อทักท้วงของผู้ว่าราชการจังหวัดที่ขั้นตอนนี้",
+)
+_AGENCY: Final = Reason(
+    Ground.SEPARATION,
+    "The reply must come from the agency, not from those who raised the objection.",
+    "คำตอบต้องมาจากหน่วยงานที่ถูกทักท้วง ไม่ใช่จากผู้ทักท้วง",
+)
+WITHDRAWN: Final = "withdrawn"
+OUTCOMES: Final = ("adjusted", "explained", WITHDRAWN)
+SUBJECT: Final = "ข้อทักท้วงแผนประจำปี"
+
+
+def governor_of(document: Document) -> str:
+    """Return the position that objects: the governor, or the head of a cluster."""
+    return group(signer_of(document), document.unit)
+
+
+def offices_for(read: UnitOfWork, document: Document, groups: Collection[str]) -> list[Unit]:
+    """Return the agencies whose plans these positions may add. An agency adds only its own."""
+    provinces = [document.unit, *members_at(read.session, document.unit, read.now)]
+    wanted = select(Unit).where(Unit.kind == UnitKind.AGENCY, Unit.parent.in_(provinces), Unit.closed_at.is_(None))
+    for_all = drafters_of(document) in groups or governor_of(document) in groups
+    found = (one for one in read.session.scalars(wanted) if for_all or group("agency", one.code) in groups)
+    return sorted(found, key=lambda one: one.name_order)
+
+
+@dataclass(frozen=True, kw_only=True)
+class _WithFile(Command):
+    needs_second = False
+
+    file: Attachment | None = None
+
+    @override
+    def attachments(self) -> Sequence[Attachment]:
+        return [self.file] if self.file else []
+
+
+@dataclass(frozen=True, kw_only=True)
+class AddAgencyPlan(_WithFile):
+    """Add an agency's annual plan as a file, a reference or both."""
+
+    kind = "agency_plan"
+
+    document_id: int
+    office: str
+    reference: str = ""
+
+    @override
+    def check(self, uow: UnitOfWork) -> Target:
+        document = uow.session.get_one(Document, self.document_id)
+        acting = uow.actor.capacity.partition("#")[0]
+        position = acting if acting in (governor_of(document), group("agency", self.office)) else drafters_of(document)
+        ensure_position(uow, position)
+        if self.office not in {one.code for one in offices_for(uow, document, [position])}:
+            raise EntryMissing(field="office")
+        if not (self.reference or self.file):
+            raise EntryMissing(field="reference")
+        return Target(document.unit, f"agency-plan:{self.office}", get_unit(uow.session, self.office).name_th)
+
+    @override
+    def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
+        reference = self.reference or self.attachments()[0].name
+        uow.session.add(
+            AgencyPlan(document_id=self.document_id, request_id=request.id, office=self.office, reference=reference)
+        )
+        uow.session.flush()
+
+
+@dataclass(frozen=True, kw_only=True)
+class RaiseObjection(_WithFile):
+    """Object as the governor. If the agency has no staff here, the planners get its task."""
+
+    kind = "agency_objection"
+
+    agency_plan_id: int
+    reason: str
+    due_on: dt.date
+    letter: str = ""
+    dated: dt.date | None = None
+
+    def authorize(self, uow: UnitOfWork, document: Document) -> None:
+        """Check that the actor may make this objection."""
+        ensure_position(uow, governor_of(document))
+
+    @override
+    def check(self, uow: UnitOfWork) -> Target:
+        plan, document = plan_with_document(uow.session, self.agency_plan_id)
+        self.authorize(uow, document)
+        if open_objection(uow.session, plan):
+            raise ObjectionOpen
+        if not self.reason.strip():
+            raise EntryMissing(field="reason")
+        dated = self.dated or day_of(uow.now)
+        ensure_date(uow, dated, earliest=None, field="dated")
+        if self.due_on < dated:
+            raise DateOutOfOrder(field="due_on", limit=dated)
+        return Target(document.unit, f"objection:{plan.id}", get_unit(uow.session, plan.office).name_th)
+
+    @override
+    def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
+        plan, document = plan_with_document(uow.session, self.agency_plan_id)
+        agency = group("agency", plan.office)
+        position = agency if filled(uow.session, [agency], uow.now) else drafters_of(document)
+        objection = Objection(
+            agency_plan_id=plan.id,
+            request_id=request.id,
+            reason=self.reason,
+            letter=self.letter,
+            dated=self.dated or day_of(uow.now),
+            due_on=self.due_on,
+            outcome="",
+            reply="",
+        )
+        variables = {"plan": document.plan_key, "position": position, "due": self.due_on.isoformat()}
+        OBJECTION.start(uow, objection, document.unit, SUBJECT, variables)
+
+
+@dataclass(frozen=True, kw_only=True)
+class RecordObjection(RaiseObjection):
+    """Record an objection that the governor has signed on paper. A second person compares it with the scan."""
+
+    kind = "agency_objection_letter"
+    needs_second = True
+
+    @override
+    def authorize(self, uow: UnitOfWork, document: Document) -> None:
+        ensure_position(uow, drafters_of(document))
+        for name, value in (("letter", self.letter), ("dated", self.dated), ("file", self.file)):
+            if not value:
+                raise EntryMissing(field=name)
+
+
+@dataclass(frozen=True, kw_only=True)
+class RecordObjectionReply(_WithFile):
+    """Record the agency's reply or the governor's withdrawal from a letter, which ends the agency's task."""
+
+    kind = "agency_objection_reply"
+
+    agency_plan_id: int
+    outcome: str
+    reply: str
+    letter: str
+    dated: dt.date
+
+    @override
+    def check(self, uow: UnitOfWork) -> Target:
+        plan, document = plan_with_document(uow.session, self.agency_plan_id)
+        ensure_position(uow, drafters_of(document))
+        for name, value in (("result", self.outcome in OUTCOMES), ("reason", self.reply), ("letter", self.letter)):
+            if not value:
+                raise EntryMissing(field=name)
+        ensure_date(uow, self.dated, earliest=self._objection(uow).dated, field="dated")
+        return Target(document.unit, f"objection:{plan.id}", get_unit(uow.session, plan.office).name_th)
+
+    @override
+    def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
+        objection = self._objection(uow)
+        with uow.as_system():
+            if self.outcome == WITHDRAWN:
+                OBJECTION.stop(uow, objection, self.letter)
+            elif task := OBJECTION.open_task(uow, objection, REPLY):
+                answers = {"outcome": self.outcome, "comment": self.reply}
+                uow.tasks.complete(task.id, answers, outcome=self.outcome, comment=self.letter)
+            else:
+                raise PlanMovedOn
+        objection.outcome, objection.reply = self.outcome, self.reply
+        objection.replied_on, objection.reply_request_id = self.dated, request.id
+        uow.session.flush()
+
+    def _objection(self, uow: UnitOfWork) -> Objection:
+        objection = open_objection(uow.session, uow.session.get_one(AgencyPlan, self.agency_plan_id))
+        if objection is None:
+            raise PlanMovedOn
+        return objection
+
+
+OBJECTION_COMMANDS: Final = (AddAgencyPlan, RaiseObjection, RecordObjection, RecordObjectionReply)
+
+
+def plan_with_document(session: Session, agency_plan_id: int) -> tuple[AgencyPlan, Document]:
+    """Return an agency's plan, and the action plan under which it is listed."""
+    plan = session.get_one(AgencyPlan, agency_plan_id)
+    return plan, session.get_one(Document, plan.document_id)
+
+
+def open_objection(session: Session, plan: AgencyPlan) -> Objection | None:
+    """Return the objection that awaits a reply."""
+    return session.scalar(select(Objection).filter_by(agency_plan_id=plan.id, outcome=""))
+
+
+def _await_reply(_acting: Acting, objection: Objection, _event: engine.events.TaskEvent) -> None:
+    objection.outcome = ""
+    objection.reply = ""
+    objection.replied_on = None
+    objection.reply_request_id = None
+
+
+def _record_reply(acting: Acting, objection: Objection, event: engine.events.TaskCompleted) -> None:
+    if objection.reply_request_id is None:
+        objection.outcome = event.outcome or "explained"
+        objection.reply = text(event.variables, "comment")
+        objection.replied_on = day_of(acting.now)
+
+
+def _withdraw(acting: Acting, objection: Objection, _event: engine.events.InstanceEvent) -> None:
+    if not objection.outcome:
+        objection.outcome = WITHDRAWN
+        objection.replied_on = day_of(acting.now)
+
+
+OBJECTION: Final[Binding[Objection]] = Binding(
+    single_task(AGENCY_OBJECTION, REPLY, _REPLY, FixedRole(REPLY, _AGENCY)),
+    Objection.instance_id,
+    {REPLY: Effects(opened=_await_reply, completed=_record_reply, cancelled=_withdraw)},
+    ended=_withdraw,
+)

@@ -1,0 +1,72 @@
+"""The service tasks that only the process `action-plan` has."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from functools import partial
+from typing import Final
+
+from engine import HandlerContext, TaskHandler
+from workflows.budget.ledger.projects_from_plan import open_from_edition
+from workflows.core.database.handler_context import Acting
+from workflows.core.form_values import number, text
+from workflows.organization.positions.capacities import filled
+from workflows.organization.roles import UnitKind, group
+from workflows.organization.units import members_at, units_below
+from workflows.plans.editions.lifecycle import committee_of, drafters_of, get_document, open_document, signer_of
+from workflows.plans.models import Document
+from workflows.plans.states import Level
+
+_PROPOSING: Final[Mapping[str, str]] = {
+    UnitKind.AGENCY: "agency",
+    UnitKind.DISTRICT: "district_office",
+    UnitKind.LOCAL: "local_government",
+}
+
+
+def _open(context: HandlerContext) -> Mapping[str, object]:
+    document = get_document(context.session, text(context.variables, "plan_key"))
+    open_document(context.session, document, instance_id=context.instance_id, now=context.now)
+    return positions_in(document)
+
+
+def positions_in(document: Document) -> Mapping[str, object]:
+    """Return the process variables that differ between a province and a cluster."""
+    return {
+        "level": str(document.level),
+        "secretariat": drafters_of(document),
+        "committee_secretary": group(committee_of(document), document.unit),
+        "signer": group(signer_of(document), document.unit),
+    }
+
+
+def _ask_agencies(context: HandlerContext) -> Mapping[str, object]:
+    """Return the offices that get a task. An office without staff gets none, because nobody could complete it."""
+    if context.variables.get("asks_agencies") is False:
+        return {"agencies": []}
+    session = context.session
+    plan = get_document(session, text(context.variables, "plan_key"))
+    provinces = members_at(session, plan.unit, context.now) if plan.level == Level.CLUSTER else [plan.unit]
+    offices = {
+        group(role, office.code): {"unit": office.code, "role": role, "name": office.name_th}
+        for office in units_below(session, provinces)
+        if (role := _PROPOSING.get(office.kind))
+    }
+    staffed = filled(session, offices, context.now)
+    return {"agencies": [office for position, office in offices.items() if position in staffed]}
+
+
+def _submit(submit: TaskHandler, context: HandlerContext) -> Mapping[str, object] | None:
+    """Submit a plan. An action plan also opens its budget year, which no edit of the diagram can leave out."""
+    result = submit(context)
+    document = get_document(context.session, text(context.variables, "plan_key"))
+    if document.is_action_plan:
+        acting = Acting(context.session, context.actor, context.now)
+        open_from_edition(acting, document, number(context.variables, "edition") or 0)
+    return result
+
+
+def with_action_plans(handlers: Mapping[str, TaskHandler]) -> dict[str, TaskHandler]:
+    """Extend the handlers of plans for action plans."""
+    submit = partial(_submit, handlers["plan.submit"])
+    return {**handlers, "action.open": _open, "action.ask_agencies": _ask_agencies, "plan.submit": submit}

@@ -1,0 +1,122 @@
+"""Changes the requests of one or many proposals, and withdraws proposals."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from typing import TYPE_CHECKING, Any, Final
+
+from sqlalchemy import func, select
+
+from engine import NotAuthorized
+from workflows.budget.action_plans.proposals.initial_content import open_proposals
+from workflows.core.errors import DomainError
+from workflows.core.files.store import StoredFile
+from workflows.plans.commands import ensure_room
+from workflows.plans.content.annual.requests import request_of
+from workflows.plans.content.errors import ContentRefused
+from workflows.plans.content.models import ContentImage
+from workflows.plans.content.objects.annual_values import Evidence, Request
+from workflows.plans.content.objects.codec import to_json
+from workflows.plans.content.objects.kinds import Project
+from workflows.plans.content.storage.working_copy import WorkingCopy, writing_parts
+from workflows.plans.errors import PlanNotFound
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+FIELDS: Final = ("part", "flagship", "ministry", "administration")
+MAX_MINISTRY: Final = 200
+MAX_NOTE: Final = 1000
+MAX_EVIDENCE: Final = 40
+
+
+class AdministrationToMinistry(DomainError):
+    """Expected either the administration budget or a request to a ministry, but got both; clear one."""
+
+    code = "administration_to_ministry"
+
+
+class TooMuchEvidence(DomainError):
+    """Expected at most 40 pieces of evidence for a project, but got more; remove some."""
+
+    code = "too_much_evidence"
+
+
+@dataclass(frozen=True, slots=True)
+class Edit:
+    """Only what a person has changed, so that a colleague's changes to other fields stay."""
+
+    fields: Mapping[str, Any] = field(default_factory=dict)  # some of FIELDS
+    facts: Mapping[str, Any] = field(default_factory=dict)
+    added: Sequence[Evidence] = ()
+    removed: Collection[str] = ()  # by `evidence_key`
+
+
+def evidence_key(evidence: Evidence) -> str:
+    """Return the name by which a form refers to a piece of evidence."""
+    return hashlib.sha256(to_json(evidence)).hexdigest()[:16]
+
+
+def record_uploads(uow: UnitOfWork, plan_key: str, files: Sequence[StoredFile], *, quota: int) -> None:
+    """Allow the actor to cite files as evidence. They are then kept and verified like the images of chapters.
+
+    Raises:
+        FileRefused: The plan's files would exceed the quota, in bytes.
+    """
+    document = open_proposals(uow, plan_key)
+    earlier = uow.session.scalar(select(func.sum(ContentImage.size)).filter_by(document_id=document.id)) or 0
+    ensure_room(uow, plan_key, coming=earlier + sum(one.size for one in files), quota=quota)
+    for one in files:
+        key = {"document_id": document.id, "sha256": one.sha256, "holder": uow.actor.capacity}
+        uow.session.merge(ContentImage(**key, size=one.size, uploaded_at=uow.now))
+        uow.session.flush()
+
+
+def edit_requests(uow: UnitOfWork, plan_key: str, uids: Collection[str], edit: Edit) -> None:
+    """Apply one edit to some proposals.
+
+    Raises:
+        NotAuthorized: An office edits another's proposal, is not being asked, or marks the administration budget.
+        PlanNotFound: A proposal has been withdrawn.
+        ContentRefused: A field cannot be edited here, or cannot hold its value.
+    """
+    open_proposals(uow, plan_key)
+    if not edit.fields.keys() <= set(FIELDS):
+        raise ContentRefused(f"Expected only the fields {FIELDS}, but got another.", field="request")
+    with writing_parts(uow, plan_key) as copy:
+        if copy.share and "administration" in edit.fields:
+            raise NotAuthorized("Expected a planner to mark the administration budget.", act="write_content")
+        for uid in uids:
+            project = _project(copy, uid)
+            if (request := _edited(request_of(project), edit)) != request_of(project):
+                copy.change(uid, replace(project, request=request))
+
+
+def withdraw(uow: UnitOfWork, plan_key: str, uids: Collection[str]) -> None:
+    """Remove proposals with their activities. Undo restores them."""
+    open_proposals(uow, plan_key)
+    with writing_parts(uow, plan_key) as copy:
+        for uid in dict.fromkeys(uids):
+            _project(copy, uid)
+            copy.remove(uid)
+
+
+def _project(copy: WorkingCopy, uid: str) -> Project:
+    item = copy.find(uid)
+    if item is None or not isinstance(item.body, Project):
+        raise PlanNotFound(f"Expected a proposal {uid!r}, but there is none.", uid=uid)
+    return item.body
+
+
+def _edited(old: Request, edit: Edit) -> Request:
+    kept = (one for one in old.evidence if evidence_key(one) not in edit.removed)
+    evidence = tuple(dict.fromkeys((*kept, *(one for one in edit.added if one.note.strip() or one.sha256))))
+    new = replace(old, **edit.fields, facts=replace(old.facts, **edit.facts), evidence=evidence)
+    if new.administration and new.ministry:
+        raise AdministrationToMinistry
+    if len(evidence) > MAX_EVIDENCE:
+        raise TooMuchEvidence
+    has_left_its_list = (bool(new.ministry), new.administration) != (bool(old.ministry), old.administration)
+    return replace(new, order=None) if has_left_its_list else new

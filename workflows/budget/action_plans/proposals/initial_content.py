@@ -1,0 +1,129 @@
+"""Starts an action plan's content from a sealed edition of the development plan."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.plans.content.annual.basis import update_basis
+from workflows.plans.content.annual.requests import basis_of
+from workflows.plans.content.objects.kinds import AnnualBasis, Need, Section
+from workflows.plans.content.objects.rows import from_file
+from workflows.plans.content.objects.tree import Content, Item
+from workflows.plans.content.objects.values import Kind
+from workflows.plans.content.storage.cache import content_of
+from workflows.plans.content.storage.sealing import sealed_bytes
+from workflows.plans.content.storage.working_copy import WorkingCopy, writable, writable_share
+from workflows.plans.errors import PlanNotFound
+from workflows.plans.models import Cycle, Document, Edition, PlanFile
+from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
+from workflows.plans.states import DocumentState, EditionState, FileRole
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+_NOT_IN_FORCE: Final = (DocumentState.REJECTED, DocumentState.SUPERSEDED, DocumentState.UNCHANGED)
+
+
+@dataclass(frozen=True, slots=True)
+class Source:
+    """A sealed edition of a development plan."""
+
+    plan: str
+    edition: int
+    sha256: str
+
+    def content(self, session: Session) -> Content:
+        """Return the edition's content."""
+        return from_file(sealed_bytes(session, self.sha256))
+
+
+def newest_source(session: Session, document: Document) -> Source | None:
+    """Return the newest sealed edition that covers the action plan's year. Revisions for later years come last."""
+    return source_for_year(session, document.unit, session.get_one(Cycle, document.cycle_id).fiscal_year)
+
+
+def source_for_year(session: Session, unit: str, year: int) -> Source | None:
+    """Return the same edition for a unit and a fiscal year (B.E.)."""
+    found = session.execute(
+        select(Document.plan_key, Edition.number, PlanFile.sha256)
+        .join(Cycle, Cycle.id == Document.cycle_id)
+        .join(Edition, Edition.document_id == Document.id)
+        .join(PlanFile, PlanFile.edition_id == Edition.id)
+        .where(Document.unit == unit, Document.state.not_in(_NOT_IN_FORCE))
+        .where(DEVELOPMENT_CYCLE, Cycle.plan_from <= year, Cycle.plan_to >= year)
+        .where(Edition.state != EditionState.DRAFT, PlanFile.role == FileRole.CONTENT)
+        .order_by(Cycle.fiscal_year > year, Cycle.fiscal_year.desc(), Cycle.id.desc(), Edition.number.desc())
+        .limit(1)
+    ).first()
+    return Source(*found) if found else None
+
+
+def source_of(session: Session, document: Document) -> Source | None:
+    """Return the edition that an action plan was started from, or else the one that it would start from."""
+    return _recorded(basis_of(content_of(session, document))) or newest_source(session, document)
+
+
+def start_content(uow: UnitOfWork, document: Document, envelope: int | None = None) -> None:
+    """Add the basis, and copy the development plan's structure once. The caller has checked permissions."""
+    basis = basis_of(content_of(uow.session, document))
+    source = None if _recorded(basis) else newest_source(uow.session, document)
+    if source or basis is None:
+        _write(uow, document, source, envelope)
+
+
+def open_proposals(uow: UnitOfWork, plan_key: str) -> Document:
+    """Lock an action plan for a planner or an office that is asked for proposals, and start its content."""
+    document, _share = writable_share(uow, plan_key, holds=True)
+    if not document.is_action_plan:
+        raise PlanNotFound(f"Expected an action plan, but {plan_key} is a development plan.", plan=plan_key)
+    start_content(uow, document)
+    return document
+
+
+def adopt_newest_source(uow: UnitOfWork, plan_key: str) -> None:
+    """Let a planner move the action plan to the newest edition of the development plan. Proposals stay as they are."""
+    writable(uow, plan_key)
+    document = open_proposals(uow, plan_key)
+    _write(uow, document, newest_source(uow.session, document))
+
+
+def _recorded(basis: AnnualBasis | None) -> Source | None:
+    if basis is None or basis.source_edition is None:
+        return None
+    return Source(basis.source_plan, basis.source_edition, basis.source_sha256)
+
+
+def _write(uow: UnitOfWork, document: Document, source: Source | None, envelope: int | None = None) -> None:
+    uow.session.flush()
+    uow.session.refresh(document, with_for_update=True)
+    with uow.as_system():  # so that undoing one's own changes never removes the structure
+        copy = WorkingCopy(uow, document)
+        copy.is_structure_locked = False
+        if basis_of(copy.content()) is None:
+            update_basis(copy, envelope=envelope, envelope_provisional=True)
+        if source:
+            update_basis(copy, source_plan=source.plan, source_edition=source.edition, source_sha256=source.sha256)
+            _copy_structure(copy, source.content(uow.session))
+        copy.save()
+
+
+def _copy_structure(copy: WorkingCopy, source: Content) -> None:
+    """Copy what projects can link to. An object that the source has dropped stays while something links to it."""
+    for item in source.beside_projects:
+        if isinstance(item.body, Section | Need):
+            continue
+        body = replace(item.body, answers=(), links=tuple(one for one in item.body.links if one.kind is not Kind.NEED))
+        if copy.find(item.uid):
+            copy.change(item.uid, body)
+            copy.move(item.uid, item.parent)
+        else:
+            copy.add(Item(uid=item.uid, parent=item.parent, body=body))
+    content = copy.content()
+    needed = {link.uid for one in content.items.values() for link in one.body.links} | source.items.keys()
+    for item in reversed(content.beside_projects):
+        if not (item.uid in needed or copy.has_parts(item.uid) or isinstance(item.body, AnnualBasis | Section)):
+            copy.remove(item.uid)

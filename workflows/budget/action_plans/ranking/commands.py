@@ -1,0 +1,161 @@
+"""Changes the ranked list. Each command locks the plan, and refuses a page whose `version` of the list is outdated.
+
+Why a change to the ranked list is refused.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from engine import Actor, TaskFilter
+from workflows.core.errors import DomainError
+from workflows.core.money import SATANG_PER_BAHT
+from workflows.plans.content.annual.ranked_list import Ranked, RankedList, ranked_list
+from workflows.plans.content.annual.requests import is_requested, request_of
+from workflows.plans.content.history import undo as history
+from workflows.plans.content.objects.kinds import Activity, Body, Project
+from workflows.plans.content.objects.tree import Content, Item
+from workflows.plans.content.objects.values import AMOUNTS, Money
+from workflows.plans.content.projects.amounts import apportion, with_stated_total
+from workflows.plans.content.projects.batches import Batch, Saved
+from workflows.plans.content.storage.working_copy import writable
+from workflows.plans.editions.lifecycle import last_number
+from workflows.plans.errors import PlanNotFound
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+RANKING_STEPS: Final = frozenset({"rank", "correct", "committee_resolution"})
+_GAP: Final = 2**32  # between new order keys, so that a move usually writes one project
+_MAX_TASKS: Final = 200
+
+
+class RankingChanged(DomainError):
+    """Expected the list that the page showed, but it has changed; review it and try again."""
+
+    code = "ranking_changed"
+
+
+class RankingSealed(DomainError):
+    """Expected a list that is being ranked, but it is sealed; it can change if the plan is returned."""
+
+    code = "ranking_sealed"
+
+
+class RankInvalid(DomainError):
+    """Expected a rank within the list, but got another; the fact `count` is the last one."""
+
+    code = "rank_invalid"
+
+
+class RankingAmountInvalid(DomainError):
+    """Expected an amount of zero or more, but got something else; the fact `field` names the activity."""
+
+    code = "ranking_amount_invalid"
+
+
+class Moved(NamedTuple):
+    """The list after a move, and the project as it stood before."""
+
+    ranking: RankedList
+    before: Ranked
+
+
+def ensure_may_rank(uow: UnitOfWork, plan_key: str, *, actor: Actor | None = None, lock: bool = False) -> None:
+    """Raise what `writable` raises, or RankingSealed if the list is sealed and the plan has not been returned."""
+    document = writable(uow, plan_key, holds=lock, actor=actor)
+    if not document.is_action_plan:
+        raise PlanNotFound(f"Expected an action plan, but {plan_key} is a development plan.", plan=plan_key)
+    last, is_draft = last_number(uow.session, document)
+    if last and not is_draft:
+        tasks = uow.tasks.find(TaskFilter(business_key=plan_key), limit=_MAX_TASKS)
+        if not any(task.element_id in RANKING_STEPS for task in tasks):
+            raise RankingSealed
+
+
+def move(uow: UnitOfWork, plan_key: str, uid: str, rank: int, *, version: str | None = None) -> Moved:
+    """Give a project a rank in its own list. Moving it to its former rank undoes that."""
+    batch, ranking, row = _open(uow, plan_key, uid, version)
+    if row.rank is None or not 1 <= rank <= len(ranking.rows):
+        raise RankInvalid(field="rank", count=len(ranking.rows))
+    if rank == row.rank:
+        return Moved(ranking, row)
+    order = [one for one in ranking.rows if one is not row]
+    order.insert(rank - 1, row)
+    changed: dict[str, Item[Body]] = {
+        one.uid: replace(one.item, body=replace(one.item.body, request=replace(one.request, order=key)))
+        for one, key in _new_keys(order, rank - 1)
+    }
+    batch.write(changed.values())
+    return Moved(ranked_list(batch.content.saying(changed), ministries=bool(row.request.ministry)), row)
+
+
+def set_amounts(
+    uow: UnitOfWork, plan_key: str, uid: str, amounts: Mapping[str, int | None], *, version: str | None = None
+) -> Saved | None:
+    """Set the satang that a project's activities request. Other years and other funders' money stay unchanged."""
+    batch, _ranking, row = _open(uow, plan_key, uid, version)
+    before = batch.content.parts(uid, Activity)
+    after = {one.uid: one for one in before}
+    for activity, satang in amounts.items():
+        if activity not in after:
+            raise RankingChanged
+        if satang is None or satang not in AMOUNTS:
+            raise RankingAmountInvalid(field=f"amount-{activity}")
+        after[activity] = _with_amount(batch.content, row.item, after[activity], satang)
+    project = replace(row.item, body=with_stated_total(row.item.body, before, list(after.values())))
+    return batch.write([project, *after.values()])
+
+
+def drop(uow: UnitOfWork, plan_key: str, uid: str, *, version: str | None = None) -> Saved:
+    """Remove a project from the action plan."""
+    return _open(uow, plan_key, uid, version)[0].remove(uid)
+
+
+def undo(uow: UnitOfWork, plan_key: str, step: Saved) -> None:
+    """Undo the actor's own `set_amounts` or `drop`, unless somebody has changed the same values since."""
+    ensure_may_rank(uow, plan_key, lock=True)
+    if history.undo(uow, plan_key, step.first, step.last) is not True:
+        raise RankingChanged
+
+
+def _open(uow: UnitOfWork, plan_key: str, uid: str, version: str | None) -> tuple[Batch, RankedList, Ranked]:
+    ensure_may_rank(uow, plan_key, lock=True)
+    batch = Batch(uow, plan_key)
+    item = batch.content.items.get(uid)
+    if item is None or not isinstance(item.body, Project):
+        raise RankingChanged
+    ranking = ranked_list(batch.content, ministries=bool(request_of(item.body).ministry))
+    if version is not None and version != ranking.version:
+        raise RankingChanged
+    return batch, ranking, next(row for row in (*ranking.administration, *ranking.rows) if row.item is item)
+
+
+def _new_keys(order: Sequence[Ranked], index: int) -> list[tuple[Ranked, int]]:
+    """Return the keys that put the moved project at its index. Projects above it need one too."""
+    start = next((at for at in range(index) if order[at].request.order is None), index)
+    above = order[start - 1].request.order if start else None
+    below = order[index + 1].request.order if index + 1 < len(order) else None
+    if below is None:
+        return [(row, (above or 0) + step * _GAP) for step, row in enumerate(order[start : index + 1], 1)]
+    if above is None:
+        return [(order[index], below - _GAP)]
+    if below - above > 1:
+        return [(order[index], (above + below) // 2)]
+    return [(row, step * _GAP) for step, row in enumerate(order, 1)]
+
+
+def _with_amount(content: Content, project: Item[Project], activity: Item[Activity], satang: int) -> Item[Activity]:
+    money = list(activity.body.money)
+    own = {at: one.satang for at, one in enumerate(money) if is_requested(content.frame, project.body, one)}
+    if satang == sum(own.values()):
+        return activity
+    if own:
+        shares = apportion(satang, list(own.values()), 1 if satang % SATANG_PER_BAHT else SATANG_PER_BAHT)
+        for at, share in zip(own, shares, strict=True):
+            money[at] = replace(money[at], satang=share)
+    else:
+        money.append(Money(year=content.frame.fiscal_year, satang=satang))
+    return replace(activity, body=replace(activity.body, money=tuple(money)))

@@ -1,0 +1,102 @@
+"""Lists the projects that the units of a cycle have submitted, with their screening results."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Any, Final, NamedTuple
+
+from sqlalchemy import BigInteger, Row, Select, case, cast, func, or_, select
+from sqlalchemy.orm import Session
+
+from workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
+from workflows.budget.ledger.permissions import BudgetAccess
+from workflows.budget.ledger.states import Outcome, State
+from workflows.plans.models import CycleUnit, Document
+
+UNSCREENED: Final = "unscreened"
+_SUMS: Final = [
+    cast(func.coalesce(func.sum(amount), 0), BigInteger()).label(name)
+    for name, amount in {
+        "requested": YearActivity.requested,
+        "y1": case((YearActivity.outcome == Outcome.Y1, YearActivity.supported)),
+        "y2": case((YearActivity.outcome == Outcome.Y2, YearActivity.supported)),
+        "unscreened": case((YearActivity.outcome.is_(None), YearActivity.requested)),
+    }.items()
+]
+
+
+@dataclass(frozen=True, slots=True)
+class Filters:
+    """What to list. An empty value does not filter."""
+
+    text: str = ""  # words of the project's or the office's name
+    area: str = ""  # a region, a cluster with its provinces, or a province
+    part: int | None = None
+    outcome: str = ""  # of any activity: an `Outcome` or `UNSCREENED`
+
+
+class Totals(NamedTuple):
+    """The number of matching projects, and their satang."""
+
+    projects: int
+    requested: int
+    y1: int
+    y2: int
+    unscreened: int
+
+    @property
+    def unsupported(self) -> int:
+        """What screening has refused or cut."""
+        return max(self.requested - self.y1 - self.y2 - self.unscreened, 0)
+
+
+class CycleProjects:
+    """The matching projects that a person may read: those of their units, or those that their office owns."""
+
+    def __init__(self, session: Session, cycle_id: int, access: BudgetAccess, filters: Filters) -> None:
+        self._session = session
+        units = session.scalars(select(CycleUnit).where(CycleUnit.cycle_id == cycle_id)).all()
+        self.units = [one for one in units if access.may_read(one.unit)]
+        in_area = [one.unit for one in units if filters.area in {"", one.unit, one.cluster, one.region}]
+        submitted = (YearActivity.state != State.DROPPED) & YearActivity.requested.is_not(None)
+        self._where = [
+            Document.cycle_id == cycle_id,
+            BudgetYear.unit.in_(in_area),
+            BudgetYear.unit.in_([one.unit for one in self.units]) | YearProject.owner.in_(access.offices),
+            YearProject.state != State.DROPPED,
+            submitted,
+        ]
+        for word in filters.text.split():
+            names = (YearProject.name, YearProject.owner_name)
+            self._where.append(or_(*(name.icontains(word, autoescape=True) for name in names)))
+        if filters.part is not None:
+            self._where.append(YearProject.part == filters.part)
+        if filters.outcome:
+            matches = func.coalesce(YearActivity.outcome, UNSCREENED) == filters.outcome
+            own = select(YearActivity.id).where(YearActivity.project_id == YearProject.id, submitted, matches)
+            self._where.append(own.correlate(YearProject).exists())
+
+    def totals(self) -> Totals:
+        """Add up all pages."""
+        return Totals(*self._session.execute(self._select(func.count(YearProject.id.distinct()), *_SUMS)).one())
+
+    def rows(self, offset: int, limit: int) -> Sequence[Row[Any]]:
+        """Return one page by unit and rank. `screened` counts a project's activities that have a result."""
+        query = self._select(
+            BudgetYear.unit, YearProject.id, YearProject.year_id, YearProject.rank, YearProject.name,
+            YearProject.owner_name, YearProject.part, func.count(YearActivity.outcome).label("screened"), *_SUMS,
+        )  # fmt: skip
+        query = query.group_by(YearProject.id, BudgetYear.unit)
+        query = query.order_by(BudgetYear.unit, YearProject.rank.nulls_last(), YearProject.id)
+        return self._session.execute(query.offset(offset).limit(limit)).all()
+
+    def _select(self, *columns: Any) -> Select[Any]:
+        return (
+            select(*columns)
+            .select_from(Document)
+            .join(BudgetYear, BudgetYear.document_id == Document.id)
+            .join(YearProject, YearProject.year_id == BudgetYear.id)
+            .join(YearActivity, YearActivity.project_id == YearProject.id)
+            .where(*self._where)
+        )

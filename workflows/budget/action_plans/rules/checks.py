@@ -1,0 +1,82 @@
+"""The results for a whole plan: recorded in its content file at every save, read by pages, and enforced at sealing."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Iterator, Sequence
+from typing import Final
+
+import orjson
+from sqlalchemy.orm import Session
+
+from engine import Cache
+from workflows.budget.action_plans.rules.results import Check, evaluate
+from workflows.budget.action_plans.rules.versions import Tables, pinned_version, sealed_record, tables_at
+from workflows.core.errors import DomainError
+from workflows.plans.content.checks import blocking_rules
+from workflows.plans.content.errors import SealBroken
+from workflows.plans.content.models import ContentObject
+from workflows.plans.content.objects.codec import encoded, plain, read
+from workflows.plans.content.objects.kinds import Project
+from workflows.plans.content.objects.rows import from_file, item_of
+from workflows.plans.content.objects.tree import Content, Frame, by_parent
+from workflows.plans.content.objects.values import Kind
+from workflows.plans.content.storage.sealing import bytes_of
+from workflows.plans.editions.lifecycle import get_document
+from workflows.plans.editions.required_files import SendingStep
+from workflows.plans.models import Document, Edition, PlanFile
+from workflows.processes.decision_tables.contracts import ACTION_PLAN
+
+_BEFORE_SEALING: Final = frozenset({"call", "propose", "close_collection", "rank", "correct"})
+_entries: Final = Cache[bytes, bytes](8192)
+
+
+class RulesBlock(DomainError):
+    """Some projects break a blocking rule. Change or remove them, or record an override."""
+
+    code = "rules_block"
+
+
+def checks_of(session: Session, document: Document, content: Content, edition: int | None = None) -> dict[str, Check]:
+    """Return the results by project uid for an edition, by default the last. A sealed edition keeps its own."""
+    if not (record := sealed_record(session, document, edition)):
+        return checks_by(tables_at(session, pinned_version(session, document.cycle_id)), content)
+    sealed = record["projects"]
+    projects = (one for one in content.every(Project) if one.uid in sealed)
+    return {one.uid: read(Check, sealed[one.uid]).with_overrides(one.body) for one in projects}
+
+
+def checks_by(tables: Tables, content: Content) -> dict[str, Check]:
+    """Return the results that one version of the tables gives."""
+    found = ((one, evaluate(tables, content, one)) for one in content.every(Project))
+    return {one.uid: check.with_overrides(one.body) for one, check in found if check}
+
+
+def record_of(session: Session, frame: Frame, rows: Sequence[ContentObject]) -> dict[str, object]:
+    """Return the version and results for a content file. Only projects that changed are parsed again."""
+    tables = tables_at(session, pinned_version(session, get_document(session, frame.plan).cycle_id))
+    hashes = {one.key: one.sha256 for one in (tables.eligibility, tables.readiness, tables.envelope)}
+    context, parts, projects = f"{hashes}{frame}", by_parent(rows), {}
+    for row in (one for one in rows if one.kind == Kind.PROJECT):
+        own = (row, *parts[row.uid])
+        key = hashlib.sha256("".join((context, *(one.body for one in own))).encode()).digest()
+        if (entry := _entries.get(key)) is None:
+            content = Content(frame, map(item_of, own))
+            check = evaluate(tables, content, content.every(Project)[0])
+            _entries.put(key, entry := encoded(plain(check)) if check else b"")
+        if entry:
+            projects[row.uid] = orjson.Fragment(entry)
+    return {"version": tables.version, "tables": hashes, "projects": projects}
+
+
+def objections(session: Session, file: PlanFile, step: SendingStep) -> Iterator[DomainError]:
+    """Yield the reasons why a plan's content cannot pass a step, including an action plan's blocking results."""
+    general = list(blocking_rules.objections(session, file, step))
+    yield from general
+    is_broken = any(isinstance(one, SealBroken) for one in general)
+    if step.process_id != ACTION_PLAN or step.element_id in _BEFORE_SEALING or is_broken:
+        return
+    document, edition = session.get_one(Document, file.document_id), session.get_one(Edition, file.edition_id)
+    checks = checks_of(session, document, from_file(bytes_of(session, file)), edition.number)
+    if count := sum(one.status == "blocked" for one in checks.values()):
+        yield RulesBlock(count=count)

@@ -1,0 +1,110 @@
+"""A planner's answers to the tables: overrides, and the facts of many projects at once."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import replace
+from typing import TYPE_CHECKING, Final
+
+from engine import Actor, NotAuthorized
+from workflows.budget.action_plans.rules.checks import checks_by
+from workflows.budget.action_plans.rules.results import OVERRIDE
+from workflows.budget.action_plans.rules.versions import pinned_version, tables_at
+from workflows.core.calendar import BANGKOK
+from workflows.core.errors import DomainError
+from workflows.plans.content.annual.requests import request_of
+from workflows.plans.content.checks.finding_responses import FindingGone
+from workflows.plans.content.errors import ContentRefused
+from workflows.plans.content.objects.kinds import Project
+from workflows.plans.content.objects.rule_facts import FLAGS, Facts
+from workflows.plans.content.objects.values import Answer
+from workflows.plans.content.storage.working_copy import WorkingCopy, writable, writing
+from workflows.plans.errors import ReasonRequired
+from workflows.plans.models import Document
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+MAX_REASON: Final = 1_000
+
+
+class AnswersIncomplete(DomainError):
+    """Select at least one project and the main kind of work."""
+
+    code = "answers_incomplete"
+
+
+def may_override(uow: UnitOfWork, document: Document, actor: Actor | None = None) -> bool:
+    """Tell whether someone may write the whole plan. An agency cannot override a rule for its own project."""
+    try:
+        writable(uow, document.plan_key, actor=actor)
+    except (NotAuthorized, DomainError):
+        return False
+    return True
+
+
+def override(uow: UnitOfWork, plan_key: str, uid: str, key: str, *, amount: int, reason: str) -> None:
+    """Let a project go ahead despite a blocking result. `amount` is the request that the actor saw.
+
+    Raises:
+        FindingGone: The result or the amount has changed, or someone else has overridden it.
+        ReasonRequired: The reason is empty.
+    """
+    with writing(uow, plan_key) as copy:
+        reason = reason.replace("\u200b", "").strip()
+        if not reason:
+            raise ReasonRequired("Expected a reason for the override, but got none.", field="reason")
+        if len(reason) > MAX_REASON:
+            raise ContentRefused(f"Expected a reason of at most {MAX_REASON} characters.", field="reason")
+        project = _project(copy, uid)
+        tables = tables_at(uow.session, pinned_version(uow.session, copy.document.cycle_id))
+        check = checks_by(tables, copy.part(uid)).get(uid)
+        result = next((one for one in check.results if one.key == key and one.blocks), None) if check else None
+        if check is None or result is None or check.amount > amount:
+            raise FindingGone
+        if result.override:
+            if result.override.reason.split() != reason.split():
+                raise FindingGone
+            return
+        given = Answer(
+            code=OVERRIDE, field=key, about=str(check.amount), reason=reason,
+            by=uow.actor.id, capacity=uow.actor.capacity, on=uow.now.astimezone(BANGKOK).date(),
+        )  # fmt: skip
+        copy.change(uid, replace(project, answers=(*_without(project, key), given)))
+
+
+def withdraw_override(uow: UnitOfWork, plan_key: str, uid: str, key: str) -> None:
+    """Remove an override, if the project still has it."""
+    with writing(uow, plan_key) as copy:
+        project = _project(copy, uid)
+        copy.change(uid, replace(project, answers=_without(project, key)))
+
+
+def answer_facts(uow: UnitOfWork, plan_key: str, uids: Collection[str], facts: Facts) -> int:
+    """Add the same facts to projects that are still unanswered, and return how many. What they declared stays.
+
+    Raises:
+        AnswersIncomplete: No project or no kind of work is selected.
+    """
+    saved = 0
+    with writing(uow, plan_key) as copy:
+        if not uids or facts.works is None:
+            raise AnswersIncomplete(field="works" if uids else "projects")
+        for item in map(copy.find, uids):
+            if item and isinstance(item.body, Project) and (request := request_of(item.body)).facts.works is None:
+                flags = {name: getattr(facts, name) or getattr(request.facts, name) for name in FLAGS}
+                request = replace(request, facts=Facts(works=facts.works, **flags))
+                copy.change(item.uid, replace(item.body, request=request))
+                saved += 1
+    return saved
+
+
+def _project(copy: WorkingCopy, uid: str) -> Project:
+    item = copy.find(uid)
+    if item is None or not isinstance(item.body, Project):
+        raise FindingGone
+    return item.body
+
+
+def _without(project: Project, key: str) -> tuple[Answer, ...]:
+    return tuple(one for one in project.answers if (one.code, one.field) != (OVERRIDE, key))

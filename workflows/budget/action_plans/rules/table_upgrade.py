@@ -1,0 +1,101 @@
+"""Moves a cycle to newer decision tables, and previews what that changes."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from engine import Actor, NotAuthorized
+from workflows.budget.action_plans.rules.checks import checks_by
+from workflows.budget.action_plans.rules.results import Check
+from workflows.budget.action_plans.rules.versions import Tables, pinned_version, tables_at
+from workflows.core.errors import DomainError
+from workflows.organization.authority import may
+from workflows.organization.positions.capacities import Directory
+from workflows.plans.content.live.draft_hash import refresh_draft
+from workflows.plans.content.objects.rows import frame_of, item_of, rows_of
+from workflows.plans.content.objects.tree import Content
+from workflows.plans.content.storage.sealing import file_of
+from workflows.plans.editions.lifecycle import hold, last_edition
+from workflows.plans.models import Cycle, CycleRules, Document, Edition
+from workflows.plans.schedule.cycle_permissions import is_own_cycle
+from workflows.plans.states import FINAL_STATES, EditionState
+from workflows.processes.decision_tables.contracts import ACTION_PLAN
+from workflows.processes.decision_tables.evaluation import latest_version
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+
+class TablesChanged(DomainError):
+    """Another version of the tables was deployed after the preview. Review it before adopting it."""
+
+    code = "tables_changed"
+
+
+@dataclass(frozen=True, slots=True)
+class Change:
+    """A project whose results differ between two versions."""
+
+    name: str
+    before: Check
+    after: Check
+
+
+def newer_tables(session: Session, cycle_id: int) -> Tables | None:
+    """Return the latest tables if they differ from those of a cycle."""
+    latest = tables_at(session, latest_version(session, ACTION_PLAN))
+    return None if latest.files == tables_at(session, pinned_version(session, cycle_id)).files else latest
+
+
+def preview(session: Session, cycle_id: int, newer: Tables) -> dict[int, list[Change]]:
+    """Return the projects whose results would change, by the document id of each draft in the cycle."""
+    current, found = tables_at(session, pinned_version(session, cycle_id)), {}
+    drafts = select(Edition.document_id).filter_by(state=EditionState.DRAFT)
+    for document in session.scalars(select(Document).filter_by(cycle_id=cycle_id).where(Document.id.in_(drafts))).all():
+        content = Content(frame_of(session, document), map(item_of, rows_of(session, document)))
+        before, after = checks_by(current, content), checks_by(newer, content)
+        found[document.id] = [
+            Change(content.items[uid].body.name, one, after[uid])
+            for uid, one in before.items()
+            if _visible(one) != _visible(after[uid])
+        ]
+    return found
+
+
+def may_adopt(uow: UnitOfWork, cycle_id: int, actor: Actor) -> bool:
+    """Tell whether someone manages the cycle."""
+    groups = Directory().groups_of(uow.session, actor, uow.now)
+    return may("start", groups) or is_own_cycle(uow.session, groups, uow.session.get_one(Cycle, cycle_id))
+
+
+def adopt(uow: UnitOfWork, cycle_id: int, version: int) -> None:
+    """Pin the previewed version to a cycle and check its drafts again. Sealed editions do not change.
+
+    Raises:
+        NotAuthorized: The actor does not manage the cycle.
+        TablesChanged: The version is not the latest.
+    """
+    session = uow.session
+    if not may_adopt(uow, cycle_id, uow.actor):
+        raise NotAuthorized("Expected someone who manages the cycle.", act="start")
+    plans = select(Document).where(Document.cycle_id == cycle_id, Document.state.not_in(FINAL_STATES))
+    documents = session.scalars(plans.order_by(Document.id).with_for_update(key_share=True)).all()
+    if version != latest_version(session, ACTION_PLAN):
+        raise TablesChanged
+    if newer_tables(session, cycle_id) is None:
+        return
+    session.add(CycleRules(cycle_id=cycle_id, version=version, actor=uow.actor.id, at=uow.now))
+    session.flush()
+    for edition in filter(None, (last_edition(session, one) for one in documents)):
+        hold(session, edition)
+        if edition.state == EditionState.DRAFT and (file := file_of(session, edition)):
+            refresh_draft(session, file, uow.now)
+
+
+def _visible(check: Check) -> Sequence[tuple[str, bool]]:
+    return sorted((one.message, one.is_blocking) for one in check.results)

@@ -1,0 +1,73 @@
+"""Which version of the decision tables applies to a cycle, and what a sealed edition recorded."""
+
+from __future__ import annotations
+
+import datetime as dt
+from dataclasses import dataclass
+from typing import Any, Final
+
+import orjson
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from engine import Cache
+from workflows.plans.content.storage.sealing import file_of, sealed_bytes
+from workflows.plans.editions.lifecycle import get_edition, last_edition
+from workflows.plans.models import CycleRules, Document
+from workflows.plans.states import EditionState
+from workflows.processes.decision_tables.contracts import ACTION_PLAN
+from workflows.processes.decision_tables.evaluation import Table, latest_version, table
+from workflows.processes.definitions import TABLES
+
+_sealed: Final = Cache[str, dict[str, Any]](16)
+
+
+@dataclass(frozen=True, slots=True)
+class Tables:
+    """The tables of one version of the action plan process."""
+
+    version: int
+    eligibility: Table
+    readiness: Table
+    envelope: Table
+
+    @property
+    def files(self) -> dict[str, bytes]:
+        """The DMN files by name."""
+        return {f"{one.key}.dmn": one.data for one in (self.eligibility, self.readiness, self.envelope)}
+
+
+def tables_at(session: Session, version: int) -> Tables:
+    """Return the tables of a version of the process."""
+    return Tables(version, *(table(session, key, version) for key in TABLES[ACTION_PLAN]))
+
+
+def current_pin(session: Session, cycle_id: int) -> CycleRules | None:
+    """Return the record of the version that a cycle uses now."""
+    return session.scalar(select(CycleRules).filter_by(cycle_id=cycle_id).order_by(CycleRules.id.desc()).limit(1))
+
+
+def pinned_version(session: Session, cycle_id: int) -> int:
+    """Return the version that a cycle uses now. Until it is pinned, that is the latest."""
+    pin = current_pin(session, cycle_id)
+    return pin.version if pin else latest_version(session, ACTION_PLAN)
+
+
+def pin_tables(session: Session, cycle_id: int, actor_id: str, now: dt.datetime) -> None:
+    """Pin the latest tables to a cycle that has none yet."""
+    if current_pin(session, cycle_id) is None:
+        session.add(CycleRules(cycle_id=cycle_id, version=latest_version(session, ACTION_PLAN), actor=actor_id, at=now))
+        session.flush()
+
+
+def sealed_record(session: Session, document: Document, number: int | None) -> dict[str, Any]:
+    """Return the version and results that were sealed with an edition, by default the last. A draft has none."""
+    edition = get_edition(session, document, number) if number else last_edition(session, document)
+    if edition is None or edition.state == EditionState.DRAFT or (file := file_of(session, edition)) is None:
+        return {}
+    return _sealed.get_or_load(file.sha256, lambda: orjson.loads(sealed_bytes(session, file.sha256)).get("checks", {}))
+
+
+def version_of(session: Session, document: Document, edition: int | None = None) -> int:
+    """Return the version that applies to an edition, by default the last."""
+    return int(sealed_record(session, document, edition).get("version") or pinned_version(session, document.cycle_id))

@@ -1,0 +1,99 @@
+"""Connects screening lists to the import flow, and writes the sheet to fill in."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING, Final
+
+from typing_extensions import override
+
+from workflows.budget.action_plans.screening.commands import LONGEST_SOURCE, lock_for_screening, record_results
+from workflows.budget.action_plans.screening.reader import Line, read_screening, results_from
+from workflows.budget.action_plans.screening.results import NO_RESULT, UNSUPPORTED, Y1, Y2, Result, revision_of
+from workflows.budget.action_plans.screening.submission import Submission, get_submission
+from workflows.core.money import to_baht
+from workflows.core.spreadsheets import Sheet
+from workflows.imports.codec import build, dump, parse
+from workflows.imports.errors import PreviewOutdated
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.readers.findings import Finding
+from workflows.imports.readers.interpretation.choices import Choices
+from workflows.imports.readers.sheets import Opened
+from workflows.imports.reading import TableReader
+from workflows.imports.store import Parsed, mark_applied
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+THAI_OUTCOMES: Final = {Y1: "Y1", Y2: "Y2", UNSUPPORTED: "ไม่สนับสนุน"}
+_HEADINGS: Final = (
+    "ลำดับ", "โครงการ", "กิจกรรม", "วงเงินคำขอ (บาท)", "ผลการกลั่นกรอง", "วงเงินที่สนับสนุน (บาท)", "เหตุผล", "รหัสอ้างอิง",
+)  # fmt: skip
+
+
+@dataclass(frozen=True, slots=True)
+class StoredResults:
+    """The rows of a file, matched to an edition."""
+
+    edition: int
+    lines: Sequence[Line]
+    findings: Sequence[Finding] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class ScreeningRecord:
+    """The revisions of an edition's results before and after an import."""
+
+    edition: int
+    before: int
+    after: int
+
+
+class ScreeningReader(TableReader):
+    """Reads the results for one submission."""
+
+    kinds = (ImportKind.SCREENING.value,)
+
+    def __init__(self, submission: Submission) -> None:
+        self._edition, self._projects = submission.edition.number, submission.projects
+        self._unit = submission.content.frame.unit
+
+    @override
+    def read(self, opened: Opened, _kind: str, choices: Choices, /) -> Parsed:
+        source = self.mask(opened, choices)
+        read = read_screening(source, self._projects, self._unit, choices)
+        content = dump(StoredResults(self._edition, read.lines, read.findings))
+        return Parsed(content, read.interpretation, source, rows=len(read.lines))
+
+
+def load_results(stored: StoredImport) -> StoredResults:
+    """Return the rows of a preview, or the rejected rows of an applied import."""
+    return build(parse(stored.content), StoredResults)
+
+
+def apply_results(uow: UnitOfWork, stored: StoredImport, revision: int | None) -> None:
+    """Record the valid rows, unless the results have changed since the previewed revision."""
+    document, listed = lock_for_screening(uow, int(stored.scope)), load_results(stored)
+    before = revision_of(uow.session, get_submission(uow.session, document, listed.edition).edition)
+    if revision != before:
+        raise PreviewOutdated(target=True)
+    results = results_from(listed.lines)
+    count = record_results(uow, document.id, results, source=stored.name[:LONGEST_SOURCE])
+    stored.undo = dump(ScreeningRecord(listed.edition, before, before + count))
+    rejected = replace(listed, lines=[one for one in listed.lines if one.problem])
+    mark_applied(stored, outcome={"changed": count}, rejected=dump(rejected), now=uow.now, item_keys=results)
+
+
+def results_sheet(submission: Submission, results: Mapping[str, Result]) -> Sheet:
+    """Return the activities with their results, in a form that can be filled in and imported."""
+    rows = (
+        (
+            project.rank, project.name, one.name, to_baht(one.satang), THAI_OUTCOMES.get(result.outcome),
+            to_baht(result.satang) or None, result.reason, one.uid,
+        )
+        for project in submission.projects
+        for one in project.activities
+        for result in [results.get(one.uid, NO_RESULT)]
+    )  # fmt: skip
+    return Sheet("ผลการกลั่นกรอง", _HEADINGS, rows, offered={4: f'"{",".join(THAI_OUTCOMES.values())}"'})

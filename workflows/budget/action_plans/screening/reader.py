@@ -1,0 +1,330 @@
+"""Reads a list of screening results against the submitted projects.
+
+Finds the projects and activities that the rows of a screening list name. Similar names never match.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from decimal import Decimal
+from itertools import groupby
+from statistics import median_low
+from typing import Final, NamedTuple
+
+from workflows.budget.action_plans.screening.errors import Problem
+from workflows.budget.action_plans.screening.results import UNSUPPORTED, Result, as_requested, problem_of
+from workflows.budget.action_plans.screening.submission import RequestedActivity, RequestedProject
+from workflows.budget.action_plans.screening.vocabulary import KIND, OUTCOME_COLUMNS, outcome_in
+from workflows.core.money import SATANG_PER_BAHT, format_fixed_baht, to_baht
+from workflows.core.spreadsheets import unescape
+from workflows.core.thai import canonical, tidy
+from workflows.imports.readers.errors import no_table
+from workflows.imports.readers.findings import Place
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, Choices, Origin
+from workflows.imports.readers.interpretation.interpreter import Interpreter
+from workflows.imports.readers.interpretation.model import Check, CheckKind, RowRole
+from workflows.imports.readers.merged_cells import filled_down
+from workflows.imports.readers.non_data_rows import is_note, is_signature
+from workflows.imports.readers.pipeline.driver import Reading, interpret
+from workflows.imports.readers.pipeline.layouts import sheet_tables
+from workflows.imports.readers.sheets import Opened, Row, Value, shown
+from workflows.imports.readers.tables import Table, plain_heading
+from workflows.imports.readers.values.amounts import declared_scale, named_scale, read_money, read_number, says_nothing
+from workflows.imports.readers.values.areas import province_code
+
+_PREFIX: Final = re.compile(
+    r"^[-–•'\s]*(?:\(?\d{1,4}(?:\.\d+)+\.?|\(?\d{1,4}[.)])?\s*"
+    r"(?:(?:โครงการ|กิจกรรม(?:หลัก|ย่อย)?)(?:\s*ที่\s*[\d.]+)?[\s:]*){0,2}"
+)
+
+_SCALES: Final = {"baht": 1, "thousand": 1_000, "million": 1_000_000}
+_IMPLAUSIBLE_CUT: Final = 500  # An amount that is this many times below its request is in another unit.
+_TICKS: Final = frozenset("✓✔√☑/xXüP\uf0fc\uf050")  # including the ticks of the Wingdings fonts
+_TOTAL: Final = re.compile(r"(?:ยอด|ผล)?รวม|(?:grand|sub)? ?total", re.IGNORECASE)
+_GRAND_TOTAL: Final = re.compile(r"ทั้งสิ้น|ทั้งหมด|grand", re.IGNORECASE)
+_GROUP: Final = re.compile(r"[\d. ]*(?:ประเด็น|ยุทธศาสตร์|แผนงาน|แนวทาง|ส่วนที่|(?:กลุ่ม)?จังหวัด)")
+
+
+class Match(NamedTuple):
+    """A whole project, one of its activities, or the reason why a row names neither."""
+
+    project: RequestedProject | None = None
+    activity: RequestedActivity | None = None
+    problem: Problem | None = None
+
+    @property
+    def activities(self) -> Sequence[RequestedActivity]:
+        """The activities that the row covers."""
+        return [self.activity] if self.activity else self.project.activities if self.project else []
+
+
+class Matcher:
+    """Matches rows from top to bottom. An activity belongs to the project that was named last."""
+
+    def __init__(self, projects: Sequence[RequestedProject]) -> None:
+        self._by_uid: dict[str, Match] = {}
+        self._projects: dict[str, list[Match]] = defaultdict(list)
+        self._activities: dict[tuple[str, str], list[Match]] = defaultdict(list)
+        self._current: Match | None = None
+        for project in projects:
+            self._projects[_key(project.name)].append(Match(project))
+            for activity in project.activities:
+                match = self._by_uid[activity.uid] = Match(project, activity)
+                for within in (project.uid, ""):
+                    self._activities[within, _key(activity.name or project.name)].append(match)
+
+    def match(self, uid: str, name: str, activity: str, rank: str) -> Match:
+        """Return what a row names. One column may hold the names of both projects and activities."""
+        if uid in self._by_uid:
+            return self._by_uid[uid]
+        if name:
+            projects = self._projects.get(_key(name), [])
+            ranked = [one for one in projects if one.project and str(one.project.rank) == rank.rstrip(".")]
+            may_be_activity = not activity and not ranked and not (projects and "โครงการ" in name)
+            if may_be_activity and self._current and (found := self._activity(name)).problem is not Problem.UNKNOWN:
+                return found
+            if may_be_activity and not projects and name.lstrip("0123456789.) ").startswith(("กิจกรรม", "-")):
+                return self._activity(name)
+            self._current = _only(ranked or projects)
+            if not activity:
+                return self._current
+        return self._activity(activity)
+
+    def _activity(self, name: str) -> Match:
+        if self._current and self._current.problem:
+            return self._current
+        project = self._current.project if self._current else None
+        found = _only(self._activities.get((project.uid if project else "", _key(name)), []))
+        return found._replace(project=found.project or project)
+
+
+def _only(matches: Sequence[Match]) -> Match:
+    return matches[0] if len(matches) == 1 else Match(problem=Problem.AMBIGUOUS if matches else Problem.UNKNOWN)
+
+
+def _key(name: str) -> str:
+    text = canonical(name)
+    # The sign between digits stays: kilometre 1.25 is not kilometre 12.5.
+    return plain_heading(re.sub(r"(?<=\d)[./+-](?=\d)", "x", _PREFIX.sub("", text))) or plain_heading(text)
+
+
+@dataclass(frozen=True, slots=True)
+class Line:
+    """A row with its results by activity, or with the reason why it gives none."""
+
+    at: Place
+    text: str
+    results: Mapping[str, Result] = field(default_factory=dict)
+    problem: Problem | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class _Record:
+    row: Row
+    match: Match
+    section: str  # the outcome that a heading above it names
+
+
+def read_screening(
+    file: bytes | Opened, projects: Sequence[RequestedProject], unit: str, choices: Choices | None = None
+) -> Reading[Line]:
+    """Read the rows of a unit, or raise `FileUnreadable`."""
+
+    def one_pass(opened: Opened, interpreter: Interpreter) -> Reading[Line]:
+        matcher = Matcher(projects)
+        tables = [table for sheet in opened.sheets for table in sheet_tables(sheet, interpreter, KIND)]
+        lines = _without_repeats([line for one in tables for line in _Rows(one, interpreter).lines(matcher, unit)])
+        if not lines:
+            raise no_table("screening", [])
+        return Reading(lines, [], to_baht(sum(one.satang for one in results_from(lines).values())))
+
+    return interpret(file, choices, one_pass)
+
+
+def results_from(lines: Sequence[Line]) -> dict[str, Result]:
+    """Return the results of all rows by activity."""
+    return {uid: result for line in lines for uid, result in line.results.items()}
+
+
+def _without_repeats(lines: Sequence[Line]) -> list[Line]:
+    """Reject rows that contradict each other, or that may be parts of one amount because they share a sheet."""
+    stated, sheets = defaultdict(set), defaultdict(list)
+    for line in lines:
+        for uid, result in line.results.items():
+            stated[uid].add((result.outcome, result.satang))
+            sheets[uid].append(line.at.sheet)
+    repeated = {uid for uid, names in sheets.items() if len(stated[uid]) > 1 or len(set(names)) < len(names)}
+    return [one if repeated.isdisjoint(one.results) else Line(one.at, one.text, {}, Problem.REPEATED) for one in lines]
+
+
+class _Rows:
+    """Reads one table."""
+
+    def __init__(self, table: Table, interpreter: Interpreter) -> None:
+        self._table, self._interpreter = table, interpreter
+        self._columns = {one.field: one for one in table.columns if one.field and not one.is_hidden}
+        self._amount = "supported" if "supported" in self._columns else "money"
+        self._merged = filled_down(table.sheet)
+        self._totals: list[Row] = []
+        self._scales: dict[str, int] = {}
+
+    def lines(self, matcher: Matcher, unit: str) -> Iterator[Line]:
+        records = list(self._records(matcher, unit))
+        money = [name for name in ("funded", "reserve", self._amount) if name in self._columns]
+        self._scales = {name: self._scale(name, records) for name in money}
+        counted: list[_Record] = []
+        for project, group in groupby(records, lambda one: one.match.project):
+            first, *rest = group
+            own = [first, *rest]
+            if project and rest and first.match == Match(project) and all(one.match != first.match for one in rest):
+                own = self._within_project(first, rest)
+            counted += own
+        for name in money:
+            self._check_total(name, counted)
+        return map(self._line, counted)
+
+    def _within_project(self, project: _Record, activities: Sequence[_Record]) -> list[_Record]:
+        """Choose between a project's row and its activities' rows, so that no money counts twice."""
+        fields = ("result", self._amount, *OUTCOME_COLUMNS)
+        if not any(self._text(one.row, name) for one in activities for name in fields):
+            return [project]
+        for name in self._scales:
+            self._check(name, project.row, activities, is_partial=True)
+        outcome = outcome_in(self._text(project.row, "result"))
+        return [replace(one, section=outcome or one.section) for one in activities]
+
+    def _records(self, matcher: Matcher, unit: str) -> Iterator[_Record]:
+        has_outcomes = not {"result", *OUTCOME_COLUMNS}.isdisjoint(self._columns)
+        titles = (*reversed(self._table.above), self._table.sheet.name or "")
+        section, province = next(filter(None, map(outcome_in, titles)), ""), unit
+        for row in self._table.rows:
+            texts = [text for value in row.values if (text := tidy(shown(value)))] or [""]
+            uid, name, activity, rank = (self._text(row, one) for one in ("mark", "name", "activity", "number"))
+            texts.sort(key=(name or activity).__ne__)  # The name comes first, wherever its column is.
+            if (named := self._text(row, "province")) and re.fullmatch(r"TH-\d\d", unit):
+                province = province_code(named) or ("" if "กลุ่ม" in named else unit)
+            is_own = province == unit and (uid or name or activity)
+            match = matcher.match(uid, name, activity, rank) if is_own else Match(problem=Problem.UNKNOWN)
+            role = self._interpreter.chosen_role(self._place(row)) or (_role(texts) if match.problem else RowRole.DATA)
+            self._interpreter.roles[self._place(row)] = role
+            if role is RowRole.DATA:
+                yield _Record(row, match, "" if has_outcomes else section)
+            elif role is RowRole.TOTAL:
+                self._totals.append(row)
+            elif role is RowRole.HEADING:
+                section = outcome_in(texts[0]) or (section if _GROUP.match(texts[0]) else "")
+
+    def _line(self, record: _Record) -> Line:
+        row, activities = record.row, record.match.activities
+        names = dict.fromkeys(filter(None, (self._text(row, "name"), self._text(row, "activity"))))
+        line = Line(self._place(row), " · ".join(names))
+        stated = record.match.problem or self._stated(record)
+        if isinstance(stated, Problem):
+            return replace(line, problem=stated)
+        (outcome, column), reason = stated, self._text(row, "remark")
+        results = {one.uid: as_requested(one, outcome, reason) for one in activities}
+        if outcome != UNSUPPORTED and self._text(row, column):
+            satang, requested = self._money(row, column), sum(one.satang for one in activities)
+            if satang is None:
+                return replace(line, problem=Problem.AMOUNT)
+            if abs(satang - requested) > self._rounding(row, column):
+                if len(activities) > 1:
+                    return replace(line, problem=Problem.UNDIVIDED if satang < requested else Problem.TOO_MUCH)
+                results = {activities[0].uid: Result(outcome, satang, reason)}
+        problem = next(filter(None, (problem_of(one, results[one.uid]) for one in activities)), None)
+        return replace(line, problem=problem) if problem else replace(line, results=results)
+
+    def _stated(self, record: _Record) -> tuple[str, str] | Problem:
+        """Return a row's outcome, and the column that has its amount."""
+        row, written = record.row, self._text(record.row, "result")
+        filled = [name for name in ("funded", "reserve") if self._is_filled(row, name)]
+        outcome = outcome_in(written) if written else record.section
+        if filled:
+            if len(filled) > 1 or outcome_in(written) not in ("", OUTCOME_COLUMNS[filled[0]]):
+                return Problem.BOTH
+            return OUTCOME_COLUMNS[filled[0]], self._amount if self._text(row, filled[0]) in _TICKS else filled[0]
+        if self._is_filled(row, "unsupported") or (self._text(row, "funded") and self._text(row, "reserve")):
+            outcome = outcome if written else UNSUPPORTED
+        if outcome == UNSUPPORTED and self._is_filled(row, "supported"):
+            return Problem.UNSUPPORTED_AMOUNT
+        return (outcome, self._amount) if outcome else Problem.OUTCOME
+
+    def _scale(self, name: str, records: Sequence[_Record]) -> int:
+        """Decide a column's unit, and ask if its amounts are then far below the requests."""
+        table, column = self._table, self._columns[name]
+        notes = [*(self._text(row, name) for row in table.rows[:1]), *table.above]  # A row of units may come first.
+        stated = named_scale(column.heading) or next(filter(None, map(declared_scale, notes)), None)
+        scale = stated or 1
+        choice = Choice(
+            aspect=Aspect.MONEY_UNIT, sheet=table.sheet.name, subject=table.subject(column.at) if stated else "",
+            value=next((word for word, times in _SCALES.items() if times == scale), str(scale)), options=(*_SCALES,),
+            origin=Origin.FILE if stated else Origin.ASSUMED, source=table.heading_cell(column.at),
+        )  # fmt: skip
+        ratios = []
+        for record in records:
+            value = self._value(record.row, name)
+            satang = read_money(value, scale=scale) or (read_number(value) or 0) * scale * SATANG_PER_BAHT
+            if satang > 0 and not record.match.problem:
+                ratios.append((sum(one.satang for one in record.match.activities) / Decimal(satang), Decimal(satang)))
+        if ratios and (typical := median_low(ratios))[0] > _IMPLAUSIBLE_CUT:
+            choice = self._interpreter.ask(choice, "amounts_too_small", text=format_fixed_baht(typical[1]))
+        else:
+            choice = self._interpreter.decide(choice)
+        return _SCALES.get(choice.value) or int(choice.value)
+
+    def _check_total(self, name: str, records: Sequence[_Record]) -> None:
+        grand = [row for row in self._totals if any(_GRAND_TOTAL.search(shown(value)) for value in row.values)]
+        if len(rows := grand or self._totals) == 1 and records and (grand or rows[0].number > records[-1].row.number):
+            self._check(name, rows[0], records, is_partial=False)
+
+    def _check(self, name: str, total: Row, records: Sequence[_Record], *, is_partial: bool) -> None:
+        if (stated := self._money(total, name)) is not None:
+            read = sum(self._money(one.row, name) or 0 for one in records)
+            tolerance = sum(self._rounding(row, name) for row in (total, *(one.row for one in records)))
+            check = Check(
+                kind=CheckKind.MONEY, source=CellRef(self._table.sheet.name, total.number, self._columns[name].at),
+                stated=to_baht(stated), read=to_baht(read), tolerance=to_baht(tolerance),
+                is_partial=is_partial,
+            )  # fmt: skip
+            self._interpreter.checks.append(check)
+
+    def _rounding(self, row: Row, name: str) -> int:
+        """Return the satang that are lost when millions are printed with the usual four decimals."""
+        return 50 * SATANG_PER_BAHT if self._scales[name] == _SCALES["million"] and self._is_filled(row, name) else 0
+
+    def _place(self, row: Row) -> Place:
+        return Place(self._table.sheet.name, row.number)
+
+    def _value(self, row: Row, name: str) -> Value:
+        if name not in self._columns:
+            return None
+        at = self._columns[name].at
+        value = row.values[at] if at < len(row.values) else None
+        if value is None and (row.number, at) in self._merged and name in ("result", "remark", "supported", "money"):
+            # An amount that is merged over several rows must not pass for an empty cell, which means "as requested".
+            return self._merged[row.number, at] if name in ("result", "remark") else "?"
+        return value
+
+    def _text(self, row: Row, name: str) -> str:
+        text = unescape(tidy(shown(self._value(row, name))))
+        return "" if name in ("activity", "remark") and not text.strip("-–") else text
+
+    def _money(self, row: Row, name: str) -> int | None:
+        return read_money(self._value(row, name), scale=self._scales[name])
+
+    def _is_filled(self, row: Row, name: str) -> bool:
+        value = self._value(row, name)
+        return not says_nothing(value) and read_money(value) != 0
+
+
+def _role(texts: Sequence[str]) -> RowRole:
+    """Classify a row that names no submitted project."""
+    if _TOTAL.match(texts[0]):
+        return RowRole.TOTAL
+    if is_note(texts) or all(map(declared_scale, texts)) or is_signature(texts, is_signed=False):
+        return RowRole.NOTE
+    is_section = outcome_in(texts[0]) and not any(map(outcome_in, texts[1:]))
+    return RowRole.HEADING if is_section or len(texts) == 1 or _GROUP.match(texts[0]) else RowRole.DATA

@@ -1,0 +1,104 @@
+"""Reads and validates screening results."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session
+
+from workflows.budget.action_plans.screening.errors import Problem
+from workflows.budget.action_plans.screening.models import ScreeningEntry
+from workflows.budget.action_plans.screening.submission import RequestedActivity, Submission, find_submission
+from workflows.budget.ledger.states import Outcome
+from workflows.plans.content.annual.requests import requested_by_activity
+from workflows.plans.content.objects.kinds import Project
+from workflows.plans.content.objects.rows import from_file
+from workflows.plans.content.storage.sealing import bytes_of, contents_of
+from workflows.plans.models import Document, Edition
+
+Y1: Final = Outcome.Y1.value
+Y2: Final = Outcome.Y2.value
+UNSUPPORTED: Final = Outcome.UNSUPPORTED.value
+OUTCOMES: Final = (Y1, Y2, UNSUPPORTED)
+LONGEST_REASON: Final = 1_000
+
+
+@dataclass(frozen=True, slots=True)
+class Result:
+    """The result for one activity. Without an outcome, the activity is not screened."""
+
+    outcome: str = ""
+    satang: int = 0
+    reason: str = ""
+
+
+NO_RESULT: Final = Result()
+
+
+def as_requested(activity: RequestedActivity, outcome: str, reason: str = "") -> Result:
+    """Return a result that applies to the whole requested amount."""
+    return Result(outcome, activity.satang if outcome in (Y1, Y2) else 0, reason)
+
+
+def problem_of(activity: RequestedActivity | None, result: Result) -> Problem | None:
+    """Return what is wrong with a result."""
+    if activity is None:
+        return Problem.UNKNOWN
+    rules = {
+        Problem.OUTCOME: result.outcome not in OUTCOMES and result != NO_RESULT,
+        Problem.UNSUPPORTED_AMOUNT: result.outcome == UNSUPPORTED and result.satang != 0,
+        Problem.AMOUNT: result.outcome in (Y1, Y2) and result.satang <= 0,
+        Problem.TOO_MUCH: result.satang > activity.satang,
+        Problem.REASON: len(result.reason) > LONGEST_REASON,
+    }
+    return next((problem for problem, is_broken in rules.items() if is_broken), None)
+
+
+def results_of(session: Session, document: Document) -> dict[str, Result]:
+    """Return the results for a plan's last submission, by activity."""
+    submission = find_submission(session, document)
+    return results_in(session, submission.edition) if submission else {}
+
+
+def results_in(session: Session, edition: Edition, revision: int | None = None) -> dict[str, Result]:
+    """Return the results for an edition, now or after its first `revision` entries."""
+    entries = select(ScreeningEntry.id, ScreeningEntry.activity).filter_by(edition_id=edition.id)
+    known = entries.order_by(ScreeningEntry.id).limit(revision).subquery()
+    last = select(func.max(known.c.id)).group_by(known.c.activity)
+    rows = session.scalars(select(ScreeningEntry).where(ScreeningEntry.id.in_(last), ScreeningEntry.outcome != ""))
+    return {row.activity: Result(row.outcome, row.satang, row.reason) for row in rows}
+
+
+def revision_of(session: Session, edition: Edition) -> int:
+    """Return the number of an edition's entries."""
+    return session.scalars(select(func.count()).where(ScreeningEntry.edition_id == edition.id)).one()
+
+
+def history(session: Session, edition: Edition, *, offset: int = 0, limit: int) -> Sequence[ScreeningEntry]:
+    """Return an edition's entries, newest first."""
+    wanted = select(ScreeningEntry).filter_by(edition_id=edition.id).order_by(ScreeningEntry.id.desc())
+    return session.scalars(wanted.offset(offset).limit(limit)).all()
+
+
+def reusable_results(session: Session, document: Document, submission: Submission) -> dict[str, Result]:
+    """Return the previous screened edition's results for the activities that still request the same amount."""
+    for edition, file in reversed(contents_of(session, document)):
+        if edition.number < submission.edition.number and (results := results_in(session, edition)):
+            content = from_file(bytes_of(session, file))
+            before = {pair for one in content.every(Project) for pair in requested_by_activity(content, one).items()}
+            same = (uid for uid, one in submission.activities.items() if (uid, one.satang) in before)
+            return {uid: results[uid] for uid in same if uid in results}
+    return {}
+
+
+def totals(submission: Submission, results: Mapping[str, Result]) -> dict[str, int]:
+    """Divide the requested satang by outcome. Cuts count as unsupported, and the empty key is not yet screened."""
+    sums = dict.fromkeys((*OUTCOMES, ""), 0)
+    for uid, activity in submission.activities.items():
+        result = results.get(uid, NO_RESULT)
+        sums[result.outcome] += result.satang
+        sums[UNSUPPORTED if result.outcome else ""] += activity.satang - result.satang
+    return sums

@@ -1,0 +1,88 @@
+"""Reads the edition of an action plan that was submitted last."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from functools import cached_property
+from typing import NamedTuple
+
+from sqlalchemy.orm import Session
+
+from workflows.budget.action_plans.screening.errors import NotSubmitted
+from workflows.plans.access.edition_access import Reached, Stage
+from workflows.plans.content.annual.ranked_list import ranked_list
+from workflows.plans.content.annual.requests import requested_by_activity
+from workflows.plans.content.objects.rows import from_file
+from workflows.plans.content.objects.tree import Content
+from workflows.plans.content.storage.sealing import bytes_of, contents_of
+from workflows.plans.models import Document, Edition
+
+
+class RequestedActivity(NamedTuple):
+    """An activity that requests money."""
+
+    uid: str
+    name: str
+    satang: int
+    project: str
+
+    @property
+    def label(self) -> str:
+        """Its name together with its project's."""
+        return " · ".join(dict.fromkeys(filter(None, (self.project, self.name))))
+
+
+class RequestedProject(NamedTuple):
+    """A project of the ranked list. The administration budget has no rank."""
+
+    uid: str
+    rank: int | None
+    name: str
+    satang: int
+    activities: Sequence[RequestedActivity]
+
+
+@dataclass(frozen=True)
+class Submission:
+    """A submitted edition with its content."""
+
+    edition: Edition
+    content: Content
+
+    @cached_property
+    def projects(self) -> list[RequestedProject]:
+        """The projects that request money from the unit's own budget, in rank order."""
+        ranked, found = ranked_list(self.content), []
+        for row in (*ranked.rows, *ranked.administration):
+            name = row.item.body.name
+            activities = [
+                RequestedActivity(uid, self.content.items[uid].body.name, satang, name)
+                for uid, satang in requested_by_activity(self.content, row.item).items()
+                if satang
+            ]
+            if activities:
+                found.append(RequestedProject(row.uid, row.rank, name, row.satang, activities))
+        return found
+
+    @cached_property
+    def activities(self) -> dict[str, RequestedActivity]:
+        """Their activities by uid."""
+        return {one.uid: one for project in self.projects for one in project.activities}
+
+
+def find_submission(session: Session, document: Document) -> Submission | None:
+    """Return the last submission of an action plan, if there is one."""
+    reached = Reached(None, document.submitted_at)
+    for edition, file in reversed(contents_of(session, document) if document.is_action_plan else []):
+        if reached.stage_of(edition) is Stage.SUBMITTED:
+            return Submission(edition, from_file(bytes_of(session, file)))
+    return None
+
+
+def get_submission(session: Session, document: Document, number: int | None = None) -> Submission:
+    """Return the last submission. Raise `NotSubmitted` if there is none, or if it is not the given edition."""
+    found = find_submission(session, document)
+    if found is None or number not in (None, found.edition.number):
+        raise NotSubmitted
+    return found

@@ -1,0 +1,86 @@
+"""Undoes an import of screening results by appending the earlier results again."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, ClassVar, NamedTuple
+
+from sqlalchemy.orm import Session
+from typing_extensions import override
+
+from workflows.budget.action_plans.screening.commands import lock_for_screening, record_results
+from workflows.budget.action_plans.screening.imports import THAI_OUTCOMES, ScreeningRecord
+from workflows.budget.action_plans.screening.results import NO_RESULT, Result, results_in
+from workflows.budget.action_plans.screening.submission import get_submission
+from workflows.core.money import format_fixed_baht
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.undo import UNDO_REASON, Dependency, NothingToUndo, Use
+from workflows.organization.approvals.differences import Difference, Value, text
+from workflows.organization.approvals.undo import UndoImport, record_of
+from workflows.plans.content.objects.rows import frame_of
+from workflows.plans.models import Document
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+
+class _Change(NamedTuple):
+    uid: str
+    name: str
+    before: Result
+    imported: Result
+    present: Result
+
+
+@dataclass(frozen=True, slots=True)
+class UndoScreeningImport(UndoImport):
+    """Restore the results that a file replaced."""
+
+    kind: ClassVar[str] = "undo_screening_import"
+    imports: ClassVar[tuple[ImportKind, ...]] = (ImportKind.SCREENING,)
+
+    @override
+    def target_key(self, session: Session, stored: StoredImport, /) -> str:
+        return frame_of(session, session.get_one(Document, int(stored.scope))).plan
+
+    @override
+    def authorize(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        lock_for_screening(uow, int(stored.scope))
+
+    @override
+    def dependencies(self, uow: UnitOfWork, stored: StoredImport, /) -> Iterable[Dependency]:
+        return [Dependency(Use.EDITED, one.name) for one in _changes(uow, stored) if one.present != one.imported]
+
+    @override
+    def written_items(self, uow: UnitOfWork, stored: StoredImport, /) -> dict[str, str]:
+        return {one.uid: one.name for one in _changes(uow, stored)}
+
+    @override
+    def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
+        changes = _changes(uow, self.stored(uow))
+        return [Difference((text(one.name),), _cell(one.imported), _cell(one.before)) for one in changes]
+
+    @override
+    def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        earlier = {one.uid: one.before for one in _changes(uow, stored)}
+        record_results(uow, int(stored.scope), earlier, source=UNDO_REASON)
+
+
+def _changes(uow: UnitOfWork, stored: StoredImport) -> list[_Change]:
+    record, session = record_of(stored, ScreeningRecord), uow.session
+    submission = get_submission(session, session.get_one(Document, int(stored.scope)))
+    if record.before == record.after or record.edition != submission.edition.number:
+        raise NothingToUndo
+    states = [results_in(session, submission.edition, revision) for revision in (record.before, record.after, None)]
+    changes = (
+        _Change(uid, one.label, *(state.get(uid, NO_RESULT) for state in states))
+        for uid, one in submission.activities.items()
+    )
+    return [one for one in changes if one.before != one.imported]
+
+
+def _cell(result: Result) -> tuple[Value, ...]:
+    if not result.outcome:
+        return ()
+    return text(THAI_OUTCOMES[result.outcome]), text(format_fixed_baht(result.satang))

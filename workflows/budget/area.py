@@ -1,0 +1,96 @@
+"""What the budget area contributes to the engine."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy.orm import Session
+
+from workflows.budget.action_plans.ministries.answers import RecordAnswer
+from workflows.budget.action_plans.ministries.objections import OBJECTION, OBJECTION_COMMANDS
+from workflows.budget.action_plans.process.contracts import ACTION_CYCLE, ACTION_PLAN
+from workflows.budget.action_plans.process.handlers import with_action_plans
+from workflows.budget.action_plans.rules.checks import objections, record_of
+from workflows.budget.action_plans.screening.undo import UndoScreeningImport
+from workflows.budget.evaluation.chapter import result_lines
+from workflows.budget.evaluation.commands import YEAR_EVALUATION
+from workflows.budget.evaluation.next_plan import open_lessons
+from workflows.budget.ledger.follow_up import YEAR, StartFollowUp
+from workflows.budget.ledger.undo import UndoBudgetImport
+from workflows.budget.monitoring.reports import periods
+from workflows.budget.monitoring.reports.tasks import REPORT, ReportTasks
+from workflows.budget.monitoring.signals.commands import WARNING
+from workflows.budget.monitoring.signals.recompute import RecomputeSignals
+from workflows.budget.monitoring.undo_progress import UndoProgressImport
+from workflows.budget.monitoring.undo_spending import UndoSpendingImport
+from workflows.budget.monitoring.visits.tasks import CHECK_REQUEST, VISIT, CheckTasks
+from workflows.budget.project_changes.decisions import CHANGE
+from workflows.budget.project_changes.paper_resolution import RecordChangeDecision
+from workflows.core.ordering import Ordered
+from workflows.organization.authority import Authority
+from workflows.plans.consultation.parties import Parties
+from workflows.plans.content.new_plan.previous_results import RESULT_SOURCE, ResultSource
+from workflows.plans.content.storage.sealing import ACTION_PLAN_CHECKER
+from workflows.plans.declarations import HandlerTable, PlanningArea
+from workflows.plans.documents.annual_editions import READ_ANNUAL_EDITION, AnnualEdition
+from workflows.plans.editions.generated_files import FILE_EXAMINERS
+from workflows.plans.models import Document, Edition
+from workflows.plans.states import FileRole
+
+if TYPE_CHECKING:
+    from engine import Duty
+
+
+def _handlers(lower: HandlerTable, _parties: Parties) -> HandlerTable:
+    return {**with_action_plans(lower), periods.WORK: periods.request_reports}
+
+
+def _scheduled_jobs(_authority: Authority) -> list[Ordered[Duty]]:
+    return [
+        Ordered(120, StartFollowUp()),
+        Ordered(130, ReportTasks()),
+        Ordered(140, CheckTasks()),
+        Ordered(150, RecomputeSignals()),
+    ]
+
+
+def _read_annual_edition(session: Session, document: Document, edition: Edition, file: bytes) -> AnnualEdition:
+    """Import the renderers on first use, so that a command that prints nothing starts without them."""
+    from workflows.budget.documents.annual.documents import read_edition
+
+    return read_edition(session, document, edition, file)
+
+
+AREA: Final = PlanningArea(
+    handlers=_handlers,
+    bindings=(
+        Ordered(40, OBJECTION),
+        Ordered(50, YEAR),
+        Ordered(60, YEAR_EVALUATION),
+        Ordered(70, CHANGE),
+        Ordered(80, REPORT),
+        Ordered(90, WARNING),
+        Ordered(100, VISIT),
+        Ordered(110, CHECK_REQUEST),
+    ),
+    contracts=(
+        Ordered(60, ACTION_PLAN),
+        Ordered(70, ACTION_CYCLE),
+    ),
+    commands=(
+        RecordAnswer,
+        *OBJECTION_COMMANDS,
+        RecordChangeDecision,
+        UndoBudgetImport,
+        UndoProgressImport,
+        UndoScreeningImport,
+        UndoSpendingImport,
+    ),
+    provides=(
+        FILE_EXAMINERS.provided_by({FileRole.CONTENT: objections}),
+        ACTION_PLAN_CHECKER.provided_by(record_of),
+        RESULT_SOURCE.provided_by(ResultSource(result_lines, open_lessons)),
+        READ_ANNUAL_EDITION.provided_by(_read_annual_edition),
+    ),
+    scheduled_jobs=_scheduled_jobs,
+)

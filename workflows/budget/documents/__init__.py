@@ -1,0 +1,1 @@
+"""These modules generate the documents of annual action plans and budget years."""

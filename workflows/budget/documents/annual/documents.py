@@ -1,0 +1,178 @@
+"""Prints the documents of an action plan's edition.
+
+The form จ.1-1 for one year, with each project's request and readiness.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+
+from sqlalchemy.orm import Session
+
+from workflows.budget.documents.annual.facts import AnnualFacts, facts_of, with_replies
+from workflows.budget.documents.annual.project_lists import ADMINISTRATION, Lists
+from workflows.core.money import to_fixed_baht
+from workflows.plans.content.annual.ranked_list import Ranked
+from workflows.plans.content.objects.rows import from_file
+from workflows.plans.documents.annual_editions import AnnualPaper
+from workflows.plans.documents.form_pages import brief_of
+from workflows.plans.documents.forms import footer_of
+from workflows.plans.documents.plan_book.word import as_word_book
+from workflows.plans.documents.rendering.fields import Subject
+from workflows.plans.documents.rendering.filled_forms import NOTHING, Cell, Forms, Imprint, Sheet
+from workflows.plans.documents.rendering.layout import layout_of
+from workflows.plans.documents.rendering.passages import Appendix, Book, Passage, heading
+from workflows.plans.documents.rendering.pdf import as_pdf, as_pdf_book
+from workflows.plans.documents.rendering.style import MoneyUnit, Style
+from workflows.plans.documents.rendering.word import as_word
+from workflows.plans.documents.rendering.wording import Wording, joined
+from workflows.plans.documents.reports.layout import PROVISIONAL, passages_of
+from workflows.plans.documents.reports.model import Block, Column, Grid, Heading, Report, Value
+from workflows.plans.documents.reports.printing import print_report
+from workflows.plans.models import Document, Edition
+
+
+class AnnualPrinter:
+    """Prints one edition in one template version. Amounts are always in baht, so that they stay exact."""
+
+    def __init__(self, file: bytes, imprint: Imprint, facts: AnnualFacts, style: Style) -> None:
+        self._file, self._style = file, replace(style, money=MoneyUnit.BAHT)
+        content = from_file(file)
+        self._lists = Lists(Wording(content, self._style, style.number(imprint.unit)), facts)
+        self._forms = Forms(imprint=imprint, foot=[*footer_of(imprint, style), PROVISIONAL], summary=[], briefs=[])
+        self._level, self._year = content.frame.level, f"ปีงบประมาณ พ.ศ. {style.year(content.frame.fiscal_year)}"
+
+    def print(self, paper: AnnualPaper, suffix: str, project: str = "") -> bytes:
+        """Return a document, or raise `NotPrinted`. A `project` uid limits the briefs to that project."""
+        lists, style = self._lists, self._style
+        blocks: list[Block]
+        if paper is AnnualPaper.BOOK:
+            if suffix != "xlsx":
+                return self._book(suffix)
+            blocks = [
+                *lists.direction(),
+                *lists.ranking(),
+                *(Heading(self._title(AnnualPaper.MINISTRIES)), *lists.ministries()),
+                *(Heading(self._title(AnnualPaper.BRIEFS)), briefs_as_grid(briefs_of(lists))),
+            ]
+        elif paper is AnnualPaper.BRIEFS:
+            forms = replace(self._forms, briefs=briefs_of(lists, project))
+            if forms.briefs and suffix != "xlsx":
+                return as_pdf(forms, style, self._file) if suffix == "pdf" else as_word(forms, style)
+            blocks = [briefs_as_grid(forms.briefs)]
+        else:
+            blocks = [*(lists.ranking() if paper is AnnualPaper.RANKING else lists.ministries())]
+        return print_report(self._report(paper, blocks), suffix, style, self._forms)
+
+    def _title(self, paper: AnnualPaper) -> str:
+        return self._style.number(paper.label(self._level))
+
+    def _report(self, paper: AnnualPaper, blocks: Sequence[Block]) -> Report:
+        subtitle, day = f"{self._lists.words.unit} {self._year}", self._forms.imprint.day
+        return Report(title=self._title(paper), subtitle=subtitle, day=day, blocks=blocks, wide=True)
+
+    def _book(self, suffix: str) -> bytes:
+        lists, style, imprint, briefs = self._lists, self._style, self._forms.imprint, briefs_of(self._lists)
+        chapters = {"เป้าหมายและประเด็นการพัฒนา": lists.direction(), "โครงการและงบประมาณ": lists.ranking()}
+        if lists.to_ministries.rows:
+            chapters[self._title(AnnualPaper.MINISTRIES)] = lists.ministries()
+        passages: list[Passage] = []
+        for number, (title, blocks) in enumerate(chapters.items(), 1):
+            passages.append(heading(f"บทที่ {style.number(number)} {title}", 1))
+            passages += passages_of(self._report(AnnualPaper.BOOK, [*blocks]), style)
+        code = [f"รหัสตรวจสอบ {imprint.code}"] if imprint.code else []
+        book = Book(
+            forms=replace(self._forms, briefs=briefs),
+            title=f"แผนปฏิบัติราชการ\nประจำ{self._year}",
+            cover=[lists.words.unit, style.number(f"ฉบับที่ {imprint.edition}"), *code],
+            contents="สารบัญ",
+            passages=[replace(one, landscape="chosen") for one in passages],
+            appendices=[Appendix(f"ภาคผนวก {self._title(AnnualPaper.BRIEFS)}", briefs)] if briefs else [],
+        )
+        if suffix == "pdf":
+            return as_pdf_book(book, style, self._file)[0]
+        # Word takes its page numbers from a PDF. The briefs come last, so that PDF can leave them out.
+        short = replace(book, appendices=[replace(one, sheets=[]) for one in book.appendices])
+        return as_word_book(book, style, as_pdf_book(short, style, self._file)[1])
+
+
+@dataclass(frozen=True, slots=True)
+class PrintableEdition:
+    """The content file of an action plan's edition, and the facts that its documents add."""
+
+    file: bytes
+    facts: AnnualFacts
+
+    def printer(self, imprint: Imprint, style: Style) -> AnnualPrinter:
+        """Return the printer for a template version."""
+        return AnnualPrinter(self.file, imprint, self.facts, style)
+
+    def with_replies(self, session: Session, edition: Edition, today: dt.date) -> PrintableEdition:
+        """Return a copy that includes the screening results and the ministries' answers."""
+        return replace(self, facts=with_replies(session, self.facts, edition, today))
+
+
+def read_edition(session: Session, document: Document, edition: Edition, file: bytes) -> PrintableEdition:
+    """Read everything that the documents of an edition need, so that printing needs no transaction."""
+    return PrintableEdition(file, facts_of(session, document, edition, from_file(file)))
+
+
+def briefs_of(lists: Lists, only: str = "") -> list[Sheet]:
+    """Return the briefs in rank order, followed by those of requests to ministries, or `only` one project's."""
+    words, layout, sheets = lists.words, layout_of(lists.words.style.layout), []
+    for row in (*lists.ranked.rows, *lists.ranked.administration, *lists.to_ministries.rows):
+        if only and row.uid != only:
+            continue
+        number = words.style.number(f"{words.letter}.3-{row.rank}" if row.request.ministry else row.rank or NOTHING)
+        sheet = brief_of(layout, Subject(words, row.item.body.name, number, [row.item], row.item))
+        kind = row.request.ministry or (words.style.number(f"ส่วนที่ {row.request.part}") if row.rank else ADMINISTRATION)
+        added = {
+            "ประเภทคำขอ": Cell(kind + " (โครงการสำคัญ)" * row.request.flagship),
+            "วงเงินที่ขอในปีนี้ (บาท)": Cell(words.style.number(to_fixed_baht(row.satang)), to_fixed_baht(row.satang)),
+            "ความพร้อม": Cell(joined(_readiness(lists, row)) or NOTHING),
+            "ผลการตรวจหลักเกณฑ์": Cell(joined(_findings(lists, row)) or NOTHING),
+        }
+        (table,) = sheet.tables
+        rows = [*table.rows, *([Cell(topic, bold=True), cell] for topic, cell in added.items())]
+        lines = [line for line in sheet.lines if line[1] != NOTHING]
+        sheets.append(replace(sheet, lines=lines, tables=[replace(table, rows=rows)]))
+    return sheets
+
+
+def briefs_as_grid(briefs: Sequence[Sheet]) -> Grid:
+    """Return all briefs as one table for Excel, with the project's number in each row."""
+    rows: list[list[Value]] = []
+    for brief in briefs:
+        number = brief.name.partition(". ")[0]
+        rows += [
+            [number, topic.text, cell.text if cell.value is None else cell.value]
+            for topic, cell in brief.tables[0].rows
+        ]
+        rows += [[number, *line] for line in (*brief.lines, *(("หมายเหตุ", note) for note in brief.notes))]
+    return Grid([Column("ลำดับ", 6), Column("หัวข้อ", 24), Column("รายละเอียด", 80)], rows)
+
+
+def _readiness(lists: Lists, row: Ranked) -> Iterator[str]:
+    check = lists.facts.checks.get(row.uid)
+    needed = check.evidence if check else ()
+    labels = {one.kind: one.label for one in needed}
+    for one in row.request.evidence:
+        yield f"{labels.get(one.topic, 'หลักฐานอื่น')}: {joined((one.note, one.file_name), ', ')}"
+    yield from (f"{one.label}: ยังไม่มีหลักฐาน" for one in needed if not one.supplied)
+
+
+def _findings(lists: Lists, row: Ranked) -> Iterator[str]:
+    if (check := lists.facts.checks.get(row.uid)) is None:
+        return
+    if check.status == "passed":
+        yield "ผ่านหลักเกณฑ์"
+    elif not check.is_answered:
+        yield "ยังไม่ได้ระบุลักษณะโครงการ จึงยังตรวจไม่ครบ"
+    for one in check.results:
+        if given := one.override:
+            name, day = lists.facts.names.get(given.by, given.by), lists.words.style.day(given.on)
+            yield f"ยกเว้น: {one.message} เหตุผล: {given.reason} ({name}, {day})"
+        else:
+            yield f"{'ไม่ผ่าน' if one.blocks else 'ควรตรวจสอบ'}: {one.message}"

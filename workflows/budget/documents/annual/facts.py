@@ -1,0 +1,51 @@
+"""Reads what an action plan's documents need beside the edition's content."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping
+from dataclasses import dataclass, field, replace
+
+from sqlalchemy.orm import Session
+
+from workflows.budget.action_plans.ministries.answers import answers_of
+from workflows.budget.action_plans.ministries.models import MinistryAnswer
+from workflows.budget.action_plans.rules.checks import checks_of
+from workflows.budget.action_plans.rules.envelope import Envelope, envelope_of
+from workflows.budget.action_plans.rules.results import Check
+from workflows.budget.action_plans.screening.results import Result, results_in
+from workflows.budget.action_plans.screening.submission import find_submission
+from workflows.organization.positions.capacities import names_of
+from workflows.plans.content.annual.requests import basis_of
+from workflows.plans.content.objects.tree import Content
+from workflows.plans.models import Document, Edition
+
+
+@dataclass(frozen=True, slots=True)
+class AnnualFacts:
+    """The rule results of an edition, and optionally the replies to it up to a day."""
+
+    checks: Mapping[str, Check]
+    names: Mapping[str, str]  # of the people who recorded overrides
+    allowed: Envelope | None
+    results: Mapping[str, Result] = field(default_factory=dict)
+    answers: Mapping[str, MinistryAnswer] = field(default_factory=dict)
+    as_of: dt.date | None = None
+
+
+def facts_of(session: Session, document: Document, edition: Edition, content: Content) -> AnnualFacts:
+    """Return the facts that belong to the edition itself."""
+    checks, basis = checks_of(session, document, content, edition.number), basis_of(content)
+    people = {one.override.by for check in checks.values() for one in check.results if one.override}
+    allowed = envelope_of(session, document, basis.envelope if basis else None, edition.number)
+    return AnnualFacts(checks, names_of(session, people), allowed)
+
+
+def with_replies(session: Session, facts: AnnualFacts, edition: Edition, today: dt.date) -> AnnualFacts:
+    """Add the edition's screening results and, if it is the last one submitted, the ministries' answers."""
+    document = session.get_one(Document, edition.document_id)
+    submission = find_submission(session, document)
+    answers = answers_of(session, document) if submission and submission.edition.id == edition.id else {}
+    for answer in answers.values():
+        session.expunge(answer)  # they are printed after the session has closed
+    return replace(facts, results=results_in(session, edition), answers=answers, as_of=today)

@@ -1,0 +1,84 @@
+"""The fields of a year's projects that offices copy into e-Budgeting and eMENSCR."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from decimal import Decimal
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.budget.ledger.balances import Position, position_of
+from workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
+from workflows.budget.ledger.projects_from_plan import brief_of
+from workflows.budget.ledger.states import State
+from workflows.core.money import to_fixed_baht
+from workflows.core.spreadsheets import Sheet, as_workbook
+from workflows.imports.readers.values.areas import full_name
+from workflows.plans.content.objects.kinds import Project
+from workflows.plans.documents.rendering.fields import PROJECT, Subject
+from workflows.plans.documents.rendering.style import Digits, Style
+from workflows.plans.documents.rendering.wording import Wording
+from workflows.plans.documents.reports.layout import PROVISIONAL
+
+Fields = dict[str, str | int | Decimal | None]
+_NAME: Final = "ชื่อโครงการ"
+_OF_BRIEF: Final = (
+    "ยุทธศาสตร์", "แผนชาติ", "เป้าหมายภาค", "หลักการและเหตุผล", "วัตถุประสงค์", "ตัวชี้วัด", "ผลผลิต", "ผลลัพธ์",
+    "กลุ่มเป้าหมาย", "พื้นที่", "ระยะเวลา",
+)  # fmt: skip
+
+
+@dataclass(frozen=True, slots=True)
+class CopyEntry:
+    """The values of a project and of its activities, by their Thai labels."""
+
+    fields: Fields
+    activities: list[Fields]
+
+
+def entries_of(session: Session, year: BudgetYear, projects: Sequence[YearProject]) -> list[CopyEntry]:
+    """Return projects as they are now, after screening and changes. The caller checks the permission."""
+    position, style, entries = position_of(session, year.id), Style(digits=Digits.ARABIC), {}
+    for project in projects:
+        fields: Fields = {
+            _NAME: project.name,
+            "ปีงบประมาณ": year.fiscal_year,
+            "ลำดับความสำคัญ": project.rank,
+            "หน่วยงานรับผิดชอบ": project.owner_name,
+            "ประเด็นการพัฒนา": project.issue_name,
+            **dict.fromkeys(_OF_BRIEF),
+            **_amounts(position.projects.get(project.id)),
+            "รหัสโครงการ": project.code,
+            "รหัส e-Budgeting": project.codes.get("ebudgeting"),
+            "รหัส eMENSCR": project.codes.get("emenscr"),
+        }
+        if content := brief_of(project):
+            subject = Subject(Wording(content, style, ""), item=content.every(Project)[0])
+            fields |= {name: PROJECT[name](subject) for name in _OF_BRIEF}
+        fields["พื้นที่"] = fields["พื้นที่"] or full_name(project.district)
+        entries[project.id] = CopyEntry(fields, [])
+    active = select(YearActivity).filter_by(year_id=year.id, state=State.ACTIVE).order_by(YearActivity.position)
+    for one in session.scalars(active.where(YearActivity.project_id.in_(entries))):
+        entries[one.project_id].activities.append({"ชื่อกิจกรรม": one.name, **_amounts(position.activities.get(one.id))})
+    return list(entries.values())
+
+
+def copy_workbook(entries: Sequence[CopyEntry]) -> bytes:
+    """Return an Excel file with a row for each project, and a second worksheet with a row for each activity."""
+    tables = {
+        "โครงการ": [entry.fields for entry in entries],
+        "กิจกรรม": [{_NAME: entry.fields[_NAME], **one} for entry in entries for one in entry.activities],
+    }
+    sheets = [
+        Sheet(name, list(rows[0]) if rows else [_NAME], [list(row.values()) for row in rows])
+        for name, rows in tables.items()
+    ]
+    return as_workbook([*sheets, Sheet("รูปแบบชั่วคราว", [PROVISIONAL], [])])
+
+
+def _amounts(money: Position | None) -> Fields:
+    labels = {"requested": "วงเงินที่ขอ", "supported": "วงเงิน Y1", "standby": "วงเงิน Y2", "budget": "งบประมาณปัจจุบัน"}
+    return {f"{label} (บาท)": to_fixed_baht(getattr(money, name)) if money else None for name, label in labels.items()}

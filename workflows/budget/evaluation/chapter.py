@@ -1,0 +1,117 @@
+"""Words the previous plan's results for the chapter "results so far"."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from typing import Final
+
+from sqlalchemy.orm import Session
+
+from workflows.budget.evaluation.figures import OVERALL, IndicatorResult, IssueResult, Money, Result
+from workflows.budget.evaluation.models import Note
+from workflows.budget.evaluation.next_plan import lessons_for
+from workflows.budget.evaluation.planned_results import public_values
+from workflows.budget.evaluation.queries import figures_of, judgements_by_issue, notes_of
+from workflows.budget.evaluation.scopes import previous_scope
+from workflows.core.fiscal_years import buddhist_year
+from workflows.core.money import format_baht
+from workflows.core.numbers import format_trimmed
+from workflows.plans.content.new_plan.previous_results import Line
+from workflows.plans.content.objects.values import BlockKind
+from workflows.plans.models import Document
+
+_AMOUNTS: Final = {
+    "planned": "วงเงินตามแผน",
+    "budget": "ได้รับงบประมาณ",
+    "paid": "เบิกจ่าย",
+    "committed": "ก่อหนี้ผูกพันรอเบิกจ่าย",
+    "unreported": "งบประมาณส่วนที่ไม่มีข้อมูลการเบิกจ่าย",
+}
+_RESULTS: Final = {
+    Result.FINISHED: "แล้วเสร็จตามกำหนด",
+    Result.FINISHED_LATE: "แล้วเสร็จหลังกำหนด",
+    Result.RUNNING: "อยู่ระหว่างดำเนินการ",
+    Result.LATE: "ยังไม่เสร็จและเกินกำหนด",
+    Result.DROPPED: "ยกเลิกหรือยุติ",
+    Result.NOT_FUNDED: "ไม่ได้รับงบประมาณนี้",
+    Result.NOT_DUE: "ยังไม่ถึงปีดำเนินการ",
+    Result.ADMINISTRATION: "งบบริหารจัดการ",
+    Result.UNREPORTED: "ไม่มีรายงานผล",
+    Result.NO_LEDGER: "ไม่มีข้อมูลงบประมาณ",
+}
+
+
+def result_lines(session: Session, document: Document, today: dt.date) -> list[Line]:
+    """Return a heading and the results by issue, or nothing if no result is recorded at all."""
+    if (scope := previous_scope(session, document)) is None:
+        return []
+    figures = figures_of(session, scope, today, latest=True)
+    judged = judgements_by_issue((one for one in notes_of(session, scope) if one.evaluation.concluded_on), figures)
+    lessons = list(_used_lessons(session, document))
+    has_values = any(_values(one) for issue in figures.issues for one in _indicators(issue))
+    if not (any(judged.values()) or lessons or figures.money or has_values):
+        return []
+    day, public = figures.as_of, public_values(session, scope)  # The public reads the chapter.
+    private = {
+        (one.key, v.year) for one in figures.indicators for v in one.values if (one.key, v.year, v.actual) not in public
+    }
+    summary = [f"ข้อมูล ณ วันที่ {day.day}/{day.month}/{buddhist_year(day)} {_projects(figures.counts, figures.money)}"]
+    for name, gap in (("budget", "ไม่มีข้อมูลงบประมาณ"), ("paid", "ไม่มีข้อมูลการเบิกจ่าย")):
+        if missing := [str(one.fiscal_year) for one in figures.years if name not in one.money]:
+            summary.append(f"{gap}ของปี พ.ศ. {', '.join(missing)}")
+    lines = [(BlockKind.HEADING, f"ผลการดำเนินงานตามแผน พ.ศ. {scope.first}–{scope.last}")]
+    lines += [(BlockKind.PARAGRAPH, text) for text in (*summary, *_judgements(judged[OVERALL], ""))]
+    for issue in figures.issues:
+        lines.append((BlockKind.PARAGRAPH, f"ประเด็นการพัฒนา: {issue.name or 'ไม่ระบุ'}"))
+        lines += [
+            (BlockKind.BULLET, text)
+            for text in (*_of_issue(issue, private), *_judgements(judged[issue.key], issue.name))
+        ]
+    if lessons:
+        lines += [(BlockKind.PARAGRAPH, "บทเรียนที่นำมาใช้ในแผนนี้"), *((BlockKind.BULLET, text) for text in lessons)]
+    return [line for line in lines if line[1].strip()]
+
+
+def _judgements(notes: Iterable[Note], issue_name: str) -> Iterator[str]:
+    for one in notes:
+        year = one.evaluation.first_year
+        about = "" if one.about == OVERALL or one.about_name in ("", issue_name) else f" ({one.about_name})"
+        origin = f"ผลการประเมินปีงบประมาณ พ.ศ. {year}{about}: " if year == one.evaluation.last_year else ""
+        yield from (origin + one.text).splitlines()
+
+
+def _used_lessons(session: Session, document: Document) -> Iterator[str]:
+    for one in lessons_for(session, document.plan_key):
+        if one.answer and one.answer.used and not one.is_open and one.lesson.text:
+            use = f" (การนำไปใช้: {one.answer.reason})" if one.answer.reason else ""
+            yield " ".join((one.text + use).split())
+
+
+def _indicators(issue: IssueResult) -> list[IndicatorResult]:
+    return [*issue.indicators, *(one for project in issue.projects for one in project.indicators if _values(one))]
+
+
+def _of_issue(issue: IssueResult, private: Collection[tuple[str, int]]) -> Iterator[str]:
+    for one in _indicators(issue):
+        yield f"{one.name}{f' ({one.unit})' if one.unit else ''}: {_values(one, private) or 'ไม่มีข้อมูลผล'}"
+    yield _projects(issue.counts, issue.money)
+
+
+def _values(indicator: IndicatorResult, private: Collection[tuple[str, int]] = ()) -> str:
+    return ", ".join(
+        (
+            f"พ.ศ. {year} ยังไม่เผยแพร่ผล"
+            if (indicator.key, year) in private
+            else f"พ.ศ. {year} ผล {format_trimmed(actual)}"
+        )
+        + ("" if target is None else f" (เป้าหมาย {format_trimmed(target)})")
+        for year, target, actual in indicator.values
+        if actual is not None
+    )
+
+
+def _projects(counts: Mapping[Result, int], money: Money) -> str:
+    results = ", ".join(f"{_RESULTS[result]} {count:,}" for result, count in counts.items())
+    amounts = (f"{word} {format_baht(money[name])} บาท" for name, word in _AMOUNTS.items() if name in money)
+    return " ".join((f"รวม {sum(counts.values()):,} โครงการ ({results})" if counts else "ไม่มีโครงการ", *amounts))

@@ -1,0 +1,138 @@
+"""A unit's planners write, conclude and reopen its evaluations."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import replace
+from typing import Final
+
+from sqlalchemy import select
+
+import engine
+from engine import UnitOfWork
+from workflows.budget.evaluation.errors import EvaluationChanged, EvaluationConcluded, InvalidText
+from workflows.budget.evaluation.figures import OVERALL
+from workflows.budget.evaluation.models import Evaluation, Note, Revised
+from workflows.budget.evaluation.queries import figures_of, find_evaluation
+from workflows.budget.evaluation.scopes import Scope, scopes_of, years_of
+from workflows.budget.ledger.command_support import MAX_TEXT
+from workflows.budget.ledger.errors import BudgetNotFound
+from workflows.budget.ledger.follow_up import EVALUATE, YEAR, hold_process
+from workflows.budget.ledger.models import BudgetYear
+from workflows.budget.ledger.permissions import access_of
+from workflows.core.calendar import day_of
+from workflows.core.database.command_context import Context
+from workflows.core.database.handler_context import Acting
+from workflows.core.database.payloads import dump_payload
+from workflows.organization.models import Unit
+from workflows.processes.bindings.binding import Effects
+
+
+def save_judgement(uow: Context, scope: Scope, issue: str, text: str, *, seen: int = 0) -> None:
+    """Save the judgement of an issue, or the `OVERALL` one. `seen` is the revision that the writer started from."""
+    _save(uow, scope, Note(is_lesson=False, key=issue, about=issue, text=text), seen)
+
+
+def save_lesson(uow: Context, scope: Scope, key: str, about: str, text: str, *, seen: int = 0) -> int:
+    """Add or change a lesson and return its id. An empty text removes it.
+
+    The caller chooses the key, so that a form that is sent twice adds one lesson.
+    """
+    if not re.fullmatch(r"[\w-]{1,64}", key):
+        raise EvaluationChanged
+    return _save(uow, scope, Note(is_lesson=True, key=key, about=about, text=text), seen)
+
+
+def conclude(uow: UnitOfWork, scope: Scope) -> None:
+    """Freeze today's figures and the texts, and close the year's task if it is open."""
+    years = years_of(uow.session, scope) if scope.is_year else []
+    for year in years:
+        hold_process(uow, year.id)
+    _freeze(uow, scope, _writable(uow, scope))
+    with uow.as_system():
+        for year in years:
+            if YEAR.open_task(uow, year, EVALUATE):
+                uow.messages.correlate("year-evaluated", f"budget-{year.id}")
+
+
+def reopen(uow: Context, scope: Scope) -> None:
+    """Discard the frozen figures and allow changes again."""
+    evaluation = _writable(uow, scope)
+    evaluation.concluded_on = evaluation.figures = None
+    store(uow, evaluation)
+
+
+def _conclude_with_task(acting: Acting, year: BudgetYear, _event: engine.events.TaskCompleted) -> None:
+    scope = Scope(year.unit, year.fiscal_year, year.fiscal_year)
+    _freeze(acting, scope, _locked(acting, scope))
+
+
+YEAR_EVALUATION: Final = replace(YEAR, effects={EVALUATE: Effects(completed=_conclude_with_task)})
+
+
+def store(uow: Context, row: Revised) -> None:
+    """Save a row as the actor's next revision."""
+    row.revision = (row.revision or 0) + 1
+    row.recorded_by, row.capacity, row.recorded_at = uow.actor.id, uow.actor.capacity or "", uow.now
+    uow.session.add(row)
+    uow.session.flush()
+
+
+def checked(text: str, field: str, *, required: bool) -> str:
+    """Return a tidied text, or raise `InvalidText`."""
+    text = "\n".join(text.replace("\0", "").splitlines()).strip()
+    if len(text) > MAX_TEXT or (required and not text):
+        raise InvalidText(field=field)
+    return text
+
+
+def _save(uow: Context, scope: Scope, new: Note, seen: int) -> int:
+    evaluation = _writable(uow, scope)
+    if evaluation.concluded_on:
+        raise EvaluationConcluded
+    text = checked(new.text, "text", required=not seen)
+    old = uow.session.scalar(select(Note).filter_by(evaluation_id=evaluation.id, is_lesson=new.is_lesson, key=new.key))
+    if old and (old.text, old.about) == (text, new.about):
+        return old.id
+    if old and old.text and old.revision != seen:
+        raise EvaluationChanged
+    name = old.about_name if old and old.about == new.about else _subject_name(uow, scope, new)
+    note = old or new
+    note.evaluation_id, note.about, note.about_name, note.text = evaluation.id, new.about, name, text
+    store(uow, note)
+    return note.id
+
+
+def _subject_name(uow: Context, scope: Scope, note: Note) -> str:
+    if note.about == OVERALL:
+        return ""
+    figures = figures_of(uow.session, scope, day_of(uow.now))
+    names = {one.key: one.name for one in figures.issues}
+    if note.is_lesson:
+        names |= {one.key: one.name for one in figures.indicators} | {one.key: one.name for one in figures.projects}
+    if note.about not in names:
+        raise EvaluationChanged
+    return names[note.about]
+
+
+def _freeze(uow: Context, scope: Scope, evaluation: Evaluation) -> None:
+    """Replace interim figures, but never final ones."""
+    if evaluation.concluded_on is None or not scope.is_over(evaluation.concluded_on):
+        evaluation.figures = dump_payload(figures_of(uow.session, scope, day_of(uow.now), latest=True))
+        evaluation.concluded_on = day_of(uow.now)
+        store(uow, evaluation)
+
+
+def _writable(uow: Context, scope: Scope) -> Evaluation:
+    access_of(uow).require_write(scope.unit)
+    if scope not in scopes_of(uow.session, scope.unit):
+        raise BudgetNotFound
+    return _locked(uow, scope)
+
+
+def _locked(uow: Context, scope: Scope) -> Evaluation:
+    """Return the evaluation. Writers lock its unit, because its own row may not exist yet."""
+    uow.session.get_one(Unit, scope.unit, with_for_update={"key_share": True})
+    if (evaluation := find_evaluation(uow.session, scope)) is None:
+        store(uow, evaluation := Evaluation(unit=scope.unit, first_year=scope.first, last_year=scope.last))
+    return evaluation

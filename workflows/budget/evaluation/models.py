@@ -1,0 +1,65 @@
+"""Evaluations, what people write in them, and the next plan's answers to their lessons."""
+
+from __future__ import annotations
+
+from sqlalchemy import ForeignKey, UniqueConstraint
+from sqlalchemy.orm import Mapped, mapped_column, relationship
+
+from engine import Base
+from workflows.core.database.columns import Day, Key, Moment, Ref, Txt
+from workflows.organization.models import Unit
+from workflows.plans.models import Document
+
+
+class Revised(Base):
+    """A row that says who last changed it."""
+
+    __abstract__ = True
+
+    id: Mapped[Key] = mapped_column(sort_order=-1)
+    revision: Mapped[int]
+    recorded_by: Mapped[Txt]
+    capacity: Mapped[Txt]
+    recorded_at: Mapped[Moment]
+
+
+class Evaluation(Revised):
+    """The evaluation of one fiscal year or of a plan's period. It is created when someone first writes in it."""
+
+    __tablename__ = "evaluation"
+    __table_args__ = (UniqueConstraint("unit", "first_year", "last_year"),)
+
+    unit: Mapped[Txt] = mapped_column(ForeignKey(Unit.code))
+    first_year: Mapped[int]  # Buddhist era
+    last_year: Mapped[int]
+    concluded_on: Mapped[Day | None]
+    figures: Mapped[Txt | None] = mapped_column(deferred=True)  # as of `concluded_on`
+
+
+class Note(Revised):
+    """A judgement or a lesson. A removed one has no text."""
+
+    __tablename__ = "evaluation_note"
+    __table_args__ = (UniqueConstraint("evaluation_id", "is_lesson", "key"),)
+
+    evaluation_id: Mapped[Ref] = mapped_column(ForeignKey(Evaluation.id))
+    is_lesson: Mapped[bool]
+    key: Mapped[Txt]  # for a judgement, the same as `about`
+    about: Mapped[Txt]  # the key of an issue, indicator or project
+    about_name: Mapped[Txt]
+    text: Mapped[Txt]
+
+    evaluation: Mapped[Evaluation] = relationship()
+
+
+class LessonAnswer(Revised):
+    """Whether a plan uses a lesson."""
+
+    __tablename__ = "evaluation_answer"
+    __table_args__ = (UniqueConstraint("note_id", "document_id"),)
+
+    note_id: Mapped[Ref] = mapped_column(ForeignKey(Note.id))
+    document_id: Mapped[Ref] = mapped_column(ForeignKey(Document.id), index=True)
+    lesson: Mapped[Txt]  # the wording that was answered
+    used: Mapped[bool]
+    reason: Mapped[Txt]

@@ -1,0 +1,95 @@
+"""Passes lessons on to the next development plan, which uses or declines each."""
+
+from __future__ import annotations
+
+from functools import cache
+from typing import NamedTuple
+
+from sqlalchemy import Select, bindparam, select
+from sqlalchemy.orm import Session, aliased, contains_eager
+
+from engine import UnitOfWork
+from workflows.budget.evaluation.commands import checked, store
+from workflows.budget.evaluation.errors import EvaluationChanged
+from workflows.budget.evaluation.models import Evaluation, LessonAnswer, Note
+from workflows.budget.evaluation.scopes import PLAN_YEARS
+from workflows.plans.content.storage.working_copy import writable
+from workflows.plans.models import Cycle, Document
+from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
+from workflows.plans.states import FINAL_STATES, DocumentState
+
+
+class Offered(NamedTuple):
+    """A lesson with a plan's answer."""
+
+    lesson: Note
+    answer: LessonAnswer | None
+    is_pending: bool  # False once the plan has ended or the lesson is removed
+
+    @property
+    def text(self) -> str:
+        """The current wording, or the answered one if it can no longer be answered."""
+        return self.answer.lesson if self.answer and not self.is_pending else self.lesson.text
+
+    @property
+    def is_open(self) -> bool:
+        """Whether this wording still needs an answer."""
+        return self.answer is None or self.answer.lesson != self.text
+
+    @property
+    def version(self) -> int:
+        """A number that grows when the lesson or the answer changes."""
+        return self.lesson.revision + (self.answer.revision if self.answer else 0)
+
+
+@cache
+def _offered() -> Select[Note, LessonAnswer, bool]:
+    answer, plan, cycle = aliased(LessonAnswer), aliased(Document), aliased(Cycle)
+    settled = (
+        select(answer.id)
+        .join(plan, plan.id == answer.document_id)
+        .join(cycle, cycle.id == plan.cycle_id)
+        .where(answer.note_id == Note.id, answer.lesson == Note.text)
+        .where(plan.state == DocumentState.ANNOUNCED, cycle.plan_from == Cycle.plan_from)
+    )
+    recent = (Evaluation.last_year >= Cycle.plan_from - PLAN_YEARS) & (Evaluation.first_year < Cycle.fiscal_year)
+    pending = (Note.text != "") & Document.state.not_in(FINAL_STATES)
+    return (
+        select(Note, LessonAnswer, pending)
+        .join_from(Note, Evaluation)
+        .join(Document, Document.unit == Evaluation.unit)
+        .join(Cycle, Cycle.id == Document.cycle_id)
+        .outerjoin(LessonAnswer, (LessonAnswer.note_id == Note.id) & (LessonAnswer.document_id == Document.id))
+        .where(Document.plan_key == bindparam("plan"), DEVELOPMENT_CYCLE, Note.is_lesson)
+        .where(LessonAnswer.id.is_not(None) | (pending & recent & ~settled.exists()))
+        .options(contains_eager(Note.evaluation))
+        .order_by(Note.id)
+    )
+
+
+def lessons_for(session: Session, plan_key: str) -> list[Offered]:
+    """Return the lessons since the previous period began, except those that an earlier revision has answered."""
+    return [Offered(*row) for row in session.execute(_offered(), {"plan": plan_key})]
+
+
+def open_lessons(session: Session, plan_key: str) -> int:
+    """Count the lessons that a plan has not answered."""
+    return sum(one.is_open for one in lessons_for(session, plan_key))
+
+
+def answer_lesson(
+    uow: UnitOfWork, plan_key: str, lesson_id: int, *, used: bool, reason: str = "", seen: int | None = None
+) -> None:
+    """Use a lesson, or decline it with a reason. `seen` is the `version` that the plan's writer saw."""
+    document = writable(uow, plan_key, holds=True)
+    offered = next((one for one in lessons_for(uow.session, plan_key) if one.lesson.id == lesson_id), None)
+    if offered is None or not offered.is_pending:
+        raise EvaluationChanged
+    values = (offered.text, used, checked(reason, "reason", required=not used))
+    answer = offered.answer or LessonAnswer(note_id=lesson_id, document_id=document.id)
+    if (answer.lesson, answer.used, answer.reason) == values:
+        return
+    if seen not in {None, offered.version}:
+        raise EvaluationChanged
+    answer.lesson, answer.used, answer.reason = values
+    store(uow, answer)

@@ -1,0 +1,134 @@
+"""Reads what a plan and its revisions set out to do."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection, Mapping
+from dataclasses import replace
+from decimal import Decimal
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.budget.evaluation.figures import NO_ISSUE, IndicatorResult, IssueResult, Measured, ProjectResult
+from workflows.budget.evaluation.scopes import Scope
+from workflows.budget.monitoring.indicators import IndicatorStatus, Point, State, indicators_of_plans, plans_in_force
+from workflows.core.fiscal_years import to_buddhist_year, to_common_year
+from workflows.core.thai import canonical
+from workflows.plans.content.objects.kinds import Indicator, Issue, Project
+from workflows.plans.content.objects.rows import from_file
+from workflows.plans.content.objects.tree import Content, Item
+from workflows.plans.content.projects.project_issues import issues_of
+from workflows.plans.content.storage.sealing import contents_of, sealed_bytes
+from workflows.plans.content.storage.working_copy import uid_of
+from workflows.plans.models import Cycle, Document
+from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
+from workflows.plans.states import DocumentState, EditionState
+
+
+class Outline:
+    """Issues and projects, matched by uid or else by name, because imported lists have their own uids."""
+
+    def __init__(self) -> None:
+        """Start with none."""
+        self.issues: dict[str, IssueResult] = {}
+        self.projects: dict[str, ProjectResult] = {}
+        self._issue_names: dict[str, IssueResult] = {}
+        self._project_names: dict[str, list[str]] = defaultdict(list)
+
+    def issue(self, uid: str, name: str) -> IssueResult:
+        """Return an issue, adding it if it is new."""
+        plain = _plain(name)
+        if (found := self.issues.get(uid) or self._issue_names.get(plain)) is None:
+            found = IssueResult(uid or (uid_of(plain) if plain else NO_ISSUE), name)
+            self.issues[found.key] = self._issue_names[plain] = found
+        return found
+
+    def add(self, project: ProjectResult, issue: IssueResult) -> ProjectResult:
+        """Add a project to an issue and return it."""
+        self.projects[project.key] = project
+        self._project_names[_plain(project.name).removeprefix("โครงการ")].append(project.key)
+        issue.projects.append(project)
+        return project
+
+    def match(self, names: Mapping[str, str]) -> dict[str, ProjectResult]:
+        """Return the known projects for one list's names by uid. No two rows get the same project."""
+        found = {uid: self.projects[uid] for uid in names if uid in self.projects}
+        free = {name: [uid for uid in reversed(uids) if uid not in found] for name, uids in self._project_names.items()}
+        for uid, name in names.items():
+            if uid not in found and (namesakes := free.get(_plain(name).removeprefix("โครงการ"))):
+                found[uid] = self.projects[namesakes.pop()]
+        return found
+
+
+def read_plans(session: Session, scope: Scope, current_year: int) -> Outline:
+    """Return the latest revision's content, followed by what only earlier ones had."""
+    outline, plans = Outline(), _plans(session, scope)
+    indicators = indicators_of_plans(session, plans, scope.last) if plans else {}
+    seen: set[str] = set()
+    for plan in plans:
+        sealed = [file for edition, file in contents_of(session, plan) if edition.state != EditionState.DRAFT]
+        if not sealed:
+            continue
+        content, removed = from_file(sealed_bytes(session, sealed[-1].sha256)), bool(outline.issues)
+        for issue in content.every(Issue):
+            outline.issue(issue.uid, issue.body.name)
+        for row in indicators[plan.id]:
+            if seen.isdisjoint((row.uid, _plain(row.body.called))):
+                # Years that are still to come must not make a recent value look outdated.
+                status = replace(row, year=min(row.year, to_common_year(current_year)))
+                outline.issue(row.issue_uid, row.issue_name).indicators.append(
+                    _indicator(status, scope, removed=removed)
+                )
+        seen.update(key for row in indicators[plan.id] for key in (row.uid, _plain(row.body.called)))
+        known = outline.match({one.uid: one.body.name for one in content.every(Project)})
+        for item in content.every(Project):
+            if item.uid not in known:
+                first = next(iter(issues_of(content, item)), "")
+                uid, name = ("", first) if isinstance(first, str) else (first.uid, first.body.name)
+                outline.add(_project(content, item, scope, current_year, removed=removed), outline.issue(uid, name))
+    return outline
+
+
+def public_values(session: Session, scope: Scope) -> set[tuple[str, int, Decimal]]:
+    """Return the indicator, year and number of each actual value that is released or stands in an announced plan."""
+    plans = indicators_of_plans(session, _plans(session, scope), scope.last, released=True)
+    rows = [row for some in plans.values() for row in some]
+    return {(row.uid, to_buddhist_year(one.year), one.value) for row in rows for one in row.actuals}
+
+
+def _plans(session: Session, scope: Scope) -> Collection[Document]:
+    if scope.is_year:
+        return plans_in_force(session, [scope.unit], scope.first).values()
+    wanted = select(Document).join(Cycle).where(Document.unit == scope.unit, Document.state == DocumentState.ANNOUNCED)
+    wanted = wanted.where(DEVELOPMENT_CYCLE, Cycle.plan_from == scope.first, Cycle.plan_to == scope.last)
+    return session.scalars(wanted.order_by(Cycle.fiscal_year.desc(), Cycle.id.desc())).all()
+
+
+def _project(content: Content, item: Item[Project], scope: Scope, current_year: int, *, removed: bool) -> ProjectResult:
+    asked = {to_buddhist_year(year): satang for year, satang in content.money(item.uid).items() if satang}
+    years = [year for year in scope.years if year in asked]
+    project = ProjectResult(item.uid, item.body.name, planned_years=years, removed=removed)
+    if years and not removed:
+        project.money["planned"] = sum(asked[year] for year in years)
+    for part in content.within(item.uid):
+        if isinstance(body := part.body, Indicator):
+            values = (one for one in body.values if to_buddhist_year(one.year) <= scope.last)
+            actuals = sorted(Point(one.year, one.actual) for one in values if one.actual is not None)
+            year = to_common_year(min(scope.last, current_year))
+            status = IndicatorStatus(part.uid, body, "", "", content.frame.first_year, year, actuals)
+            project.indicators.append(_indicator(status, scope, removed=removed))
+    return project
+
+
+def _indicator(status: IndicatorStatus, scope: Scope, *, removed: bool) -> IndicatorResult:
+    """Keep the values within the scope. An earlier year's value is no result of it."""
+    actuals = {one.year: one.value for one in status.actuals}
+    values = [Measured(y, status.targets.get(to_common_year(y)), actuals.get(to_common_year(y))) for y in scope.years]
+    missing = State.NOT_YEARLY if status.shorter_series_id else State.NO_ACTUAL
+    state = status.state if any(one.actual is not None for one in values) else missing
+    return IndicatorResult(status.uid, status.body.called, status.body.unit, state, values, removed)
+
+
+def _plain(name: str) -> str:
+    return "".join(canonical(name).split())

@@ -1,0 +1,203 @@
+"""Reads evaluations. Whoever reads a unit's ledger may read them, which callers check.
+
+Joins a plan with the ledger and the reports, so that every project has a result or a named gap.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection, Iterable, Mapping
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session, contains_eager
+
+from workflows.budget.evaluation.figures import (
+    AMOUNTS,
+    NO_ISSUE,
+    OVERALL,
+    Check,
+    Figures,
+    IssueResult,
+    Money,
+    ProjectResult,
+    ProjectYear,
+    Result,
+    YearResult,
+    total,
+)
+from workflows.budget.evaluation.models import Evaluation, Note
+from workflows.budget.evaluation.planned_results import read_plans
+from workflows.budget.evaluation.scopes import Scope, years_of
+from workflows.budget.ledger.balances import Position, YearPosition, positions_of
+from workflows.budget.ledger.models import YearProject
+from workflows.budget.ledger.states import State
+from workflows.budget.monitoring.reports.models import Report
+from workflows.budget.monitoring.reports.states import Milestone
+from workflows.budget.monitoring.reports.status import Status, in_force, is_followed, statuses_of
+from workflows.budget.monitoring.visits.checks import checks_of
+from workflows.core.database.payloads import load_payload
+from workflows.core.fiscal_years import fiscal_year
+
+_PRECEDENCE: Final = (
+    Result.LATE, Result.UNREPORTED, Result.RUNNING, Result.FINISHED_LATE, Result.FINISHED, Result.ADMINISTRATION,
+    Result.DROPPED, Result.NO_LEDGER, Result.NOT_DUE, Result.NOT_FUNDED,
+)  # fmt: skip
+"""A project of several years takes the first of these that any of its years has."""
+
+
+def find_evaluation(session: Session, scope: Scope) -> Evaluation | None:
+    """Return the stored evaluation, if anyone has written in it."""
+    return session.scalar(select(Evaluation).filter_by(unit=scope.unit, first_year=scope.first, last_year=scope.last))
+
+
+def figures_of(session: Session, scope: Scope, today: dt.date, *, latest: bool = False) -> Figures:
+    """Return the frozen figures, or else the current ones. With `latest`, frozen interim figures do not count."""
+    evaluation = find_evaluation(session, scope)
+    if evaluation and evaluation.concluded_on and (scope.is_over(evaluation.concluded_on) or not latest):
+        return with_checks(session, load_payload(evaluation.figures or "", Figures), today)
+    figures = gather(session, scope, today)
+    judged = {
+        one.about: one.about_name
+        for one in notes_of(session, scope)
+        if one.text and not one.is_lesson and one.evaluation is evaluation
+    }
+    # A judgement stays visible when its issue gets another key or disappears, as after a plan is registered.
+    unjudged = {one.name: one for one in figures.issues if one.key not in judged}
+    for key in sorted(judged.keys() - {OVERALL, *(one.key for one in figures.issues)}):
+        if namesake := unjudged.pop(judged[key], None):
+            namesake.key = key
+        else:
+            figures.issues.append(IssueResult(key, judged[key]))
+    return figures
+
+
+def judgements_by_issue(notes: Iterable[Note], figures: Figures) -> dict[str, list[Note]]:
+    """Group judgements by issue. One whose issue has neither a known key nor a known name goes under `OVERALL`."""
+    keys, by_name = {OVERALL, *(one.key for one in figures.issues)}, {one.name: one.key for one in figures.issues}
+    found: dict[str, list[Note]] = {key: [] for key in keys}
+    for one in sorted(notes, key=lambda one: (one.evaluation.first_year, -one.evaluation.last_year)):
+        if one.text and not one.is_lesson:
+            found[one.about if one.about in keys else by_name.get(one.about_name, OVERALL)].append(one)
+    return found
+
+
+def notes_of(session: Session, scope: Scope) -> list[Note]:
+    """Return the judgements and lessons of an evaluation, and for a plan also those of its years."""
+    wanted = select(Note).join(Evaluation).options(contains_eager(Note.evaluation)).order_by(Note.id)
+    within = (Evaluation.first_year >= scope.first) & (Evaluation.last_year <= scope.last)
+    return list(session.scalars(wanted.where(Evaluation.unit == scope.unit, within)))
+
+
+def gather(session: Session, scope: Scope, today: dt.date) -> Figures:
+    """Return the current figures. The number of queries does not depend on the number of projects."""
+    current = fiscal_year(today)
+    outline = read_plans(session, scope, current)
+    has_plan = bool(outline.issues)
+    recorded = {one.id: one.fiscal_year for one in years_of(session, scope)}
+    positions, statuses = positions_of(session, recorded), statuses_of(session, recorded, today)
+    years = {year: YearResult(year) for year in scope.years if year <= current}
+    parts = {}
+    for year_id, year in recorded.items():
+        ledger = positions[year_id]
+        years[year] = YearResult(
+            year, year_id, _money(ledger, ledger.total), ledger.dates.get("budget"), ledger.dates.get("paid")
+        )
+        listed = select(YearProject).filter_by(year_id=year_id).order_by(YearProject.state, YearProject.id)
+        rows = [one for one in session.scalars(listed) if _counts(one, ledger, statuses)]
+        known = outline.match({row.uid: row.name for row in rows})
+        for row in rows:
+            project = known.get(row.uid) or outline.add(
+                ProjectResult(row.uid, row.name), outline.issue(row.issue_uid, row.issue_name)
+            )
+            status = statuses.get(row.id)
+            result = _year_result(row, ledger, status, year)
+            result = Result.NOT_DUE if result.is_gap and year > current else result
+            parts[row.id] = _project_year(row, year, result, status)
+            project.years.append(parts[row.id])
+            project.money = total([project.money, _money(ledger, ledger.projects.get(row.id, Position()))])
+    _add_problems(session, recorded, parts)
+    budgeted = {year for year, one in years.items() if "budget" in one.money}
+    for issue in outline.issues.values():
+        issue.projects = [one for one in issue.projects if one.years or one.planned_years or not scope.is_year]
+        for project in issue.projects:
+            project.result = _result(project, scope, budgeted, current)
+    issues = [one for one in outline.issues.values() if one.name or one.projects or one.indicators]
+    figures = Figures(today, has_plan, list(years.values()), sorted(issues, key=lambda one: one.key == NO_ISSUE))
+    return with_checks(session, figures, today, statuses)
+
+
+def with_checks(
+    session: Session, figures: Figures, today: dt.date, statuses: Mapping[int, Status] | None = None
+) -> Figures:
+    """Set the checks that are done or due. Frozen figures get them too, because checks come years later."""
+    parts = {part.project_id: part for project in figures.projects for part in project.years}
+    for part in parts.values():
+        part.checks = []
+    for check in checks_of(session, {part.year_id for part in parts.values()}, today, statuses):
+        found = parts[check.project.id].checks if check.project.id in parts else []
+        if visit := check.visit:
+            found.append(Check(check.years, visit.visited_on, visit.verdict, visit.finding))
+        elif check.is_due(today):
+            found.append(Check(check.years, check.anniversary))
+    return figures
+
+
+def _project_year(row: YearProject, year: int, result: Result, status: Status | None) -> ProjectYear:
+    part = ProjectYear(year, row.year_id, row.id, result, None, "", owner=row.owner_name)
+    if status:
+        part.reported_on, part.outputs = status.as_of, status.outputs
+        part.first_end, part.finished_on = status.first_end, status.finished_on
+        part.expected_end = status.expected_end if result in {Result.RUNNING, Result.LATE} else None
+        part.stop_reason = status.stop_reason if status.milestone == Milestone.STOPPED else ""
+    return part
+
+
+def _counts(row: YearProject, ledger: YearPosition, statuses: Collection[int]) -> bool:
+    """Leave out what an undone import or a resubmission removed before it had money or reports."""
+    return row.state != State.DROPPED or row.id in statuses or bool(ledger.projects.get(row.id, Position()).budget)
+
+
+def _money(ledger: YearPosition, position: Position) -> Money:
+    amounts = {name: getattr(position, name) for name in AMOUNTS if name != "planned"}
+    if ledger.total.committed is None:
+        del amounts["uncommitted"]
+    marks = {"unreported", "carried", "lapsed", "returned"}
+    return {name: satang for name, satang in amounts.items() if satang or (satang == 0 and name not in marks)}
+
+
+def _year_result(row: YearProject, ledger: YearPosition, status: Status | None, year: int) -> Result:
+    money = ledger.projects.get(row.id, Position())
+    if row.administration:
+        return Result.ADMINISTRATION
+    if status and (end := status.finished_on):
+        return Result.FINISHED_LATE if fiscal_year(end) > year or end > (status.first_end or end) else Result.FINISHED
+    if is_followed(row, money) and not (status and status.milestone == Milestone.STOPPED):
+        known = Result.RUNNING if status and not status.stale else Result.UNREPORTED
+        return Result.LATE if status and status.late else known
+    if row.state != State.ACTIVE or money.budget or money.act or money.released:
+        return Result.DROPPED
+    may_be_unassigned = ledger.unassigned.budget and money.supported != 0
+    return Result.NO_LEDGER if ledger.basis is None or may_be_unassigned else Result.NOT_FUNDED
+
+
+def _result(project: ProjectResult, scope: Scope, budgeted: Collection[int], current: int) -> Result:
+    found = {one.result for one in project.years}
+    expected = project.planned_years or ([] if found else scope.years)
+    if project.removed:
+        found.add(Result.DROPPED)
+    else:
+        for year in set(expected) - {one.fiscal_year for one in project.years}:
+            found.add(Result.NOT_FUNDED if year in budgeted else Result.NOT_DUE if year > current else Result.NO_LEDGER)
+    result = min(found, key=_PRECEDENCE.index)
+    return Result.RUNNING if result in {Result.FINISHED, Result.FINISHED_LATE} and Result.NOT_DUE in found else result
+
+
+def _add_problems(session: Session, year_ids: Collection[int], parts: Mapping[int, ProjectYear]) -> None:
+    """Add every obstacle and risk once, including those that were later resolved."""
+    wanted = select(Report.project_id, Report.obstacles, Report.risks).order_by(Report.as_of, Report.id)
+    for row in session.execute(wanted.where(in_force(year_ids), (Report.obstacles != "") | (Report.risks != ""))):
+        if part := parts.get(row.project_id):
+            for texts, text in ((part.obstacles, row.obstacles), (part.risks, row.risks)):
+                if text and text not in texts:
+                    texts.append(text)

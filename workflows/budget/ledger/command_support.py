@@ -1,0 +1,76 @@
+"""What all ledger commands share: the lock, the checks and the audit trail."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import contextmanager
+from typing import Final
+
+from workflows.budget.ledger.balances import position_of
+from workflows.budget.ledger.errors import BudgetNotFound, FundsInUse, InvalidEntry
+from workflows.budget.ledger.models import BudgetYear, YearActivity, YearEvent
+from workflows.budget.ledger.permissions import access_of
+from workflows.budget.ledger.states import Action
+from workflows.core.database.command_context import Context
+from workflows.core.money import MAX_SATANG
+
+MAX_TEXT: Final = 4000
+
+
+def lock_year(uow: Context, year_id: int) -> BudgetYear:
+    """Return a year after waiting for other transactions that write to it. This checks no permission."""
+    uow.session.flush()
+    year = uow.session.get(BudgetYear, year_id, with_for_update={"key_share": True}, populate_existing=True)
+    if year is None:
+        raise BudgetNotFound(year_id=year_id)
+    return year
+
+
+def writable_year(uow: Context, year_id: int) -> BudgetYear:
+    """Lock and return a year, or raise `NotAuthorized` unless the actor keeps its ledger."""
+    year = lock_year(uow, year_id)
+    access_of(uow).require_write(year.unit)
+    return year
+
+
+def stamp(uow: Context, year_id: int) -> dict[str, object]:
+    """Return the columns that every ledger entry has."""
+    actor = uow.actor
+    return {"year_id": year_id, "recorded_by": actor.id, "capacity": actor.capacity or "", "recorded_at": uow.now}
+
+
+def log(uow: Context, year_id: int, action: Action, detail: str = "", amount: int | None = None) -> None:
+    """Append to a year's audit trail."""
+    uow.session.add(YearEvent(**stamp(uow, year_id), action=action, detail=detail, amount=amount))
+    uow.session.flush()
+
+
+def check_amount(amount: object, field: str = "amount", *, signed: bool = False) -> None:
+    """Raise `InvalidEntry` unless an amount is a whole number of satang within the limit."""
+    if not isinstance(amount, int) or not (-MAX_SATANG if signed else 0) <= amount <= MAX_SATANG:
+        raise InvalidEntry(field=field)
+
+
+def checked_text(text: str, field: str, *, required: bool = False) -> str:
+    """Return a text without outer spaces, or raise `InvalidEntry`."""
+    text = text.replace("\0", "").strip()
+    if len(text) > MAX_TEXT or (required and not text):
+        raise InvalidEntry(field=field)
+    return text
+
+
+def activity_name(uow: Context, activity_id: int | None) -> str:
+    """Return an activity's name, or an empty text for the year's pool."""
+    return uow.session.get_one(YearActivity, activity_id).name if activity_id else ""
+
+
+@contextmanager
+def keeping_funds(uow: Context, year_id: int) -> Iterator[None]:
+    """Raise `FundsInUse` if the block leaves less money than is reserved or moved. The caller must then roll back."""
+    basis = position_of(uow.session, year_id).basis
+    yield
+    after = position_of(uow.session, year_id)
+    shortfalls = after.shortfalls or (after.skipped.get(basis.kind) if basis else None)
+    if shortfalls:
+        activity_id, missing = next(iter(shortfalls.items()))
+        raise FundsInUse(name=activity_name(uow, activity_id), missing=missing)

@@ -1,0 +1,74 @@
+"""Corrects the details of a project that need no approved change."""
+
+from __future__ import annotations
+
+from dataclasses import asdict, dataclass
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from engine import UnitOfWork
+from workflows.budget.ledger.command_support import checked_text, log, writable_year
+from workflows.budget.ledger.errors import BudgetChanged, InvalidEntry
+from workflows.budget.ledger.models import YearProject
+from workflows.budget.ledger.permissions import access_of, readable_project
+from workflows.budget.ledger.states import Action
+from workflows.data.measures import possible_owners
+from workflows.imports.readers.values.areas import full_name
+from workflows.organization.geography import provinces_around
+from workflows.organization.structure.districts import districts_of
+
+
+@dataclass(frozen=True, slots=True)
+class Details:
+    """The correctable fields of a `YearProject`."""
+
+    owner: str
+    issue_name: str
+    district: str
+    codes: dict[str, str]
+
+
+def possible_districts(unit: str) -> dict[str, str]:
+    """Return the names of a unit's districts by code."""
+    offices = (one for province in provinces_around(unit) for one in districts_of(province))
+    return {code: full_name(code) for code in (one.code.rpartition("-")[2] for one in offices)}
+
+
+def issues_in(session: Session, year_id: int) -> dict[str, str]:
+    """Return the uids of the issues that a year's projects serve, by name."""
+    wanted = select(YearProject.issue_name, YearProject.issue_uid).where(YearProject.year_id == year_id).distinct()
+    return {name: uid for name, uid in sorted(session.execute(wanted)) if name}
+
+
+def correct_project(uow: UnitOfWork, year_id: int, project_id: int, details: Details, *, revision: int) -> None:
+    """Save corrected details, which later submissions of the action plan then leave alone."""
+    session, year = uow.session, writable_year(uow, year_id)
+    project = readable_project(session, year, project_id, access_of(uow))
+    session.refresh(project)
+    for text in (details.issue_name, *details.codes.values()):
+        checked_text(text, "details")
+    changes = {name: value for name, value in asdict(details).items() if value != getattr(project, name)}
+    if not changes:
+        return
+    if revision != project.revision:
+        raise BudgetChanged
+    owners = {one.code: one.name_th for one in possible_owners(session, year.unit)}
+    for name, known in (("owner", owners), ("district", possible_districts(year.unit))):
+        if changes.get(name) and changes[name] not in known:
+            raise InvalidEntry(field=name)
+    if "owner" in changes:
+        changes["owner_name"] = owners.get(details.owner, "")
+    if "issue_name" in changes:
+        changes["issue_uid"] = issues_in(session, year_id).get(details.issue_name, "")
+    before = _texts(project)
+    for name, value in changes.items():
+        setattr(project, name, value)
+    project.corrected, project.revision = sorted({*project.corrected, *changes}), project.revision + 1
+    pairs = (f"{old or '–'} → {new or '–'}" for old, new in zip(before, _texts(project), strict=True) if old != new)
+    log(uow, year_id, Action.PROJECT_CORRECTED, f"{project.name}: {'; '.join(pairs)}")
+
+
+def _texts(project: YearProject) -> tuple[str, ...]:
+    codes = ", ".join(f"{scheme} {code}" for scheme, code in sorted(project.codes.items()))
+    return project.owner_name, project.issue_name, full_name(project.district), codes

@@ -1,0 +1,141 @@
+"""Binds a budget year to the process `follow-up-year`, which reminds the planners of what the ledger still lacks.
+
+The ledger records documents from outside whenever they arrive. It informs the process, and never waits for it.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+from typing import Final
+
+from sqlalchemy import select
+
+from engine import Prepared, UnitOfWork
+from workflows.budget.ledger.balances import YearPosition, position_of
+from workflows.budget.ledger.command_support import lock_year
+from workflows.budget.ledger.lines import current_statements, is_in_use
+from workflows.budget.ledger.models import BudgetYear
+from workflows.budget.ledger.states import StatementKind
+from workflows.core.calendar import day_of
+from workflows.core.fiscal_years import fiscal_year_end, fiscal_year_start
+from workflows.core.jobs.scheduled import TimedDuty
+from workflows.organization.assignees import FOLLOW_UP_YEAR
+from workflows.processes.bindings.binding import Binding
+from workflows.processes.contracts import Action, Contract, FixedRole, Ground, Reason, Required
+
+DOCUMENTS: Final = (StatementKind.BILL, StatementKind.ACT, StatementKind.ALLOTMENT)
+_MAKES_NEEDLESS: Final[dict[str, tuple[StatementKind, ...]]] = {
+    StatementKind.BILL: DOCUMENTS[:1],
+    StatementKind.ACT: DOCUMENTS[:2],
+    StatementKind.ALLOTMENT: DOCUMENTS,
+    StatementKind.REGISTERED: DOCUMENTS,
+}
+_UNSTARTED: Final = (
+    select(BudgetYear.opened_at, BudgetYear.id)
+    .where(BudgetYear.process_instance_id.is_(None), is_in_use())
+    .order_by(BudgetYear.opened_at)
+    .limit(1)
+)
+
+RECORD_DOCUMENT: Final = {Action(f"year.record_{kind}", f"record_{kind}"): kind for kind in DOCUMENTS}
+RECORD_YEAR_END: Final = tuple(
+    Action(f"year.record_{step}", f"record_{step}") for step in ("settlement", "expiry", "closing")
+)
+EVALUATE: Final = Action("year.evaluate", "evaluate")
+_REQUEST_REPORTS: Final = Action("progress.request", "request_reports")
+_AWAIT_MONTH: Final = Action("year.await_month", "month_over")
+_ENDLESS: Final = Reason(
+    Ground.RECORD,
+    "Without this wait, the process would ask for reports in an endless loop.",
+    "หากไม่มีการรอนี้ ระบบจะขอรายงานซ้ำไม่รู้จบ",
+)
+_LEDGER: Final = Reason(
+    Ground.MONEY,
+    "Only the planning office may write in the budget ledger.",
+    "เฉพาะหน่วยจัดทำแผนเท่านั้นที่บันทึกทะเบียนงบประมาณได้",
+)
+CONTRACT: Final = Contract(
+    FOLLOW_UP_YEAR,
+    (*RECORD_DOCUMENT, *RECORD_YEAR_END, EVALUATE, _REQUEST_REPORTS, _AWAIT_MONTH),
+    (
+        *(FixedRole(action, _LEDGER) for action in (*RECORD_DOCUMENT, *RECORD_YEAR_END)),
+        Required(_AWAIT_MONTH, _ENDLESS, before=(_REQUEST_REPORTS,), after=_REQUEST_REPORTS),
+    ),
+)
+YEAR: Final[Binding[BudgetYear]] = Binding(CONTRACT, BudgetYear.process_instance_id)
+
+
+class StartFollowUp(TimedDuty):
+    """Starts the process of a year that a service task opened, because a handler cannot start one."""
+
+    next_due = Prepared(_UNSTARTED)
+
+    def run(self, uow: UnitOfWork) -> int:
+        """Start the process of one year."""
+        row = uow.session.execute(_UNSTARTED).first()
+        if row is not None:
+            synchronize(uow, lock_year(uow, row.id))
+        return int(row is not None)
+
+
+def first_day(year: BudgetYear) -> dt.date:
+    """Return the 1 October on which a fiscal year begins."""
+    return fiscal_year_start(year.fiscal_year)
+
+
+def last_day(year: BudgetYear) -> dt.date:
+    """Return the 30 September on which a fiscal year ends."""
+    return fiscal_year_end(year.fiscal_year)
+
+
+def carry_over_limits(year: BudgetYear) -> tuple[dt.date, dt.date]:
+    """Return the last day of a carry-over after six months, and after its longest extension."""
+    following = last_day(year).year + 1
+    return dt.date(following, 3, 31), dt.date(following, 9, 30)
+
+
+def is_closed(year: BudgetYear, position: YearPosition, today: dt.date) -> bool:
+    """Tell whether a year is over and all its money is paid, returned or lapsed."""
+    return today > last_day(year) and position.balanced
+
+
+def hold_process(uow: UnitOfWork, year_id: int) -> None:
+    """Lock a year's process. Its own steps lock it before the year, so commands that advance it must do the same."""
+    if instance_id := uow.session.scalar(select(BudgetYear.process_instance_id).where(BudgetYear.id == year_id)):
+        uow.instances.hold(str(instance_id))
+
+
+def synchronize(uow: UnitOfWork, year: BudgetYear) -> None:
+    """Start a locked year's process if it has none, and tell it what it need not ask for."""
+    key = f"budget-{year.id}"
+    recorded = current_statements(uow.session, [year.id])[year.id]
+    with uow.as_system():
+        if year.process_instance_id is None:
+            variables = {"year_key": key, "year_starts": f"{first_day(year)}T08:30:00+07:00"}
+            YEAR.start(uow, year, year.unit, f"งบประมาณ พ.ศ. {year.fiscal_year}", variables)
+        once = f"{key}-{year.process_instance_id}"  # A year that is registered again has a new instance.
+        for kind in max((_MAKES_NEEDLESS.get(one, ()) for one in recorded), key=len, default=()):
+            uow.messages.correlate(f"budget-{kind}-recorded", key, message_id=once)
+        for step in _year_end_steps(uow, year):
+            uow.messages.correlate(f"budget-{step}-recorded", key, message_id=once)
+
+
+def stop_if_unused(uow: UnitOfWork, year: BudgetYear, reason: str) -> None:
+    """Cancel the process and the tasks of a locked year in which an undo has left nothing."""
+    if year.process_instance_id and not uow.session.scalar(
+        select(BudgetYear.id).filter_by(id=year.id).where(is_in_use())
+    ):
+        YEAR.stop(uow, year, reason)
+        year.process_instance_id = None
+
+
+def _year_end_steps(uow: UnitOfWork, year: BudgetYear) -> list[str]:
+    if day_of(uow.now) <= last_day(year):
+        return []
+    position = position_of(uow.session, year.id)
+    done = {
+        "settlement": position.settled,
+        "expiry": position.balanced or (position.settled and position.extended_until),
+        "closing": position.balanced,
+    }
+    return [step for step, is_done in done.items() if is_done]

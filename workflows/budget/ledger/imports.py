@@ -1,0 +1,141 @@
+"""Imports a bill, an act or an allotment from a file as a statement whose lines are paired with earlier ones."""
+
+from __future__ import annotations
+
+import datetime as dt
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+from typing_extensions import override
+
+from engine import UnitOfWork
+from workflows.budget.ledger.command_support import writable_year
+from workflows.budget.ledger.funds import last_transfer
+from workflows.budget.ledger.lines import current_statements, is_valid, lines_of
+from workflows.budget.ledger.matching.pairing import with_keys
+from workflows.budget.ledger.models import Statement
+from workflows.budget.ledger.statements import NewLine, NewStatement, duplicate_of, record_statement
+from workflows.budget.ledger.states import Expense, StatementKind
+from workflows.budget.readers.budget.reader import BudgetLine, read_budget
+from workflows.core.fiscal_years import to_common_year
+from workflows.imports.codec import build, dump, parse
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.readers.cells.editing import values_at, with_values
+from workflows.imports.readers.findings import Finding
+from workflows.imports.readers.interpretation.choices import Choices
+from workflows.imports.readers.masking import mask_cells
+from workflows.imports.readers.pipeline.layouts import TableKind
+from workflows.imports.readers.sheets import Opened
+from workflows.imports.readers.vocabulary.budget_headings import CODE, TABLE_KIND
+from workflows.imports.readers.vocabulary.budget_names import CAPITAL, CATEGORIES
+from workflows.imports.reading import TableReader
+from workflows.imports.store import Parsed, mark_applied, options_of, require_ready
+
+STAGES: Final = (StatementKind.BILL, StatementKind.ACT, StatementKind.ALLOTMENT)
+_ITEM_COUNT: Final = re.compile(r"รวม ?(\d{1,4}) ?รายการ")
+_EXPENSES: Final = dict.fromkeys(CATEGORIES, Expense.CURRENT) | {CAPITAL: Expense.CAPITAL}
+
+
+@dataclass(frozen=True, slots=True)
+class BudgetFile:
+    """What an import stores of a file."""
+
+    lines: Sequence[BudgetLine]
+    findings: Sequence[Finding]
+
+
+@dataclass(frozen=True, slots=True)
+class StatementRecord:
+    """The statement that an import added, if any."""
+
+    statement_id: int | None
+
+
+class BudgetReader(TableReader):
+    """Reads a file for one unit and fiscal year (B.E.)."""
+
+    kinds = (ImportKind.BUDGET.value,)
+
+    def __init__(self, unit: str, fiscal_year: int, stage: str) -> None:
+        self._unit, self._year, self.options = unit, to_common_year(fiscal_year), {"stage": stage}
+
+    @override
+    def read(self, opened: Opened, _kind: str, choices: Choices, /) -> Parsed:
+        found = read_budget(opened, province=self._unit, fiscal_year=self._year, choices=choices)
+        content = dump(BudgetFile(found.lines, found.findings))
+        return Parsed(content, found.interpretation, self.mask(opened, choices), rows=len(found.lines))
+
+    @override
+    def mask(self, opened: Opened, _choices: Choices, /) -> Opened:
+        return mask_except_codes(opened, TABLE_KIND)
+
+
+def mask_except_codes(opened: Opened, kind: TableKind) -> Opened:
+    """Keep the budget codes, which can look like personal numbers."""
+    sheets = []
+    for sheet, masked in zip(opened.sheets, mask_cells(opened).sheets, strict=True):
+        tables = kind.detect(sheet)
+        codes = [(row.number, at) for table in tables for at in table.of_field(CODE) for row in table.rows]
+        sheets.append(with_values(masked, values_at(sheet, codes)))
+    return replace(opened, sheets=sheets)
+
+
+def file_of(stored: StoredImport) -> BudgetFile:
+    """Return the lines and findings of an import."""
+    return build(parse(stored.content), BudgetFile)
+
+
+def stage_of(stored: StoredImport) -> StatementKind:
+    """Return what the file was uploaded as."""
+    return StatementKind(options_of(stored)["stage"])
+
+
+def stage_statements(session: Session, year_id: int) -> list[Statement]:
+    """Return a year's valid bill, act and allotments in that order."""
+    query = select(Statement).where(Statement.year_id == year_id, Statement.kind.in_(STAGES), is_valid())
+    return sorted(session.scalars(query), key=lambda one: (STAGES.index(StatementKind(one.kind)), one.as_of, one.id))
+
+
+def related_statements(session: Session, year_id: int, stage: StatementKind) -> list[Statement]:
+    """Return the current statements to pair with: of the same stage, then of the earlier ones, then the others."""
+    current = current_statements(session, [year_id])[year_id]
+    order = dict.fromkeys([*STAGES[STAGES.index(stage) :: -1], *STAGES, StatementKind.REGISTERED])
+    return [current[kind] for kind in order if kind in current]
+
+
+def paired_lines(session: Session, stored: StoredImport, statements: Sequence[Statement]) -> list[NewLine]:
+    """Return the file's lines with the keys through which they inherit confirmed shares."""
+    earlier = ([one.line for one in lines_of(session, statement)] for statement in statements)
+    return with_keys([_new_line(one) for one in file_of(stored).lines], earlier)
+
+
+def apply_statement(
+    uow: UnitOfWork, stored: StoredImport, as_of: dt.date, reference: str = "", *, includes_transfers: bool = True
+) -> None:
+    """Record the file, unless the ledger has the same lines. A bill or act replaces the previous one."""
+    session, year_id, stage = uow.session, int(stored.scope), stage_of(stored)
+    writable_year(uow, year_id)
+    require_ready(stored)
+    related = related_statements(session, year_id, stage)
+    lines = paired_lines(session, stored, related)
+    new = NewStatement(stage, as_of, lines, reference, stored.name, stored.sha256 or "")
+    if stage is StatementKind.ALLOTMENT and includes_transfers:
+        new = replace(new, last_movement=last_transfer(session, year_id, as_of))
+    if stage is not StatementKind.ALLOTMENT and not duplicate_of(session, year_id, new):
+        new = replace(new, supersedes_id=next((one.id for one in related if one.kind == stage), None))
+    statement, created = record_statement(uow, year_id, new)
+    outcome = {"created": created, "lines": len(lines), "total": statement.total}
+    mark_applied(stored, outcome=outcome, rejected=dump(replace(file_of(stored), lines=())), now=uow.now)
+    stored.undo = dump(StatementRecord(statement.id if created else None))
+
+
+def _new_line(line: BudgetLine) -> NewLine:
+    count = _ITEM_COUNT.search(line.text)
+    return NewLine(
+        line.text, line.amount, umbrella=line.project, category=line.category, code=line.code,
+        item_count=int(count[1]) if count else None, expense=_EXPENSES.get(line.category),
+    )  # fmt: skip

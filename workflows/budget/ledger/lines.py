@@ -1,0 +1,125 @@
+"""Reads statements and their lines, with the shares that each line has or inherits from a paired line."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass
+from typing import NamedTuple
+
+from sqlalchemy import ColumnElement, exists, select
+from sqlalchemy.orm import Session, aliased
+
+from workflows.budget.ledger.models import BudgetYear, Line, Share, Statement, Withdrawal, YearProject
+from workflows.budget.ledger.states import State
+
+
+class Portion(NamedTuple):
+    """An activity's part of a line. A person states `committed` and `paid` where several activities share the line."""
+
+    amount: int
+    committed: int | None = None
+    paid: int | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class AssignedLine:
+    """A line with its shares by activity id."""
+
+    line: Line
+    portions: Mapping[int, Portion]
+    version: int  # of the line's own confirmation; 0 if it has none
+    previous: Mapping[int, int]  # the shares of a paired line, even if they no longer fit
+
+    @property
+    def shares(self) -> dict[int, int]:
+        """The satang of each activity."""
+        return {activity: portion.amount for activity, portion in self.portions.items()}
+
+    @property
+    def remainder(self) -> int:
+        """The satang that belong to no activity yet."""
+        return self.line.amount - sum(portion.amount for portion in self.portions.values())
+
+
+class _Confirmation(NamedTuple):
+    version: int
+    line_amount: int
+    portions: dict[int, Portion]
+
+
+def is_valid() -> ColumnElement[bool]:
+    """Return the condition for statements that are neither withdrawn nor superseded."""
+    later = aliased(Statement)
+    withdrawn = select(Withdrawal.statement_id)
+    superseded = exists().where(later.supersedes_id == Statement.id, later.id.not_in(withdrawn))
+    return Statement.id.not_in(withdrawn) & ~superseded
+
+
+def is_in_use() -> ColumnElement[bool]:
+    """Return the condition that leaves out years whose registration was undone. The ledger keeps their history."""
+    projects = select(YearProject.id).where(YearProject.year_id == BudgetYear.id).correlate(BudgetYear)
+    statements = select(Statement.id).where(Statement.year_id == BudgetYear.id, is_valid()).correlate(BudgetYear)
+    kept = projects.where(YearProject.state != State.DROPPED).exists()
+    return BudgetYear.document_id.is_not(None) | kept | statements.exists() | ~projects.exists()
+
+
+def current_statements(session: Session, year_ids: Collection[int]) -> dict[int, dict[str, Statement]]:
+    """Return the statement that counts, by year id and kind."""
+    wanted = select(Statement.year_id, Statement.kind, Statement.id).where(Statement.year_id.in_(year_ids), is_valid())
+    rows = session.execute(wanted.order_by(Statement.as_of, Statement.id))
+    latest = {(year_id, kind): key for year_id, kind, key in rows}
+    found: dict[int, dict[str, Statement]] = {year_id: {} for year_id in year_ids}
+    for statement in session.scalars(select(Statement).where(Statement.id.in_(latest.values()))):
+        found[statement.year_id][statement.kind] = statement
+    return found
+
+
+def lines_of(session: Session, statement: Statement) -> list[AssignedLine]:
+    """Return the lines of a statement in their order."""
+    return assigned_lines(session, [statement])[statement.id]
+
+
+def assigned_lines(session: Session, statements: Sequence[Statement]) -> dict[int, list[AssignedLine]]:
+    """Return the lines of several statements by statement id, in two queries."""
+    years = {statement.id: statement.year_id for statement in statements}
+    confirmed = _confirmations(session, set(years.values()))
+    found: dict[int, list[AssignedLine]] = {key: [] for key in years}
+    for line in session.scalars(select(Line).where(Line.statement_id.in_(years)).order_by(Line.position)):
+        found[line.statement_id].append(_assign(line, confirmed.get((years[line.statement_id], line.key), {})))
+    return found
+
+
+def _confirmations(session: Session, year_ids: Collection[int]) -> dict[tuple[int, str], dict[int, _Confirmation]]:
+    """Return the last confirmation of each line, grouped by year and pairing key."""
+    columns = (Share.year_id, Line.key, Line.id, Line.amount, Share.version, Share.activity_id)
+    wanted = select(*columns, Share.amount, Share.committed, Share.paid).join_from(Share, Line)
+    found: defaultdict[tuple[int, str], dict[int, _Confirmation]] = defaultdict(dict)
+    for row in session.execute(wanted.where(Share.year_id.in_(year_ids)).order_by(Share.id)).all():
+        year_id, key, line_id, line_amount, version, activity_id, amount, committed, paid = row
+        paired = found[year_id, key]
+        if line_id not in paired or paired[line_id].version != version:
+            paired[line_id] = _Confirmation(version, line_amount, {})
+        if activity_id is not None:
+            paired[line_id].portions[activity_id] = Portion(amount, committed, paid)
+    return found
+
+
+def _assign(line: Line, paired: Mapping[int, _Confirmation]) -> AssignedLine:
+    """Use the line's own shares, or else those of a paired line as far as that needs no prorating."""
+    if own := paired.get(line.id):
+        return AssignedLine(line, own.portions, own.version, {})
+    if not paired:
+        return AssignedLine(line, {}, 0, {})
+    newest = sorted(paired.values(), key=lambda one: -one.version)
+    # A first instalment may cover only some activities of a line. The full amount then follows the full split.
+    named = newest[0].portions.keys()
+    equal = (one for one in newest if one.line_amount == line.amount and named and one.portions.keys() >= named)
+    source = next(equal, newest[0])
+    shares = previous = {activity: portion.amount for activity, portion in source.portions.items()}
+    is_shared = any(one.portions.keys() > shares.keys() for one in newest) and line.amount > source.line_amount
+    if list(shares.values()) == [source.line_amount] and not is_shared:
+        shares = dict.fromkeys(shares, line.amount)
+    elif not min(0, line.amount) <= sum(shares.values()) <= max(0, line.amount):
+        shares = {}
+    return AssignedLine(line, {activity: Portion(amount) for activity, amount in shares.items()}, 0, previous)

@@ -1,0 +1,93 @@
+"""Prepares the lines of a statement that a person types, and turns an allotment letter into totals to date."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.budget.ledger.balances import position_of
+from workflows.budget.ledger.errors import AlreadyRecorded, InvalidEntry, TotalMismatch
+from workflows.budget.ledger.follow_up import DOCUMENTS
+from workflows.budget.ledger.lines import AssignedLine, is_valid
+from workflows.budget.ledger.models import Statement
+from workflows.budget.ledger.statements import NewLine, NewStatement
+from workflows.budget.ledger.states import Expense, Outcome, State, StatementKind
+from workflows.budget.ledger.years import activities_of
+from workflows.core.letter_numbers import is_same_letter_number, letter_number_key
+
+
+@dataclass(frozen=True, slots=True)
+class EntryRow:
+    """A known line, whose text nobody has to type again."""
+
+    line: NewLine
+    expected: int | None  # at the previous stage
+    recorded: int | None = None  # in the current statement of the same kind
+    activity_id: int | None = None  # if the row stands for an activity
+
+    @property
+    def name(self) -> str:
+        """A name for the row's input that stays the same when other rows change."""
+        return "line-" + hashlib.sha256(self.line.key.encode()).hexdigest()[:12]
+
+    def with_amount(self, amount: int) -> NewLine:
+        """Return the line to record."""
+        unchanged = self.line.shares if amount == self.recorded else None
+        return replace(self.line, amount=amount, shares={self.activity_id: amount} if self.activity_id else unchanged)
+
+
+def entry_rows(session: Session, year_id: int, kind: StatementKind) -> tuple[Statement | None, list[EntryRow]]:
+    """Return the current statement of a kind, and its lines with those of the previous stage or the activities."""
+    position = position_of(session, year_id)
+    stages = (StatementKind.BILL, StatementKind.REGISTERED, *DOCUMENTS[1:])
+    earlier = next((one for one in reversed(stages[: stages.index(kind)]) if one in position.lines), "")
+    rows = {one.line.key: EntryRow(_copy(one), one.line.amount) for one in position.lines.get(earlier, ())}
+    own = position.lines.get(kind, ())
+    for activity in () if earlier else activities_of(session, year_id).values():
+        if activity.state == State.ACTIVE:
+            key = f"activity-{activity.id}"
+            expected = {None: activity.requested, Outcome.Y1.value: activity.supported}.get(activity.outcome)
+            rows[key] = EntryRow(NewLine(activity.name, 0, key=key), expected, activity_id=activity.id)
+    for one in own:
+        paired = rows.get(one.line.key)
+        rows[one.line.key] = EntryRow(_copy(one), paired.expected if paired else None, one.line.amount)
+    return position.statements.get(kind), list(rows.values())
+
+
+def after_letter(
+    session: Session, previous: Statement | None, rows: Sequence[EntryRow], letter: NewStatement
+) -> NewStatement:
+    """Add the amounts of one allotment letter to the earlier allotments. A negative amount recalls money."""
+    if not letter.lines:
+        raise InvalidEntry(field="lines")
+    if letter.stated_total not in {None, sum(line.amount for line in letter.lines)}:
+        raise TotalMismatch(field="stated_total")
+    if not letter_number_key(letter.reference):
+        raise InvalidEntry(field="reference")
+    if previous is None:
+        return letter
+    numbers = select(Statement.reference).filter_by(year_id=previous.year_id, kind=letter.kind).where(is_valid())
+    if any(is_same_letter_number(number, letter.reference) for number in session.scalars(numbers)):
+        raise AlreadyRecorded(field="reference")
+    added = {line.key: line.amount for line in letter.lines}
+    lines = [
+        row.with_amount((row.recorded or 0) + added.get(row.line.key, 0))
+        for row in rows
+        if row.recorded is not None or row.line.key in added
+    ]
+    lines += [line for line in letter.lines if not line.key]
+    return replace(letter, lines=lines, stated_total=None, as_of=max(letter.as_of, previous.as_of))
+
+
+def _copy(assigned: AssignedLine) -> NewLine:
+    line = assigned.line
+    names = ("text", "amount", "umbrella", "category", "code", "item_count", "key")
+    return NewLine(
+        **{name: getattr(line, name) for name in names},
+        expense=Expense(line.expense) if line.expense else None,
+        shares=assigned.shares if assigned.version else None,
+    )

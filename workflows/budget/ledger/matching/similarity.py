@@ -1,0 +1,93 @@
+"""Compares the names of works. Different works can be 90 % alike, so their places and numbers decide."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter, defaultdict
+from collections.abc import Sequence
+from functools import cached_property
+from typing import Final
+
+from workflows.core.thai import canonical
+from workflows.imports.readers.vocabulary.budget_names import folded
+
+_NUMBERS: Final = {
+    "village": re.compile(r"(?:หมู่?(?:ที่?)?|(?<![ก-๙.])ม\.) ?(\d+)"),
+    "road": re.compile(r"(?:หมายเลข|ทางหลวง|ทล\.|สาย(?: ?[ก-ฮ]{2}\.)?) ?(\d[\dA-Za-z-]*)"),
+    "kilometre": re.compile(r"(?<!\d)(\d+ ?\+ ?\d+)"),
+    "phase": re.compile(r"(?:ระยะ|ช่วง|ตอน|แห่ง|จุด|รุ่น)ที่? ?(\d+)"),
+}
+_NAME: Final = r" ?([ก-๙]+?)(?=ตำบล|อำเภอ|จังหวัด|หมู่|[^ก-๙]|$)"
+_PLACES: Final = {
+    "hamlet": re.compile(rf"(?<!หมู่)(?<!งาน)บ้าน{_NAME}"),
+    "tambon": re.compile(rf"(?:ต้?[ำา]บล|(?<![ก-๙.])ต\.){_NAME}"),
+    "district": re.compile(r"(?:อ้?[ำา]เภอ|(?<![ก-๙.])อ\.) ?(เมือง|[ก-๙]+?(?=จังหวัด|[^ก-๙]|$))"),
+}
+_PREFIX: Final = re.compile(r"^(?:โครงการ|กิจกรรม(?:หลัก|ยอย)?)")
+_SHORT: Final = re.compile(r"(?<![ก-๙.])[ตอจ]\.|(?:(?<![ก-๙.])ม\.|หมู่?ที่?)(?= ?\d)")
+_IN_FULL: Final = {"ต.": "ตำบล", "อ.": "อำเภอ", "จ.": "จังหวัด"}
+_LONGEST: Final = 600
+_MOST_VISITS: Final = 1_000
+_MOST_CANDIDATES: Final = 12
+
+
+class Name:
+    """A text in the forms in which it is compared. `place` is a location that the text may not mention."""
+
+    def __init__(self, text: str, place: str = "") -> None:
+        self._text = canonical(f"{text[:_LONGEST]} {place}")
+        counted = re.sub(r"(?:รวม ?)?(?<!\d)\d{1,4} ?(?:รายการ|หน่?วย|แห่?ง|สายทาง)", "", canonical(text))
+        self.key = _PREFIX.sub("", folded(_SHORT.sub(lambda found: _IN_FULL.get(found[0], "หมู่"), counted))) or text
+        """The same for texts that differ only in extraction damage or in their number of items."""
+
+    @cached_property
+    def marks(self) -> dict[str, frozenset[str]]:
+        """The places and the numbers of roads and villages, by kind."""
+        found = {kind: pattern.findall(self._text) for kind, pattern in (_NUMBERS | _PLACES).items()}
+        return {kind: frozenset(map(folded, values)) for kind, values in found.items() if values}
+
+    @cached_property
+    def triples(self) -> frozenset[str]:
+        """All runs of three letters."""
+        return frozenset(self.key[at : at + 3] for at in range(max(1, min(len(self.key), _LONGEST) - 2)))
+
+    @property
+    def terms(self) -> set[str]:
+        """What an index finds the name by."""
+        return {self.key, *self.triples, *(f"{kind}:{one}" for kind, values in self.marks.items() for one in values)}
+
+    def likeness(self, other: Name) -> float:
+        """Return 0 to 1. A short name that is part of a long one scores above one half."""
+        shared = len(self.triples & other.triples)
+        return (shared / len(self.triples) + shared / len(other.triples)) / 2
+
+    def contradicts(self, other: Name) -> bool:
+        """Tell whether both name a road, village or place, but not the same one."""
+        return any(values.isdisjoint(other.marks.get(kind, values)) for kind, values in self.marks.items())
+
+    def shared_marks(self, other: Name) -> set[str]:
+        """Return `number` and `place` as far as the names have one in common."""
+        kinds = (kind for kind, values in self.marks.items() if not values.isdisjoint(other.marks.get(kind, ())))
+        return {"number" if kind in _NUMBERS else "place" for kind in kinds}
+
+
+class Index:
+    """Finds candidates by their rarest terms, with a fixed amount of work for each search."""
+
+    def __init__(self, items: Sequence[set[str]]) -> None:
+        self._positions: defaultdict[str, list[int]] = defaultdict(list)
+        for position, terms in enumerate(items):
+            for term in terms:
+                self._positions[term].append(position)
+
+    def candidates(self, terms: set[str]) -> list[int]:
+        """Return the positions of the items that share most terms, and of those with the rarest term."""
+        lists = sorted((self._positions[term] for term in sorted(terms) if term in self._positions), key=len)
+        votes, visits = Counter[int](), 0
+        for positions in lists:
+            if visits and visits + len(positions) > _MOST_VISITS:
+                break
+            votes.update(positions[:_MOST_VISITS])
+            visits += len(positions)
+        rarest = lists[0][:2] if lists else []
+        return list(dict.fromkeys([*(position for position, _votes in votes.most_common(_MOST_CANDIDATES)), *rarest]))

@@ -1,0 +1,209 @@
+"""Suggests the activities that a line pays for. Nothing here is stored until a person confirms it."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter, defaultdict
+from collections.abc import Sequence
+from dataclasses import dataclass
+from enum import StrEnum
+from functools import cached_property
+from itertools import combinations, islice
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.budget.ledger.lines import AssignedLine
+from workflows.budget.ledger.matching.similarity import Index, Name
+from workflows.budget.ledger.models import Line, YearActivity, YearProject
+from workflows.budget.ledger.states import Expense, Outcome, State
+from workflows.core.money import SATANG_PER_BAHT
+from workflows.imports.readers.values.areas import full_name
+from workflows.imports.readers.vocabulary.budget_names import folded
+
+# These patterns are spelled as `folded` spells the words.
+_BUNDLE: Final = re.compile(r"ตอหนวยตากวา(\d{1,3})ลาน")
+_POOLED: Final = re.compile("วัสดุ|คา(?:วัสดุ|ตอบแทน|ใชสอย|จางเหมา|เบิยเลิยง|เชา|สาธารณุปโภค|โฆษณา|รับรอง|ใชจายในการสัมมนา)")
+_ADMINISTRATION: Final = re.compile("บริหารงาน(?:กลุม)?จังหวัดแบบบุรณาการ")
+_WORKS: Final = re.compile("กอสราง|ปรับปรุง|ขุด|ซอม|ติดตัง|ครุภัณฑ|จัดซิอ|บุรณะ|ถนน|เสริมผิว|ขยายเขต")
+_THEME_PREFIX: Final = re.compile(r"^.*?ด้าน(?:การ)?")
+_WEIGHTS: Final = {"code": 2.0, "administration": 1.0, "number": 0.2, "place": 0.15, "amount": 0.2}
+_RELATED, _LEAST, _CLEAR, _LEAD = 0.25, 0.45, 0.9, 0.15
+_MOST_SUGGESTIONS: Final = 3
+_MOST_COMBINATIONS: Final = 50_000
+_MOST_PREFILLED: Final = 30
+
+
+class LineKind(StrEnum):
+    """How a line relates to activities."""
+
+    NAMED = "named"
+    BUNDLE = "bundle"  # small works that the budget does not name
+    POOLED = "pooled"  # one type of operating cost of several activities
+
+
+def kind_of(line: Line) -> LineKind:
+    """Classify a line by its wording."""
+    text = folded(line.text)
+    if _BUNDLE.search(text):
+        return LineKind.BUNDLE
+    return LineKind.POOLED if _POOLED.match(text) and line.expense != Expense.CAPITAL else LineKind.NAMED
+
+
+@dataclass(eq=False)
+class Target:
+    """An activity, with the satang that the statement already gives it."""
+
+    activity: YearActivity
+    project: YearProject
+    assigned: int = 0
+    is_alone: bool = False  # It is its project's only activity.
+
+    @property
+    def expected(self) -> int | None:
+        """The supported amount, or else the requested one."""
+        return self.activity.supported or self.activity.requested
+
+    @property
+    def open(self) -> int:
+        """The part of the expected amount that no line covers yet."""
+        return max(0, (self.expected or 0) - self.assigned)
+
+    @property
+    def is_planned(self) -> bool:
+        """Whether the budget should fund it: it is in force, and Y1 or not screened."""
+        return self.activity.state == State.ACTIVE and self.activity.outcome in (None, Outcome.Y1)
+
+    @cached_property
+    def names(self) -> list[Name]:
+        """The names under which a budget may list it."""
+        place = full_name(self.project.district)
+        texts = dict.fromkeys([self.activity.name, *([self.project.name] if self.is_alone else [])])
+        return [Name(text, place) for text in texts]
+
+
+@dataclass(frozen=True, slots=True)
+class Suggestion:
+    """An activity and the evidence for it: `code`, `administration`, `number`, `place`, `amount` or `text`."""
+
+    target: Target
+    score: float
+    reasons: Sequence[str]
+
+
+def targets_of(session: Session, year_id: int, lines: Sequence[AssignedLine]) -> list[Target]:
+    """Return the activities that are in force or have a share, in rank order."""
+    assigned = Counter[int]()
+    for line in lines:
+        assigned.update(line.shares)
+    query = select(YearActivity, YearProject).join(YearProject).where(YearActivity.year_id == year_id)
+    rows = session.execute(query.order_by(YearProject.rank.nulls_last(), YearProject.id, YearActivity.position))
+    found = [(one, project) for one, project in rows if one.state == State.ACTIVE or one.id in assigned]
+    sizes = Counter(project.id for _one, project in found)
+    return [Target(one, project, assigned[one.id], sizes[project.id] == 1) for one, project in found]
+
+
+class Matcher:
+    """Compares each line with a bounded number of activities."""
+
+    def __init__(self, targets: Sequence[Target]) -> None:
+        self._targets = [one for one in targets if one.activity.state == State.ACTIVE]
+        self._index = Index([set[str]().union(*(name.terms for name in one.names)) for one in self._targets])
+        self._exact: defaultdict[tuple[str, object], list[Target]] = defaultdict(list)
+        self._found: dict[int, list[Suggestion]] = {}
+        for one in self._targets:
+            for key in _target_keys(one):
+                self._exact[key].append(one)
+
+    def suggest(self, line: Line) -> list[Suggestion]:
+        """Return the likely activities, best first."""
+        if line.id not in self._found:
+            name = Name(line.text)
+            keys: set[tuple[str, object]] = {("code", line.code), ("amount", line.amount)}
+            keys.add(("administration", bool(_ADMINISTRATION.search(name.key))))
+            near = [self._targets[at] for at in self._index.candidates(name.terms)]
+            near += [one for key in sorted(keys) for one in self._exact.get(key, [])[:10]]
+            scored = sorted((_score(name, keys, one) for one in dict.fromkeys(near)), key=lambda one: -one.score)
+            self._found[line.id] = [one for one in scored if one.score >= _LEAST][:_MOST_SUGGESTIONS]
+        return self._found[line.id]
+
+    def clear_matches(self, lines: Sequence[AssignedLine]) -> dict[int, Target]:
+        """Return by line id the matches without a close rival, among the activities or among the lines."""
+        claims: defaultdict[Target, list[tuple[float, int]]] = defaultdict(list)
+        leading = set()
+        for one in lines:
+            if one.shares or not one.remainder or not (found := self.suggest(one.line)):
+                continue
+            best, second = found[0], found[1].score if found[1:] else 0
+            claims[best.target].append((best.score, one.line.id))
+            is_named = kind_of(one.line) is LineKind.NAMED or "code" in best.reasons
+            is_untouched = not one.version and not one.previous and not best.target.assigned
+            if is_named and is_untouched and best.score >= max(_CLEAR, second + _LEAD):
+                leading.add(one.line.id)
+        clear = {}
+        for target, claimed in claims.items():
+            (score, line_id), (rival, _id) = sorted([*claimed, (0, 0)], reverse=True)[:2]
+            if line_id in leading and score >= rival + _LEAD:
+                clear[line_id] = target
+        return clear
+
+    def prefill(self, one: AssignedLine, lines: Sequence[AssignedLine]) -> dict[int, int]:
+        """Return a starting point for a split by activity id: earlier shares, or amounts from the request."""
+        if one.shares or one.previous or one.version:
+            return dict(one.shares or one.previous)
+        line, kind = one.line, kind_of(one.line)
+        key, umbrella = Name(line.text).key, Name(line.umbrella).key
+        projects = {project.id: Name(project.name).key for project in {target.project for target in self._targets}}
+        taken = {target for line_id, target in self.clear_matches(lines).items() if line_id != line.id}
+        free = [target for target in self._targets if target.open and target not in taken]
+        if own := [target for target in free if projects[target.project.id] == key and not target.is_alone]:
+            return _fill(own, line.amount)
+        if kind is LineKind.NAMED:
+            found = [best.target for best in self.suggest(line) if best.target not in taken]
+            return {target.activity.id: line.amount for target in found[:1] if not target.assigned}
+        free = [target for target in free if target.is_planned and not target.project.administration]
+        free = [target for target in free if bool(_WORKS.search(target.names[0].key)) == (kind is LineKind.BUNDLE)]
+        if limit := _BUNDLE.search(key):
+            free = [target for target in free if target.open < int(limit[1]) * 1_000_000 * SATANG_PER_BAHT]
+            groups = islice(combinations(free, min(line.item_count or 1, _MOST_PREFILLED)), _MOST_COMBINATIONS)
+            if exact := next((group for group in groups if sum(each.open for each in group) == line.amount), None):
+                return _fill(exact, line.amount)
+        theme = Name(_THEME_PREFIX.sub("", line.umbrella))
+        related = [target for target in free if projects[target.project.id] == umbrella] or [
+            target for target in free if not line.umbrella or _has_theme(target.project, theme)
+        ]
+        return _fill(related[: line.item_count], line.amount)
+
+
+def _has_theme(project: YearProject, theme: Name) -> bool:
+    return len(theme.triples & Name(f"{project.issue_name} {project.name}").triples) >= _RELATED * len(theme.triples)
+
+
+def _fill(targets: Sequence[Target], satang: int) -> dict[int, int]:
+    """Give the activities their open amounts in rank order, as far as the money goes."""
+    shares = {}
+    for target in targets[:_MOST_PREFILLED]:
+        if part := min(satang, target.open):
+            shares[target.activity.id] = part
+            satang -= part
+    return shares
+
+
+def _target_keys(target: Target) -> set[tuple[str, object]]:
+    project, activity = target.project, target.activity
+    keys: list[tuple[str, object]] = [("code", code) for code in (project.code, *project.codes.values())]
+    keys += [("amount", activity.requested), ("amount", activity.supported), ("administration", project.administration)]
+    return {key for key in keys if key[1]}
+
+
+def _score(name: Name, keys: set[tuple[str, object]], target: Target) -> Suggestion:
+    other = max(target.names, key=name.likeness)
+    likeness, evidence = name.likeness(other), {kind for kind, _value in keys & _target_keys(target)}
+    is_other_work = name.key != other.key and any(map(name.contradicts, target.names))
+    if evidence <= {"amount"} and (likeness < _RELATED or is_other_work):
+        return Suggestion(target, 0, ())
+    evidence |= name.shared_marks(other)
+    reasons = [reason for reason in _WEIGHTS if reason in evidence]
+    score = likeness + sum(_WEIGHTS[reason] for reason in reasons) + (_LEAD if name.key == other.key else 0)
+    return Suggestion(target, score, [*reasons, *(["text"] if likeness >= _RELATED else [])])

@@ -1,0 +1,187 @@
+"""Budget years, their projects in force, and the ledger. All amounts are in satang."""
+
+from __future__ import annotations
+
+from typing import Annotated
+
+from sqlalchemy import JSON, BigInteger, ForeignKey, Index, UniqueConstraint
+from sqlalchemy.orm import Mapped, mapped_column
+
+from engine import Base
+from workflows.budget.ledger.states import State
+from workflows.core.database.columns import Day, Key, Moment, Ref, Txt
+from workflows.organization.models import Unit
+from workflows.plans.models import Document
+
+Amount = Annotated[int, mapped_column(BigInteger())]
+
+
+class BudgetYear(Base):
+    """One fiscal year of a province or cluster. Every command on its money locks this row."""
+
+    __tablename__ = "budget_year"
+    __table_args__ = (UniqueConstraint("unit", "fiscal_year"),)
+
+    id: Mapped[Key]
+    unit: Mapped[Txt] = mapped_column(ForeignKey(Unit.code))
+    fiscal_year: Mapped[int] = mapped_column(index=True)  # Buddhist era
+    document_id: Mapped[Ref | None] = mapped_column(ForeignKey(Document.id), index=True)  # None if registered
+    edition_number: Mapped[int | None]
+    process_instance_id: Mapped[Ref | None] = mapped_column(ForeignKey("bpm_process_instance.id"), index=True)
+    opened_at: Mapped[Moment]
+
+
+class YearProject(Base):
+    """A project of the plan in force."""
+
+    __tablename__ = "budget_project"
+    __table_args__ = (UniqueConstraint("year_id", "uid"),)
+
+    id: Mapped[Key]
+    year_id: Mapped[Ref] = mapped_column(ForeignKey(BudgetYear.id))
+    uid: Mapped[Txt] = mapped_column(index=True)  # as in the plan's content
+    code: Mapped[Txt]
+    name: Mapped[Txt]
+    issue_uid: Mapped[Txt]
+    issue_name: Mapped[Txt]
+    owner: Mapped[Txt] = mapped_column(index=True)  # the office's code, or empty if only its name is known
+    owner_name: Mapped[Txt]
+    district: Mapped[Txt]  # its code, or empty for several districts or none
+    rank: Mapped[int | None]
+    part: Mapped[int | None]
+    flagship: Mapped[bool]
+    administration: Mapped[bool]
+    state: Mapped[Txt] = mapped_column(default=State.ACTIVE)
+    brief: Mapped[Txt] = mapped_column(deferred=True)  # a content file with the project and its parts, or empty
+    codes: Mapped[dict[str, str]] = mapped_column(JSON)  # by outside system
+    corrected: Mapped[list[str]] = mapped_column(JSON, default=list)  # fields that a resubmission leaves alone
+    amended: Mapped[bool] = mapped_column(default=False)  # by an approved change, which a resubmission keeps
+    revision: Mapped[int] = mapped_column(default=1)
+
+
+class YearActivity(Base):
+    """An activity of a project in force. Money belongs to activities."""
+
+    __tablename__ = "budget_activity"
+    __table_args__ = (UniqueConstraint("year_id", "uid"),)
+
+    id: Mapped[Key]
+    year_id: Mapped[Ref] = mapped_column(ForeignKey(BudgetYear.id))
+    project_id: Mapped[Ref] = mapped_column(ForeignKey(YearProject.id), index=True)
+    uid: Mapped[Txt]
+    name: Mapped[Txt]
+    position: Mapped[int]
+    state: Mapped[Txt] = mapped_column(default=State.ACTIVE)
+    requested: Mapped[Amount | None]
+    outcome: Mapped[Txt | None]
+    supported: Mapped[Amount | None]
+    screened_on: Mapped[Day | None]
+    district: Mapped[Txt] = mapped_column(server_default="")  # from its row in a registered sheet
+
+
+class Entry(Base):
+    """A ledger row that says who recorded it and when. These tables are append-only by trigger."""
+
+    __abstract__ = True
+
+    id: Mapped[Key] = mapped_column(sort_order=-1)
+    year_id: Mapped[Ref] = mapped_column(ForeignKey(BudgetYear.id), index=True, sort_order=-1)
+    recorded_by: Mapped[Txt]
+    capacity: Mapped[Txt]
+    recorded_at: Mapped[Moment]
+
+
+class Statement(Entry):
+    """What one document says about a year's money up to a date."""
+
+    __tablename__ = "budget_statement"
+
+    kind: Mapped[Txt]
+    as_of: Mapped[Day]
+    reference: Mapped[Txt]  # such as the number of a letter
+    file_name: Mapped[Txt]
+    file_sha256: Mapped[Txt]
+    sha256: Mapped[Txt]  # of the lines
+    total: Mapped[Amount]
+    stated_total: Mapped[Amount | None]
+    supersedes_id: Mapped[Ref | None] = mapped_column(ForeignKey("budget_statement.id"), index=True)
+    last_movement: Mapped[Ref]  # the id up to which its lines reflect the transfers until `as_of`, or 0
+
+
+class Withdrawal(Entry):
+    """Marks a statement as recorded in error."""
+
+    __tablename__ = "budget_withdrawal"
+
+    statement_id: Mapped[Ref] = mapped_column(ForeignKey(Statement.id), unique=True)
+    reason: Mapped[Txt]
+
+
+class Line(Base):
+    """A line of a statement. Append-only by trigger."""
+
+    __tablename__ = "budget_line"
+    __table_args__ = (Index("ix_budget_line_statement", "statement_id", "position"),)
+
+    id: Mapped[Key]
+    statement_id: Mapped[Ref] = mapped_column(ForeignKey(Statement.id))
+    position: Mapped[int]
+    key: Mapped[Txt]  # the same for paired lines in a year's statements
+    text: Mapped[Txt]
+    umbrella: Mapped[Txt]  # the umbrella project under which the budget lists it
+    category: Mapped[Txt]
+    code: Mapped[Txt]  # in GFMIS
+    as_of: Mapped[Day | None]  # of its spending, which can be older than the statement
+    item_count: Mapped[int | None]
+    expense: Mapped[Txt | None]
+    amount: Mapped[Amount]
+    committed: Mapped[Amount | None]
+    paid: Mapped[Amount | None]
+
+
+class Share(Entry):
+    """The part of a line that a person assigned to an activity. A line's highest `version` counts."""
+
+    __tablename__ = "budget_share"
+
+    line_id: Mapped[Ref] = mapped_column(ForeignKey(Line.id), index=True)
+    version: Mapped[int]
+    activity_id: Mapped[Ref | None] = mapped_column(ForeignKey(YearActivity.id))  # None clears the line
+    amount: Mapped[Amount]
+    committed: Mapped[Amount | None]
+    paid: Mapped[Amount | None]
+
+
+class Movement(Entry):
+    """Money that moves after it is budgeted. A negative amount reverses an earlier movement."""
+
+    __tablename__ = "budget_movement"
+
+    kind: Mapped[Txt]
+    source_id: Mapped[Ref | None] = mapped_column(ForeignKey(YearActivity.id))  # None is the year's pool
+    target_id: Mapped[Ref | None] = mapped_column(ForeignKey(YearActivity.id))
+    amount: Mapped[Amount]
+    effective_on: Mapped[Day]
+    until: Mapped[Day | None]  # of a carry-over
+    reference: Mapped[Txt]  # what caused it, such as `change:12`
+    basis: Mapped[Txt]
+
+
+class Reservation(Entry):
+    """Money that is held for a pending change. A negative amount frees it."""
+
+    __tablename__ = "budget_reservation"
+
+    reference: Mapped[Txt]
+    activity_id: Mapped[Ref | None] = mapped_column(ForeignKey(YearActivity.id))  # None is the year's pool
+    amount: Mapped[Amount]
+
+
+class YearEvent(Entry):
+    """An entry of a year's audit trail."""
+
+    __tablename__ = "budget_event"
+
+    action: Mapped[Txt]
+    detail: Mapped[Txt]
+    amount: Mapped[Amount | None]

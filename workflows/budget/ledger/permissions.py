@@ -1,0 +1,63 @@
+"""Who may read and change a budget year."""
+
+from __future__ import annotations
+
+from sqlalchemy import ColumnElement, or_, select, true
+from sqlalchemy.orm import Session
+from typing_extensions import override
+
+from engine import Actor, NotAuthorized
+from workflows.budget.ledger.errors import BudgetNotFound
+from workflows.budget.ledger.lines import is_in_use
+from workflows.budget.ledger.models import BudgetYear, YearProject
+from workflows.core.database.command_context import Context
+from workflows.organization.geography import clusters, provinces
+from workflows.organization.permissions import PlanningOfficeAccess
+
+
+class BudgetAccess(PlanningOfficeAccess):
+    """The planning office keeps a unit's ledger. An office that does not read it all still reads its own projects."""
+
+    __slots__ = ()
+
+    @override
+    def require_write(self, unit: str) -> None:
+        """Raise `NotAuthorized` unless the person keeps a unit's ledger."""
+        if not self.may_write(unit):
+            message = f"Only the planning office of {unit} may change its budget records."
+            raise NotAuthorized(message, act="keep_budget", unit=unit)
+
+    def years(self) -> ColumnElement[bool]:
+        """Return the condition for the years that the person reads in whole or in part."""
+        units = [unit for unit in (*provinces(), *clusters()) if self.may_read(unit)]
+        owned = select(YearProject.year_id).where(YearProject.owner.in_(self.offices))
+        return or_(BudgetYear.unit.in_(units), BudgetYear.id.in_(owned)) & is_in_use()
+
+    def projects(self, year: BudgetYear) -> ColumnElement[bool]:
+        """Return the condition for the projects of a year that the person reads."""
+        readable = true() if self.may_read(year.unit) else YearProject.owner.in_(self.offices)
+        return (YearProject.year_id == year.id) & readable
+
+
+def access_of(uow: Context, actor: Actor | None = None) -> BudgetAccess:
+    """Return what the actor may do in the capacity in which they act."""
+    return BudgetAccess.of(uow.session, actor or uow.actor, uow.now)
+
+
+def readable_year(session: Session, year_id: int, access: BudgetAccess, *, whole: bool = True) -> BudgetYear:
+    """Return a year, or raise `BudgetNotFound`. Unless `whole` is set, owning one of its projects is enough."""
+    year = session.get(BudgetYear, year_id) if 0 < year_id < 2**63 else None
+    if year and access.may_read(year.unit):
+        return year
+    if year and not whole and session.scalar(select(YearProject.id).where(access.projects(year)).limit(1)):
+        return year
+    raise BudgetNotFound(year_id=year_id)
+
+
+def readable_project(session: Session, year: BudgetYear, project_id: int, access: BudgetAccess) -> YearProject:
+    """Return a project of a year, or raise `BudgetNotFound`."""
+    wanted = select(YearProject).where(access.projects(year), YearProject.id == project_id)
+    project = session.scalar(wanted) if 0 < project_id < 2**63 else None
+    if project is None:
+        raise BudgetNotFound(project_id=project_id)
+    return project

@@ -1,0 +1,80 @@
+"""Turns the sealed edition of an action plan into the projects of its budget year."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from sqlalchemy import select
+
+from engine import SYSTEM
+from workflows.budget.ledger.models import BudgetYear, YearProject
+from workflows.budget.ledger.years import ActivityRow, ProjectRow, activities_of, open_year, set_screening
+from workflows.core.calendar import day_of
+from workflows.core.database.command_context import Context
+from workflows.core.database.handler_context import Acting
+from workflows.plans.content.annual.requests import request_of, requested_by_activity
+from workflows.plans.content.objects.kinds import Activity, Project
+from workflows.plans.content.objects.rows import file_of_items, from_file, read_file
+from workflows.plans.content.objects.tree import Content, Item
+from workflows.plans.content.projects.lead_offices import leads_of, office_name
+from workflows.plans.content.projects.project_issues import issues_of
+from workflows.plans.content.storage.sealing import bytes_of, file_of
+from workflows.plans.models import Cycle, Document, Edition
+
+
+def open_from_edition(uow: Context, document: Document, edition_number: int) -> BudgetYear:
+    """Open or refresh the year of a submitted action plan. The system does this, whoever signed."""
+    session = uow.session
+    edition = session.scalars(select(Edition).filter_by(document_id=document.id, number=edition_number)).one()
+    file = file_of(session, edition)
+    rows = project_rows(from_file(bytes_of(session, file))) if file else []
+    fiscal_year = session.get_one(Cycle, document.cycle_id).fiscal_year
+    year = open_year(Acting(session, SYSTEM, uow.now), document.unit, fiscal_year, rows)
+    if year.edition_number not in (None, edition_number):  # Screening results belong to one edition.
+        set_screening(uow, year.id, dict.fromkeys(activities_of(session, year.id)), on=day_of(uow.now))
+    year.document_id, year.edition_number = document.id, edition_number
+    session.flush()
+    return year
+
+
+def project_rows(content: Content) -> list[ProjectRow]:
+    """Return the requests for the unit's own budget in rank order, followed by the administration budget."""
+
+    def order(project: Item[Project]) -> tuple[bool, bool, int]:
+        request = request_of(project.body)
+        return request.administration, request.order is None, request.order or 0
+
+    own = sorted((one for one in content.every(Project) if not request_of(one.body).ministry), key=order)
+    rows = (project_row(content, one) for one in own)
+    return [row if row.administration else replace(row, rank=rank) for rank, row in enumerate(rows, 1)]
+
+
+def project_row(content: Content, project: Item[Project]) -> ProjectRow:
+    """Return a project without a rank, with what it requests for the content's fiscal year."""
+    body, request = project.body, request_of(project.body)
+    activities, amounts = content.parts(project.uid, Activity), requested_by_activity(content, project)
+    issue = next(iter(issues_of(content, project)), "")
+    lead = next(iter(leads_of(body, activities)), None)
+    places = [*body.places, *(place for one in activities for place in one.body.places)]
+    districts = {place.area[:4] for place in places if place.area and place.area.isdigit()}
+    parts = [replace(project, parent=None), *content.within(project.uid)[1:]]
+    return ProjectRow(
+        project.uid,
+        body.name,
+        [ActivityRow(one.uid, one.body.name, amounts[one.uid]) for one in activities],
+        issue_uid="" if isinstance(issue, str) else issue.uid,
+        issue_name=issue if isinstance(issue, str) else issue.body.name,
+        owner=(lead.unit or "") if lead else "",
+        owner_name=office_name(lead) if lead else "",
+        district=districts.pop() if len(districts) == 1 else "",
+        part=request.part,
+        flagship=request.flagship,
+        administration=request.administration,
+        brief=file_of_items(content.frame, parts).decode(),
+        codes={code.scheme: code.value for code in body.codes},
+    )
+
+
+def brief_of(project: YearProject) -> Content | None:
+    """Return a project with its activities and indicators, or None if it has no brief."""
+    return read_file(project.brief.encode()) if project.brief else None

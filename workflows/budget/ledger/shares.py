@@ -1,0 +1,70 @@
+"""Confirms which activities a budget line pays for."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from sqlalchemy import func, select
+
+from workflows.budget.ledger.command_support import check_amount, keeping_funds, log, stamp, writable_year
+from workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, SharesExceedLine
+from workflows.budget.ledger.lines import Portion, assigned_lines, is_valid
+from workflows.budget.ledger.models import Line, Share, Statement, YearActivity
+from workflows.budget.ledger.states import Action
+from workflows.core.database.command_context import Context
+
+Shares = Mapping[int, int | Portion]
+
+
+def confirm_shares(
+    uow: Context, year_id: int, shares: Mapping[int, Shares], *, versions: Mapping[int, int] | None = None
+) -> int:
+    """Replace the shares of lines, given by line id and activity id, and return how many lines changed.
+
+    `versions` holds the `AssignedLine.version` that the person saw, to detect simultaneous edits.
+    """
+    writable_year(uow, year_id)
+    owners = select(Line.statement_id).where(Line.id.in_([key for key in shares if 0 < key < 2**63]))
+    wanted = select(Statement).where(Statement.year_id == year_id, Statement.id.in_(owners), is_valid())
+    by_statement = assigned_lines(uow.session, uow.session.scalars(wanted).all())
+    known = {one.line.id: one for lines in by_statement.values() for one in lines}
+    if not shares.keys() <= known.keys():
+        raise BudgetChanged
+    changed = {known[key].line: new for key, new in shares.items() if _portions(new) != known[key].portions}
+    if versions and any(versions.get(line.id) not in {None, known[line.id].version} for line in changed):
+        raise BudgetChanged
+    with keeping_funds(uow, year_id):
+        append_shares(uow, year_id, changed)
+    for line, new in changed.items():
+        log(uow, year_id, Action.SHARES_CONFIRMED, line.text, sum(one.amount for one in _portions(new).values()))
+    return len(changed)
+
+
+def append_shares(uow: Context, year_id: int, shares: Mapping[Line, Shares]) -> None:
+    """Check and store shares. The caller holds the year's lock."""
+    session = uow.session
+    activities = set(session.scalars(select(YearActivity.id).where(YearActivity.year_id == year_id)))
+    version = (session.scalar(select(func.max(Share.version)).where(Share.year_id == year_id)) or 0) + 1
+    for line, new in shares.items():
+        portions = _portions(new)
+        if not portions.keys() <= activities:
+            raise BudgetNotFound(line_id=line.id)
+        _check(line, portions)
+        common = stamp(uow, year_id) | {"line_id": line.id, "version": version}
+        rows = [Share(**common, activity_id=key, **portion._asdict()) for key, portion in portions.items()]
+        session.add_all(rows or [Share(**common, amount=0)])
+
+
+def _portions(shares: Shares) -> dict[int, Portion]:
+    return {key: one if isinstance(one, Portion) else Portion(one) for key, one in shares.items()}
+
+
+def _check(line: Line, portions: Mapping[int, Portion]) -> None:
+    for name in Portion._fields:
+        whole = getattr(line, name) or 0
+        sign = -1 if whole < 0 else 1  # the shares of a reversal are negative too
+        parts = [sign * (getattr(one, name) or 0) for one in portions.values()]
+        for part in parts:
+            check_amount(part, name)
+        if sum(parts) > abs(whole):
+            raise SharesExceedLine(line_id=line.id, name=line.text, excess=sum(parts) - abs(whole))

@@ -1,0 +1,172 @@
+"""Records, supersedes and withdraws the statements of a year."""
+
+from __future__ import annotations
+
+import datetime as dt
+import hashlib
+import json
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Final, NamedTuple
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from engine import UnitOfWork
+from workflows.budget.ledger import follow_up
+from workflows.budget.ledger.command_support import check_amount, checked_text, keeping_funds, log, stamp, writable_year
+from workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, InvalidEntry, TotalMismatch
+from workflows.budget.ledger.lines import is_valid
+from workflows.budget.ledger.models import Line, Statement, Withdrawal
+from workflows.budget.ledger.shares import Shares, append_shares
+from workflows.budget.ledger.states import Action, Expense, StatementKind
+
+MAX_LINES: Final = 10_000
+
+
+@dataclass(frozen=True, slots=True)
+class NewLine:
+    """A line to record. Without a `key`, it pairs with lines of the same umbrella project, category and text."""
+
+    text: str
+    amount: int
+    umbrella: str = ""
+    category: str = ""
+    code: str = ""
+    item_count: int | None = None
+    expense: Expense | None = None
+    committed: int | None = None
+    paid: int | None = None
+    key: str = ""
+    shares: Shares | None = None
+    as_of: dt.date | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class NewStatement:
+    """A statement to record. Its amounts are cumulative."""
+
+    kind: StatementKind
+    as_of: dt.date
+    lines: Sequence[NewLine]
+    reference: str = ""
+    file_name: str = ""
+    file_sha256: str = ""
+    stated_total: int | None = None
+    supersedes_id: int | None = None
+    last_movement: int = 0  # see `Statement.last_movement`
+
+    @property
+    def sha256(self) -> str:
+        """The hash of what the lines say, in whichever order."""
+        lines = sorted(json.dumps(_columns(line), sort_keys=True, default=str) for line in self.lines)
+        return hashlib.sha256("\n".join(lines).encode()).hexdigest()
+
+
+class Recorded(NamedTuple):
+    """A statement, and whether this call stored it."""
+
+    statement: Statement
+    created: bool
+
+
+def duplicate_of(session: Session, year_id: int, new: NewStatement) -> Statement | None:
+    """Return the valid statement that already says the same. The date does not distinguish two bills or acts."""
+    wanted = select(Statement).where(Statement.year_id == year_id, Statement.kind == new.kind, is_valid())
+    if new.supersedes_id:
+        wanted = wanted.where((Statement.id == new.supersedes_id) | (Statement.supersedes_id == new.supersedes_id))
+        # The number is compared as typed, because a correction may change only its spelling.
+        wanted = wanted.where(Statement.as_of == new.as_of, Statement.reference == new.reference.strip())
+        wanted = wanted.where(Statement.last_movement == new.last_movement)
+    elif new.kind in {StatementKind.SPENDING, StatementKind.ALLOTMENT}:
+        wanted = wanted.where(Statement.as_of == new.as_of)
+    last = session.scalar(wanted.order_by(Statement.as_of.desc(), Statement.id.desc()).limit(1))
+    return last if last and last.sha256 == new.sha256 else None
+
+
+def record_statement(uow: UnitOfWork, year_id: int, new: NewStatement) -> Recorded:
+    """Append a statement, unless the ledger already has it."""
+    follow_up.hold_process(uow, year_id)
+    session, year = uow.session, writable_year(uow, year_id)
+    total = _checked_total(new)
+    if same := duplicate_of(session, year_id, new):
+        return Recorded(same, created=False)
+    earlier = select(Statement.kind).where(Statement.year_id == year_id, Statement.id == new.supersedes_id, is_valid())
+    if new.supersedes_id and session.scalar(earlier) != new.kind:
+        raise BudgetChanged
+    statement = Statement(
+        **stamp(uow, year_id),
+        **{name: checked_text(getattr(new, name), name) for name in ("reference", "file_name", "file_sha256")},
+        **{name: getattr(new, name) for name in ("kind", "as_of", "sha256", "stated_total", "supersedes_id")},
+        total=total,
+        last_movement=new.last_movement,
+    )
+    with keeping_funds(uow, year_id):
+        session.add(statement)
+        session.flush()
+        lines = {
+            Line(statement_id=statement.id, position=position, key=key, **_columns(line)): line.shares
+            for position, (line, key) in enumerate(zip(new.lines, _keys(new.lines), strict=True), 1)
+        }
+        session.add_all(lines)
+        session.flush()
+        append_shares(uow, year_id, {line: shares for line, shares in lines.items() if shares is not None})
+    log(uow, year_id, Action.STATEMENT_RECORDED, statement.kind, total)
+    follow_up.synchronize(uow, year)
+    return Recorded(statement, created=True)
+
+
+def statement_of(session: Session, year_id: int, statement_id: int) -> Statement:
+    """Return a statement of a year, or raise `BudgetNotFound`."""
+    statement = session.get(Statement, statement_id) if 0 < statement_id < 2**63 else None
+    if statement is None or statement.year_id != year_id:
+        raise BudgetNotFound(statement_id=statement_id)
+    return statement
+
+
+def withdraw_statement(uow: UnitOfWork, year_id: int, statement_id: int, reason: str) -> None:
+    """Mark a statement as recorded in error, so that the previous one counts again. Repeating this changes nothing."""
+    writable_year(uow, year_id)
+    statement = statement_of(uow.session, year_id, statement_id)
+    reason = checked_text(reason, "reason", required=True)
+    if uow.session.scalar(select(Withdrawal.id).where(Withdrawal.statement_id == statement_id)):
+        return
+    with keeping_funds(uow, year_id):
+        uow.session.add(Withdrawal(**stamp(uow, year_id), statement_id=statement_id, reason=reason))
+    log(uow, year_id, Action.STATEMENT_WITHDRAWN, statement.kind, statement.total)
+
+
+def _checked_total(new: NewStatement) -> int:
+    if not 0 < len(new.lines) <= MAX_LINES:
+        raise InvalidEntry(field="lines")
+    for line in new.lines:
+        for amount in (line.amount, line.committed or 0, line.paid or 0):
+            check_amount(amount, signed=new.kind == StatementKind.SPENDING)
+    total = sum(line.amount for line in new.lines)
+    if new.stated_total not in {None, total}:
+        raise TotalMismatch(field="stated_total", total=total, stated=new.stated_total)
+    return total
+
+
+def _columns(line: NewLine) -> dict[str, object]:
+    return {
+        "text": checked_text(line.text, "text", required=True),
+        **{name: checked_text(getattr(line, name), name) for name in ("umbrella", "category", "code")},
+        **{name: getattr(line, name) for name in ("item_count", "expense", "amount", "committed", "paid", "as_of")},
+    }
+
+
+def _keys(lines: Sequence[NewLine]) -> list[str]:
+    """Return each line's pairing key. Lines that read the same are numbered in their order."""
+    taken = {line.key for line in lines}
+    counts: Counter[str] = Counter()
+    keys = []
+    for line in lines:
+        words = "".join(f"{line.umbrella}|{line.category}|{line.text}".split())
+        stem, key = hashlib.sha256(words.encode()).hexdigest()[:16], line.key
+        while not line.key and key in taken:
+            counts[stem] += 1
+            key = f"{stem}-{counts[stem]}"
+        keys.append(key)
+    return keys

@@ -1,0 +1,64 @@
+"""Undoes the import of a budget statement. The ledger keeps it, marked as withdrawn."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, ClassVar
+
+from sqlalchemy import select
+from typing_extensions import override
+
+from workflows.budget.ledger.command_support import keeping_funds, stamp, writable_year
+from workflows.budget.ledger.imports import StatementRecord
+from workflows.budget.ledger.lines import is_valid
+from workflows.budget.ledger.models import Statement, Withdrawal
+from workflows.budget.ledger.statements import withdraw_statement
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.undo import UNDO_REASON, Dependency, NothingToUndo, Use
+from workflows.organization.approvals.differences import Difference, dry_run, text
+from workflows.organization.approvals.undo import UndoImport, label, record_of
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+
+@dataclass(frozen=True, slots=True)
+class UndoBudgetImport(UndoImport):
+    """Withdraw the statement. The ledger refuses this if its money is reserved or has been moved."""
+
+    kind: ClassVar[str] = "undo_budget_import"
+    imports: ClassVar[tuple[ImportKind, ...]] = (ImportKind.BUDGET,)
+
+    @override
+    def authorize(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        writable_year(uow, int(stored.scope))
+
+    @override
+    def dependencies(self, uow: UnitOfWork, stored: StoredImport, /) -> Iterable[Dependency]:
+        valid = select(Statement.id).where(Statement.id == _statement_id(uow, stored), is_valid())
+        if not uow.session.scalar(valid):
+            return [Dependency(Use.EDITED, stored.name)]
+        year_id, statement_id = int(stored.scope), _statement_id(uow, stored)
+        with dry_run(uow), keeping_funds(uow, year_id):  # This refuses before the user confirms.
+            uow.session.add(Withdrawal(**stamp(uow, year_id), statement_id=statement_id, reason=UNDO_REASON))
+        return []
+
+    @override
+    def written_items(self, _uow: UnitOfWork, _stored: StoredImport, /) -> dict[str, str]:
+        return {}
+
+    @override
+    def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
+        return [Difference((text(self.stored(uow).name),), label("added"), label("withdrawn"))]
+
+    @override
+    def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        withdraw_statement(uow, int(stored.scope), _statement_id(uow, stored), UNDO_REASON)
+
+
+def _statement_id(uow: UnitOfWork, stored: StoredImport) -> int:
+    statement_id = record_of(stored, StatementRecord).statement_id
+    if statement_id is None or uow.session.scalar(select(Withdrawal.id).filter_by(statement_id=statement_id)):
+        raise NothingToUndo
+    return statement_id

@@ -1,0 +1,172 @@
+"""Opens a budget year and keeps its projects in force."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, fields
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session, undefer
+
+from engine import UnitOfWork
+from workflows.budget.ledger import follow_up
+from workflows.budget.ledger.command_support import check_amount, lock_year, log
+from workflows.budget.ledger.errors import InvalidEntry
+from workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
+from workflows.budget.ledger.permissions import access_of
+from workflows.budget.ledger.states import Action, Outcome, State
+from workflows.core.database.command_context import Context
+from workflows.organization.geography import clusters, provinces
+from workflows.organization.models import Unit
+
+FISCAL_YEARS: Final = range(2540, 2700)
+
+
+@dataclass(frozen=True, slots=True)
+class ActivityRow:
+    """An activity to store. Its uid is unique in the year."""
+
+    uid: str
+    name: str
+    requested: int | None = None
+    district: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class ProjectRow:
+    """A project to store. `YearProject` explains the fields."""
+
+    uid: str
+    name: str
+    activities: Sequence[ActivityRow]
+    code: str = ""
+    issue_uid: str = ""
+    issue_name: str = ""
+    owner: str = ""
+    owner_name: str = ""
+    district: str = ""
+    rank: int | None = None
+    part: int | None = None
+    flagship: bool = False
+    administration: bool = False
+    brief: str = ""
+    codes: dict[str, str] = field(default_factory=dict)
+
+
+def find_year(session: Session, unit: str, fiscal_year: int) -> BudgetYear | None:
+    """Return a unit's year, if it is open."""
+    return session.scalar(select(BudgetYear).where(BudgetYear.unit == unit, BudgetYear.fiscal_year == fiscal_year))
+
+
+def activities_of(session: Session, year_id: int) -> dict[str, YearActivity]:
+    """Return all activities of a year by uid, including dropped and cancelled ones."""
+    session.flush()
+    wanted = select(YearActivity).where(YearActivity.year_id == year_id).execution_options(populate_existing=True)
+    return {one.uid: one for one in session.scalars(wanted.order_by(YearActivity.project_id, YearActivity.position))}
+
+
+def open_year(uow: Context, unit: str, fiscal_year: int, rows: Sequence[ProjectRow]) -> BudgetYear:
+    """Open a year with these projects, or refresh it. Absent projects are marked as dropped and keep their money."""
+    if unit not in provinces() and unit not in clusters():
+        raise InvalidEntry(field="unit")
+    access_of(uow).require_write(unit)
+    if fiscal_year not in FISCAL_YEARS:
+        raise InvalidEntry(field="fiscal_year")
+    session = uow.session
+    session.get(Unit, unit, with_for_update={"key_share": True})  # a new year has no row to lock yet
+    year = find_year(session, unit, fiscal_year) or BudgetYear(unit=unit, fiscal_year=fiscal_year, opened_at=uow.now)
+    session.add(year)
+    session.flush()
+    lock_year(uow, year.id)
+    if year.process_instance_id is None:
+        year.opened_at = uow.now
+    _store(session, year.id, rows, amending=False)
+    log(uow, year.id, Action.PROJECTS_SET)
+    if isinstance(uow, UnitOfWork) and year.process_instance_id is None:
+        follow_up.synchronize(uow, year)
+    return year
+
+
+def amend_project(uow: Context, year_id: int, row: ProjectRow, *, state: State = State.ACTIVE) -> YearProject:
+    """Add, replace or cancel a project after an approved change. The caller checks the permission."""
+    lock_year(uow, year_id)
+    project = _store(uow.session, year_id, [row], amending=True, state=state)[row.uid]
+    log(uow, year_id, Action.PROJECTS_SET, row.name)
+    return project
+
+
+def row_of(session: Session, project: YearProject) -> ProjectRow:
+    """Return a stored project with its activities in force, as a starting point for `amend_project`."""
+    wanted = select(YearActivity).where(YearActivity.project_id == project.id, YearActivity.state == project.state)
+    stored = session.scalars(wanted.order_by(YearActivity.position))
+    activities = [ActivityRow(one.uid, one.name, one.requested, one.district) for one in stored]
+    return ProjectRow(activities=activities, **{name: getattr(project, name) for name in _COLUMNS})
+
+
+def set_screening(
+    uow: Context, year_id: int, results: Mapping[str, tuple[Outcome, int] | None], *, on: dt.date
+) -> None:
+    """Copy screening results by activity uid, where None clears one. The caller checks the permission."""
+    lock_year(uow, year_id)
+    for uid, activity in activities_of(uow.session, year_id).items():
+        if uid in results:
+            activity.outcome, activity.supported = results[uid] or (None, None)
+            check_amount(activity.supported or 0)
+            activity.screened_on = on if results[uid] else None
+    uow.session.flush()
+
+
+_COLUMNS: Final = tuple(one.name for one in fields(ProjectRow) if one.name != "activities")
+
+
+def _store(
+    session: Session, year_id: int, rows: Sequence[ProjectRow], *, amending: bool, state: State = State.ACTIVE
+) -> dict[str, YearProject]:
+    for uids in ([row.uid for row in rows], [one.uid for row in rows for one in _activity_rows(row)]):
+        if len(set(uids)) != len(uids):
+            raise InvalidEntry(field="uid")
+    wanted = select(YearProject).where(YearProject.year_id == year_id).options(undefer(YearProject.brief))
+    if amending:
+        wanted = wanted.where(YearProject.uid.in_([row.uid for row in rows]))
+    stored = session.scalars(wanted.execution_options(populate_existing=True)).all()
+    kept = {one.uid for one in stored if one.amended and not amending}
+    projects = {one.uid: one for one in stored if one.uid not in kept}
+    rows = [row for row in rows if row.uid not in kept]
+    for project in projects.values():
+        project.state = State.DROPPED
+    for row in rows:
+        project = projects.setdefault(row.uid, YearProject(year_id=year_id, corrected=[], revision=0))
+        for name in _COLUMNS:
+            if amending or name not in project.corrected:
+                setattr(project, name, getattr(row, name))
+        project.state, project.amended = state, amending
+        project.revision += session.is_modified(project)
+        session.add(project)
+    _store_activities(session, year_id, rows, projects, State.CANCELLED if amending else State.DROPPED)
+    return projects
+
+
+def _activity_rows(row: ProjectRow) -> Sequence[ActivityRow]:
+    """Give a project without activities one of its own name, so that it can receive money."""
+    return row.activities or [ActivityRow(row.uid, row.name)]
+
+
+def _store_activities(
+    session: Session, year_id: int, rows: Sequence[ProjectRow], projects: Mapping[str, YearProject], absent: State
+) -> None:
+    activities = activities_of(session, year_id)
+    replaced = {project.id for project in projects.values()}
+    for activity in activities.values():
+        if activity.project_id in replaced and activity.state == State.ACTIVE:
+            activity.state = absent
+    for row in rows:
+        project = projects[row.uid]
+        for position, one in enumerate(_activity_rows(row)):
+            check_amount(one.requested or 0, "requested")
+            activity = activities.get(one.uid) or YearActivity(year_id=year_id, uid=one.uid)
+            activity.project_id, activity.state, activity.position = project.id, project.state, position
+            activity.name, activity.requested, activity.district = one.name or row.name, one.requested, one.district
+            session.add(activity)
+    session.flush()

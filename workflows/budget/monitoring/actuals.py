@@ -1,0 +1,96 @@
+"""Records an indicator's actual value in the data catalogue, because an announced plan cannot be edited."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from decimal import Decimal
+from typing import NamedTuple
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.budget.ledger.command_support import checked_text
+from workflows.budget.ledger.errors import BudgetNotFound, InvalidEntry
+from workflows.budget.ledger.permissions import access_of
+from workflows.budget.monitoring.indicators import (
+    IndicatorStatus,
+    Point,
+    catalogue_area,
+    catalogue_name,
+    indicators_for,
+)
+from workflows.core.calendar import day_of
+from workflows.core.database.command_context import Context
+from workflows.core.fiscal_years import common_fiscal_year
+from workflows.data.models import Measure, Series, Value, is_current
+from workflows.data.observations import Observation, Origin
+from workflows.data.periods import PeriodKind, containing, first_day, last_day, ordinal
+from workflows.data.recording import record
+from workflows.data.states import Channel, Status
+
+
+class YearSummary(NamedTuple):
+    """A fiscal year of a series by quarter, month or day. The catalogue does not say which figure suits a measure."""
+
+    year: int
+    periods: int
+    expected: int
+    total: Decimal
+    mean: Decimal
+    last: Decimal
+
+
+def year_summaries(session: Session, row: IndicatorStatus) -> list[YearSummary]:
+    """Summarize an indicator's shorter periods from the year before the plan, newest first."""
+    if row.shorter_series_id is None:
+        return []
+    kind, fiscal = session.get_one(Series, row.shorter_series_id).period_kind, PeriodKind.FISCAL_YEAR
+    wanted = select(Value.period, Value.number).where(Value.series_id == row.shorter_series_id, is_current())
+    years, found = defaultdict(list), []
+    for period, number in session.execute(wanted.where(Value.period >= str(row.first_year - 2)).order_by(Value.period)):
+        if number is not None:
+            years[int(containing(first_day(period, kind), fiscal))].append(number)
+    for year in range(row.year, row.first_year - 2, -1):
+        if numbers := years[year]:
+            first, last = (ordinal(containing(edge(str(year), fiscal), kind), kind) for edge in (first_day, last_day))
+            total = sum(numbers, Decimal(0))
+            found.append(YearSummary(year, len(numbers), last - first + 1, total, total / len(numbers), numbers[-1]))
+    return found
+
+
+def find_indicator(session: Session, unit: str, fiscal_year: int, uid: str) -> IndicatorStatus | None:
+    """Return an indicator of the plan in force."""
+    for plan in indicators_for(session, [unit], fiscal_year).values():
+        for row in plan.rows:
+            if row.uid == uid:
+                return row
+    return None
+
+
+def open_years(context: Context, row: IndicatorStatus) -> range:
+    """Return the years that can have an actual value, newest first. The year before the plan gives a baseline."""
+    return range(min(row.year, common_fiscal_year(day_of(context.now))), row.first_year - 2, -1)
+
+
+def record_actual(
+    uow: Context, unit: str, fiscal_year: int, uid: str, point: Point, *, confirmed: bool = False
+) -> None:
+    """Add or correct a value. An indicator without a measure in the unit's catalogue gets one.
+
+    Raises:
+        UnconfirmedJump: The value differs more than tenfold from a stored one, and `confirmed` is false.
+    """
+    access_of(uow).require_write(unit)
+    row = find_indicator(uow.session, unit, fiscal_year, uid)
+    if row is None:
+        raise BudgetNotFound(uid=uid)
+    if point.year not in open_years(uow, row):
+        raise InvalidEntry(field="year")
+    is_own = row.measure_id is not None and uow.session.get_one(Measure, row.measure_id).catalogue == unit
+    observation = Observation(
+        str(point.year), point.value, catalogue_name(row.body), row.body.unit, catalogue_area(row.body, unit),
+        status=Status.PROVISIONAL if point.provisional else Status.FINAL,
+        series_id=row.series_id if is_own else None, by_owner=True,
+    )  # fmt: skip
+    origin = Origin(Channel.MANUAL, checked_text(point.source, "source"))
+    record(uow.session, unit, [observation], origin, actor=uow.actor, now=uow.now, confirmed=confirmed)

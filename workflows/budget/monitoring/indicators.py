@@ -1,0 +1,340 @@
+"""The indicators of a development plan, with their actual values and the pace that their targets need.
+
+Actual values come from the data catalogue, or else from the plan. Arguments named `fiscal_year` are in the Buddhist
+era, and all other years in the Common Era. Callers check who may read a unit's pages.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass
+from decimal import Decimal
+from enum import StrEnum
+from functools import cached_property
+from typing import Final, NamedTuple
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from engine import Cache
+from workflows.core.fiscal_years import to_common_year
+from workflows.data.measures import name_key
+from workflows.data.models import Batch, Measure, MeasureName, Series, Value, is_current
+from workflows.data.periods import PeriodKind
+from workflows.data.releases.models import ReleasedValue
+from workflows.data.releases.queries import find_release
+from workflows.data.states import Status
+from workflows.plans.content.baselines.catalogue import catalogues_for
+from workflows.plans.content.objects.kinds import Indicator
+from workflows.plans.content.objects.rows import cut_up, item_in
+from workflows.plans.content.objects.values import Kind
+from workflows.plans.content.storage.sealing import sealed_bytes
+from workflows.plans.models import Cycle, Document, Edition, PlanFile
+from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
+from workflows.plans.states import DocumentState, EditionState, FileRole
+
+_MAX_AGE: Final = 2  # years; provincial statistics often appear that late
+_YEARLY: Final = (PeriodKind.YEAR, PeriodKind.FISCAL_YEAR)
+_SIGNS: Final = {"up": 1, "down": -1}
+
+
+class State(StrEnum):
+    """How an indicator stands. All but the first two name a gap."""
+
+    ON_TRACK = "on_track"
+    BEHIND = "behind"
+    NO_TARGET = "no_target"
+    NO_ACTUAL = "no_actual"
+    NOT_YEARLY = "not_yearly"
+    OUTDATED = "outdated"
+    NO_DIRECTION = "no_direction"
+    NO_BASELINE = "no_baseline"
+
+
+class Point(NamedTuple):
+    """A value in a year."""
+
+    year: int
+    value: Decimal
+    source: str = ""
+    provisional: bool = False
+
+
+@dataclass(frozen=True)
+class IndicatorStatus:
+    """An indicator as it stands in `year`."""
+
+    uid: str
+    body: Indicator
+    issue_uid: str
+    issue_name: str
+    first_year: int  # of the plan
+    year: int
+    actuals: Sequence[Point]  # up to `year`, the oldest first
+    measure_id: int | None = None
+    series_id: int | None = None
+    measure_direction: str = ""
+    shorter_series_id: int | None = None  # of its values by quarter, month or day
+
+    @cached_property
+    def targets(self) -> dict[int, Decimal]:
+        """The plan's targets by year."""
+        return {one.year: one.target for one in self.body.values if one.target is not None}
+
+    @property
+    def actual(self) -> Point | None:
+        """The latest value that was measured since the plan began."""
+        return self.actuals[-1] if self.actuals and self.actuals[-1].year >= self.first_year else None
+
+    @property
+    def target(self) -> Point | None:
+        """The target for the year of `actual` (without one, for `year`), or else the next or the last target."""
+        since = self.actual.year if self.actual else self.year
+        year = min((one for one in self.targets if one >= since), default=None)
+        return Point(year, self.targets[year]) if year else self.final_target
+
+    @property
+    def final_target(self) -> Point | None:
+        """The last target of the plan."""
+        return Point(*max(self.targets.items())) if self.targets else None
+
+    @property
+    def start(self) -> Point | None:
+        """The dated baseline, or else the last value before the plan, or else the first value."""
+        if (base := self.body.baseline) and base.year:
+            return Point(base.year, base.value)
+        earlier = [one for one in self.actuals if one.year < self.first_year]
+        return earlier[-1] if earlier else next(iter(self.actuals), None)
+
+    @property
+    def sign(self) -> int:
+        """1 if higher is better, -1 if lower is, and 0 if neither a statement nor the targets tell."""
+        if stated := _SIGNS.get(self.body.direction or self.measure_direction):
+            return stated
+        if (final := self.final_target) is None:
+            return 0
+        rise = final.value - self.targets[min(self.targets)]
+        if len(self.targets) == 1 and self.body.baseline:  # Equal yearly targets can be a floor or a ceiling.
+            rise = final.value - self.body.baseline.value
+        return (rise > 0) - (rise < 0)
+
+    @property
+    def achieved_pace(self) -> Decimal | None:
+        """The yearly change from `start` to `actual`."""
+        return _pace(self.start, self.actual)
+
+    @property
+    def needed_pace(self) -> Decimal | None:
+        """The yearly change from `actual` to the final target. It is 0 once that target is reached."""
+        pace = _pace(self.actual, self.final_target)
+        return Decimal(0) if pace and pace * self.sign < 0 else pace
+
+    @cached_property
+    def state(self) -> State:
+        """Compares the actual value with its year's target. In a year without one, the pace decides."""
+        actual, target = self.actual, self.target
+        if target is None or actual is None:
+            missing = State.NOT_YEARLY if self.shorter_series_id else State.NO_ACTUAL
+            return missing if target else State.NO_TARGET
+        if min(self.year, max(self.targets)) - actual.year > _MAX_AGE:
+            return State.OUTDATED
+        if not self.sign and actual.value != target.value:
+            return State.NO_DIRECTION
+        lead = actual.value - target.value
+        if lead * self.sign < 0 and (needed := _pace(actual, target)) is not None:
+            if self.achieved_pace is None:
+                return State.NO_BASELINE
+            lead = self.achieved_pace - needed
+        return State.BEHIND if lead * self.sign < 0 else State.ON_TRACK
+
+    @property
+    def off_pace(self) -> bool:
+        """Whether it is behind, and its pace so far would also miss the final target."""
+        achieved, needed = self.achieved_pace, self.needed_pace
+        if self.state != State.BEHIND or achieved is None or needed is None:
+            return False
+        return (achieved - needed) * self.sign < 0
+
+
+class PlanIndicators(NamedTuple):
+    """A plan with its indicators. A plan that consists only of uploaded files has none."""
+
+    document: Document
+    rows: list[IndicatorStatus]
+
+
+class _Planned(NamedTuple):
+    uid: str
+    body: Indicator
+    issue_uid: str
+    issue_name: str
+    name_key: str
+
+
+class _Series(NamedTuple):
+    id: int
+    measure_id: int
+    catalogue: str
+    direction: str
+    is_yearly: bool
+
+
+_PLANNED: Final = Cache[str, list[_Planned]](50_000, weigh=lambda rows: 1 + len(rows))
+
+
+def plans_in_force(session: Session, units: Collection[str], fiscal_year: int) -> dict[str, Document]:
+    """Return each unit's announced development plan for a year. A later year's revision is the last resort."""
+    announced = (Document.state == DocumentState.ANNOUNCED) | Document.announced_on.is_not(None)
+    query = (
+        select(Document)
+        .join(Cycle, Cycle.id == Document.cycle_id)
+        .where(Document.unit.in_(units), announced, DEVELOPMENT_CYCLE)
+        .where(Cycle.plan_from <= fiscal_year, Cycle.plan_to >= fiscal_year)
+        .order_by(Cycle.fiscal_year <= fiscal_year, Cycle.fiscal_year, Document.id)
+    )
+    return {document.unit: document for document in session.scalars(query)}
+
+
+def indicators_for(session: Session, units: Collection[str], fiscal_year: int) -> dict[str, PlanIndicators]:
+    """Return the indicators of each unit's plan in force. Units without such a plan are left out."""
+    plans = plans_in_force(session, units, fiscal_year)
+    rows = indicators_of_plans(session, plans.values(), fiscal_year) if plans else {}
+    return {unit: PlanIndicators(plan, rows[plan.id]) for unit, plan in plans.items()}
+
+
+def indicators_of_plans(
+    session: Session, plans: Collection[Document], fiscal_year: int, *, released: bool = False
+) -> dict[int, list[IndicatorStatus]]:
+    """Return the indicators of each plan's last sealed edition, without those of its projects.
+
+    With `released`, the catalogue contributes only the values that are public.
+    """
+    files = session.execute(
+        select(Document, Cycle.plan_from, PlanFile.sha256)
+        .join(Cycle, Cycle.id == Document.cycle_id)
+        .join(Edition, (Edition.document_id == Document.id) & (Edition.state != EditionState.DRAFT))
+        .join(PlanFile, (PlanFile.edition_id == Edition.id) & (PlanFile.role == FileRole.CONTENT))
+        .where(Document.id.in_([plan.id for plan in plans]))
+        .order_by(Edition.number)
+    )
+    editions = {plan: (to_common_year(first), sha256) for plan, first, sha256 in files}
+    planned = {plan: _planned(session, sha256) for plan, (_, sha256) in editions.items()}
+    series = _series(session, planned)
+    yearly = {one for some in series.values() for one in some if one.is_yearly}
+    values = _released(session, yearly) if released else _values(session, {one.id for one in yearly})
+    year = to_common_year(fiscal_year)
+    found: dict[int, list[IndicatorStatus]] = {plan.id: [] for plan in plans}
+    for plan, rows in planned.items():
+        for row in rows:
+            points = {
+                v.year: Point(v.year, v.actual, "", v.provisional) for v in row.body.values if v.actual is not None
+            }
+            sources = [one for one in series[plan.id, row.uid] if one.is_yearly]
+            shorter = next((one for one in series[plan.id, row.uid] if not one.is_yearly), None)
+            points.update((point.year, point) for one in sources for point in values[one.id])
+            actuals = sorted(point for point in points.values() if point.year <= year)
+            link = (sources[-1].measure_id, sources[-1].id) if sources else (None, None)
+            direction = next((one.direction for one in (*sources[-1:], shorter) if one and one.direction in _SIGNS), "")
+            found[plan.id].append(
+                IndicatorStatus(
+                    *row[:4],
+                    editions[plan][0],
+                    year,
+                    actuals,
+                    link[0],
+                    link[1],
+                    direction,
+                    shorter.id if shorter else None,
+                )
+            )
+    return found
+
+
+def _pace(start: Point | None, end: Point | None) -> Decimal | None:
+    return (end.value - start.value) / (end.year - start.year) if start and end and end.year > start.year else None
+
+
+def _planned(session: Session, sha256: str) -> list[_Planned]:
+    return _PLANNED.get_or_load(sha256, lambda: _parse(sealed_bytes(session, sha256)))
+
+
+def _parse(content: bytes) -> list[_Planned]:
+    kinds = {Kind.INDICATOR, Kind.TARGET, Kind.ISSUE, Kind.GUIDELINE}
+    parsed = (item_in(cut.entry()) for cut in cut_up(content)[1].values() if cut.kind in kinds)
+    items = {item.uid: item for item in parsed}
+    found = []
+    for item in items.values():
+        body = item.body
+        if not isinstance(body, Indicator) or (item.parent and item.parent not in items):
+            continue
+        if item.parent is None and all(one.target is None for one in body.values):
+            continue  # background statistics
+        above = items.get(item.parent or "")
+        while above and above.body.kind != Kind.ISSUE:
+            above = items.get(above.parent or "")
+        issue = (above.uid, above.body.name) if above else ("", "")
+        found.append(_Planned(item.uid, body, *issue, name_key(catalogue_name(body), body.unit)))
+    return found
+
+
+def catalogue_name(body: Indicator) -> str:
+    """Return the name under which the catalogue holds an unlinked indicator. It includes a place without a code."""
+    return body.called if body.place and not body.place.area else body.name
+
+
+def catalogue_area(body: Indicator, unit: str) -> str:
+    """Return the area under which the catalogue holds an unlinked indicator of a unit's plan."""
+    return (body.place.area if body.place else None) or unit
+
+
+def _series(session: Session, planned: Mapping[Document, list[_Planned]]) -> dict[tuple[int, str], list[_Series]]:
+    """Return each indicator's series: one with the same name, unit and area, then the linked one."""
+    rows = [(plan, row) for plan, some in planned.items() for row in some]
+    is_yearly = Series.period_kind.in_(_YEARLY)
+    query = select(Series.id, Measure.id, Measure.catalogue, Measure.direction, is_yearly).join_from(Series, Measure)
+    query = query.where(is_yearly | Series.latest_period.is_not(None))
+    links = {row.body.measure.series for _, row in rows if row.body.measure}
+    linked = {one[0]: _Series(*one) for one in session.execute(query.where(Series.id.in_(links)))}
+    by_name = (
+        query.add_columns(MeasureName.key, Series.area)
+        .join(MeasureName, MeasureName.measure_id == Measure.id)
+        .where(MeasureName.catalogue.in_({plan.unit for plan in planned}), Series.dimension_key == "")
+        .where(MeasureName.key.in_({row.name_key for _, row in rows}))
+        .where((Series.area == Measure.catalogue) | Series.area.in_({row.body.area for _, row in rows} - {""}))
+        .order_by(Series.latest_period.nulls_first(), Series.id)
+    )
+    named = {(one.catalogue, one.key, one.area, one[4]): _Series(*one[:5]) for one in session.execute(by_name)}
+    found = {}
+    for plan, row in rows:
+        key = (plan.unit, row.name_key, catalogue_area(row.body, plan.unit))
+        same = {yearly: named[(*key, yearly)] for yearly in (True, False) if (*key, yearly) in named}
+        link = linked.get(row.body.measure.series) if row.body.measure else None
+        usable = [link] if link and link.catalogue in catalogues_for(plan.unit) else []
+        # A province cannot add to its cluster's series, so its own values fill the gaps there.
+        if link and link.catalogue == plan.unit:
+            same.pop(link.is_yearly, None)
+        found[plan.id, row.uid] = [*same.values(), *usable]
+    return found
+
+
+def _released(session: Session, series: Collection[_Series]) -> dict[int, list[Point]]:
+    found = defaultdict(list)
+    for one in series:
+        if release := find_release(session, one.measure_id):
+            values = session.scalars(select(ReleasedValue).filter_by(release_id=release.id, series_id=one.id))
+            found[one.id] = [Point(int(value.period), value.number) for value in values if value.number is not None]
+    return found
+
+
+def _values(session: Session, series_ids: Collection[int]) -> dict[int, list[Point]]:
+    query = (
+        select(Value.series_id, Value.period, Value.number, Value.status, Batch.source, Batch.file_name)
+        .join(Batch, Batch.id == Value.batch_id)
+        .where(Value.series_id.in_(series_ids), is_current(), Value.number.is_not(None))
+    )
+    found = defaultdict(list)
+    for row in session.execute(query):
+        point = Point(int(row.period), row.number, row.source or row.file_name, row.status != Status.FINAL)
+        found[row.series_id].append(point)
+    return found

@@ -1,0 +1,119 @@
+"""Records national reports and targets, for one's own unit or, in a national office, for all units."""
+
+from __future__ import annotations
+
+import datetime as dt
+import hashlib
+import json
+from collections.abc import Mapping, Sequence
+from dataclasses import astuple
+from decimal import Decimal
+from itertools import pairwise, product
+from typing import Final
+
+from sqlalchemy import select
+
+from engine import NotAuthorized
+from workflows.budget.ledger.command_support import checked_text
+from workflows.budget.ledger.errors import InvalidEntry
+from workflows.budget.ledger.permissions import BudgetAccess, access_of
+from workflows.budget.monitoring.national.figures import EXPENSES, MEASURES, NEWEST_FIRST, Figures, visible_to
+from workflows.budget.monitoring.national.models import SpendingReport, TargetEntry, UnitSpending
+from workflows.budget.monitoring.national.targets import MONTHS, Slot, targets_of
+from workflows.core.calendar import day_of
+from workflows.core.database.command_context import Context
+from workflows.core.errors import DomainError
+from workflows.core.fiscal_years import fiscal_month_end
+from workflows.organization.geography import NATION
+from workflows.organization.models import Unit
+from workflows.organization.roles import group
+
+NATIONAL_ROLES: Final = frozenset({"nesdc", "central_team"})
+_WHOLE: Final = 100
+
+
+class InvalidTarget(DomainError):
+    """A target is not a percentage, or is lower than an earlier one. The fact `field` names it."""
+
+    code = "spending_target_invalid"
+
+
+def may_record(access: BudgetAccess, scope: str) -> bool:
+    """Tell whether a person records reports and targets for a unit or the nation."""
+    if scope == NATION:
+        return access.system or any(group(role, NATION) in access.groups for role in NATIONAL_ROLES)
+    return access.may_write(scope)
+
+
+def lock_scope(uow: Context, scope: str) -> None:
+    """Raise `NotAuthorized` unless the actor records for a scope, and wait for others who do."""
+    if not may_record(access_of(uow), scope):
+        message = f"Only the planning office of {scope} may record its national figures."
+        raise NotAuthorized(message, act="keep_budget", unit=scope)
+    uow.session.execute(select(Unit.code).filter_by(code=scope).with_for_update(key_share=True))
+
+
+def is_possible_date(as_of: dt.date, fiscal_year: int, now: dt.datetime) -> bool:
+    """Tell whether a report's date lies between the start of its fiscal year and today."""
+    return fiscal_month_end(fiscal_year, 0) < as_of <= day_of(now)
+
+
+def record_report(
+    uow: Context,
+    scope: str,
+    fiscal_year: int,
+    as_of: dt.date,
+    units: Mapping[str, Figures],
+    *,
+    file_name: str = "",
+    targets: Sequence[tuple[int, str, str, str]] = (),
+) -> SpendingReport | None:
+    """Add a report, which counts instead of the scope's others of that date. Return None if it says nothing new."""
+    lock_scope(uow, scope)
+    if not is_possible_date(as_of, fiscal_year, uow.now):
+        raise InvalidEntry(field="as_of")
+    session = uow.session
+    sha256 = hashlib.sha256(json.dumps([(code, astuple(units[code])) for code in sorted(units)]).encode()).hexdigest()
+    same_day = select(SpendingReport).filter_by(scope=scope, as_of=as_of).where(visible_to([scope], fiscal_year))
+    known = session.scalar(same_day.order_by(*NEWEST_FIRST).limit(1))
+    if known and known.sha256 == sha256 and set(targets) <= set(map(tuple, known.targets)):
+        return None
+    report = SpendingReport(
+        scope=scope, fiscal_year=fiscal_year, as_of=as_of, file_name=file_name, sha256=sha256, targets=list(targets),
+        recorded_by=uow.actor.id, recorded_at=uow.now,
+    )  # fmt: skip
+    session.add(report)
+    session.flush()
+    for code, one in units.items():
+        row = UnitSpending(report_id=report.id, unit=code, budget=one.budget, committed=one.committed, paid=one.paid)
+        if part := one.capital:
+            row.capital_budget, row.capital_committed, row.capital_paid = part.budget, part.committed, part.paid
+        session.add(row)
+    session.flush()
+    return report
+
+
+def set_targets(uow: Context, scope: str, fiscal_year: int, values: Mapping[Slot, Decimal | None], source: str) -> None:
+    """Enter or revise targets. None removes one, and slots that are not given stay as they are."""
+    lock_scope(uow, scope)
+    before = {slot: one.percent for slot, one in targets_of(uow.session, scope, fiscal_year).slots.items()}
+    changed = {slot: percent for slot, percent in values.items() if percent != before.get(slot)}
+    for slot, percent in changed.items():
+        if percent is not None and not 0 <= percent <= _WHOLE:
+            raise InvalidTarget(field=slot.name)
+    after = {**before, **changed}
+    for expense, measure in product(EXPENSES, MEASURES):
+        slots = (Slot(month, expense, measure) for month in MONTHS)
+        series = [(slot, percent) for slot in slots if (percent := after.get(slot)) is not None]
+        for (earlier, low), (later, high) in pairwise(series):
+            if high < low and changed.keys() & {earlier, later}:
+                raise InvalidTarget(field=(later if later in changed else earlier).name)
+    source = checked_text(source, "source", required=bool(changed))
+    uow.session.add_all(
+        TargetEntry(
+            **slot._asdict(), scope=scope, fiscal_year=fiscal_year, percent=percent, source=source,
+            recorded_by=uow.actor.id, recorded_at=uow.now,
+        )
+        for slot, percent in changed.items()
+    )  # fmt: skip
+    uow.session.flush()

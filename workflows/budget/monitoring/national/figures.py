@@ -1,0 +1,139 @@
+"""Queries on the Comptroller General's figures. Callers check who may read a unit's pages.
+
+A unit sees the reports that it imported itself and those that a national office imported.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+import statistics
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass
+from decimal import Decimal
+from typing import Final
+
+from sqlalchemy import ColumnElement, func, select
+from sqlalchemy.orm import Session
+
+from engine import Cache
+from workflows.budget.monitoring.national.models import SpendingReport, UnitSpending
+from workflows.organization.geography import NATION, clusters
+
+EXPENSES: Final = ("all", "current", "capital")
+MEASURES: Final = ("paid", "used")  # "used" is paid plus committed (การใช้จ่าย)
+NEWEST_FIRST: Final = (SpendingReport.as_of.desc(), (SpendingReport.scope == NATION).desc(), SpendingReport.id.desc())
+
+
+@dataclass(frozen=True, slots=True)
+class Figures:
+    """A unit's money in satang. `committed` is under contract or reserved, and not yet paid."""
+
+    budget: int
+    committed: int
+    paid: int
+    capital: Figures | None = None
+
+    @property
+    def uncommitted(self) -> int:
+        """The budget that is neither paid nor committed."""
+        return self.budget - self.committed - self.paid
+
+    def part(self, expense: str) -> Figures | None:
+        """Return all, current or capital expenditure, or None if the report does not split them."""
+        if expense == "all":
+            return self
+        if expense == "capital" or (capital := self.capital) is None:
+            return self.capital
+        return Figures(self.budget - capital.budget, self.committed - capital.committed, self.paid - capital.paid)
+
+    def percent(self, measure: str = "used", expense: str = "all") -> Decimal | None:
+        """Return the share of the budget that is paid or used, or None without a budget."""
+        part = self.part(expense)
+        if part is None or part.budget <= 0:
+            return None
+        return Decimal(part.paid + (part.committed if measure == "used" else 0)) * 100 / part.budget
+
+
+@dataclass(frozen=True, slots=True)
+class Standing:
+    """A province among the provinces, or a cluster among the clusters. Rank 1 has the highest share."""
+
+    percent: Decimal
+    median: Decimal
+    rank: int
+    count: int
+
+
+@dataclass(frozen=True, slots=True)
+class Report:
+    """The figures of all units on one day."""
+
+    id: int
+    scope: str
+    as_of: dt.date
+    file_name: str
+    units: Mapping[str, Figures]
+
+    def peers(self, unit: str, measure: str = "used", expense: str = "all") -> dict[str, Decimal]:
+        """Return the shares of the units of the same kind, including the unit itself."""
+        groups = clusters()
+        alike = {code: one for code, one in self.units.items() if (code in groups) == (unit in groups)}
+        return {code: share for code, one in alike.items() if (share := one.percent(measure, expense)) is not None}
+
+    def standing(self, unit: str, measure: str = "used", expense: str = "all") -> Standing | None:
+        """Return a unit's rank and its peers' median, or None if the unit or all of its peers are missing."""
+        shares = self.peers(unit, measure, expense)
+        if unit not in shares or len(shares) == 1:
+            return None
+        ahead = sum(share > shares[unit] for share in shares.values())
+        return Standing(shares[unit], statistics.median(shares.values()), ahead + 1, len(shares))
+
+
+_UNITS: Final = Cache[str, Mapping[str, Figures]](20_000, weigh=len)
+
+
+def visible_to(scopes: Collection[str], fiscal_year: int) -> ColumnElement[bool]:
+    """Return the condition for a year's reports that count for any of these units."""
+    in_scope = SpendingReport.scope.in_({*scopes, NATION})
+    return (SpendingReport.fiscal_year == fiscal_year) & in_scope & SpendingReport.withdrawn_at.is_(None)
+
+
+def latest_reports(
+    session: Session, scopes: Collection[str], fiscal_year: int, until: dt.date = dt.date.max
+) -> dict[str, Report]:
+    """Return the newest report that each unit sees. On the same date, a national office's import counts."""
+    place = func.row_number().over(partition_by=SpendingReport.scope, order_by=NEWEST_FIRST).label("place")
+    ranked = select(SpendingReport.id, place).where(visible_to(scopes, fiscal_year), SpendingReport.as_of <= until)
+    newest = ranked.subquery()
+    query = select(SpendingReport).join(newest, newest.c.id == SpendingReport.id).where(newest.c.place == 1)
+    found: dict[str, Report] = {}
+    for row in session.scalars(query.order_by(*NEWEST_FIRST)).all():
+        report = Report(row.id, row.scope, row.as_of, row.file_name, _units(session, row))
+        if row.scope == NATION:
+            return dict.fromkeys(scopes, report) | found
+        found[row.scope] = report
+    return found
+
+
+def latest_report(session: Session, scope: str, fiscal_year: int, until: dt.date = dt.date.max) -> Report | None:
+    """Return the newest report that a unit, or the nation, sees."""
+    return latest_reports(session, [scope], fiscal_year, until).get(scope)
+
+
+def history_of(session: Session, unit: str, fiscal_year: int) -> dict[dt.date, Figures]:
+    """Return a unit's figures on the date of each report, the oldest first."""
+    query = select(SpendingReport.as_of, UnitSpending).join(UnitSpending)
+    query = query.where(visible_to([unit], fiscal_year), UnitSpending.unit == unit).order_by(*NEWEST_FIRST)
+    return {day: _figures(row) for day, row in reversed(session.execute(query).all())}
+
+
+def _units(session: Session, report: SpendingReport) -> Mapping[str, Figures]:
+    query = select(UnitSpending).filter_by(report_id=report.id).order_by(UnitSpending.unit)
+    return _UNITS.get_or_load(report.sha256, lambda: {row.unit: _figures(row) for row in session.scalars(query)})
+
+
+def _figures(row: UnitSpending) -> Figures:
+    capital = None
+    if row.capital_budget is not None:
+        capital = Figures(row.capital_budget, row.capital_committed or 0, row.capital_paid or 0)
+    return Figures(row.budget, row.committed, row.paid, capital)

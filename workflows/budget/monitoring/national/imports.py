@@ -1,0 +1,60 @@
+"""Imports the Comptroller General's weekly report."""
+
+from __future__ import annotations
+
+import datetime as dt
+from dataclasses import dataclass
+
+from engine import UnitOfWork
+from workflows.budget.monitoring.national.commands import is_possible_date, record_report
+from workflows.budget.monitoring.national.figures import Figures, Report
+from workflows.budget.readers.spending.reader import SpendingFile, read_spending, refusal
+from workflows.core.fiscal_years import to_buddhist_year
+from workflows.imports.codec import build, dump, parse
+from workflows.imports.models import StoredImport
+from workflows.imports.store import Parsed, mark_applied, require_ready
+from workflows.organization.geography import NATION
+
+
+@dataclass(frozen=True, slots=True)
+class ReportRecord:
+    """The report that an import added, if any."""
+
+    report_id: int | None
+
+
+def read_report(content: bytes, scope: str, now: dt.datetime) -> Parsed:
+    """Read an upload. Raise `FileUnreadable` unless it has a possible date and includes the importing unit."""
+    file = read_spending(content)
+    if file.as_of is None or file.fiscal_year is None:
+        raise refusal("no_date")
+    if not is_possible_date(file.as_of, to_buddhist_year(file.fiscal_year), now):
+        raise refusal("date")
+    if (scope == NATION and "missing_units" in file.notices) or scope not in {
+        NATION,
+        *(one.unit for one in file.lines),
+    }:
+        raise refusal("missing_units", file.notices.get("missing_units", "") if scope == NATION else scope)
+    return Parsed(dump(file), rows=len(file.lines))
+
+
+def previewed(stored: StoredImport) -> tuple[SpendingFile, int, Report]:
+    """Return an import's file, its fiscal year (B.E.) and the report that it would add."""
+    file = build(parse(stored.content), SpendingFile)
+    assert file.as_of is not None
+    assert file.fiscal_year is not None
+    units = {}
+    for line in file.lines:
+        capital = line.amounts.get("capital")
+        units[line.unit] = Figures(*line.amounts["all"], Figures(*capital) if capital else None)
+    return file, to_buddhist_year(file.fiscal_year), Report(0, stored.scope, file.as_of, stored.name, units)
+
+
+def apply_report(uow: UnitOfWork, stored: StoredImport) -> None:
+    """Record a previewed report, unless its figures are already recorded."""
+    require_ready(stored)
+    file, year, new = previewed(stored)
+    report = record_report(uow, new.scope, year, new.as_of, new.units, file_name=stored.name, targets=file.targets)
+    outcome = {"created": report is not None, "units": len(new.units), "fiscal_year": year}
+    mark_applied(stored, outcome=outcome, rejected="", now=uow.now)
+    stored.undo = dump(ReportRecord(report.id if report else None))

@@ -1,0 +1,39 @@
+"""The sheet that an office fills in, with the year's projects and their latest figures."""
+
+from __future__ import annotations
+
+import datetime as dt
+from typing import Final
+
+from sqlalchemy.orm import Session
+
+from workflows.budget.ledger.models import BudgetYear
+from workflows.budget.ledger.states import State, StatementKind
+from workflows.budget.monitoring.progress_sheet.matching import Targets
+from workflows.budget.monitoring.reports.status import statuses_of
+from workflows.core.money import to_baht
+from workflows.core.spreadsheets import Sheet
+
+_HEADINGS: Final = (
+    "รหัสโครงการ", "โครงการ", "กิจกรรม", "หน่วยงาน", "งบประมาณ (บาท)", "ก่อหนี้ที่ยังไม่เบิกจ่าย (บาท)", "เบิกจ่ายสะสม (บาท)",
+    "ความก้าวหน้า (ร้อยละ)", "คาดว่าแล้วเสร็จ", "ปัญหา/อุปสรรค", "รหัสอ้างอิง",
+)  # fmt: skip
+
+
+def prefilled_sheet(session: Session, year: BudgetYear, today: dt.date) -> Sheet:
+    """Return a row for each activity that may have money, and for spending that is not assigned yet."""
+    targets, statuses, rows = Targets(session, year.id), statuses_of(session, [year.id], today), []
+    for target in (one for one in targets.by_key.values() if len(one.activities) == 1):
+        project, activity = target.project, target.activities[0]
+        money, status = targets.position.of(activity.id), statuses.get(project.id)
+        if project.state == State.ACTIVE and (money.budget != 0 or money.paid):
+            names = project.code, project.name, "" if activity.name == project.name else activity.name
+            baht = [to_baht(satang) for satang in (money.budget, money.committed, money.paid)]
+            progress = (status.percent, status.expected_end, status.obstacles) if status else (None, None, None)
+            rows.append((*names, project.owner_name, *baht, *progress, target.key))
+    loose = (one.line for one in targets.position.lines.get(StatementKind.SPENDING, ()) if not one.portions)
+    for line in loose:
+        baht = [to_baht(satang) for satang in (line.amount, line.committed, line.paid)]
+        rows.append((line.code, line.text, None, None, *baht))
+    padded = [(*row, *[None] * (len(_HEADINGS) - len(row))) for row in rows]
+    return Sheet(f"ผลการดำเนินงาน ปี {year.fiscal_year}", _HEADINGS, padded)

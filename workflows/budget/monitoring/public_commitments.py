@@ -1,0 +1,85 @@
+"""Finds the projects that published answers promised to citizens, and says how far they are delivered."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from enum import StrEnum
+
+from sqlalchemy import ColumnElement, select
+from sqlalchemy.orm import Session
+
+from workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
+from workflows.budget.ledger.states import State
+from workflows.budget.monitoring.reports.status import Status
+from workflows.core.fiscal_years import to_common_year
+from workflows.plans.consultation.consultations import NEEDS_EFFECT
+from workflows.plans.models import Consultation, Cycle, Document, Effect, OpinionGroup
+from workflows.plans.states import EffectKind
+
+
+class Delivery(StrEnum):
+    """How a promise stands, the most worrying first."""
+
+    STOPPED = "stopped"
+    UNFUNDED = "unfunded"
+    LATE = "late"
+    UNREPORTED = "unreported"
+    OPEN = "open"
+    DELIVERED = "delivered"
+
+
+@dataclass(frozen=True, slots=True)
+class Promise:
+    """An accepted topic and its project in one year. `project` is None if the promised year does not list it."""
+
+    group: OpinionGroup
+    consultation: Consultation
+    plan: Document
+    year: BudgetYear
+    project: YearProject | None
+
+    def delivery(self, funded: Mapping[int, Status | None]) -> Delivery:
+        """Judge the promise by the statuses of the year's funded projects."""
+        if self.project is None or self.project.id not in funded:
+            return Delivery.STOPPED if self.project and self.project.state == State.CANCELLED else Delivery.UNFUNDED
+        if (status := funded[self.project.id]) is None:
+            return Delivery.UNREPORTED
+        if status.closed:
+            return Delivery.DELIVERED if status.finished_on else Delivery.STOPPED
+        return Delivery.LATE if status.late else Delivery.OPEN
+
+
+def promises_of_year(session: Session, year_id: int) -> list[Promise]:
+    """Return the promises that concern a budget year."""
+    return _promises(session, BudgetYear.id == year_id)
+
+
+def promises_of_group(session: Session, group_id: int) -> list[Promise]:
+    """Return what one answer promised, the earliest budget year first."""
+    return _promises(session, OpinionGroup.id == group_id)
+
+
+def _promises(session: Session, condition: ColumnElement[bool]) -> list[Promise]:
+    """Match effects to projects or their activities. Work before the promised year does not count."""
+    year = to_common_year(BudgetYear.fiscal_year)
+    is_budget = Effect.kind == EffectKind.PROJECT
+    named = (YearProject.uid == Effect.uid) | (YearProject.id == YearActivity.project_id)
+    query = (
+        select(Effect.uid, OpinionGroup, Consultation, Document, BudgetYear, YearProject)
+        .join_from(Effect, OpinionGroup)
+        .join(Consultation, Consultation.id == OpinionGroup.consultation_id)
+        .join(Document, Document.id == Consultation.document_id)
+        .join(Cycle, Cycle.id == Document.cycle_id)
+        .join(BudgetYear, (BudgetYear.unit == Document.unit) & (BudgetYear.fiscal_year >= Cycle.fiscal_year))
+        .outerjoin(YearActivity, (YearActivity.year_id == BudgetYear.id) & (YearActivity.uid == Effect.uid))
+        .outerjoin(YearProject, (YearProject.year_id == BudgetYear.id) & named)
+        .where(condition, NEEDS_EFFECT, Consultation.published_at.is_not(None), ~is_budget | (Effect.year <= year))
+        .where(YearProject.id.is_not(None) | (is_budget & (Effect.year == year)))
+        .order_by(BudgetYear.fiscal_year, Effect.id)
+    )
+    found = {}
+    for uid, group, consultation, plan, budget_year, project in session.execute(query):
+        one = Promise(group, consultation, plan, budget_year, project)
+        found[one.year.id, one.group.id, one.project.uid if one.project else uid] = one
+    return list(found.values())

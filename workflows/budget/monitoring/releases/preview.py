@@ -1,0 +1,87 @@
+"""Builds the snapshot that a release would publish now."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections import defaultdict
+from collections.abc import Sequence
+from dataclasses import replace
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session, undefer
+
+from workflows.budget.ledger.balances import Position, position_of
+from workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
+from workflows.budget.ledger.projects_from_plan import brief_of
+from workflows.budget.ledger.states import State
+from workflows.budget.monitoring.releases.snapshot import SHARED, Activity, Amounts, Project, Snapshot, total_of
+from workflows.budget.monitoring.reports.status import Status, statuses_of
+from workflows.core.personal_data.masking import PUBLIC_ANSWER
+from workflows.imports.readers.values.areas import DISTRICT, Areas
+from workflows.plans.content.objects import kinds
+from workflows.plans.content.objects.name_matching import Surroundings
+
+
+def preview(session: Session, year: BudgetYear, today: dt.date) -> Snapshot:
+    """Return the funded and cancelled projects with masked texts. Requests without money stay private."""
+    position, statuses = position_of(session, year.id), statuses_of(session, [year.id], today)
+    areas, days = Surroundings.of(session, year.unit).areas, position.activity_dates()
+    money = {key: _amounts(one) for key, one in position.activities.items()}
+    activities = defaultdict(list)
+    for one in session.scalars(select(YearActivity).filter_by(year_id=year.id).order_by("position", "id")):
+        activities[one.project_id].append(one)
+    rows = select(YearProject).filter_by(year_id=year.id, administration=False).options(undefer(YearProject.brief))
+    projects, mask = [], PUBLIC_ANSWER.mask
+    for row in session.scalars(rows.order_by(YearProject.id)):
+        own = activities[row.id]
+        if listed := [one for one in own if money[one.id].has_money or row.state == State.CANCELLED]:
+            districts = _districts(row, own, areas)
+            parts = tuple(Activity(mask(one.name), districts[one.uid], money.pop(one.id)) for one in listed)
+            spending_on = min((days[one.id] for one in listed if one.id in days), default=None)
+            project = Project(row.id, row.uid, mask(row.name), mask(row.owner_name), parts, spending_on)
+            projects.append(_with_progress(project, row, statuses.get(row.id)))
+    rest = _amounts(position.outside_activities)
+    outside, dates = total_of(one for one in (rest, *money.values()) if one.has_money), position.dates
+    leftover = max(0, min(position.leftover, rest.uncommitted or 0))
+    return Snapshot(
+        tuple(projects), outside, dates.get("budget"), dates.get("paid") or dates.get("committed"), leftover
+    )
+
+
+def _amounts(one: Position) -> Amounts:
+    uncommitted = None if one.committed is None else one.uncommitted
+    return Amounts(one.budget, one.paid, one.committed, uncommitted, one.returned + one.lapsed)
+
+
+def _with_progress(project: Project, row: YearProject, status: Status | None) -> Project:
+    if row.state == State.CANCELLED:
+        return replace(project, status=State.CANCELLED)
+    if status is None:
+        return project
+    return replace(
+        project,
+        status=status.milestone,
+        percent=status.percent,
+        late=status.late,
+        reported_on=status.as_of,
+        expected_end=None if status.closed else status.expected_end,
+        finished_on=status.finished_on,
+        outputs=PUBLIC_ANSWER.mask(status.outputs),
+    )
+
+
+def _districts(project: YearProject, activities: Sequence[YearActivity], areas: Areas) -> dict[str, str]:
+    """Place each activity by a planner's correction, its row in a sheet, its places in the plan, or the titles."""
+    if "district" in project.corrected or (project.amended and project.district):
+        return {one.uid: project.district or SHARED for one in activities}
+    if project.district or (brief := brief_of(project)) is None:
+        return {one.uid: one.district or project.district or SHARED for one in activities}
+    places = {one.uid: one.body.places for one in brief.every(kinds.Activity)}
+    title = "" if any(one.body.places for one in brief.every(kinds.Project)) else project.name
+    found = {}
+    for one in activities:
+        codes = {place.area[:DISTRICT] for place in places.get(one.uid, ()) if place.area}
+        if not codes and (named := areas.in_text(f"{title} {one.name}", may_be_bare=False)).area and not named.doubt:
+            codes = {named.area[:DISTRICT]}
+        found[one.uid] = code if len(codes) == 1 and (code := codes.pop()).isdecimal() else SHARED
+    return found

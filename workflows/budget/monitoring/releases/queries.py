@@ -1,0 +1,63 @@
+"""Reads what is released. The public site learns about budget years only through these queries."""
+
+from __future__ import annotations
+
+import datetime as dt
+from dataclasses import dataclass
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.budget.ledger.models import BudgetYear
+from workflows.budget.monitoring.public_commitments import promises_of_group
+from workflows.budget.monitoring.releases.models import DeliveryRelease
+from workflows.budget.monitoring.releases.snapshot import Project, Snapshot, read_snapshot
+from workflows.core.calendar import day_of
+
+_CURRENT: Final = DeliveryRelease.ended_at.is_(None)
+
+
+@dataclass(frozen=True, slots=True)
+class Released:
+    """The public snapshot of a year."""
+
+    unit: str
+    fiscal_year: int
+    day: dt.date
+    snapshot: Snapshot
+
+
+def current_release(session: Session, year_id: int) -> DeliveryRelease | None:
+    """Return the record of a year's public release."""
+    return session.scalar(select(DeliveryRelease).filter_by(year_id=year_id).where(_CURRENT))
+
+
+def released_years(session: Session, unit: str) -> list[int]:
+    """Return a unit's public fiscal years, the latest first."""
+    years = select(BudgetYear.fiscal_year).filter_by(unit=unit).join(DeliveryRelease).where(_CURRENT)
+    return sorted(session.scalars(years), reverse=True)
+
+
+def find_released(session: Session, unit: str, fiscal_year: int) -> Released | None:
+    """Return a year's snapshot if it is public."""
+    query = select(DeliveryRelease.recorded_at, DeliveryRelease.content).join(BudgetYear).where(_CURRENT)
+    query = query.where(BudgetYear.unit == unit, BudgetYear.fiscal_year == fiscal_year)
+    row = session.execute(query).first() if fiscal_year <= dt.MAXYEAR else None
+    return Released(unit, fiscal_year, day_of(row.recorded_at), read_snapshot(row.content)) if row else None
+
+
+def released_name(session: Session, unit: str, uid: str) -> str | None:
+    """Return a project's name in the latest public year that lists it."""
+    releases = filter(None, (find_released(session, unit, year) for year in released_years(session, unit)))
+    return next((one.name for release in releases for one in release.snapshot.projects if one.uid == uid), None)
+
+
+def released_promises(session: Session, group_id: int) -> list[tuple[Released, Project | None]]:
+    """Return an answer's projects in the public years. None stands for a project that a release does not list."""
+    found = {}
+    for one in promises_of_group(session, group_id):
+        if release := find_released(session, one.year.unit, one.year.fiscal_year):
+            project = release.snapshot.project(one.project.id) if one.project else None
+            found[release.fiscal_year, project] = release, project
+    return list(found.values())

@@ -1,0 +1,134 @@
+"""Reads and checks what a person enters in the report form."""
+
+from __future__ import annotations
+
+import datetime as dt
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Final
+
+from workflows.budget.ledger.projects_from_plan import brief_of
+from workflows.budget.monitoring.reports.periods import next_month
+from workflows.budget.monitoring.reports.queries import ProjectProgress
+from workflows.budget.monitoring.reports.recording import NewReport
+from workflows.budget.monitoring.reports.states import Milestone, Source
+from workflows.budget.monitoring.reports.status import Status
+from workflows.core.form_values import mapping, text
+from workflows.imports.readers.values.holiday_dates import read_date
+from workflows.plans.content.objects.kinds import Project
+from workflows.plans.content.objects.rule_facts import Works
+
+SAME, CHANGED = "same", "changed"
+TEXTS: Final = ("outputs", "obstacles", "risks", "note")
+INPUTS: Final = ("answer", "milestone", "expected_end", *TEXTS)
+MAX_LENGTH: Final = 1000
+_MAX_YEARS: Final = 5
+_ORDER: Final[list[str]] = list(Milestone)
+_KEYWORDS: Final = {
+    Works.CONSTRUCTION: re.compile("ก่อสร้าง|ถนน|ขุด|สะพาน|ฝาย|อาคาร|เขื่อน"),
+    Works.EQUIPMENT: re.compile("จัดซื้อ|ครุภัณฑ์"),
+    Works.TRAINING: re.compile("อบรม|สัมมนา"),
+}
+_SKIPPED: Final[dict[Works | None, tuple[Milestone, ...]]] = {
+    Works.EQUIPMENT: (Milestone.PREPARED, Milestone.STARTED, Milestone.HALF),
+    Works.TRAINING: (Milestone.PROCURING, Milestone.CONTRACTED),
+}
+
+
+@dataclass(slots=True)
+class Reply:
+    """The reports in a form, and the codes of its problems by project id and input."""
+
+    reports: list[NewReport] = field(default_factory=list)
+    problems: dict[tuple[int, str], str] = field(default_factory=dict)
+
+
+def kind_of(row: ProjectProgress) -> Works | None:
+    """Return the kind of work that the proposal declares, or else the only kind that the name suggests."""
+    brief = brief_of(row.project)
+    item = brief.items.get(row.project.uid) if brief else None
+    if item and isinstance(item.body, Project) and item.body.request and item.body.request.facts.works:
+        return item.body.request.facts.works
+    found = [kind for kind, words in _KEYWORDS.items() if words.search(row.project.name)]
+    return found[0] if len(found) == 1 else None
+
+
+def milestones_for(kind: Works | None, status: Status | None) -> list[Milestone]:
+    """Return the milestones to offer, which always include the one reported last."""
+    return [one for one in Milestone if one not in _SKIPPED.get(kind, ()) or (status and status.milestone == one)]
+
+
+def can_repeat(status: Status | None, today: dt.date) -> bool:
+    """Tell whether "Same as before" can be true: the last report names an expected end that has not passed."""
+    return status is not None and (status.closed or (status.expected_end or dt.date.min) >= today)
+
+
+def read_reply(rows: Sequence[ProjectProgress], answers: object, today: dt.date, *, complete: bool) -> Reply:
+    """Read answers by project id. With `complete`, every project that is waiting needs one."""
+    reply = Reply()
+    for row in rows:
+        key = row.project.id
+        given = mapping(mapping(answers).get(str(key)))
+        values = {name: text(given, name).replace("\r\n", "\n").strip() for name in INPUTS}
+        if values["answer"] == CHANGED:
+            report = _changed(key, values, today)
+            reply.reports.append(report)
+            reply.problems |= {(key, name): code for name, code in problems_of(report, row.status).items() if code}
+        elif values["answer"] == SAME and can_repeat(row.status, today):
+            reply.reports.append(NewReport(key, today, source=Source.UNCHANGED))
+        elif values["answer"] or (complete and row.waiting):
+            reply.problems[key, "answer"] = "unanswered" if can_repeat(row.status, today) else "needs_update"
+    return reply
+
+
+def _changed(project_id: int, values: Mapping[str, str], today: dt.date) -> NewReport:
+    written, milestone = values["expected_end"][:100], values["milestone"]
+    end = read_date(written)
+    if end is None and written and (first := read_date(f"1 {written}") or read_date(f"1/{written}")):
+        end = next_month(first) - dt.timedelta(days=1)
+        if milestone == Milestone.FINISHED and first <= today:
+            end = min(end, today)
+    return NewReport(
+        project_id,
+        today,
+        milestone=milestone,
+        expected_end=None if milestone == Milestone.STOPPED else end,
+        outputs=values["outputs"],
+        obstacles=values["obstacles"],
+        risks=values["risks"],
+        note=values["note"],
+        source=Source.FORM,
+    )
+
+
+def problems_of(report: NewReport, last: Status | None) -> dict[str, str]:
+    """Return a problem code by field. An empty code means that the field is valid."""
+    found = {"milestone": "" if report.milestone in _ORDER else "no_milestone", "expected_end": _end_problem(report)}
+    if not report.note and not found["milestone"] and _needs_reason(report.milestone or "", last):
+        found["note"] = "no_reason"
+    if not report.note and not found["expected_end"] and last and _ends_too_early(report, last):
+        found["expected_end"] = "early_end"
+    return found | {name: "too_long" for name in TEXTS if len(getattr(report, name) or "") > MAX_LENGTH}
+
+
+def _ends_too_early(report: NewReport, last: Status) -> bool:
+    end = report.expected_end
+    return end is not None and end != last.finished_on and end < (last.unfinished_on or end)
+
+
+def _needs_reason(milestone: str, last: Status | None) -> bool:
+    went_back = last is not None and (
+        _ORDER.index(milestone) < _ORDER.index(last.milestone or Milestone.NOT_STARTED)
+        or (bool(last.percent) and milestone == Milestone.NOT_STARTED)
+    )
+    return went_back or milestone == Milestone.STOPPED
+
+
+def _end_problem(report: NewReport) -> str:
+    end, today = report.expected_end, report.as_of
+    if end is None or abs(end.year - today.year) > _MAX_YEARS:
+        return "" if report.milestone == Milestone.STOPPED else "no_date"
+    if report.milestone == Milestone.FINISHED:
+        return "future_end" if end > today else ""
+    return "past_end" if end < today else ""

@@ -1,0 +1,54 @@
+"""Opens the reporting periods of a year, as a monthly step of `follow-up-year`."""
+
+from __future__ import annotations
+
+import datetime as dt
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from engine import HandlerContext, UnitOfWork
+from workflows.budget.ledger.command_support import writable_year
+from workflows.budget.ledger.follow_up import first_day
+from workflows.budget.ledger.models import BudgetYear
+from workflows.budget.monitoring.reports.models import ReportSchedule, ReportSetting
+from workflows.budget.monitoring.reports.queries import open_period, progress_of
+from workflows.core.calendar.local_time import day_of, moment_of
+from workflows.core.fiscal_years import fiscal_year
+
+WORK: Final = "progress.request"
+
+
+def is_monthly(session: Session, unit: str) -> bool:
+    """Tell whether a unit asks for reports every month instead of every quarter."""
+    return bool(session.scalar(select(ReportSetting.monthly).filter_by(unit=unit)))
+
+
+def set_monthly(uow: UnitOfWork, year_id: int, *, monthly: bool) -> None:
+    """Choose how often the unit of a year asks for reports. It applies to all its years from next month."""
+    uow.session.merge(ReportSetting(unit=writable_year(uow, year_id).unit, monthly=monthly))
+
+
+def next_month(day: dt.date) -> dt.date:
+    """Return the first day of the following month."""
+    return (day.replace(day=1) + dt.timedelta(days=31)).replace(day=1)
+
+
+def request_reports(context: HandlerContext) -> dict[str, object]:
+    """Open the period that ended last, and set `next_check`, which is null once nothing is left to follow."""
+    session, today = context.session, day_of(context.now)
+    year = session.scalar(select(BudgetYear).filter_by(process_instance_id=int(context.instance_id)))
+    if year is not None:  # it is linked only after the process has started
+        opened = day_of(year.opened_at)
+        is_history = fiscal_year(opened) > year.fiscal_year + 1
+        unfinished = not is_history and not all(one.closed for one in progress_of(session, year.id, today))
+        if not unfinished and fiscal_year(today) > year.fiscal_year:
+            return {"next_check": None}
+        month = today.month if is_monthly(session, year.unit) else today.month - (today.month - 1) % 3
+        end = dt.date(today.year, month, 1) - dt.timedelta(days=1)
+        if unfinished and end >= opened and end > (open_period(session, year.id) or first_day(year)):
+            session.merge(ReportSchedule(year_id=year.id, period_end=end, check_at=context.now))
+            session.flush()
+        today = max(today, first_day(year))
+    return {"next_check": moment_of(next_month(today), dt.time(8, 30)).isoformat()}

@@ -1,0 +1,127 @@
+"""Appends and withdraws progress reports."""
+
+from __future__ import annotations
+
+import datetime as dt
+import json
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import asdict, dataclass
+
+from sqlalchemy import select, update
+
+from engine import NotAuthorized, UnitOfWork
+from workflows.budget.ledger.command_support import checked_text, lock_year, stamp, writable_year
+from workflows.budget.ledger.errors import BudgetNotFound, InvalidEntry
+from workflows.budget.ledger.models import BudgetYear, YearProject
+from workflows.budget.ledger.permissions import BudgetAccess, access_of
+from workflows.budget.monitoring.reports.models import CheckSchedule, Report, ReportSchedule
+from workflows.budget.monitoring.reports.queries import open_requests, progress_of
+from workflows.budget.monitoring.reports.states import Milestone, Source
+from workflows.budget.monitoring.reports.status import COMPLETE, FIELDS, in_force
+from workflows.core.calendar.local_time import day_of
+from workflows.core.database.command_context import Context
+
+
+@dataclass(frozen=True, slots=True)
+class NewReport:
+    """A report to record. None leaves the earlier value in force."""
+
+    project_id: int
+    as_of: dt.date
+    percent: int | None = None
+    expected_end: dt.date | None = None
+    note: str | None = None
+    milestone: str | None = None
+    outputs: str | None = None
+    obstacles: str | None = None
+    risks: str | None = None
+    source: Source = Source.SHEET
+    parts: Mapping[str, object] | None = None
+
+
+def may_report(access: BudgetAccess, year: BudgetYear, project: YearProject) -> bool:
+    """Tell whether a person works in the project's owner office or is one of the unit's planners."""
+    return access.may_write(year.unit) or project.owner in access.offices
+
+
+def reportable(uow: UnitOfWork, year: BudgetYear, project_ids: Collection[int]) -> None:
+    """Raise `BudgetNotFound` or `NotAuthorized` unless the actor may report on all these projects."""
+    access = access_of(uow)
+    projects = {one.id: one for one in uow.session.scalars(select(YearProject).where(YearProject.year_id == year.id))}
+    for key in project_ids:
+        if key not in projects:
+            raise BudgetNotFound(project_id=key)
+        if not may_report(access, year, projects[key]):
+            message = "Only a project's owner and the planning office may report on it."
+            raise NotAuthorized(message, act="keep_budget", unit=year.unit)
+
+
+def record_reports(uow: UnitOfWork, year_id: int, reports: Sequence[NewReport]) -> list[int]:
+    """Append reports and return their ids. A report that is empty or repeats that day's last one is skipped."""
+    year = lock_year(uow, year_id)
+    reportable(uow, year, {one.project_id for one in reports})
+    tasks = {office: uow.tasks.get(one.task_id or "") for office, one in open_requests(uow.session, year_id).items()}
+    due = {
+        one.project.id: task.due_at
+        for one in (progress_of(uow.session, year_id, day_of(uow.now)) if tasks else ())
+        if one.waiting and (task := tasks.get(one.project.owner) or tasks.get(""))
+    }
+    return append_reports(uow, year_id, reports, due)
+
+
+def append_reports(
+    uow: Context, year_id: int, reports: Sequence[NewReport], due: Mapping[int, dt.datetime | None]
+) -> list[int]:
+    """Append reports to a locked year and mark those after their project's deadline. This checks no permission."""
+    same_days = select(Report).where(in_force([year_id]), Report.as_of.in_({one.as_of for one in reports}))
+    last = {_slot(row): (_values(row), row.parts) for row in uow.session.scalars(same_days.order_by(Report.id))}
+    added = []
+    for one in reports:
+        row = _checked(uow, year_id, one)
+        row.parts = json.dumps(dict(one.parts), ensure_ascii=False, sort_keys=True) if one.parts else None
+        deadline = due.get(one.project_id)
+        row.after_due = deadline is not None and one.as_of > day_of(deadline)
+        empty = one.source == Source.SHEET and all(value in (None, "") for value in _values(row))
+        if not empty and last.get(_slot(row)) != (_values(row), row.parts):
+            last[_slot(row)] = _values(row), row.parts
+            added.append(row)
+    uow.session.add_all(added)
+    _check_tasks(uow, year_id)
+    return [row.id for row in added]
+
+
+def withdraw_reports(uow: UnitOfWork, year_id: int, report_ids: Collection[int]) -> None:
+    """Mark reports as recorded in error, so that the others count as if these had never been made."""
+    year = writable_year(uow, year_id)
+    common = {**stamp(uow, year.id), "as_of": day_of(uow.now), "source": Source.WITHDRAWAL}
+    for row in uow.session.scalars(select(Report).where(in_force([year_id]), Report.id.in_(report_ids))).all():
+        uow.session.add(Report(**common, project_id=row.project_id, withdraws_id=row.id))
+    _check_tasks(uow, year_id)
+
+
+def _check_tasks(uow: Context, year_id: int) -> None:
+    uow.session.execute(update(ReportSchedule).filter_by(year_id=year_id).values(check_at=uow.now))
+    reschedule_checks(uow, year_id)
+
+
+def reschedule_checks(uow: Context, year_id: int) -> None:
+    """Have the worker update the tasks for a locked year's checks after completion."""
+    uow.session.merge(CheckSchedule(year_id=year_id, check_at=uow.now))
+    uow.session.flush()
+
+
+def _slot(row: Report) -> tuple[int, dt.date, str]:
+    return row.project_id, row.as_of, row.source
+
+
+def _values(row: Report) -> list[object]:
+    return [getattr(row, name) for name in FIELDS]
+
+
+def _checked(uow: Context, year_id: int, report: NewReport) -> Report:
+    if not 0 <= (report.percent or 0) <= COMPLETE:
+        raise InvalidEntry(field="percent")
+    if report.milestone not in (None, *Milestone):
+        raise InvalidEntry(field="milestone")
+    values = {name: checked_text(one, name) if isinstance(one, str) else one for name, one in asdict(report).items()}
+    return Report(**stamp(uow, year_id), **values)

@@ -1,0 +1,127 @@
+"""Says where projects stand, from all their reports."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection
+from dataclasses import dataclass, field
+from typing import Final
+
+from sqlalchemy import ColumnElement, select
+from sqlalchemy.orm import Session
+
+from workflows.budget.ledger.balances import Position
+from workflows.budget.ledger.models import BudgetYear, YearProject
+from workflows.budget.ledger.states import State
+from workflows.budget.monitoring.reports.models import Report
+from workflows.budget.monitoring.reports.states import Milestone, Source
+from workflows.core.fiscal_years import fiscal_year_end
+
+COMPLETE: Final = 100
+HALFWAY: Final = 50
+FIELDS: Final = ("milestone", "percent", "expected_end", "outputs", "obstacles", "risks", "note")
+_COLUMNS: Final = tuple(getattr(Report, name) for name in ("project_id", "id", "as_of", *FIELDS))
+
+
+@dataclass(slots=True)
+class Status:
+    """The reported state of a project. None means that no report has said it."""
+
+    report_id: int
+    as_of: dt.date
+    milestone: str | None = None
+    percent: int | None = None  # only sheets and other systems state one
+    expected_end: dt.date | None = None
+    outputs: str = ""
+    obstacles: str = ""
+    risks: str = ""
+    note: str = ""
+    stop_reason: str = ""
+    first_end: dt.date | None = None
+    postponements: int = 0
+    finished_on: dt.date | None = None
+    unfinished_on: dt.date | None = None  # the last day on which the work was reported as unfinished
+    reached: dict[str, dt.date] = field(default_factory=dict)  # the day on which each milestone was first reported
+    due_on: dt.date | None = None  # the first expected end or the end of the fiscal year, whichever is earlier
+    days_late: int = 0  # after `due_on`, as far as the reports show
+    stale: bool = False  # the expected end has passed since the last report, so the work may be finished
+
+    @property
+    def closed(self) -> bool:
+        """Whether the project is finished or stopped, so that no more reports are due."""
+        return self.milestone in (Milestone.FINISHED, Milestone.STOPPED)
+
+    @property
+    def late(self) -> bool:
+        """Whether a report shows that the unfinished project has missed its end, or expects to."""
+        return self.days_late > 0
+
+
+def is_followed(project: YearProject, position: Position | None) -> bool:
+    """Tell whether a project is in force and has money, so that its progress matters."""
+    funded = position is not None and (position.budget or 0) > position.lapsed + position.returned
+    return funded and project.state == State.ACTIVE and not project.administration
+
+
+def in_force(year_ids: Collection[int]) -> ColumnElement[bool]:
+    """Return the condition for the reports of these years that are not withdrawn."""
+    ours = Report.year_id.in_(year_ids)
+    withdrawn = select(Report.withdraws_id).where(ours, Report.withdraws_id.is_not(None)).correlate(None)
+    return ours & (Report.source != Source.WITHDRAWAL) & Report.id.not_in(withdrawn)
+
+
+def statuses_of(session: Session, year_ids: Collection[int], today: dt.date) -> dict[int, Status]:
+    """Return the status on a day by project id, with one query. A project without a report is absent."""
+    wanted = select(BudgetYear.fiscal_year, *_COLUMNS).select_from(Report).join(BudgetYear)
+    wanted = wanted.where(in_force(year_ids), Report.as_of <= today).order_by(Report.as_of, Report.id)
+    found: dict[int, Status] = {}
+    years = {}
+    for year, project_id, report_id, as_of, milestone, percent, end, *texts in session.execute(wanted).all():
+        if (status := found.get(project_id)) is None:
+            status = found[project_id] = Status(report_id, as_of)
+            years[project_id] = year
+        status.report_id, status.as_of = report_id, as_of
+        _advance(status, milestone, percent)
+        # A sheet that reaches 100% often keeps its old expected end, which is not the actual one.
+        is_stale = percent == COMPLETE and end and end < (status.unfinished_on or end)
+        _set_end(status, None if is_stale else end)
+        for name, text in zip(FIELDS[3:], texts, strict=True):
+            if text is not None:
+                setattr(status, name, text)
+        if milestone == Milestone.STOPPED:
+            status.stop_reason = status.note
+    for project_id, status in found.items():
+        if not status.closed:
+            year_end = fiscal_year_end(years[project_id])
+            status.due_on = due = min(filter(None, (status.first_end, status.expected_end, year_end)))
+            status.days_late = max(0, (max(status.as_of, status.expected_end or due) - due).days)
+            status.stale = status.as_of <= (status.expected_end or year_end) < today
+    return found
+
+
+def _advance(status: Status, milestone: str | None, percent: int | None) -> None:
+    """Take the newer of milestone and percentage, and drop the older one where it may no longer be true."""
+    if milestone and milestone != status.milestone:
+        status.milestone, status.percent = milestone, None
+    if percent is not None:
+        status.percent = percent
+        if percent == COMPLETE:
+            status.milestone = Milestone.FINISHED
+        elif status.milestone == Milestone.FINISHED or (percent and status.milestone == Milestone.NOT_STARTED):
+            status.milestone = None
+        elif status.milestone == Milestone.HALF and percent < HALFWAY:
+            status.milestone = Milestone.STARTED if percent else None
+    if (milestone or percent is not None) and status.milestone != Milestone.FINISHED:
+        status.unfinished_on = status.as_of
+    if status.milestone:
+        status.reached.setdefault(status.milestone, status.as_of)
+
+
+def _set_end(status: Status, end: dt.date | None) -> None:
+    if end:
+        status.postponements += end > (status.expected_end or end)
+        status.first_end, status.expected_end = status.first_end or end, end
+    if status.milestone != Milestone.FINISHED:
+        status.finished_on = None
+    else:
+        status.finished_on = end if end and end <= status.as_of else status.finished_on or status.as_of

@@ -1,0 +1,149 @@
+"""Gives each office one task for its missing reports, and records the answers when the task is completed."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from typing import Any, Final
+
+from sqlalchemy import CompoundSelect, func, select, union_all
+
+import engine
+from engine import Prepared, UnitOfWork
+from workflows.budget.ledger.command_support import lock_year
+from workflows.budget.ledger.models import BudgetYear, YearEvent
+from workflows.budget.monitoring.reports.form_input import read_reply
+from workflows.budget.monitoring.reports.models import ReportRequest, ReportSchedule
+from workflows.budget.monitoring.reports.queries import progress_of, projects_of
+from workflows.budget.monitoring.reports.recording import append_reports
+from workflows.core.calendar.local_time import day_of
+from workflows.core.database.handler_context import Acting
+from workflows.core.errors import DomainError
+from workflows.core.fiscal_years import buddhist_year
+from workflows.core.jobs.scheduled import TimedDuty
+from workflows.organization.assignees import PROGRESS_REPORT
+from workflows.organization.models import Unit
+from workflows.organization.permissions import OWNER_ROLES
+from workflows.organization.positions.capacities import filled
+from workflows.organization.roles import group
+from workflows.organization.structure.installation_scope import planner_of
+from workflows.processes.bindings.binding import Binding, Effects
+from workflows.processes.contracts import Action, Ground, Reason, single_task
+
+RECORD: Final = Action("report.record", "report_progress")
+_REPORTS: Final = Reason(
+    Ground.RECORD,
+    "This step records the reports. To stop asking for them, "
+    "remove the step that requests them in the budget year's process.",
+    "ขั้นตอนนี้ใช้บันทึกรายงาน หากไม่ต้องการขอรายงาน ให้ลบขั้นตอนขอรายงานในกระบวนการติดตามปีงบประมาณ",
+)
+VARIABLE: Final = "progress"
+"""The task variable with the answers by project id. Each has the keys of `answers.INPUTS`."""
+_REPLACED: Final = "มีงานรายงานของรอบใหม่แทนแล้ว"
+_NOT_NEEDED: Final = "ไม่มีโครงการที่ต้องรายงานในงานนี้แล้ว"
+_NEXT: Final[CompoundSelect[*tuple[Any, ...]]] = (
+    union_all(
+        select(ReportSchedule.check_at.label("at"), ReportSchedule.year_id).where(ReportSchedule.check_at.is_not(None)),
+        select(YearEvent.recorded_at, ReportSchedule.year_id).where(
+            YearEvent.year_id == ReportSchedule.year_id, YearEvent.id > ReportSchedule.last_event
+        ),
+    )
+    .order_by("at")
+    .limit(1)
+)
+
+
+class IncompleteReport(DomainError):
+    """An answer is missing or invalid. The facts `project_id`, `field` and `problem` say which."""
+
+    code = "progress_report_incomplete"
+
+
+class ReportTasks(TimedDuty):
+    """Opens and closes the tasks after a new period, a report, or a change to the projects or their money."""
+
+    next_due = Prepared(_NEXT)
+
+    def run(self, uow: UnitOfWork) -> int:
+        """Bring the tasks of one year up to date."""
+        row = uow.session.execute(_NEXT).first()
+        if row is None:
+            return 0
+        with uow.as_system():
+            for request in _running_requests(uow, row.year_id):
+                uow.instances.hold(REPORT.instance_id(request))  # before the year, as when a task is completed
+            _update_tasks(uow, lock_year(uow, row.year_id))
+        uow.session.flush()
+        return 1
+
+
+def _update_tasks(uow: UnitOfWork, year: BudgetYear) -> None:
+    session = uow.session
+    schedule = session.get_one(ReportSchedule, year.id, with_for_update=True, populate_existing=True)
+    schedule.check_at = None
+    schedule.last_event = session.scalar(select(func.max(YearEvent.id)).where(YearEvent.year_id == year.id))
+    wanted = _positions(uow, year)
+    for request in _running_requests(uow, year.id):
+        is_current = request.period_end == schedule.period_end
+        if REPORT.has_completed(uow, request, RECORD):  # only steps that the office added, or a return, are left
+            if is_current and request.task_id:
+                wanted.pop(request.office, None)
+        elif is_current and request.office in wanted:
+            del wanted[request.office]
+        else:
+            REPORT.stop(uow, request, _REPLACED if request.office in wanted else _NOT_NEEDED)
+    for office, position in sorted(wanted.items()):
+        _start(uow, year, ReportRequest(year_id=year.id, period_end=schedule.period_end, office=office), position)
+
+
+def _running_requests(read: UnitOfWork, year_id: int) -> list[ReportRequest]:
+    of_year = select(ReportRequest).filter_by(year_id=year_id).order_by(ReportRequest.id)
+    return REPORT.running(read, read.session.scalars(of_year.execution_options(populate_existing=True)).all())
+
+
+def _positions(uow: UnitOfWork, year: BudgetYear) -> dict[str, str]:
+    """Return the positions that owe a report, by office."""
+    owners = {one.project.owner for one in progress_of(uow.session, year.id, day_of(uow.now)) if one.waiting}
+    staffed = staffed_positions(uow, owners)
+    return staffed | ({"": planner_of(year.unit)} if owners - staffed.keys() else {})
+
+
+def staffed_positions(uow: UnitOfWork, owners: Collection[str]) -> dict[str, str]:
+    """Return the position of each of these offices that somebody holds."""
+    offices = select(Unit).where(Unit.code.in_(owners), Unit.kind.in_(OWNER_ROLES), Unit.closed_at.is_(None))
+    positions = {group(OWNER_ROLES[one.kind], one.code): one.code for one in uow.session.scalars(offices)}
+    return {positions[one]: one for one in filled(uow.session, positions, uow.now)}
+
+
+def _start(uow: UnitOfWork, year: BudgetYear, request: ReportRequest, position: str) -> None:
+    end = request.period_end
+    subject = f"งบประมาณ พ.ศ. {year.fiscal_year} รอบ {end.day}/{end.month}/{buddhist_year(end)}"
+    REPORT.start(uow, request, year.unit, subject, {"position": position})
+
+
+def _open(_acting: Acting, request: ReportRequest, event: engine.events.TaskEvent) -> None:
+    request.task_id = event.task_id
+
+
+def _close(_acting: Acting, request: ReportRequest, event: engine.events.TaskEvent) -> None:
+    if request.task_id == event.task_id:
+        request.task_id = None
+
+
+def _record(acting: Acting, request: ReportRequest, event: engine.events.TaskCompleted) -> None:
+    """Append the reports, or raise `IncompleteReport` if the task is completed without valid answers."""
+    today = day_of(acting.now)
+    lock_year(acting, request.year_id)
+    projects = projects_of(acting.session, request, today)
+    reply = read_reply(projects, event.variables.get(VARIABLE), today, complete=True)
+    for (project_id, name), problem in reply.problems.items():
+        raise IncompleteReport(project_id=project_id, field=name, problem=problem)
+    due = {report.project_id: event.due_at for report in reply.reports}
+    append_reports(acting, request.year_id, reply.reports, due)
+    _close(acting, request, event)
+
+
+REPORT: Final[Binding[ReportRequest]] = Binding(
+    single_task(PROGRESS_REPORT, RECORD, _REPORTS),
+    ReportRequest.process_instance_id,
+    {RECORD: Effects(opened=_open, completed=_record, cancelled=_close)},
+)

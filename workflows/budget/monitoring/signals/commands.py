@@ -1,0 +1,204 @@
+"""Assigns, postpones, dismisses and reopens signals, and follows their tasks."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections import defaultdict
+from collections.abc import Sequence
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+import engine
+from engine import NotAuthorized, UnitOfWork
+from workflows.budget.ledger.command_support import checked_text
+from workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, InvalidEntry
+from workflows.budget.ledger.models import BudgetYear, YearProject
+from workflows.budget.ledger.permissions import BudgetAccess, access_of, readable_year
+from workflows.budget.monitoring.signals.models import Signal, SignalDecision, SignalItem
+from workflows.budget.monitoring.signals.queries import signal_of
+from workflows.budget.monitoring.signals.recompute import lock_check
+from workflows.budget.monitoring.signals.states import Rule, State
+from workflows.budget.monitoring.signals.summary import item_states, summarize
+from workflows.core.calendar.local_time import day_of
+from workflows.core.database.handler_context import Acting
+from workflows.core.errors import DomainError
+from workflows.organization.assignees import WARNING_ACTION
+from workflows.organization.models import Unit
+from workflows.organization.permissions import OWNER_ROLES
+from workflows.organization.positions.capacities import filled
+from workflows.organization.roles import group
+from workflows.organization.structure.installation_scope import planner_of
+from workflows.processes.bindings.binding import Binding, Effects
+from workflows.processes.contracts import Action, Ground, Reason, single_task
+
+ACT: Final = Action("warning.act", "act_on_warning")
+_INSTRUCTION: Final = Reason(
+    Ground.RECORD,
+    "This step passes on the instruction about a warning, and records what was done.",
+    "ขั้นตอนนี้แจ้งข้อสั่งการเรื่องสัญญาณเตือน และใช้บันทึกผลการดำเนินการ",
+)
+OWNERS: Final = "owners"
+LEADERS: Final = ("governor", "deputy_governor", "province_office_head", "cluster_head")
+_MAX_DAYS: Final = 366
+_QUIET_AFTER_TASK: Final = dt.timedelta(days=30)
+_SUBJECTS: Final[dict[str, str]] = {
+    Rule.NOT_CONTRACTED: "เร่งรัดการก่อหนี้ผูกพัน",
+    Rule.CARRY_OVER: "เร่งรัดการเบิกจ่าย",
+    Rule.SLIPPING: "เร่งรัดงานที่เลื่อนกำหนด",
+    Rule.OFF_PACE: "ทบทวนตัวชี้วัด",
+    Rule.LEFTOVER: "ขอใช้เงินเหลือจ่าย",
+    Rule.NEEDS: "เสนอโครงการตามความต้องการ",
+}
+
+
+class InvalidDate(DomainError):
+    """The date is not between tomorrow and one year from today."""
+
+    code = "signal_date_invalid"
+
+
+def may_decide(access: BudgetAccess, unit: str) -> bool:
+    """Tell whether a person is one of the unit's planners or leaders."""
+    return access.may_write(unit) or any(group(role, unit) in access.groups for role in LEADERS)
+
+
+def decidable(uow: UnitOfWork, year_id: int, signal_id: int) -> Signal:
+    """Lock and return a signal, or raise `BudgetNotFound` or `NotAuthorized`."""
+    access = access_of(uow)
+    unit = readable_year(uow.session, year_id, access).unit
+    if not may_decide(access, unit):
+        message = f"Only the planners and leaders of {unit} may decide on its warnings."
+        raise NotAuthorized(message, act="keep_budget", unit=unit)
+    return _locked(uow.session, signal_of(uow.session, year_id, signal_id))
+
+
+def recipients(session: Session, unit: str, items: Sequence[SignalItem], now: dt.datetime) -> dict[str, list[str]]:
+    """Return the items' keys by the position of their owner. The planners stand in for an office without an account."""
+    query = select(YearProject.id, Unit.kind, Unit.code).join(Unit, Unit.code == YearProject.owner)
+    query = query.where(Unit.kind.in_(OWNER_ROLES), Unit.closed_at.is_(None))
+    query = query.where(YearProject.id.in_([one.project_id for one in items if one.project_id]))
+    owners = {key: group(OWNER_ROLES[kind], code) for key, kind, code in session.execute(query)}
+    staffed, found = filled(session, set(owners.values()), now), defaultdict(list)
+    for item in items:
+        position = owners.get(item.project_id or 0, "")
+        found[position if position in staffed else planner_of(unit)].append(item.key)
+    return found
+
+
+def assign(uow: UnitOfWork, year_id: int, signal_id: int, to: str, due_on: dt.date, *, instruction: str = "") -> None:
+    """Give the undecided items to the planners as one task. With `to=OWNERS`, each owner gets one for its projects."""
+    signal = decidable(uow, year_id, signal_id)
+    check_date(uow, due_on, "due_on")
+    instruction = checked_text(instruction, "instruction")
+    if to not in ("", OWNERS):
+        raise InvalidEntry(field="to")
+    if not (items := _undecided(uow, signal, State.ASSIGNED)):
+        return
+    year = uow.session.get_one(BudgetYear, year_id)
+    tasks = {planner_of(year.unit): [one.key for one in items]}
+    if to and not signal.is_opportunity:
+        tasks = recipients(uow.session, year.unit, items, uow.now)
+    subject = f"{_SUBJECTS[signal.rule]} พ.ศ. {year.fiscal_year}"
+    for position, keys in tasks.items():
+        decision = _record(uow, signal, State.ASSIGNED, keys, position=position, instruction=instruction)
+        variables = {"position": position, "due": due_on.isoformat(), "rule": signal.rule}
+        WARNING.start(uow, decision, year.unit, subject, variables)
+
+
+def set_aside(uow: UnitOfWork, year_id: int, signal_id: int, reason: str, until: dt.date | None = None) -> None:
+    """Postpone a signal until a day. Without a day, dismiss its undecided items for the rest of the budget year."""
+    signal = decidable(uow, year_id, signal_id)
+    reason, state = checked_text(reason, "reason", required=True), State.POSTPONED if until else State.DISMISSED
+    if until:
+        check_date(uow, until, "until")
+    if items := _undecided(uow, signal, state):
+        _record(uow, signal, state, [one.key for one in items], comment=reason, until=until)
+
+
+def reopen(uow: UnitOfWork, year_id: int, signal_id: int) -> None:
+    """Cancel a signal's postponements and dismissals."""
+    signal = decidable(uow, year_id, signal_id)
+    for one in signal.decisions:
+        one.cancelled |= one.state in (State.POSTPONED, State.DISMISSED)
+    summarize(signal, day_of(uow.now))
+
+
+def meet_need(uow: UnitOfWork, year_id: int, signal_id: int, key: str, project: str) -> None:
+    """Record the project that meets a voiced need. The published answer to the opinions does not change."""
+    signal = decidable(uow, year_id, signal_id)
+    project = checked_text(project, "project", required=True)
+    item = next((one for one in signal.items if one.key == key and signal.rule == Rule.NEEDS), None)
+    if item is None:
+        raise BudgetNotFound(signal_id=signal_id)
+    if not item.outcome:
+        item.outcome, item.active = True, False
+        _record(uow, signal, State.DONE, [key], comment=f"{item.name}: {project}")
+
+
+def _await_action(acting: Acting, decision: SignalDecision, _event: engine.events.TaskEvent) -> None:
+    decision.state = State.ASSIGNED
+    decision.until = None
+    decision.comment = ""
+    decision.cancelled = False
+    _summarize(acting, decision)
+
+
+def _record_action(acting: Acting, decision: SignalDecision, event: engine.events.TaskCompleted) -> None:
+    decision.state = State.DONE
+    decision.until = day_of(acting.now) + _QUIET_AFTER_TASK
+    decision.comment = str(event.variables.get("comment") or "")
+    _summarize(acting, decision)
+
+
+def _cancel(acting: Acting, decision: SignalDecision, _event: engine.events.InstanceEvent) -> None:
+    """Open the items again if nobody has acted on them."""
+    if decision.state == State.ASSIGNED:
+        decision.cancelled = True
+        _summarize(acting, decision)
+
+
+def _lock_signal(acting: Acting, decision: SignalDecision) -> None:
+    _locked(acting.session, acting.session.get_one(Signal, decision.signal_id))
+
+
+def _summarize(acting: Acting, decision: SignalDecision) -> None:
+    summarize(acting.session.get_one(Signal, decision.signal_id), day_of(acting.now))
+
+
+WARNING: Final[Binding[SignalDecision]] = Binding(
+    single_task(WARNING_ACTION, ACT, _INSTRUCTION),
+    SignalDecision.process_instance_id,
+    {ACT: Effects(opened=_await_action, completed=_record_action, cancelled=_cancel)},
+    lock=_lock_signal,
+    ended=_cancel,
+)
+
+
+def _locked(session: Session, signal: Signal) -> Signal:
+    lock_check(session, signal.year_id)
+    session.expire(signal)
+    return signal
+
+
+def check_date(uow: UnitOfWork, day: dt.date, field: str) -> None:
+    """Raise `InvalidDate` unless a day is between tomorrow and one year from today."""
+    if not 0 < (day - day_of(uow.now)).days <= _MAX_DAYS:
+        raise InvalidDate(field=field)
+
+
+def _undecided(uow: UnitOfWork, signal: Signal, wanted: State) -> list[SignalItem]:
+    """Return the open items, or none if the person repeats a decision. Raise `BudgetChanged` after any other one."""
+    items = [one for one, state in item_states(signal, day_of(uow.now)).items() if state == State.OPEN]
+    if not items and [(one.state, one.recorded_by) for one in signal.decisions[-1:]] != [(wanted, uow.actor.id)]:
+        raise BudgetChanged
+    return items
+
+
+def _record(uow: UnitOfWork, signal: Signal, state: State, keys: list[str], **values: object) -> SignalDecision:
+    decision = SignalDecision(state=state, item_keys=keys, recorded_by=uow.actor.id, recorded_at=uow.now, **values)
+    signal.decisions.append(decision)
+    summarize(signal, day_of(uow.now))
+    uow.session.flush()
+    return decision

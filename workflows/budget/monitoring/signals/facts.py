@@ -1,0 +1,112 @@
+"""Gathers what the rules read about a batch of years."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from typing import NamedTuple
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.budget.ledger.balances import Position, YearPosition, positions_of
+from workflows.budget.ledger.lines import is_valid
+from workflows.budget.ledger.models import BudgetYear, Statement, YearActivity, YearProject
+from workflows.budget.ledger.states import StatementKind
+from workflows.budget.monitoring.indicators import IndicatorStatus, indicators_of_plans, plans_in_force
+from workflows.budget.monitoring.national import figures
+from workflows.budget.monitoring.national.models import SpendingReport
+from workflows.budget.monitoring.national.targets import Targets, targets_for
+from workflows.budget.monitoring.reports.models import Report
+from workflows.budget.monitoring.reports.status import Status, is_followed, statuses_of
+from workflows.budget.monitoring.signals.topics import Topic, topics_of
+from workflows.budget.project_changes.queries import standby_projects
+from workflows.core.fiscal_years import fiscal_month_end, fiscal_year
+
+
+class Project(NamedTuple):
+    """A project with its money and its latest report."""
+
+    id: int
+    name: str
+    money: Position
+    status: Status | None = None
+    followed: bool = True
+    spending_on: dt.date | None = None  # if the year's figures have several dates
+
+
+@dataclass(slots=True)
+class Facts:
+    """A unit's year as it is known today."""
+
+    unit: str
+    fiscal_year: int
+    today: dt.date
+    projects: dict[int, Project] = field(default_factory=dict)
+    spending_on: dt.date | None = None
+    statement_id: int | None = None
+    national: figures.Report | None = None
+    targets: Targets = field(default_factory=lambda: Targets({}))
+    indicators: Sequence[IndicatorStatus] = ()
+    leftover: int = 0
+    standby: dict[int, int] = field(default_factory=dict)  # what each Y2 project needs, in rank order
+    topics: Sequence[Topic] | None = None  # None without a recent consultation
+    settled: bool = False
+    withdrawn: set[tuple[str, int | None]] = field(default_factory=set)  # sources that were recorded in error
+
+    @property
+    def running(self) -> list[Project]:
+        """The funded projects that are neither finished nor stopped."""
+        return [one for one in self.projects.values() if one.followed and not (one.status and one.status.closed)]
+
+    def month_end(self, month: int) -> dt.date:
+        """Return the last day of a month of the fiscal year. Month 1 is October."""
+        return fiscal_month_end(self.fiscal_year, month)
+
+
+def facts_of(session: Session, years: Sequence[BudgetYear], today: dt.date) -> dict[int, Facts]:
+    """Return the facts by year id."""
+    found = {one.id: Facts(one.unit, one.fiscal_year, today) for one in years}
+    positions, statuses = positions_of(session, list(found)), statuses_of(session, list(found), today)
+    for one in session.scalars(select(YearProject).where(YearProject.year_id.in_(found)).order_by(YearProject.id)):
+        money = positions[one.year_id].projects.get(one.id, Position())
+        project = Project(one.id, one.name, money, statuses.get(one.id), is_followed(one, money))
+        found[one.year_id].projects[one.id] = project
+    for year_id, facts in found.items():
+        _add_money(session, facts, year_id, positions[year_id])
+    for number in {one.fiscal_year for one in years}:
+        _add_context(session, {one.unit: one for one in found.values() if one.fiscal_year == number}, number, today)
+    statements = select(Statement.year_id, Statement.id).where(Statement.year_id.in_(found), ~is_valid())
+    reports = select(Report.year_id, Report.withdraws_id).where(Report.year_id.in_(found), Report.withdraws_id > 0)
+    for source, query in (("statement_id", statements), ("report_id", reports)):
+        for year_id, key in session.execute(query):
+            found[year_id].withdrawn.add((source, key))
+    return found
+
+
+def _add_money(session: Session, facts: Facts, year_id: int, position: YearPosition) -> None:
+    facts.leftover, facts.settled = position.leftover, position.settled
+    if statement := position.statements.get(StatementKind.SPENDING):
+        facts.spending_on, facts.statement_id = position.dates.get("paid", statement.as_of), statement.id
+    if position.spending_days[1:]:
+        days = position.activity_dates()
+        activities = session.scalars(select(YearActivity).where(YearActivity.id.in_(days)))
+        for day, key in sorted(((days[one.id], one.project_id) for one in activities), reverse=True):
+            facts.projects[key] = facts.projects[key]._replace(spending_on=day)
+    if facts.leftover:
+        standby = standby_projects(session, year_id, position)
+        facts.standby = {one.project.id: sum(one.needs.values()) for one in standby}
+
+
+def _add_context(session: Session, units: dict[str, Facts], year: int, today: dt.date) -> None:
+    reports, targets = figures.latest_reports(session, units, year, today), targets_for(session, units, year)
+    plans = plans_in_force(session, units, year)
+    indicators = indicators_of_plans(session, plans.values(), fiscal_year(today)) if plans else {}
+    topics = topics_of(session, units, today) if year == fiscal_year(today) else {}
+    undone = select(SpendingReport.id).filter_by(fiscal_year=year).where(SpendingReport.withdrawn_at.is_not(None))
+    withdrawn = {("national_id", key) for key in session.scalars(undone)}
+    for unit, facts in units.items():
+        facts.national, facts.targets, facts.topics = reports.get(unit), targets[unit], topics.get(unit)
+        facts.indicators = indicators[plans[unit].id] if unit in plans else ()
+        facts.withdrawn |= withdrawn

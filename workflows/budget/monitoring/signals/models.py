@@ -1,0 +1,94 @@
+"""Signals with their evidence and decisions, and when each year was checked. Amounts are in satang."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from sqlalchemy import JSON, ForeignKey, UniqueConstraint
+from sqlalchemy.orm import Mapped, mapped_column, relationship
+
+from engine import Base
+from workflows.budget.ledger.models import Amount, BudgetYear, YearProject
+from workflows.budget.monitoring.signals.states import OPPORTUNITIES
+from workflows.core.database.columns import Day, Key, Moment, Ref, Txt
+
+
+class SignalCheck(Base):
+    """The last check of a year. Whoever changes the year's signals locks this row."""
+
+    __tablename__ = "signal_check"
+
+    year_id: Mapped[Ref] = mapped_column(ForeignKey(BudgetYear.id), primary_key=True)
+    checked_at: Mapped[Moment]
+    due_at: Mapped[Moment | None] = mapped_column(index=True)  # None once the year is long over
+    revision: Mapped[int]  # of the data that was checked
+    coverage: Mapped[dict[str, list[int]]] = mapped_column(JSON)  # by rule: subjects with data, and all subjects
+
+    @property
+    def gaps(self) -> list[str]:
+        """The rules that lacked recent data on at least one subject."""
+        return [rule for rule, (checked, count) in self.coverage.items() if checked < count]
+
+
+class Signal(Base):
+    """Everything that one rule has found in a year. The other columns summarize its items and decisions."""
+
+    __tablename__ = "signal"
+    __table_args__ = (UniqueConstraint("year_id", "rule"),)
+
+    id: Mapped[Key]
+    year_id: Mapped[Ref] = mapped_column(ForeignKey(BudgetYear.id))
+    rule: Mapped[Txt]
+    state: Mapped[Txt]
+    as_of: Mapped[Day]
+    count: Mapped[int]  # without the item about the whole unit
+    amount: Mapped[Amount | None]
+    stale: Mapped[bool]
+    items: Mapped[list[SignalItem]] = relationship(cascade="all, delete-orphan", order_by="SignalItem.id")
+    decisions: Mapped[list[SignalDecision]] = relationship(order_by="SignalDecision.id")
+
+    @property
+    def is_opportunity(self) -> bool:
+        """Whether it points to something to gain."""
+        return self.rule in OPPORTUNITIES
+
+
+class SignalItem(Base):
+    """A flagged unit, project, indicator or topic. It is kept for scoring after the rule stops flagging it."""
+
+    __tablename__ = "signal_item"
+    __table_args__ = (UniqueConstraint("signal_id", "key"),)
+
+    id: Mapped[Key]
+    signal_id: Mapped[Ref] = mapped_column(ForeignKey(Signal.id))
+    key: Mapped[Txt]
+    project_id: Mapped[Ref | None] = mapped_column(ForeignKey(YearProject.id))
+    name: Mapped[Txt]
+    as_of: Mapped[Day]
+    amount: Mapped[Amount | None]
+    evidence: Mapped[dict[str, Any]] = mapped_column(JSON)
+    active: Mapped[bool]
+    stale: Mapped[bool]
+    raised_on: Mapped[Day]
+    version: Mapped[int]  # of the rule on that day
+    first_evidence: Mapped[dict[str, Any]] = mapped_column(JSON)
+    outcome: Mapped[bool | None]  # whether the problem occurred or the opportunity was used
+
+
+class SignalDecision(Base):
+    """A task, a postponement or a dismissal for some of a signal's items."""
+
+    __tablename__ = "signal_decision"
+
+    id: Mapped[Key]
+    signal_id: Mapped[Ref] = mapped_column(ForeignKey(Signal.id), index=True)
+    state: Mapped[Txt]
+    item_keys: Mapped[list[str]] = mapped_column(JSON)
+    comment: Mapped[Txt] = mapped_column(default="")  # the reason, or the answer to the task
+    instruction: Mapped[Txt] = mapped_column(default="", server_default="")  # for whoever gets the task
+    until: Mapped[Day | None]  # when the items may need a decision again
+    cancelled: Mapped[bool] = mapped_column(default=False)
+    position: Mapped[Txt] = mapped_column(default="")
+    process_instance_id: Mapped[Ref | None] = mapped_column(ForeignKey("bpm_process_instance.id"), index=True)
+    recorded_by: Mapped[Txt]
+    recorded_at: Mapped[Moment]

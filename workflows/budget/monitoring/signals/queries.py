@@ -1,0 +1,61 @@
+"""Queries on signals. Callers check who may read a year."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from typing import NamedTuple
+
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session
+
+from workflows.budget.ledger.errors import BudgetNotFound
+from workflows.budget.ledger.models import BudgetYear
+from workflows.budget.monitoring.signals.models import Signal, SignalCheck, SignalItem
+from workflows.budget.monitoring.signals.states import Rule, State
+
+ACTIVE = (State.OPEN, State.ASSIGNED)
+
+
+class Score(NamedTuple):
+    """What became of the items that one version of a rule flagged."""
+
+    rule: str
+    version: int
+    flagged: int
+    occurred: int
+    not_occurred: int
+    pending: int
+
+
+def open_signals(
+    session: Session, year_ids: Collection[int], states: Collection[State] = ACTIVE
+) -> dict[int, list[Signal]]:
+    """Return each year's signals, the most urgent first."""
+    found: dict[int, list[Signal]] = {key: [] for key in year_ids}
+    rows = session.scalars(select(Signal).where(Signal.year_id.in_(year_ids), Signal.state.in_(states)))
+    order: list[str] = [*State, *Rule]
+    for one in sorted(rows, key=lambda one: (order.index(one.state), order.index(one.rule))):
+        found[one.year_id].append(one)
+    return found
+
+
+def checks_of(session: Session, year_ids: Collection[int]) -> dict[int, SignalCheck]:
+    """Return each year's last check. A year that was never checked is absent."""
+    return {one.year_id: one for one in session.scalars(select(SignalCheck).where(SignalCheck.year_id.in_(year_ids)))}
+
+
+def signal_of(session: Session, year_id: int, signal_id: int) -> Signal:
+    """Return a signal of a year, or raise `BudgetNotFound`."""
+    signal = session.get(Signal, signal_id) if 0 < signal_id < 2**63 else None
+    if signal is None or signal.year_id != year_id:
+        raise BudgetNotFound(signal_id=signal_id)
+    return signal
+
+
+def scores_of(session: Session, unit: str) -> list[Score]:
+    """Count the outcomes of all of a unit's years by rule and version."""
+    counts = (func.count().filter(SignalItem.outcome.is_(value)) for value in (True, False, None))
+    query = select(Signal.rule, SignalItem.version, func.count(), *counts).join_from(SignalItem, Signal)
+    query = query.join(BudgetYear).where(BudgetYear.unit == unit).group_by(Signal.rule, SignalItem.version)
+    scores = map(Score._make, session.execute(query))
+    return sorted(scores, key=lambda one: (list(Rule).index(Rule(one.rule)), one.version))

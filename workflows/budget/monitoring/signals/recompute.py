@@ -1,0 +1,205 @@
+"""The job that applies the rules every day, and whenever a year's data has changed.
+
+Scores a flagged item: True if the problem occurred or the opportunity was used, and None until that is known.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection
+from dataclasses import replace
+from typing import Any, Final
+
+from sqlalchemy import ScalarSelect, func, select, type_coerce, union_all
+from sqlalchemy.orm import Session, selectinload
+
+from engine import Prepared, UnitOfWork
+from workflows.budget.ledger.command_support import lock_year
+from workflows.budget.ledger.models import BudgetYear, YearEvent
+from workflows.budget.ledger.owners import match_owners
+from workflows.budget.monitoring import indicators
+from workflows.budget.monitoring.national.models import SpendingReport, TargetEntry
+from workflows.budget.monitoring.reports.models import Report
+from workflows.budget.monitoring.signals.facts import Facts, Project, facts_of
+from workflows.budget.monitoring.signals.models import Signal, SignalCheck, SignalItem
+from workflows.budget.monitoring.signals.rules import RULES, Finding, Results, Verdict, evaluate
+from workflows.budget.monitoring.signals.states import UNIT, Rule
+from workflows.budget.monitoring.signals.summary import summarize
+from workflows.core.calendar.local_time import day_of, moment_of
+from workflows.core.fiscal_years import fiscal_month_end, fiscal_year
+from workflows.core.jobs.scheduled import TimedDuty
+from workflows.data.models import Batch
+from workflows.organization.geography import NATION
+from workflows.organization.models import Unit
+
+_FINAL_GAP: Final = 5  # percentage points; the units are closer together at the end of the year
+_LAST_WEEK: Final = dt.timedelta(days=7)
+
+_BATCH: Final = 10  # years in one transaction
+_DAILY_AT: Final = dt.time(5)
+_SOURCES: Final = ("statement_id", "report_id", "national_id")
+
+
+def outcome_of(rule: str, item: SignalItem, facts: Facts) -> bool | None:
+    """Return the outcome of an item."""
+    missed = False if facts.today > facts.month_end(12) else None
+    if rule == Rule.NEEDS:
+        return item.outcome or missed  # a person records the project
+    if rule == Rule.OFF_PACE:
+        return _still_behind(item, facts)
+    if item.key == UNIT:
+        return _ended_behind(facts, "used" if rule == Rule.NOT_CONTRACTED else "paid")
+    project = facts.projects[int(item.key)]
+    if rule == Rule.LEFTOVER:
+        return True if (project.money.budget or 0) > item.first_evidence["budget"] else missed
+    if rule == Rule.SLIPPING:
+        return _unfinished(project, fiscal_month_end(fiscal_year(item.raised_on), 12))
+    return _money_left(rule, project, item.first_evidence["budget"]) if facts.settled else None
+
+
+def _money_left(rule: str, project: Project, budget: int) -> bool | None:
+    money = project.money
+    if rule == Rule.CARRY_OVER:
+        return True if money.carried or money.lapsed else None if money.paid is None else False
+    if money.paid is None and not money.lapsed:
+        return None
+    used = (money.paid or 0) + (money.committed or 0) + money.lapsed_contract
+    return (budget - used) * 10 > budget
+
+
+def _ended_behind(facts: Facts, measure: str) -> bool | None:
+    report, end = facts.national, facts.month_end(12)
+    if report is None or facts.today <= end or report.as_of < end - _LAST_WEEK:
+        return None
+    standing = report.standing(facts.unit, measure)
+    return standing.median - standing.percent >= _FINAL_GAP if standing else None
+
+
+def _unfinished(project: Project, deadline: dt.date) -> bool | None:
+    status = project.status
+    if status and status.finished_on:
+        return status.finished_on > deadline
+    return True if not project.followed or (status and (status.closed or status.as_of >= deadline)) else None
+
+
+def _still_behind(item: SignalItem, facts: Facts) -> bool | None:
+    """Judge by the first value after the one that raised the warning."""
+    for one in (one for one in facts.indicators if one.uid == item.key):
+        for count, point in enumerate(one.actuals, 1):
+            if point.year > item.first_evidence["year"]:
+                state = replace(one, year=point.year, actuals=one.actuals[:count]).state
+                return {indicators.State.BEHIND: True, indicators.State.ON_TRACK: False}.get(state)
+    return None
+
+
+def _national(table: type[SpendingReport | TargetEntry]) -> ScalarSelect[int]:
+    count = func.count() + func.count(SpendingReport.withdrawn_at) if table is SpendingReport else func.count()
+    visible = (table.scope == NATION) | (table.scope == BudgetYear.unit)
+    return select(count).where(table.fiscal_year == BudgetYear.fiscal_year, visible).scalar_subquery()
+
+
+# These counts only grow. Unlike ids and times, they also reveal a transaction that commits late.
+_REVISION: Final = (
+    select(func.count()).where(YearEvent.year_id == BudgetYear.id).scalar_subquery()
+    + select(func.count()).where(Report.year_id == BudgetYear.id).scalar_subquery()
+    + select(func.count()).where(Batch.catalogue == BudgetYear.unit).scalar_subquery()
+    + select(func.count()).where(Unit.parent == BudgetYear.unit).scalar_subquery()
+    + _national(SpendingReport)
+    + _national(TargetEntry)
+)
+_WATCHED: Final = SignalCheck.due_at.is_not(None)
+_DUE: Final = union_all(
+    select(type_coerce(SignalCheck.due_at, SignalCheck.checked_at.type).label("at"), SignalCheck.year_id).where(
+        _WATCHED
+    ),
+    select(BudgetYear.opened_at, BudgetYear.id).outerjoin(SignalCheck).where(SignalCheck.year_id.is_(None)),
+    select(SignalCheck.checked_at, SignalCheck.year_id)
+    .join(BudgetYear)
+    .where(_WATCHED, SignalCheck.revision != _REVISION),
+).order_by("at", "year_id")
+
+
+class RecomputeSignals(TimedDuty):
+    """Checks the years that are new, changed or due for their daily check."""
+
+    next_due = Prepared(_DUE.limit(1))
+
+    def run(self, uow: UnitOfWork) -> int:
+        """Check one batch of years, after looking for the missing owners of their projects."""
+        year_ids = {year_id for at, year_id in uow.session.execute(_DUE.limit(_BATCH)) if at <= uow.now}
+        for year_id in sorted(year_ids):
+            match_owners(uow, year_id)
+        if year_ids:
+            recompute(uow, year_ids)
+        return len(year_ids)
+
+
+def lock_check(session: Session, year_id: int) -> SignalCheck | None:
+    """Wait for other transactions that change a year's signals."""
+    session.flush()
+    return session.get(SignalCheck, year_id, with_for_update=True, populate_existing=True)
+
+
+def recompute(uow: UnitOfWork, year_ids: Collection[int]) -> None:
+    """Bring the signals and outcomes of these years up to date. Repeating it changes nothing."""
+    session, today = uow.session, day_of(uow.now)
+    checks = {key: lock_check(session, key) or _first_check(uow, key) for key in sorted(year_ids)}
+    years = session.execute(select(BudgetYear, _REVISION).where(BudgetYear.id.in_(year_ids))).all()
+    all_facts = facts_of(session, [year for year, _ in years], today)
+    query = select(Signal).where(Signal.year_id.in_(year_ids)).execution_options(populate_existing=True)
+    query = query.options(selectinload(Signal.items), selectinload(Signal.decisions))
+    stored = {(one.year_id, one.rule): one for one in session.scalars(query)}
+    for year, revision in years:
+        facts, check, unscored = all_facts[year.id], checks[year.id], False
+        results = evaluate(facts)
+        for rule in RULES:
+            signal = stored.get((year.id, rule)) or Signal(year_id=year.id, rule=rule)
+            _update(signal, results.get(rule, {}), facts)
+            if signal.items:
+                session.add(signal)
+            unscored |= any(one.outcome is None for one in signal.items)
+        check.checked_at, check.revision, check.due_at = uow.now, revision, _next_check(facts, unscored=unscored)
+        check.coverage = {
+            rule: [sum(one is not Verdict.UNKNOWN for one in some.values()), len(some)]
+            for rule, some in results.items()
+        }
+    session.flush()
+
+
+def _first_check(uow: UnitOfWork, year_id: int) -> SignalCheck:
+    lock_year(uow, year_id)
+    check = lock_check(uow.session, year_id) or SignalCheck(
+        year_id=year_id, checked_at=uow.now, revision=0, coverage={}
+    )
+    uow.session.add(check)
+    return check
+
+
+def _next_check(facts: Facts, *, unscored: bool) -> dt.datetime | None:
+    """Check a year until one year after its end, or three while outcomes are missing."""
+    if facts.today > facts.month_end(48 if unscored else 24):
+        return None
+    return moment_of(max(facts.today, facts.month_end(0)) + dt.timedelta(days=1), _DAILY_AT)
+
+
+def _is_withdrawn(evidence: dict[str, Any], facts: Facts) -> bool:
+    return any((source, evidence.get(source)) in facts.withdrawn for source in _SOURCES)
+
+
+def _update(signal: Signal, results: Results, facts: Facts) -> None:
+    items = {one.key: one for one in signal.items}
+    for key, found in results.items():
+        if isinstance(found, Finding):
+            is_new = key not in items
+            item = items[key] = SignalItem(key=key) if is_new else items[key]
+            if is_new or _is_withdrawn(item.first_evidence, facts):
+                item.raised_on, item.first_evidence = facts.today, found.evidence
+                item.version = RULES[signal.rule].version
+            item.name, item.as_of, item.evidence, item.amount, item.project_id = found
+    signal.items = [one for one in items.values() if not _is_withdrawn(one.first_evidence, facts)]
+    for item in signal.items:
+        result = results.get(item.key)
+        item.stale = result is Verdict.UNKNOWN and item.active and not _is_withdrawn(item.evidence, facts)
+        item.active = item.stale or isinstance(result, Finding)
+        item.outcome = outcome_of(signal.rule, item, facts)
+    summarize(signal, facts.today)

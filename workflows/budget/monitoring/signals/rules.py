@@ -1,0 +1,280 @@
+"""The six rules, as pure functions of a year's facts. Raise a rule's version when you change what it flags."""
+
+from __future__ import annotations
+
+import datetime as dt
+import statistics
+from collections.abc import Callable, Mapping
+from decimal import Decimal
+from enum import Enum
+from typing import Any, Final, NamedTuple, TypeGuard
+
+from workflows.budget.ledger.balances import Position
+from workflows.budget.monitoring import indicators
+from workflows.budget.monitoring.national.figures import Figures
+from workflows.budget.monitoring.reports.states import Milestone
+from workflows.budget.monitoring.reports.status import Status
+from workflows.budget.monitoring.signals.facts import Facts, Project
+from workflows.budget.monitoring.signals.states import UNIT, Rule
+
+MIN_SATANG: Final = 1_000_000_00
+UNIT_GAP: Final = 15  # percentage points
+PROJECT_GAP: Final = 30
+MIN_PEERS: Final = 5
+MIN_SLIP_DAYS: Final = 30
+MAX_TOPICS: Final = 5
+OWN_DATA_DAYS: Final = 120  # a quarter, and the time to report on it
+NATIONAL_DATA_DAYS: Final = 45
+_BEFORE_CONTRACT: Final = (Milestone.NOT_STARTED, Milestone.PREPARED, Milestone.PROCURING)
+
+
+class Verdict(Enum):
+    """Why a subject is not flagged. `UNKNOWN` neither raises nor clears a warning."""
+
+    PASSED = "passed"
+    UNKNOWN = "unknown"
+
+
+class Finding(NamedTuple):
+    """A flagged subject. `evidence` is stored as JSON, and names its sources by id."""
+
+    name: str
+    as_of: dt.date
+    evidence: dict[str, Any]
+    amount: int | None = None
+    project_id: int | None = None
+
+
+Results = dict[str, Finding | Verdict]
+
+
+class _Benchmark(NamedTuple):
+    kind: str
+    percent: Decimal
+
+
+def not_contracted(facts: Facts) -> Results:
+    """Flag a unit or project that has paid or committed far less than others."""
+    benchmark = _benchmark(facts, "used")
+    projects = {str(one.id): _uncontracted(facts, one, benchmark) for one in facts.running}
+    return {UNIT: _unit_behind(facts, "used"), **projects}
+
+
+def carry_over(facts: Facts) -> Results:
+    """Flag a unit or project whose payments are so far behind that money may be carried over or lapse."""
+    benchmark = _benchmark(facts, "paid")
+    return {UNIT: _unit_behind(facts, "paid"), **{str(one.id): _unpaid(facts, one, benchmark) for one in facts.running}}
+
+
+def slipping(facts: Facts) -> Results:
+    """Flag the fifth of the projects whose reported end has slipped most. Ties are included."""
+    results: Results = {str(one.id): Verdict.UNKNOWN for one in facts.running}
+    slips = []
+    for one in facts.running:
+        if (status := _report(facts, one)) and status.first_end and status.expected_end:
+            slip = max(status.as_of, status.expected_end) - status.first_end
+            slips.append((slip.days, one, status))
+    places = max(3, sum(one.followed for one in facts.projects.values()) // 5)
+    worst = sorted((days for days, _, _ in slips), reverse=True)[:places]
+    for days, one, status in slips:
+        evidence = {"days": status.days_late, "first_end": str(status.first_end), **_reported(status)}
+        if status.due_on and status.due_on != status.first_end:
+            evidence["due_on"] = str(status.due_on)
+        finding = Finding(one.name, status.as_of, evidence, project_id=one.id)
+        results[str(one.id)] = finding if days >= max(MIN_SLIP_DAYS, worst[-1]) else Verdict.PASSED
+    return results
+
+
+def off_pace(facts: Facts) -> Results:
+    """Flag indicators that are behind, and that moved at less than half of the pace that they now need."""
+    return {one.uid: _indicator(facts, one) for one in facts.indicators} or {UNIT: Verdict.UNKNOWN}
+
+
+def leftover(facts: Facts) -> Results:
+    """Flag the Y2 projects that the released money can fund in full, in rank order."""
+    results: Results = {}
+    free = facts.leftover
+    for key, need in facts.standby.items():
+        if need <= free:
+            free -= need
+            project = facts.projects[key]
+            evidence = {"leftover": facts.leftover, "budget": project.money.budget or 0}
+            results[str(key)] = Finding(project.name, facts.today, evidence, need, key)
+    return results
+
+
+def needs(facts: Facts) -> Results:
+    """Flag the largest topics of recent consultations that have no project."""
+    if facts.topics is None:
+        return {UNIT: Verdict.UNKNOWN}
+    unmet = sorted((one for one in facts.topics if not one.has_project), key=lambda one: (-one.opinions, one.id))
+    results: Results = {}
+    for one in unmet[:MAX_TOPICS]:
+        evidence = {"opinions": one.opinions, "plan_key": one.plan_key, "round": one.round}
+        results[str(one.id)] = Finding(one.name, one.published_on, evidence)
+    return results
+
+
+class Definition(NamedTuple):
+    """A rule with the months of the fiscal year in which it applies."""
+
+    check: Callable[[Facts], Results]
+    version: int
+    first_month: int = 1
+    last_month: int = 12
+
+
+RULES: Final[Mapping[str, Definition]] = {
+    Rule.NOT_CONTRACTED: Definition(not_contracted, version=1, first_month=4),
+    Rule.CARRY_OVER: Definition(carry_over, version=1, first_month=7),
+    Rule.SLIPPING: Definition(slipping, version=1, last_month=24),  # work continues with carried-over money
+    Rule.OFF_PACE: Definition(off_pace, version=1),
+    Rule.LEFTOVER: Definition(leftover, version=1),
+    Rule.NEEDS: Definition(needs, version=1),
+}
+
+
+def evaluate(facts: Facts) -> dict[str, Results]:
+    """Return the results of the rules that apply today."""
+    return {
+        rule: one.check(facts)
+        for rule, one in RULES.items()
+        if facts.month_end(one.first_month - 1) < facts.today <= facts.month_end(one.last_month)
+    }
+
+
+def _is_recent(day: dt.date | None, facts: Facts, days: int = OWN_DATA_DAYS) -> TypeGuard[dt.date]:
+    return day is not None and (facts.today - day).days <= days
+
+
+def _spending_day(facts: Facts, project: Project) -> dt.date | None:
+    """Return the date of a project's figures, unless they are too old to compare with the other projects' figures."""
+    day, latest = project.spending_on or facts.spending_on, facts.spending_on
+    return day if day and latest and (latest - day).days <= NATIONAL_DATA_DAYS else None
+
+
+def _report(facts: Facts, project: Project) -> Status | None:
+    return project.status if project.status and _is_recent(project.status.as_of, facts) else None
+
+
+def _reported(status: Status) -> dict[str, Any]:
+    end = status.expected_end
+    return {"report_id": status.report_id, "reported_on": str(status.as_of), "expected_end": end and str(end)}
+
+
+def _percent(money: Position, measure: str) -> Decimal | None:
+    committed = money.committed if measure == "used" else 0
+    if not money.budget or money.paid is None or committed is None:
+        return None
+    return Decimal(money.paid + committed) * 100 / money.budget
+
+
+def _unit_behind(facts: Facts, measure: str) -> Finding | Verdict:
+    report = facts.national
+    standing = report.standing(facts.unit, measure) if report else None
+    if not (report and standing and _is_recent(report.as_of, facts, NATIONAL_DATA_DAYS)) or standing.count < MIN_PEERS:
+        return Verdict.UNKNOWN
+    money, target = report.units[facts.unit], facts.targets.at(report.as_of, measure)
+    amount = money.uncommitted if measure == "used" else money.budget - money.paid
+    on_target = target is not None and standing.percent >= target.percent
+    lower = sum(one < standing.percent for one in report.peers(facts.unit, measure).values())
+    in_last_tenth = lower * 10 < standing.count
+    if on_target or not in_last_tenth or amount < MIN_SATANG or standing.median - standing.percent < UNIT_GAP:
+        return Verdict.PASSED
+    evidence = _compared(standing.percent, _Benchmark("peers", standing.median))
+    evidence |= {"national_id": report.id, **_amounts(money)}
+    if target:
+        evidence |= {"target": f"{target.percent:.1f}", "target_on": str(target.due_on)}
+    return Finding("", report.as_of, evidence, amount)
+
+
+def _benchmark(facts: Facts, measure: str) -> _Benchmark | None:
+    """Return the lower of the target and the peers' median. Without national figures, other projects are the peers."""
+    day, report = facts.spending_on, facts.national
+    if day is None:
+        return None
+    comparable = report and abs((report.as_of - day).days) <= NATIONAL_DATA_DAYS
+    kind, shares = "peers", list(report.peers(facts.unit, measure).values()) if report and comparable else []
+    if len(shares) < MIN_PEERS:
+        own = (_percent(one.money, measure) for one in facts.projects.values() if one.followed)
+        kind, shares = "projects", [one for one in own if one is not None]
+    found = [_Benchmark(kind, statistics.median(shares))] if len(shares) >= MIN_PEERS else []
+    if target := facts.targets.at(day, measure) if found else facts.targets.last_due(day, measure):
+        found.append(_Benchmark("target", target.percent))
+    return min(found, key=lambda one: one.percent, default=None)
+
+
+def _compared(percent: Decimal, benchmark: _Benchmark) -> dict[str, Any]:
+    return {"percent": f"{percent:.1f}", "benchmark": f"{benchmark.percent:.1f}", "benchmark_kind": benchmark.kind}
+
+
+def _amounts(money: Position | Figures) -> dict[str, int | None]:
+    uncommitted = None if money.committed is None else money.uncommitted
+    return {"budget": money.budget, "paid": money.paid, "committed": money.committed, "uncommitted": uncommitted}
+
+
+def _spending(facts: Facts, money: Position) -> dict[str, Any]:
+    return {"statement_id": facts.statement_id, **_amounts(money)}
+
+
+def _uncontracted(facts: Facts, project: Project, benchmark: _Benchmark | None) -> Finding | Verdict:
+    money, day, status = project.money, _spending_day(facts, project), _report(facts, project)
+    if (money.budget or 0) < MIN_SATANG:
+        return Verdict.PASSED
+    percent = _percent(money, "used")
+    if percent is None or not _is_recent(day, facts):
+        return _reported_uncontracted(facts, project, status) if status else Verdict.UNKNOWN
+    signed_since = status and status.as_of > day and status.milestone == Milestone.CONTRACTED
+    if signed_since or (money.uncommitted or 0) < MIN_SATANG:
+        return Verdict.PASSED
+    evidence = _spending(facts, money)
+    if benchmark and benchmark.percent - percent >= PROJECT_GAP:
+        evidence |= _compared(percent, benchmark)
+    elif percent or day < facts.month_end(6):
+        return Verdict.PASSED if benchmark else Verdict.UNKNOWN
+    return Finding(project.name, day, evidence, money.uncommitted, project.id)
+
+
+def _reported_uncontracted(facts: Facts, project: Project, status: Status) -> Finding | Verdict:
+    """Without spending figures, only the owner's report can say that a project has no contract."""
+    if status.milestone and status.milestone not in _BEFORE_CONTRACT:
+        return Verdict.PASSED
+    money = project.money
+    waiting = not status.percent if status.milestone else status.percent == 0
+    if not waiting or money.committed or money.paid or status.as_of < facts.month_end(6):
+        return Verdict.UNKNOWN
+    evidence = {"not_started": True, "budget": money.budget, **_reported(status)}
+    return Finding(project.name, status.as_of, evidence, money.budget, project.id)
+
+
+def _unpaid(facts: Facts, project: Project, benchmark: _Benchmark | None) -> Finding | Verdict:
+    money, day, status = project.money, _spending_day(facts, project), _report(facts, project)
+    if (money.budget or 0) - (money.paid or 0) < MIN_SATANG:
+        return Verdict.PASSED
+    percent = _percent(money, "paid")
+    if percent is None or not _is_recent(day, facts):
+        return Verdict.UNKNOWN
+    evidence = _spending(facts, money) | (_compared(percent, benchmark) if benchmark else {})
+    finding = Finding(
+        project.name, day, evidence | (_reported(status) if status else {}), money.outstanding, project.id
+    )
+    if benchmark and percent > benchmark.percent:
+        return Verdict.PASSED
+    if benchmark and day >= facts.month_end(9) and benchmark.percent - percent >= PROJECT_GAP:
+        return finding
+    if status is None or status.expected_end is None:
+        return Verdict.UNKNOWN
+    return finding if status.expected_end > facts.month_end(12) else Verdict.PASSED
+
+
+def _indicator(facts: Facts, one: indicators.IndicatorStatus) -> Finding | Verdict:
+    if one.state == indicators.State.ON_TRACK:
+        return Verdict.PASSED
+    actual, final, achieved, needed = one.actual, one.final_target, one.achieved_pace, one.needed_pace
+    if one.state != indicators.State.BEHIND or not (actual and final) or achieved is None or needed is None:
+        return Verdict.UNKNOWN
+    if not one.off_pace or (2 * achieved - needed) * one.sign >= 0:
+        return Verdict.PASSED
+    values = {"actual": actual.value, "final": final.value, "achieved": achieved, "needed": needed}
+    years = {"year": actual.year, "final_year": final.year, "unit": one.body.unit}
+    return Finding(one.body.called, facts.today, {name: str(value) for name, value in values.items()} | years)

@@ -1,0 +1,50 @@
+"""Undoes the import of the Comptroller General's report."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, ClassVar
+
+from typing_extensions import override
+
+from workflows.budget.monitoring.national.commands import lock_scope
+from workflows.budget.monitoring.national.imports import ReportRecord
+from workflows.budget.monitoring.national.models import SpendingReport
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.undo import Dependency, NothingToUndo
+from workflows.organization.approvals.differences import Difference, text
+from workflows.organization.approvals.undo import UndoImport, label, record_of
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+
+@dataclass(frozen=True, slots=True)
+class UndoSpendingImport(UndoImport):
+    """Withdraw the report with its targets, so that the previous one counts again."""
+
+    kind: ClassVar[str] = "undo_spending_import"
+    imports: ClassVar[tuple[ImportKind, ...]] = (ImportKind.SPENDING,)
+
+    @override
+    def authorize(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        lock_scope(uow, stored.scope)
+
+    @override
+    def dependencies(self, _uow: UnitOfWork, stored: StoredImport, /) -> Iterable[Dependency]:
+        if record_of(stored, ReportRecord).report_id is None:
+            raise NothingToUndo
+        return []
+
+    @override
+    def written_items(self, _uow: UnitOfWork, _stored: StoredImport, /) -> dict[str, str]:
+        return {}
+
+    @override
+    def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
+        return [Difference((text(self.stored(uow).name),), label("added"), label("withdrawn"))]
+
+    @override
+    def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        uow.session.get_one(SpendingReport, record_of(stored, ReportRecord).report_id).withdrawn_at = uow.now

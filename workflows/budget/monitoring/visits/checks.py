@@ -1,0 +1,80 @@
+"""Derives the checks of finished projects from their reports, so that a corrected completion moves them."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.budget.ledger.models import YearProject
+from workflows.budget.ledger.states import State
+from workflows.budget.monitoring.reports.status import Status, statuses_of
+from workflows.budget.monitoring.visits.models import Visit
+from workflows.budget.monitoring.visits.states import Verdict
+
+YEARS: Final = (1, 3)
+_EARLY: Final = dt.timedelta(days=90)
+
+
+@dataclass(frozen=True, slots=True)
+class CompletionCheck:
+    """A check of one project, with the visit that answered it."""
+
+    project: YearProject
+    years: int
+    anniversary: dt.date
+    visit: Visit | None
+
+    @property
+    def key(self) -> str:
+        """Its name in a request and in the answers to it."""
+        return f"{self.project.id}-{self.years}"
+
+    @property
+    def opens_on(self) -> dt.date:
+        """The day of its task, which is the first after the quarter of its anniversary."""
+        years, month = divmod((self.anniversary.month + 2) // 3 * 3, 12)
+        return dt.date(self.anniversary.year + years, month + 1, 1)
+
+    def is_due(self, today: dt.date) -> bool:
+        """Tell whether it is asked for and has no answer."""
+        return self.visit is None and self.opens_on <= today
+
+    def accepts(self, day: dt.date) -> bool:
+        """Tell whether a visit on this day can answer it. The first check gives way to the second."""
+        superseded = self.years == YEARS[0] and day >= years_after(self.anniversary, YEARS[1] - YEARS[0]) - _EARLY
+        return day >= self.anniversary - _EARLY and not superseded
+
+
+def years_after(day: dt.date, years: int) -> dt.date:
+    """Return an anniversary. That of 29 February is 1 March."""
+    return dt.date(day.year + years, day.month, 1) + dt.timedelta(days=day.day - 1)
+
+
+def checks_of(
+    session: Session, year_ids: Collection[int], today: dt.date, statuses: Mapping[int, Status] | None = None
+) -> list[CompletionCheck]:
+    """Return the past and future checks of these years. A caller that has the statuses passes them."""
+    statuses = statuses_of(session, year_ids, today) if statuses is None else statuses
+    answers = select(Visit).where(Visit.year_id.in_(year_ids), Visit.check_years.is_not(None), ~Visit.withdrawn)
+    visits = {(one.project_id, one.check_years): one for one in session.scalars(answers)}
+    projects = select(YearProject).filter_by(state=State.ACTIVE, administration=False).order_by(YearProject.id)
+    found = []
+    for project in session.scalars(projects.where(YearProject.year_id.in_(year_ids))):
+        if (status := statuses.get(project.id)) is None or status.finished_on is None:
+            continue
+        for years in YEARS:
+            visit = visits.get((project.id, years))
+            found.append(CompletionCheck(project, years, years_after(status.finished_on, years), visit))
+            if visit and visit.verdict == Verdict.NOTHING_LASTING:
+                break
+    return found
+
+
+def project_checks(session: Session, project: YearProject, today: dt.date) -> list[CompletionCheck]:
+    """Return the checks of one project."""
+    return [one for one in checks_of(session, [project.year_id], today) if one.project.id == project.id]

@@ -1,0 +1,149 @@
+"""Records, corrects and withdraws visits, and assigns their follow-up."""
+
+from __future__ import annotations
+
+import datetime as dt
+from dataclasses import dataclass
+from typing import NamedTuple
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from engine import NotAuthorized, TaskFilter, UnitOfWork
+from workflows.budget.ledger.command_support import checked_text, lock_year, stamp
+from workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, InvalidEntry
+from workflows.budget.ledger.models import BudgetYear, YearProject
+from workflows.budget.ledger.permissions import BudgetAccess, access_of, readable_project, readable_year
+from workflows.budget.monitoring.reports.recording import may_report, reschedule_checks
+from workflows.budget.monitoring.reports.tasks import staffed_positions
+from workflows.budget.monitoring.signals.commands import check_date, may_decide
+from workflows.budget.monitoring.visits.checks import project_checks
+from workflows.budget.monitoring.visits.errors import CheckNotOpen
+from workflows.budget.monitoring.visits.models import Visit
+from workflows.budget.monitoring.visits.states import Verdict
+from workflows.budget.monitoring.visits.tasks import VISIT
+from workflows.core.calendar.local_time import day_of
+from workflows.organization.positions.capacities import split_capacity
+from workflows.organization.structure.installation_scope import planner_of
+
+
+@dataclass(frozen=True, slots=True)
+class NewVisit:
+    """What a visitor writes. A verdict answers the check after completion that is open on that day."""
+
+    visited_on: dt.date
+    visitors: str
+    finding: str
+    verdict: str = ""
+
+
+class Site(NamedTuple):
+    """A project that a person reads, and what they may do with its visits."""
+
+    year: BudgetYear
+    project: YearProject
+    access: BudgetAccess
+
+    def may_edit(self, visit: Visit | None = None) -> bool:
+        """Planners, leaders and the owner record visits. Only planners change those of another position."""
+        records = may_report(self.access, self.year, self.project) or may_decide(self.access, self.year.unit)
+        own = visit is None or split_capacity(visit.capacity)[0] in self.access.groups
+        return records and (own or self.access.may_write(self.year.unit))
+
+    def require_edit(self, visit: Visit | None = None) -> None:
+        """Raise `NotAuthorized` unless the person may record a visit, or change this one."""
+        if not self.may_edit(visit):
+            message = "This position may not record or change this site visit."
+            raise NotAuthorized(message, act="keep_budget", unit=self.year.unit)
+
+
+def site_of(session: Session, year_id: int, project_id: int, access: BudgetAccess) -> Site:
+    """Return a project that the person reads, or raise `BudgetNotFound`."""
+    year = readable_year(session, year_id, access, whole=False)
+    return Site(year, readable_project(session, year, project_id, access), access)
+
+
+def readable_visit(session: Session, year_id: int, visit_id: int, access: BudgetAccess) -> tuple[Site, Visit]:
+    """Return a visit that the person reads, or raise `BudgetNotFound`."""
+    visit = session.get(Visit, visit_id, populate_existing=True) if 0 < visit_id < 2**63 else None
+    if visit is None or visit.withdrawn:
+        raise BudgetNotFound(visit_id=visit_id)
+    return site_of(session, year_id, visit.project_id, access), visit
+
+
+def editable_visit(uow: UnitOfWork, year_id: int, visit_id: int) -> tuple[Site, Visit]:
+    """Lock the year and return a visit, or raise `BudgetNotFound` or `NotAuthorized`."""
+    access = access_of(uow)
+    lock_year(uow, readable_year(uow.session, year_id, access, whole=False).id)
+    site, visit = readable_visit(uow.session, year_id, visit_id, access)
+    site.require_edit(visit)
+    return site, visit
+
+
+def record_visit(uow: UnitOfWork, year_id: int, project_id: int, new: NewVisit) -> int:
+    """Record a visit and return its id. Sending the same visit again returns the first."""
+    site = site_of(uow.session, year_id, project_id, access_of(uow))
+    site.require_edit()
+    lock_year(uow, year_id)
+    values = {"project_id": project_id, **_checked(uow, new)}
+    if same := uow.session.scalar(select(Visit.id).filter_by(**values, recorded_by=uow.actor.id, withdrawn=False)):
+        return same
+    visit = Visit(**stamp(uow, year_id), **values, check_years=_answered_check(uow, site, new))
+    uow.session.add(visit)
+    reschedule_checks(uow, year_id)
+    return visit.id
+
+
+def correct_visit(uow: UnitOfWork, year_id: int, visit_id: int, new: NewVisit) -> None:
+    """Replace what a visit says, and note who did so."""
+    site, visit = editable_visit(uow, year_id, visit_id)
+    values = _checked(uow, new)
+    if (new.visited_on, bool(new.verdict)) != (visit.visited_on, bool(visit.verdict)):
+        visit.check_years = _answered_check(uow, site, new, visit)
+    for name, value in values.items():
+        setattr(visit, name, value)
+    visit.changed_by, visit.changed_at = uow.actor.id, uow.now
+    reschedule_checks(uow, year_id)
+
+
+def withdraw_visit(uow: UnitOfWork, year_id: int, visit_id: int) -> None:
+    """Hide a visit that was recorded in error, delete its photographs and cancel its follow-up."""
+    _site, visit = editable_visit(uow, year_id, visit_id)
+    if visit.process_instance_id and uow.tasks.find(TaskFilter(instance_id=str(visit.process_instance_id)), limit=1):
+        with uow.as_system():
+            uow.instances.cancel(str(visit.process_instance_id), reason="บันทึกการลงพื้นที่ถูกถอนแล้ว")
+    visit.withdrawn, visit.changed_by, visit.changed_at = True, uow.actor.id, uow.now
+    visit.photos.clear()
+    reschedule_checks(uow, year_id)
+
+
+def assign_follow_up(uow: UnitOfWork, year_id: int, visit_id: int, request: str, due_on: dt.date) -> None:
+    """Give the project's owner a task. The planners get it if the owner has no account."""
+    (year, project, _access), visit = editable_visit(uow, year_id, visit_id)
+    request = checked_text(request, "follow_up", required=True)
+    check_date(uow, due_on, "due_on")
+    if visit.follow_up == request:
+        return
+    if visit.follow_up:
+        raise BudgetChanged
+    position = staffed_positions(uow, [project.owner]).get(project.owner) or planner_of(year.unit)
+    visit.follow_up = request
+    VISIT.start(uow, visit, year.unit, project.name, {"position": position, "due": due_on.isoformat()})
+
+
+def _checked(uow: UnitOfWork, new: NewVisit) -> dict[str, object]:
+    if new.visited_on > day_of(uow.now):
+        raise InvalidEntry(field="visited_on")
+    if new.verdict not in ("", *Verdict):
+        raise InvalidEntry(field="verdict")
+    texts = {name: checked_text(getattr(new, name), name, required=True) for name in ("visitors", "finding")}
+    return {"visited_on": new.visited_on, "verdict": new.verdict, **texts}
+
+
+def _answered_check(uow: UnitOfWork, site: Site, new: NewVisit, visit: Visit | None = None) -> int | None:
+    if not new.verdict:
+        return None
+    for check in project_checks(uow.session, site.project, day_of(uow.now)):
+        if check.visit in (None, visit) and check.accepts(new.visited_on):
+            return check.years
+    raise CheckNotOpen(field="verdict")

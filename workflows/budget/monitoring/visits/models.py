@@ -1,0 +1,68 @@
+"""Site visits, their photographs, and the requests for checks after completion."""
+
+from __future__ import annotations
+
+from sqlalchemy import JSON, ForeignKey
+from sqlalchemy.orm import Mapped, mapped_column, relationship
+
+from engine import Base
+from workflows.budget.ledger.models import BudgetYear, YearProject
+from workflows.core.database.columns import Day, Key, Moment, Ref, Txt
+
+
+class Visit(Base):
+    """A visit to a project. With a verdict, it is also a check after completion."""
+
+    __tablename__ = "site_visit"
+
+    id: Mapped[Key]
+    year_id: Mapped[Ref] = mapped_column(ForeignKey(BudgetYear.id), index=True)
+    project_id: Mapped[Ref] = mapped_column(ForeignKey(YearProject.id), index=True)
+    visited_on: Mapped[Day]
+    visitors: Mapped[Txt]
+    finding: Mapped[Txt]
+    check_years: Mapped[int | None]
+    verdict: Mapped[Txt]
+    follow_up: Mapped[Txt] = mapped_column(default="")
+    follow_up_result: Mapped[Txt | None]
+    process_instance_id: Mapped[Ref | None] = mapped_column(ForeignKey("bpm_process_instance.id"), index=True)
+    recorded_by: Mapped[Txt]
+    capacity: Mapped[Txt]
+    recorded_at: Mapped[Moment]
+    changed_by: Mapped[Txt | None]  # who last corrected or withdrew it
+    changed_at: Mapped[Moment | None]
+    withdrawn: Mapped[bool] = mapped_column(default=False)
+
+    photos: Mapped[list[Photo]] = relationship(order_by="Photo.id", cascade="all, delete-orphan")
+
+
+class Photo(Base):
+    """A photograph in the file store. Its coordinates and its time of day are not kept."""
+
+    __tablename__ = "site_photo"
+    __table_args__ = ({"sqlite_autoincrement": True},)  # an approval must never reach a later photograph with that id
+
+    id: Mapped[Key]
+    visit_id: Mapped[Ref] = mapped_column(ForeignKey(Visit.id), index=True)
+    sha256: Mapped[Txt] = mapped_column(index=True)
+    small_sha256: Mapped[Txt] = mapped_column(index=True)
+    width: Mapped[int]
+    height: Mapped[int]
+    taken_on: Mapped[Day | None]
+    location: Mapped[Txt]
+    caption: Mapped[Txt] = mapped_column(default="")
+    recorded_by: Mapped[Txt]
+    approved_by: Mapped[Txt | None]
+    approved_at: Mapped[Moment | None]
+
+
+class CheckRequest(Base):
+    """Asks one position for the checks of one budget year."""
+
+    __tablename__ = "completion_request"
+
+    process_instance_id: Mapped[Ref] = mapped_column(ForeignKey("bpm_process_instance.id"), primary_key=True)
+    year_id: Mapped[Ref] = mapped_column(ForeignKey(BudgetYear.id), index=True)
+    position: Mapped[Txt]
+    checks: Mapped[list[str]] = mapped_column(JSON)  # their keys
+    is_open: Mapped[bool] = mapped_column(default=True)

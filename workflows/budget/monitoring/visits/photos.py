@@ -1,0 +1,88 @@
+"""Adds photographs to a visit, compares their place with the project, and approves them for the public."""
+
+from __future__ import annotations
+
+import io
+import math
+from typing import Final
+
+from engine import UnitOfWork
+from workflows.budget.ledger.command_support import checked_text
+from workflows.budget.ledger.errors import BudgetNotFound, InvalidEntry
+from workflows.budget.ledger.projects_from_plan import brief_of
+from workflows.budget.monitoring.visits.commands import Site, editable_visit
+from workflows.budget.monitoring.visits.models import Photo, Visit
+from workflows.budget.monitoring.visits.states import Location
+from workflows.core.charts.geometry import is_in_province
+from workflows.core.files.errors import ImageRefused
+from workflows.core.files.kinds import PHOTOGRAPHS, chosen_kinds
+from workflows.core.files.photographs import Coordinates, Photograph
+from workflows.core.files.store import FileStore
+from workflows.organization.geography import provinces_around
+from workflows.plans.content.objects.kinds import Project
+from workflows.plans.content.projects.summaries import summary_of
+
+MAX_PHOTOS: Final = 20
+MAX_CAPTION: Final = 200
+_NEAR_METRES: Final = 500
+_METRES_PER_DEGREE: Final = 111_000
+
+
+def add_photo(uow: UnitOfWork, files: FileStore, year_id: int, visit_id: int, picture: Photograph) -> int:
+    """Store a photograph and return its id. One that the visit already has is not added again."""
+    site, visit = editable_visit(uow, year_id, visit_id)
+    image = picture.image
+    if same := {one.sha256: one.id for one in visit.photos}.get(image.sha256):
+        return same
+    if len(visit.photos) >= MAX_PHOTOS:
+        raise ImageRefused(reason="quota")
+    for one in (image, picture.small):
+        files.receive(io.BytesIO(one.data), also=chosen_kinds(PHOTOGRAPHS)).keep()
+    photo = Photo(sha256=image.sha256, small_sha256=picture.small.sha256, width=image.width, height=image.height)
+    photo.taken_on, photo.location, photo.recorded_by = picture.taken_on, _locate(site, picture.place), uow.actor.id
+    visit.photos.append(photo)
+    uow.session.flush()
+    return photo.id
+
+
+def photo_of(visit: Visit, photo_id: int) -> Photo:
+    """Return a visit's photograph, or raise `BudgetNotFound`."""
+    for photo in visit.photos:
+        if photo.id == photo_id:
+            return photo
+    raise BudgetNotFound(photo_id=photo_id)
+
+
+def approve_photo(uow: UnitOfWork, year_id: int, visit_id: int, photo_id: int, caption: str) -> None:
+    """Record that a planner has looked at a photograph, and that the public may see it with this caption."""
+    site, visit = editable_visit(uow, year_id, visit_id)
+    site.access.require_write(site.year.unit)
+    photo, caption = photo_of(visit, photo_id), checked_text(caption, "caption")
+    if len(caption) > MAX_CAPTION:
+        raise InvalidEntry(field="caption")
+    photo.caption, photo.approved_by, photo.approved_at = caption, uow.actor.id, uow.now
+
+
+def withdraw_approval(uow: UnitOfWork, year_id: int, visit_id: int, photo_id: int) -> None:
+    """Take a photograph off the public site."""
+    photo = photo_of(editable_visit(uow, year_id, visit_id)[1], photo_id)
+    photo.approved_by = photo.approved_at = None
+
+
+def delete_photo(uow: UnitOfWork, year_id: int, visit_id: int, photo_id: int) -> None:
+    """Delete a photograph. The retention sweep removes its files."""
+    _site, visit = editable_visit(uow, year_id, visit_id)
+    visit.photos.remove(photo_of(visit, photo_id))
+
+
+def _locate(site: Site, place: Coordinates | None) -> Location:
+    if place is None:
+        return Location.UNKNOWN
+    brief = brief_of(site.project)
+    points = [point for one in brief.every(Project) for point in summary_of(brief, one).points] if brief else []
+    if not points:
+        inside = any(is_in_province(one, *place) for one in provinces_around(site.year.unit))
+        return Location.IN_AREA if inside else Location.OUTSIDE_AREA
+    narrowing = math.cos(math.radians(place[0]))
+    degrees = min(math.hypot(float(north) - place[0], (float(east) - place[1]) * narrowing) for north, east in points)
+    return Location.AT_SITE if degrees * _METRES_PER_DEGREE <= _NEAR_METRES else Location.AWAY

@@ -1,0 +1,53 @@
+"""Finds visits and photographs. These queries check no permission."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection
+from typing import Final, NamedTuple
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.budget.monitoring.visits.models import Photo, Visit
+
+
+class PublicPhoto(NamedTuple):
+    """What the public may learn about an approved photograph."""
+
+    id: int
+    project_id: int
+    visited_on: dt.date
+    caption: str
+    width: int
+    height: int
+    sha256: str
+    small_sha256: str
+
+
+_APPROVED: Final = (
+    select(Photo.id, Visit.project_id, Visit.visited_on, *(getattr(Photo, name) for name in PublicPhoto._fields[3:]))
+    .join_from(Photo, Visit)
+    .where(Photo.approved_at.is_not(None))
+    .order_by(Visit.visited_on.desc(), Photo.id)
+)
+
+
+def approved_photos(session: Session, project_ids: Collection[int]) -> dict[int, list[PublicPhoto]]:
+    """Return the approved photographs by project id, those of the newest visit first."""
+    found: dict[int, list[PublicPhoto]] = {}
+    for row in session.execute(_APPROVED.where(Visit.project_id.in_(project_ids))):
+        found.setdefault(row.project_id, []).append(PublicPhoto(*row))
+    return found
+
+
+def approved_photo(session: Session, photo_id: int) -> PublicPhoto | None:
+    """Return a photograph for as long as it is approved."""
+    row = session.execute(_APPROVED.where(Photo.id == photo_id)).first() if 0 < photo_id < 2**63 else None
+    return PublicPhoto(*row) if row else None
+
+
+def unused_by_visits(session: Session, hashes: Collection[str]) -> set[str]:
+    """Return the hashes that no photograph refers to."""
+    used = (session.scalars(select(one).where(one.in_(hashes))) for one in (Photo.sha256, Photo.small_sha256))
+    return set(hashes).difference(*used)

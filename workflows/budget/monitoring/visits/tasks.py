@@ -1,0 +1,164 @@
+"""Gives each office one task for its due checks, and records the answers to checks and follow-ups."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+import engine
+from engine import Prepared, UnitOfWork
+from workflows.budget.ledger.command_support import MAX_TEXT, checked_text, lock_year, stamp
+from workflows.budget.ledger.models import BudgetYear
+from workflows.budget.monitoring.reports.models import CheckSchedule
+from workflows.budget.monitoring.reports.recording import reschedule_checks
+from workflows.budget.monitoring.reports.tasks import staffed_positions
+from workflows.budget.monitoring.visits.checks import CompletionCheck, checks_of, years_after
+from workflows.budget.monitoring.visits.errors import IncompleteCheck
+from workflows.budget.monitoring.visits.models import CheckRequest, Visit
+from workflows.budget.monitoring.visits.states import Verdict
+from workflows.core.calendar.local_time import day_of, moment_of
+from workflows.core.database.handler_context import Acting
+from workflows.core.form_values import mapping, text
+from workflows.core.jobs.scheduled import TimedDuty
+from workflows.organization.assignees import COMPLETION_CHECK, VISIT_FOLLOW_UP
+from workflows.organization.structure.installation_scope import planner_of
+from workflows.processes.bindings.binding import Binding, Effects
+from workflows.processes.contracts import Action, Ground, Reason, single_task
+
+CHECK: Final = Action("check.record", "check_completed")
+FOLLOW_UP: Final = Action("visit.follow_up", "follow_up_visit")
+_VERDICTS: Final = Reason(
+    Ground.RECORD,
+    "This step records whether finished projects are in use. Without it, they would be asked about every day.",
+    "ขั้นตอนนี้ใช้บันทึกว่าโครงการที่แล้วเสร็จถูกใช้ประโยชน์หรือไม่ หากไม่มี ระบบจะขอผลการตรวจซ้ำทุกวัน",
+)
+_RESULT: Final = Reason(
+    Ground.RECORD,
+    "This step passes on what the visitors asked for, and records the result.",
+    "ขั้นตอนนี้แจ้งสิ่งที่ผู้ตรวจขอให้ดำเนินการ และใช้บันทึกผล",
+)
+VARIABLE: Final = "checks"
+"""The task variable with a `verdict` and a `finding` for the key of each check."""
+_TIME_TO_ANSWER: Final = dt.timedelta(days=60)
+_NOT_NEEDED: Final = "ไม่มีโครงการที่ต้องตรวจในงานนี้แล้ว"
+_NEXT: Final = (
+    select(CheckSchedule.check_at, CheckSchedule.year_id)
+    .where(CheckSchedule.check_at.is_not(None))
+    .order_by(CheckSchedule.check_at)
+    .limit(1)
+)
+
+
+class CheckTasks(TimedDuty):
+    """Opens and cancels the tasks. It does not depend on the year's own process, which ends earlier."""
+
+    next_due = Prepared(_NEXT)
+
+    def run(self, uow: UnitOfWork) -> int:
+        """Bring the tasks of one year up to date."""
+        row = uow.session.execute(_NEXT).first()
+        if row is None:
+            return 0
+        requests = select(CheckRequest).filter_by(year_id=row.year_id, is_open=True)
+        with uow.as_system():
+            for key in uow.session.scalars(requests.with_only_columns(CheckRequest.process_instance_id)).all():
+                uow.instances.hold(str(key))  # before the year, as when a task is completed
+            _update_tasks(uow, lock_year(uow, row.year_id), uow.session.scalars(requests).all())
+        uow.session.flush()
+        return 1
+
+
+def _update_tasks(uow: UnitOfWork, year: BudgetYear, requests: Sequence[CheckRequest]) -> None:
+    today, asked = day_of(uow.now), {key for one in requests for key in one.checks}
+    checks = [one for one in checks_of(uow.session, [year.id], today) if one.visit is None]
+    due = [one for one in checks if one.is_due(today) and one.accepts(today)]
+    due = [one for one in due if one.key in asked or today < years_after(one.opens_on, 1)]
+    positions, wanted = staffed_positions(uow, {one.project.owner for one in due}), defaultdict(list)
+    for check in due:
+        wanted[positions.get(check.project.owner) or planner_of(year.unit)].append(check.key)
+    for request in requests:
+        if request.position in wanted:
+            request.checks = wanted.pop(request.position)
+        elif not CHECK_REQUEST.has_completed(uow, request, CHECK):  # a task that was returned stays open
+            CHECK_REQUEST.stop(uow, request, _NOT_NEEDED)
+            request.is_open = False
+    subject, due_on = f"งบประมาณ พ.ศ. {year.fiscal_year}", today + _TIME_TO_ANSWER
+    for position, keys in sorted(wanted.items()):
+        request = CheckRequest(year_id=year.id, position=position, checks=keys)
+        CHECK_REQUEST.start(uow, request, year.unit, subject, {"position": position, "due": due_on.isoformat()})
+    # An open task is compared daily, because a project's owner can change or gain an account.
+    days = [today + dt.timedelta(days=1)] if due else [one.opens_on for one in checks if one.opens_on > today]
+    uow.session.get_one(CheckSchedule, year.id).check_at = moment_of(min(days), dt.time(8, 30)) if days else None
+
+
+def requested_checks(session: Session, request: CheckRequest, today: dt.date) -> list[CompletionCheck]:
+    """Return the checks of a request. An open one leaves out those that were answered or moved in the meantime."""
+    keys = set(request.checks)
+    found = (one for one in checks_of(session, [request.year_id], today) if one.key in keys)
+    return [one for one in found if one.is_due(today) or not request.is_open]
+
+
+def invalid_answers(checks: Sequence[CompletionCheck], answers: object) -> Iterator[tuple[CompletionCheck, str]]:
+    """Yield each check with the field that it lacks. Outputs that are not fully used need a finding."""
+    for check in checks:
+        verdict, finding = _answer(answers, check)
+        if verdict not in set(Verdict):
+            yield check, "verdict"
+        elif len(finding) > MAX_TEXT or (not finding and verdict in (Verdict.PARTLY_USED, Verdict.NOT_USED)):
+            yield check, "finding"
+
+
+def _answer(answers: object, check: CompletionCheck) -> tuple[str, str]:
+    answer = mapping(mapping(answers).get(check.key))
+    return text(answer, "verdict"), text(answer, "finding").strip()
+
+
+def _open_check(_acting: Acting, request: CheckRequest, _event: engine.events.TaskEvent) -> None:
+    request.is_open = True
+
+
+def _close_check(_acting: Acting, request: CheckRequest, _event: engine.events.InstanceEvent) -> None:
+    request.is_open = False
+
+
+def _record(acting: Acting, request: CheckRequest, event: engine.events.TaskCompleted) -> None:
+    """Record each check as a visit, or raise `IncompleteCheck` if an answer is missing."""
+    answers = event.variables.get(VARIABLE)
+    lock_year(acting, request.year_id)
+    today = day_of(acting.now)
+    checks = [one for one in requested_checks(acting.session, request, today) if one.is_due(today)]
+    for check, field in invalid_answers(checks, answers):
+        raise IncompleteCheck(project_id=check.project.id, field=field)
+    for check in checks:
+        verdict, finding = _answer(answers, check)
+        visit = Visit(**stamp(acting, request.year_id), project_id=check.project.id, visited_on=today, visitors="")
+        visit.check_years, visit.verdict, visit.finding = check.years, verdict, checked_text(finding, "finding")
+        acting.session.add(visit)
+    reschedule_checks(acting, request.year_id)
+    request.is_open = False
+
+
+def _await_result(_acting: Acting, visit: Visit, _event: engine.events.TaskEvent) -> None:
+    visit.follow_up_result = None
+
+
+def _record_result(_acting: Acting, visit: Visit, event: engine.events.TaskCompleted) -> None:
+    visit.follow_up_result = text(event.variables, "comment")
+
+
+CHECK_REQUEST: Final[Binding[CheckRequest]] = Binding(
+    single_task(COMPLETION_CHECK, CHECK, _VERDICTS),
+    CheckRequest.process_instance_id,
+    {CHECK: Effects(opened=_open_check, completed=_record, cancelled=_close_check)},
+    ended=_close_check,
+)
+VISIT: Final[Binding[Visit]] = Binding(
+    single_task(VISIT_FOLLOW_UP, FOLLOW_UP, _RESULT),
+    Visit.process_instance_id,
+    {FOLLOW_UP: Effects(opened=_await_result, completed=_record_result)},
+)

@@ -1,0 +1,124 @@
+"""Releases leftover money and records the year end. A correction appends the difference."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping, Sequence
+
+from engine import NotAuthorized, UnitOfWork
+from workflows.budget.ledger import follow_up
+from workflows.budget.ledger.balances import Position, position_of
+from workflows.budget.ledger.command_support import check_amount, checked_text, lock_year, writable_year
+from workflows.budget.ledger.errors import BudgetChanged, BudgetNotFound, FundsInUse, InvalidEntry
+from workflows.budget.ledger.funds import Move, append_moves, move
+from workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
+from workflows.budget.ledger.permissions import BudgetAccess, access_of
+from workflows.budget.ledger.states import MovementKind
+from workflows.budget.monitoring.year_end.errors import AlreadyCompensated, NotLeftover, SpendingUnknown
+from workflows.budget.monitoring.year_end.settlement import Decision, Settlement
+from workflows.budget.project_changes.compensation import compensations
+from workflows.budget.project_changes.errors import ChangePending
+from workflows.budget.project_changes.queries import pending_changes
+from workflows.core.calendar import day_of
+
+
+def may_release(access: BudgetAccess, year: BudgetYear, project: YearProject) -> bool:
+    """Tell whether a person is a planner or works in the project's office."""
+    return access.may_write(year.unit) or project.owner in access.offices
+
+
+def has_started(money: Position) -> bool:
+    """Tell whether an activity can have leftover money. Giving up any other is a change that a body decides."""
+    return (money.paid or 0) + (money.committed or 0) > 0
+
+
+def release(uow: UnitOfWork, year_id: int, totals: Mapping[int, int], reason: str) -> None:
+    """Set the total that each activity releases. A lower total recovers leftover money that is still free."""
+    session, year, access = uow.session, lock_year(uow, year_id), access_of(uow)
+    position, pending, moves = position_of(session, year_id), pending_changes(session, year_id), []
+    for key, total in totals.items():
+        if key not in position.activities:
+            raise BudgetNotFound(activity_id=key)
+        project = session.get_one(YearProject, session.get_one(YearActivity, key).project_id)
+        if not may_release(access, year, project):
+            raise NotAuthorized("Only the planning office or a project's owner may do this.", act="change_project")
+        if project.uid in pending:
+            raise ChangePending(change_id=pending[project.uid])
+        check_amount(total)
+        if amount := total - position.of(key).released:
+            if amount > 0 and not has_started(position.of(key)):
+                raise NotLeftover(activity_id=key)
+            moves.append(Move(key, None, amount, MovementKind.RELEASE))
+    if not totals:
+        raise NotLeftover
+    if position.leftover + sum(one.amount for one in moves) < 0:
+        raise FundsInUse
+    move(uow, year_id, moves, basis=checked_text(reason, "reason", required=True))
+
+
+def settle(
+    uow: UnitOfWork,
+    year_id: int,
+    decisions: Mapping[int | None, Decision] | None = None,
+    *,
+    seen: str | None = None,
+    unknown_is_zero: bool = False,
+) -> None:
+    """Record the list, with the suggestion for each row that has no decision. `seen` is the digest that was shown."""
+    year, settlement = _open(uow, year_id)
+    decisions = decisions or {}
+    if seen not in {None, settlement.digest} or decisions.keys() - {row.key for row in settlement.rows}:
+        raise BudgetChanged
+    entries = []
+    for row in settlement.rows:
+        decision = decisions.get(row.key, row.suggestion)
+        moves = settlement.moves(row, decision)
+        if moves and row.is_unknown and not unknown_is_zero:
+            raise SpendingUnknown
+        entries.append((moves, checked_text(decision.reason, "reason")))
+    _keep_compensations(uow, year, settlement, [one for moves, _reason in entries for one in moves])
+    for moves, reason in entries:
+        append_moves(uow, year_id, moves, basis=reason)
+    follow_up.synchronize(uow, year)
+
+
+def extend(uow: UnitOfWork, year_id: int, until: dt.date, reason: str) -> None:
+    """Set the last day of the year's carry-over, on the basis of the Finance Ministry's agreement."""
+    year, settlement = _open(uow, year_id)
+    reason = checked_text(reason, "reason", required=True)
+    if not settlement.is_over or not settlement.limits[0] <= until <= settlement.limits[1]:
+        raise InvalidEntry(field="until")
+    if until != settlement.until:
+        append_moves(uow, year_id, [Move(None, None, 0, MovementKind.EXTENSION, until)], basis=reason)
+    follow_up.synchronize(uow, year)
+
+
+def reopen(uow: UnitOfWork, year_id: int, reason: str) -> None:
+    """Reverse every carry-over and lapse, so that the budget can be corrected and the list recorded again."""
+    year, settlement = _open(uow, year_id)
+    moves = [
+        Move(row.key, None, -amount, kind)
+        for row in settlement.rows
+        for kind, amount in (
+            (MovementKind.CARRY_OVER, row.money.carried),
+            (MovementKind.CONTRACT_LAPSE, row.money.lapsed_contract),
+            (MovementKind.LAPSE, row.money.lapsed - row.money.lapsed_contract),
+        )
+        if amount
+    ]
+    _keep_compensations(uow, year, settlement, moves)
+    append_moves(uow, year_id, moves, basis=checked_text(reason, "reason", required=True))
+
+
+def _open(uow: UnitOfWork, year_id: int) -> tuple[BudgetYear, Settlement]:
+    follow_up.hold_process(uow, year_id)
+    year = writable_year(uow, year_id)
+    return year, Settlement(uow.session, year, day_of(uow.now))
+
+
+def _keep_compensations(uow: UnitOfWork, year: BudgetYear, settlement: Settlement, moves: Sequence[Move]) -> None:
+    changes = {one.source_id: one.amount for one in moves if one.kind == MovementKind.CONTRACT_LAPSE}
+    for key, change in compensations(uow.session, year.unit, year.fiscal_year).items():
+        given = change.proposal.compensation
+        if given and key in changes and settlement.position.of(key).lapsed_contract + changes[key] < given.amount:
+            raise AlreadyCompensated(activity_id=key)

@@ -1,0 +1,145 @@
+"""The year-end list. It suggests what happens to unpaid money, and turns decisions into movements.
+
+A decision states totals, so the same list records the year end, corrections and the expiry of carried money.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+import hashlib
+from dataclasses import dataclass
+from typing import NamedTuple
+
+from sqlalchemy.orm import Session
+
+from workflows.budget.ledger.balances import Position, position_of
+from workflows.budget.ledger.command_support import check_amount
+from workflows.budget.ledger.follow_up import carry_over_limits, is_closed, last_day
+from workflows.budget.ledger.funds import Move
+from workflows.budget.ledger.models import BudgetYear
+from workflows.budget.ledger.states import MovementKind
+from workflows.budget.monitoring.year_end.errors import AmountTooHigh, CarryOverExpired, ReasonRequired
+
+
+class Decision(NamedTuple):
+    """How much unpaid money stays available, and how much is returned in total. The rest lapses."""
+
+    carry: int
+    returned: int = 0
+    reason: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Row:
+    """An activity, or under the key None all money that belongs to no activity."""
+
+    key: int | None
+    money: Position
+    expired: bool
+
+    @property
+    def unpaid(self) -> int:
+        """The amount to decide on. Money that a pending change holds waits for that change."""
+        return max(0, (self.money.budget or 0) - max(0, self.money.paid or 0) - self.money.reserved)
+
+    @property
+    def owed(self) -> int:
+        """The open commitments that the budget covers."""
+        return min(self.unpaid, max(0, self.money.stated_committed or 0))
+
+    @property
+    def kept(self) -> int:
+        """The carried money that is still unpaid."""
+        return max(0, min(self.money.carried, self.unpaid - self.money.returned - self.money.lapsed))
+
+    @property
+    def is_recorded(self) -> bool:
+        """Whether the row has a carry-over or a lapse."""
+        return bool(self.money.carried or self.money.lapsed)
+
+    @property
+    def is_unknown(self) -> bool:
+        """Whether a first decision would rest on missing figures."""
+        return bool(self.key and self.unpaid and not self.is_recorded) and None in {
+            self.money.paid,
+            self.money.committed,
+        }
+
+    @property
+    def is_overspent(self) -> bool:
+        """Whether the payments lie outside the budget, which no decision can balance."""
+        return not 0 <= (self.money.paid or 0) <= (self.money.budget or 0)
+
+    @property
+    def suggestion(self) -> Decision:
+        """The earlier decision less later payments, or else the commitments."""
+        returned = min(self.money.returned, self.unpaid)
+        carry = self.kept if self.is_recorded else min(self.owed, self.unpaid - returned)
+        return Decision(0 if self.expired else carry, returned)
+
+    def lapse(self, decision: Decision) -> int:
+        """Return the total that lapses under a decision."""
+        return self.unpaid - decision.carry - decision.returned
+
+
+class Settlement:
+    """A year's list on one day."""
+
+    def __init__(self, session: Session, year: BudgetYear, today: dt.date) -> None:
+        self.position = position = position_of(session, year.id)
+        self.last_day, self.limits = last_day(year), carry_over_limits(year)
+        self.until = position.extended_until or self.limits[0]
+        self.is_over, self.expired = today > self.last_day, today > self.until
+        self.is_closed = is_closed(year, position, today)
+        self._is_first_period = today <= self.limits[0]
+        self.rows = [
+            Row(key, one, self.expired)
+            for key, one in (*sorted(position.activities.items()), (None, position.outside_activities))
+            if one.outstanding or one.carried or one.lapsed or one.returned
+        ]
+
+    @property
+    def digest(self) -> str:
+        """A hash that changes whenever the list does."""
+        return hashlib.sha256(repr((self.is_over, self.rows)).encode()).hexdigest()
+
+    def moves(self, row: Row, decision: Decision) -> list[Move]:
+        """Return what a decision appends to the ledger. Before the year is over, that is only a return."""
+        if not self.is_over:
+            decision = decision._replace(carry=0)
+        self._check(row, decision)
+        amounts = {MovementKind.RETURN: decision.returned - row.money.returned}
+        if self.is_over:
+            contract = _lapsed_contract(row, decision) - row.money.lapsed_contract
+            amounts[MovementKind.CARRY_OVER] = self._carry_change(row, decision)
+            amounts[MovementKind.CONTRACT_LAPSE] = contract
+            amounts[MovementKind.LAPSE] = row.lapse(decision) - row.money.lapsed - contract
+        return [Move(row.key, None, amount, kind) for kind, amount in amounts.items() if amount]
+
+    def _check(self, row: Row, decision: Decision) -> None:
+        check_amount(decision.carry)
+        check_amount(decision.returned)
+        if row.lapse(decision) < 0 or decision.returned > max(row.money.returned, row.unpaid - row.owed):
+            raise AmountTooHigh(activity_id=row.key)
+        if decision.carry and self.expired:
+            raise CarryOverExpired(activity_id=row.key)
+        usual = row.suggestion
+        differs = decision.returned != usual.returned or (self.is_over and decision.carry != usual.carry)
+        if differs and not decision.reason.strip():
+            raise ReasonRequired(activity_id=row.key)
+
+    def _carry_change(self, row: Row, decision: Decision) -> int:
+        """Keep on record what was carried over, even if it is later returned or expires."""
+        if not self._is_first_period:
+            return max(0, decision.carry - row.money.carried)
+        change, returned = decision.carry - row.kept, decision.returned - row.money.returned
+        if change < 0:
+            return min(0, change + max(0, returned))
+        return max(0, change + min(0, returned), decision.carry - row.money.carried)
+
+
+def _lapsed_contract(row: Row, decision: Decision) -> int:
+    """Return the part of the lapse that is still owed. Statements stop showing a commitment once it has lapsed."""
+    money, lapse = row.money, row.lapse(decision)
+    owed = row.kept if money.committed is None and row.expired else row.owed
+    return min(lapse, max(0, owed - decision.carry, money.lapsed_contract + min(0, lapse - money.lapsed)))

@@ -1,0 +1,74 @@
+"""Derives the case of a change from its differences, and asks the decision table who decides."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from typing import Final
+
+from sqlalchemy.orm import Session
+
+from workflows.budget.ledger.states import Outcome
+from workflows.budget.project_changes.errors import NoAuthorityRule
+from workflows.budget.project_changes.projects import level_of
+from workflows.budget.project_changes.values import BODIES, Case, Difference, Proposal, Step
+from workflows.organization.assignees import PROJECT_CHANGE
+from workflows.organization.roles import near
+from workflows.organization.structure.installation_scope import planner_of
+from workflows.processes.decision_tables.evaluation import compiled, latest_version, table
+from workflows.processes.definitions import bundle
+
+_TABLE: Final = "saanphaen-change-authority"
+_BODY_COUNTS: Final = {"committee": 1, "regional": 2, "national": 3}
+
+
+def cases_of(proposal: Proposal) -> set[Case]:
+    """Return every case that applies. Taking all of a project's money counts as cancelling it."""
+    differences = proposal.projects[:-1] if proposal.compensation else proposal.projects
+    leaves_plan = any(map(_is_outside_plan, differences))
+    cases = {case for case, used in ((Case.LEFTOVER, proposal.leftover), (Case.LAPSE, proposal.compensation)) if used}
+    for one in differences:
+        gives = one.after.budget < one.before.budget
+        if _is_outside_plan(one) or not one.after.active or (gives and (leaves_plan or not one.after.budget)):
+            cases.add(Case.REPLACE_FLAGSHIP if one.before.flagship else Case.REPLACE)
+        else:
+            cases.add(Case.EDIT_FLAGSHIP if one.before.flagship else Case.EDIT)
+    return cases
+
+
+def _is_outside_plan(difference: Difference) -> bool:
+    return difference.is_new or any(
+        old.outcome == Outcome.UNSUPPORTED and new.budget and not old.budget for old, new in difference.activities
+    )
+
+
+def table_inputs(unit: str, case: Case, amount: int) -> dict[str, object]:
+    """Return what the decision table reads."""
+    return {"change_case": int(case), "amount": amount, "level": level_of(unit)}
+
+
+def route_of(session: Session, unit: str, cases: Collection[Case], amount: int) -> tuple[Case, tuple[Step, ...]]:
+    """Return the case that needs the highest body, with all its steps."""
+    if latest_version(session, PROJECT_CHANGE):
+        rules = table(session, _TABLE)
+    else:
+        rules = compiled(_TABLE, bundle(PROJECT_CHANGE)[f"{_TABLE}.dmn"])
+    answers = []
+    for case in cases:
+        rows = rules.rows(table_inputs(unit, case, amount))
+        if not rows or rows[0]["authority"] not in _BODY_COUNTS:
+            raise NoAuthorityRule(case=int(case))
+        answers.append((_BODY_COUNTS[rows[0]["authority"]], case))
+    count, case = max(answers)
+    return case, (Step.OPINION, *BODIES[:count], Step.TRANSFER)
+
+
+def authority_of(route: Collection[Step]) -> str:
+    """Return the decision table's name for the highest body of a route."""
+    count = sum(body in route for body in BODIES)
+    return next(name for name, bodies in _BODY_COUNTS.items() if bodies == count)
+
+
+def position_for(step: Step, unit: str) -> str:
+    """Return the position whose record of a step counts, whatever the diagram says."""
+    roles = dict(zip(BODIES, (f"{level_of(unit)}_committee", "regional_subcommittee", "policy_committee"), strict=True))
+    return (near(roles[step], unit) or "") if step in roles else planner_of(unit)

@@ -1,0 +1,97 @@
+"""Sends and withdraws project changes. A command locks the process instance first, and then the year."""
+
+from __future__ import annotations
+
+from sqlalchemy import func, select
+
+from engine import NotAuthorized, UnitOfWork
+from workflows.budget.ledger.command_support import checked_text, lock_year
+from workflows.budget.ledger.errors import BudgetNotFound
+from workflows.budget.ledger.models import BudgetYear
+from workflows.budget.ledger.permissions import BudgetAccess, access_of
+from workflows.budget.project_changes import funding
+from workflows.budget.project_changes.approval_routes import authority_of, position_for, table_inputs
+from workflows.budget.project_changes.decisions import CHANGE
+from workflows.budget.project_changes.errors import ChangeClosed, FormOutdated
+from workflows.budget.project_changes.models import ChangedProject, ProjectChange
+from workflows.budget.project_changes.notifications import subject_of
+from workflows.budget.project_changes.proposals import Request, propose, requester_of
+from workflows.budget.project_changes.queries import readable_change
+from workflows.budget.project_changes.values import BODIES, ChangeState, digest
+from workflows.core.database.payloads import dump_payload
+from workflows.organization.positions.capacities import filled
+from workflows.organization.roles import split_group
+from workflows.organization.structure.installation_scope import is_external, planner_of
+
+
+def may_manage(change: ProjectChange, year: BudgetYear, access: BudgetAccess) -> bool:
+    """Tell whether a person may withdraw a change or send it again."""
+    return access.may_write(year.unit) or change.requester in access.groups
+
+
+def send(uow: UnitOfWork, request: Request, *, shown: str = "", replaces: int | None = None) -> ProjectChange:
+    """Seal a request, reserve its funds and start its process.
+
+    `shown` is the digest of the previewed proposal. Sending the same preview twice makes one change.
+    `replaces` is the id of an unsuccessful change that this one corrects.
+    """
+    session, access = uow.session, access_of(uow)
+    if replaces:
+        earlier = _managed(uow, replaces)
+        if earlier.year_id != request.year_id or earlier.state == ChangeState.PENDING:
+            raise BudgetNotFound(change_id=replaces)
+        CHANGE.stop(uow, earlier, "แก้ไขและส่งคำขอใหม่แล้ว")
+    year = lock_year(uow, request.year_id)
+    own = select(ProjectChange).filter_by(year_id=year.id, recorded_by=uow.actor.id, state=ChangeState.PENDING)
+    if same := session.scalar(own.filter_by(sha256=shown)):
+        return same
+    proposal = propose(session, access, request)
+    if shown and shown != digest(proposal):
+        raise FormOutdated
+    funding.hold_contract(uow, year, proposal)
+    last = session.scalar(select(func.max(ProjectChange.number)).where(ProjectChange.year_id == year.id))
+    change = ProjectChange(
+        year_id=year.id, number=(last or 0) + 1, content=dump_payload(proposal), sha256=digest(proposal),
+        state=ChangeState.PENDING, instance_id="", requester=requester_of(year, access), recorded_by=uow.actor.id,
+        recorded_at=uow.now,
+    )  # fmt: skip
+    session.add(change)
+    session.flush()
+    session.add_all(ChangedProject(change_id=change.id, uid=one.after.uid) for one in proposal.projects)
+    funding.reserve(uow, change)
+    _start(uow, year, change)
+    session.flush()
+    return change
+
+
+def withdraw(uow: UnitOfWork, change_id: int, reason: str) -> None:
+    """Withdraw a pending change and free its funds."""
+    change = _managed(uow, change_id)
+    if change.state != ChangeState.PENDING:
+        raise ChangeClosed
+    reason = checked_text(reason, "reason", required=True)
+    funding.close(uow, change, ChangeState.WITHDRAWN, reason)
+    CHANGE.stop(uow, change, reason)
+
+
+def _managed(uow: UnitOfWork, change_id: int) -> ProjectChange:
+    access = access_of(uow)
+    change, year = readable_change(uow.session, change_id, access)
+    if not may_manage(change, year, access):
+        raise NotAuthorized("Only the planning office or the requester may do this.", act="change_project")
+    uow.instances.hold(change.instance_id)
+    lock_year(uow, year.id)
+    uow.session.refresh(change)
+    return change
+
+
+def _start(uow: UnitOfWork, year: BudgetYear, change: ProjectChange) -> None:
+    planner, proposal = planner_of(year.unit), change.proposal
+    variables = table_inputs(year.unit, proposal.case, proposal.moved)
+    variables |= {"authority": authority_of(proposal.route), "requester": change.requester, "sha256": change.sha256}
+    for step in BODIES:
+        position = position_for(step, year.unit)
+        is_served = not is_external(uow.session, split_group(position)[1], uow.now)
+        works_here = is_served and filled(uow.session, [position], uow.now)
+        variables[f"{step.name.lower()}_position"] = position if works_here else planner
+    CHANGE.start(uow, change, year.unit, subject_of(year, change), variables)

@@ -1,0 +1,69 @@
+"""Finds the lapsed contracts that a later year can compensate, each at most once."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.budget.ledger.balances import positions_of
+from workflows.budget.ledger.models import BudgetYear, Movement, YearActivity, YearProject
+from workflows.budget.ledger.permissions import BudgetAccess
+from workflows.budget.ledger.states import MovementKind
+from workflows.budget.project_changes.errors import NotCompensable
+from workflows.budget.project_changes.models import ProjectChange
+from workflows.budget.project_changes.values import ChangeState, Compensation
+
+
+class LapsedContract(NamedTuple):
+    """An activity whose budget lapsed while it still owed `amount` satang."""
+
+    fiscal_year: int
+    project: YearProject
+    activity: YearActivity
+    amount: int
+
+
+def compensations(session: Session, unit: str, after: int) -> dict[int, ProjectChange]:
+    """Return the pending and applied compensations of the years after a fiscal year, by the lapsed activity's id."""
+    wanted = select(ProjectChange).join(BudgetYear).where(BudgetYear.unit == unit, BudgetYear.fiscal_year > after)
+    changes = session.scalars(wanted.where(ProjectChange.state.in_((ChangeState.PENDING, ChangeState.APPLIED))))
+    return {one.proposal.compensation.activity_id: one for one in changes if one.proposal.compensation}
+
+
+def lapsed_contracts(
+    session: Session, year: BudgetYear, access: BudgetAccess | None = None
+) -> dict[int, LapsedContract]:
+    """Return the uncompensated contracts of a unit's earlier years by activity id. An office gets only its own."""
+    earlier = select(BudgetYear.id).where(BudgetYear.unit == year.unit, BudgetYear.fiscal_year < year.fiscal_year)
+    lapsed = select(Movement.source_id).filter_by(kind=MovementKind.CONTRACT_LAPSE).where(Movement.year_id.in_(earlier))
+    wanted = (
+        select(BudgetYear.fiscal_year, YearProject, YearActivity)
+        .join_from(BudgetYear, YearProject)
+        .join(YearActivity, YearActivity.project_id == YearProject.id)
+        .where(YearActivity.id.in_(lapsed))
+    )
+    if access and not access.may_read(year.unit):
+        wanted = wanted.where(YearProject.owner.in_(access.offices))
+    rows = session.execute(wanted.order_by(BudgetYear.fiscal_year, YearActivity.id)).all()
+    if not rows:
+        return {}
+    positions = positions_of(session, {project.year_id for _year, project, _activity in rows})
+    taken = compensations(session, year.unit, rows[0].fiscal_year)
+    return {
+        one.id: LapsedContract(fiscal_year, project, one, amount)
+        for fiscal_year, project, one in rows
+        if one.id not in taken and (amount := positions[one.year_id].of(one.id).lapsed_contract)
+    }
+
+
+def checked_compensation(
+    session: Session, year: BudgetYear, activity_id: int, amount: int, access: BudgetAccess | None = None
+) -> Compensation:
+    """Return a compensation that a year may still make, or raise `NotCompensable`."""
+    contract = lapsed_contracts(session, year, access).get(activity_id)
+    if contract is None or not 0 < amount <= contract.amount:
+        raise NotCompensable(field="amount" if contract else "target")
+    activity = contract.activity
+    return Compensation(activity.year_id, contract.fiscal_year, activity.id, activity.name, contract.amount, amount)

@@ -1,0 +1,205 @@
+"""The effects of a change's actions. The diagram chooses the route, and money moves only with the sealed approvals."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from functools import partial
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+import engine
+from engine import Task, UnitOfWork
+from workflows.budget.ledger.command_support import lock_year
+from workflows.budget.ledger.errors import InvalidEntry
+from workflows.budget.ledger.models import BudgetYear
+from workflows.budget.project_changes import funding
+from workflows.budget.project_changes.approval_routes import position_for
+from workflows.budget.project_changes.contract import CONTRACT, RECORDED, REVISE
+from workflows.budget.project_changes.errors import ChangeClosed, DecisionMissing
+from workflows.budget.project_changes.models import ChangeDecision, ProjectChange
+from workflows.budget.project_changes.proposals import ensure_not_pending
+from workflows.budget.project_changes.queries import decisions_of, is_paper_decision
+from workflows.budget.project_changes.values import BODIES, ChangeState, Step
+from workflows.core.calendar import day_of
+from workflows.core.database.command_context import Context
+from workflows.core.database.handler_context import Acting
+from workflows.core.form_values import day, text
+from workflows.organization.approvals.requests import expire
+from workflows.organization.positions.capacities import Directory
+from workflows.plans.errors import LetterRequired
+from workflows.plans.paper_records.errors import DateInFuture, DateOutOfOrder, PaperIncomplete
+from workflows.plans.paper_records.recording import DATE, NUMBER, subject_of
+from workflows.processes.bindings.binding import Binding, Effects
+from workflows.processes.contracts import APPROVE, Action
+
+_REFUSALS: Final = {"return": ChangeState.RETURNED, "reject": ChangeState.REJECTED}
+_NOTHING_TO_DECIDE: Final = "คำขอนี้มีผลการพิจารณาแล้ว"
+_STEPS: Final = {action: step for step, action in RECORDED.items()}
+
+
+def step_of(read: UnitOfWork, task: Task) -> Step | None:
+    """Return the step under which a task's decision is stored, if it has one."""
+    action = CHANGE.action_of(read, task)
+    return _STEPS.get(action) if action else None
+
+
+def record(
+    uow: Context, change: ProjectChange, step: Step, task_id: str, answers: Mapping[str, object]
+) -> ChangeDecision:
+    """Store the result of a step, and close or apply the change accordingly. The caller checks the permission."""
+    year = _lock(uow, change)
+    if change.state != ChangeState.PENDING:
+        raise ChangeClosed
+    decision = ChangeDecision(
+        change_id=change.id,
+        task_id=task_id,
+        step=step,
+        reference=text(answers, NUMBER),
+        dated=day(answers, DATE),
+        outcome=text(answers, "outcome") or ("" if step in BODIES else APPROVE),
+        comment=text(answers, "comment"),
+        recorded_by=uow.actor.id,
+        capacity=uow.actor.capacity or "",
+        recorded_at=uow.now,
+    )
+    _check(uow, decision)
+    if decision.outcome == APPROVE:
+        _ensure_order(uow.session, change, decision)
+        funding.ensure_current(uow, change)
+    uow.session.add(decision)
+    if decision.outcome in _REFUSALS:
+        funding.close(uow, change, _REFUSALS[decision.outcome], decision.comment)
+    elif step == Step.TRANSFER and decision.outcome == APPROVE:
+        funding.apply(uow, year, change, decision)
+    return decision
+
+
+def _lock(uow: Context, change: ProjectChange) -> BudgetYear:
+    year = lock_year(uow, change.year_id)
+    uow.session.refresh(change)
+    return year
+
+
+def _check(uow: Context, decision: ChangeDecision) -> None:
+    for field, value in ((NUMBER, decision.reference), (DATE, decision.dated), ("outcome", decision.outcome)):
+        if not value:
+            raise PaperIncomplete(field=field)
+    if decision.dated > day_of(uow.now):
+        raise DateInFuture(field=DATE)
+    if decision.outcome in _REFUSALS and not decision.comment:
+        raise InvalidEntry(field="comment")
+
+
+def _earlier_steps(change: ProjectChange, step: Step, decisions: Mapping[str, ChangeDecision]) -> list[Step]:
+    """Return the steps whose approval a step needs. A body may decide before the opinion is given.
+
+    A body outside the sealed route counts too, once the diagram has asked it.
+    """
+    order = list(Step)
+    earlier = [other for other in order[: order.index(step)] if other in change.proposal.route or other in decisions]
+    return earlier if step == Step.TRANSFER else [other for other in earlier if other != Step.OPINION]
+
+
+def _unapproved(session: Session, change: ProjectChange, step: Step) -> Step | None:
+    decisions = decisions_of(session, change.id)
+    for earlier in _earlier_steps(change, step, decisions):
+        if earlier not in decisions or decisions[earlier].outcome != APPROVE:
+            return earlier
+    return None
+
+
+def _ensure_order(session: Session, change: ProjectChange, decision: ChangeDecision) -> None:
+    step = Step(decision.step)
+    if missing := _unapproved(session, change, step):
+        raise DecisionMissing(step=str(missing), missing_step=CONTRACT.title(RECORDED[missing]))
+    decisions = decisions_of(session, change.id)
+    for earlier in _earlier_steps(change, step, decisions):
+        if decision.dated < decisions[earlier].dated:
+            raise DateOutOfOrder(field=DATE, limit=decisions[earlier].dated)
+
+
+def _missing(session: Session, change: ProjectChange, action: Action) -> Action | None:
+    missing = _unapproved(session, change, _STEPS[action]) if action in _STEPS else None
+    return RECORDED[missing] if missing else None
+
+
+def _decide(step: Step, acting: Acting, change: ProjectChange, event: engine.events.TaskCompleted) -> None:
+    session = acting.session
+    if is_paper_decision(session, event.task_id):  # the confirmed record has stored the decision
+        return
+    expire(session, subject_of(event.task_id), acting.now)
+    unit = session.get_one(BudgetYear, change.year_id).unit
+    if step in BODIES and position_for(step, unit) not in Directory().groups_of(session, acting.actor, acting.now):
+        raise LetterRequired
+    given = {name: value for name, value in (("outcome", event.outcome), ("comment", event.comment)) if value}
+    record(acting, change, step, event.task_id, {**given, **event.variables})
+
+
+def _expire_paper_record(acting: Acting, _change: ProjectChange, event: engine.events.TaskCancelled) -> None:
+    if not is_paper_decision(acting.session, event.task_id):
+        expire(acting.session, subject_of(event.task_id), acting.now)
+
+
+def _return_to_requester(acting: Acting, change: ProjectChange, _event: engine.events.TaskEvent) -> None:
+    """Close a change that reaches its requester without a refusal on record, as from an office's own approval."""
+    if change.state == ChangeState.PENDING:
+        funding.close(acting, change, ChangeState.RETURNED, "")
+
+
+def _end(acting: Acting, change: ProjectChange, event: engine.events.InstanceEnded) -> None:
+    if change.state == ChangeState.PENDING:
+        funding.close(acting, change, ChangeState.STOPPED, event.reason or "")
+
+
+def _stop_deciding(uow: UnitOfWork, change: ProjectChange) -> None:
+    """Cancel the instance of a closed change that still asks for a decision, as on a parallel branch."""
+    if change.state != ChangeState.PENDING and any(step_of(uow, task) for task in CHANGE.open_tasks(uow, change)):
+        CHANGE.stop(uow, change, _NOTHING_TO_DECIDE)
+
+
+def _undo_decision(acting: Acting, change: ProjectChange, event: engine.events.TaskReopened) -> None:
+    """Remove the decision of a reopened task. The audit trail keeps it."""
+    _reinstate(acting, change)
+    if change.state != ChangeState.PENDING:
+        raise ChangeClosed
+    if decision := acting.session.scalar(select(ChangeDecision).filter_by(task_id=event.task_id)):
+        acting.session.delete(decision)
+
+
+def _reinstate(acting: Acting, change: ProjectChange) -> None:
+    """Reserve the funds again if the step that is undone has closed the change."""
+    if change.state in _REFUSALS.values():
+        ensure_not_pending(acting.session, change.year_id, change.proposal.projects)
+        funding.ensure_current(acting, change)
+        funding.hold_contract(acting, acting.session.get_one(BudgetYear, change.year_id), change.proposal)
+        funding.reserve(acting, change)
+
+
+def _undo_own_step(_acting: Acting, change: ProjectChange, _event: engine.events.TaskReopened) -> None:
+    """Keep a closed change closed. Its requester can send it again."""
+    if change.state not in (ChangeState.PENDING, ChangeState.APPLIED):
+        raise ChangeClosed
+
+
+def _refuse_undo(_acting: Acting, _change: ProjectChange, _event: engine.events.TaskReopened) -> None:
+    raise ChangeClosed
+
+
+CHANGE: Final[Binding[ProjectChange]] = Binding(
+    CONTRACT,
+    ProjectChange.instance_id,
+    {
+        **{
+            action: Effects(completed=partial(_decide, step), cancelled=_expire_paper_record, undone=_undo_decision)
+            for step, action in RECORDED.items()
+        },
+        REVISE: Effects(opened=_return_to_requester, undone=_refuse_undo),
+        None: Effects(undone=_undo_own_step),
+    },
+    lock=_lock,
+    ended=_end,
+    missing=_missing,
+    moved=_stop_deciding,
+)

@@ -1,0 +1,94 @@
+"""Reserves a change's funds, and later frees them or applies the change. Callers hold the year's lock."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Iterator, Mapping
+
+from workflows.budget.ledger import funds
+from workflows.budget.ledger.balances import position_of
+from workflows.budget.ledger.command_support import lock_year
+from workflows.budget.ledger.models import BudgetYear
+from workflows.budget.ledger.years import activities_of
+from workflows.budget.project_changes.compensation import checked_compensation
+from workflows.budget.project_changes.errors import ChangeOutdated
+from workflows.budget.project_changes.models import ChangeDecision, ProjectChange
+from workflows.budget.project_changes.notifications import notify_requester
+from workflows.budget.project_changes.projects import find_project, snapshot_of, store_difference
+from workflows.budget.project_changes.values import ChangeState, Difference, Proposal, Snapshot
+from workflows.core.database.command_context import Context
+from workflows.plans.content.errors import SealBroken
+
+
+def hold_contract(uow: Context, year: BudgetYear, proposal: Proposal) -> None:
+    """Lock the earlier year of a compensation and check it again, just before its change becomes pending."""
+    if wanted := proposal.compensation:
+        lock_year(uow, wanted.year_id)
+        checked_compensation(uow.session, year, wanted.activity_id, wanted.amount)
+
+
+def reserve(uow: Context, change: ProjectChange) -> None:
+    """Make a change pending, and hold all the money that it takes."""
+    taken = {key: -gain for key, gain in _by_id(uow, change).items() if gain < 0}
+    funds.reserve(uow, change.year_id, change.reference, taken)
+    change.state, change.note = ChangeState.PENDING, ""
+
+
+def close(uow: Context, change: ProjectChange, state: ChangeState, note: str) -> None:
+    """End a change without effect."""
+    change.state, change.note = state, note
+    funds.free(uow, change.year_id, change.reference)
+    notify_requester(uow, change)
+
+
+def apply(uow: Context, year: BudgetYear, change: ProjectChange, order: ChangeDecision) -> None:
+    """Update the projects in force and move the money."""
+    for difference in change.proposal.projects:
+        store_difference(uow, year, difference)
+    change.state, change.effective_on = ChangeState.APPLIED, order.dated
+    moves = list(_moves(_by_id(uow, change)))
+    funds.move(uow, year.id, moves, reference=change.reference, basis=order.reference, on=order.dated)
+    notify_requester(uow, change)
+
+
+def ensure_current(uow: Context, change: ProjectChange) -> None:
+    """Refuse a change whose seal is broken, or that edits something that has since been altered."""
+    if hashlib.sha256(change.content.encode()).hexdigest() != change.sha256:
+        raise SealBroken
+    position = position_of(uow.session, change.year_id)
+    for difference in change.proposal.projects:
+        project = find_project(uow.session, change.year_id, difference.after.uid)
+        if project and _conflicts(difference, snapshot_of(uow.session, project, position)):
+            raise ChangeOutdated
+
+
+def _conflicts(difference: Difference, now: Snapshot) -> bool:
+    before = difference.before
+    current = {one.uid: (one.name, one.budget or 0) for one in now.activities}
+    return (
+        (now.active, now.flagship) != (before.active, before.flagship)
+        or (not difference.after.active and now.budget != before.budget)
+        or any(getattr(now.brief, name) not in values for name, values in difference.texts.items())
+        or any(current.get(old.uid, ("", 0)) != (old.name, old.budget or 0) for old, _new in difference.activities)
+    )
+
+
+def _by_id(uow: Context, change: ProjectChange) -> dict[int | None, int]:
+    """Return the gains and losses of the free funds and of the activities that exist."""
+    ids: dict[str | None, int | None] = {uid: one.id for uid, one in activities_of(uow.session, change.year_id).items()}
+    ids[None] = None
+    return {ids[uid]: gain for uid, gain in change.proposal.amounts.items() if uid in ids}
+
+
+def _moves(amounts: Mapping[int | None, int]) -> Iterator[funds.Move]:
+    needs = {key: gain for key, gain in amounts.items() if gain > 0}
+    for source, gain in amounts.items():
+        left = -gain
+        while left > 0:
+            target = next(iter(needs))
+            amount = min(left, needs[target])
+            yield funds.Move(source, target, amount)
+            left -= amount
+            needs[target] -= amount
+            if not needs[target]:
+                del needs[target]

@@ -1,0 +1,73 @@
+"""The tables of project changes."""
+
+from __future__ import annotations
+
+from functools import cached_property
+
+from sqlalchemy import ForeignKey, UniqueConstraint
+from sqlalchemy.orm import Mapped, mapped_column
+
+from engine import Base
+from workflows.budget.ledger.models import BudgetYear
+from workflows.budget.project_changes.values import Proposal
+from workflows.core.database.columns import Day, Key, Moment, Ref, Txt
+from workflows.core.database.payloads import load_payload
+from workflows.organization.approvals.models import ApprovalRequest
+
+
+class ProjectChange(Base):
+    """A request as it was sent. A corrected request is a new row."""
+
+    __tablename__ = "project_change"
+    __table_args__ = (UniqueConstraint("year_id", "number"),)
+
+    id: Mapped[Key]
+    year_id: Mapped[Ref] = mapped_column(ForeignKey(BudgetYear.id))
+    number: Mapped[int]
+    content: Mapped[Txt]
+    sha256: Mapped[Txt]  # of the content; the process's audit trail has a copy
+    state: Mapped[Txt]
+    instance_id: Mapped[Txt] = mapped_column(index=True)
+    requester: Mapped[Txt]  # a position
+    recorded_by: Mapped[Txt]
+    recorded_at: Mapped[Moment]
+    note: Mapped[Txt] = mapped_column(default="")  # why it was closed
+    effective_on: Mapped[Day | None]
+
+    @cached_property
+    def proposal(self) -> Proposal:
+        """The parsed content."""
+        return load_payload(self.content, Proposal)
+
+    @property
+    def reference(self) -> str:
+        """The name under which the ledger reserves and moves its money."""
+        return f"change:{self.id}"
+
+
+class ChangedProject(Base):
+    """Links a change to a project, which may not exist until the change is applied."""
+
+    __tablename__ = "project_change_project"
+
+    change_id: Mapped[Ref] = mapped_column(ForeignKey(ProjectChange.id), primary_key=True)
+    uid: Mapped[Txt] = mapped_column(primary_key=True, index=True)
+
+
+class ChangeDecision(Base):
+    """An opinion, a resolution or the transfer order. The last one of each step counts."""
+
+    __tablename__ = "project_change_decision"
+
+    id: Mapped[Key]
+    change_id: Mapped[Ref] = mapped_column(ForeignKey(ProjectChange.id), index=True)
+    task_id: Mapped[Txt] = mapped_column(index=True)
+    step: Mapped[Txt]
+    outcome: Mapped[Txt]
+    reference: Mapped[Txt]
+    dated: Mapped[Day]
+    comment: Mapped[Txt]
+    request_id: Mapped[Ref | None] = mapped_column(ForeignKey(ApprovalRequest.id))  # if it was recorded from paper
+    recorded_by: Mapped[Txt]
+    capacity: Mapped[Txt]
+    recorded_at: Mapped[Moment]

@@ -1,0 +1,56 @@
+"""Records a body's resolution on a change from paper, once a second person confirms it."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from typing_extensions import override
+
+from engine import Task, TaskNotActive, UnitOfWork
+from workflows.budget.ledger.models import BudgetYear
+from workflows.budget.project_changes.approval_routes import position_for
+from workflows.budget.project_changes.decisions import CHANGE, record, step_of
+from workflows.budget.project_changes.errors import ChangeClosed
+from workflows.budget.project_changes.models import ProjectChange
+from workflows.budget.project_changes.values import BODIES, Step
+from workflows.core.form_values import text
+from workflows.organization.approvals.commands import Target
+from workflows.organization.approvals.models import ApprovalRequest
+from workflows.organization.structure.installation_scope import planner_of
+from workflows.plans.paper_records import recording
+from workflows.plans.paper_records.task_letters import TaskLetter
+
+
+@dataclass(frozen=True)
+class RecordChangeDecision(TaskLetter):
+    """A planner records the unit's own committee, or a higher body that does not work in this installation."""
+
+    kind = "change_decision"
+
+    @override
+    def check(self, uow: UnitOfWork) -> Target:
+        task, change, step = self._open(uow)
+        unit = uow.session.get_one(BudgetYear, change.year_id).unit
+        recording.ensure_position(uow, planner_of(unit))
+        if step != Step.COMMITTEE and planner_of(unit) not in task.candidate_groups:
+            recording.ensure_external(uow, position_for(step, unit), field=recording.NUMBER)
+        return Target(unit, recording.subject_of(task.id), task.business_key or "")
+
+    @override
+    def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
+        task, change, step = self._open(uow)
+        record(uow, change, step, task.id, self.variables).request_id = request.id
+        uow.session.flush()
+        evidence = {"scan": self.letter.scan.stored.sha256, "request": request.id}
+        uow.tasks.complete(task.id, self.variables | {"paper": evidence}, outcome=text(self.answers, "outcome"))
+
+    def _open(self, uow: UnitOfWork) -> tuple[Task, ProjectChange, Step]:
+        try:
+            task = uow.tasks.hold(self.task_id)
+        except TaskNotActive as ended:
+            raise ChangeClosed from ended
+        change = CHANGE.of_task(uow.session, task)
+        step = step_of(uow, task)
+        if change is None or step is None or step not in BODIES:
+            raise ChangeClosed
+        return task, change, step

@@ -1,0 +1,123 @@
+"""Reads a project in force as a snapshot, and writes an approved difference back."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Any, Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.budget.ledger.balances import YearPosition
+from workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
+from workflows.budget.ledger.projects_from_plan import brief_of
+from workflows.budget.ledger.states import State
+from workflows.budget.ledger.years import ActivityRow, ProjectRow, amend_project, row_of
+from workflows.budget.project_changes.values import ActivityState, Brief, Difference, Snapshot
+from workflows.core.database.command_context import Context
+from workflows.core.fiscal_years import to_common_year
+from workflows.imports.readers.values.areas import full_name
+from workflows.organization.geography import clusters
+from workflows.plans.content.objects.kinds import Activity, Body, Project
+from workflows.plans.content.objects.rows import file_of_items
+from workflows.plans.content.objects.tree import Content, Frame, Item
+from workflows.plans.content.objects.values import Money, Part, Party, Place
+
+TEXTS: Final = ("reason", "objectives", "output", "outcome", "target_group")
+_COLUMNS: Final = ("name", "district", "owner", "owner_name")
+
+
+def level_of(unit: str) -> str:
+    """Return "cluster" or "province"."""
+    return "cluster" if unit in clusters() else "province"
+
+
+def find_project(session: Session, year_id: int, uid: str) -> YearProject | None:
+    """Return a project as it is stored now."""
+    wanted = select(YearProject).filter_by(year_id=year_id, uid=uid)
+    return session.scalar(wanted.execution_options(populate_existing=True))
+
+
+def snapshot_of(session: Session, project: YearProject, position: YearPosition) -> Snapshot:
+    """Return a project with the activities that are in force or still hold money."""
+    values = {name: getattr(project, name) for name in _COLUMNS}
+    if content := brief_of(project):
+        values |= {name: getattr(content.every(Project)[0].body, name) for name in TEXTS}
+        places = (place for item in content.items.values() for place in getattr(item.body, "places", ()))
+        values["place"] = "\n".join(dict.fromkeys(filter(None, map(_place_name, places))))
+    stored = session.scalars(select(YearActivity).filter_by(project_id=project.id).order_by(YearActivity.position))
+    activities = tuple(
+        ActivityState(one.uid, one.name, position.of(one.id).budget, one.outcome)
+        for one in stored
+        if one.state == project.state or position.of(one.id).budget
+    )
+    return Snapshot(project.uid, Brief(**values), activities, project.flagship, project.state == State.ACTIVE)
+
+
+def store_difference(uow: Context, year: BudgetYear, difference: Difference) -> None:
+    """Write only what the change edits, so that corrections of other fields survive."""
+    after = difference.after
+    project = find_project(uow.session, year.id, after.uid)
+    row = row_of(uow.session, project) if project else ProjectRow(after.uid, "", ())
+    activities = {one.uid: one for one in row.activities}
+    for _old, new in difference.activities:
+        if new.uid in activities or new.budget:
+            activities[new.uid] = replace(activities.get(new.uid, ActivityRow(new.uid, "")), name=new.name)
+    edited: dict[str, Any] = {name: new for name, (_old, new) in difference.texts.items() if name in _COLUMNS}
+    content = (brief_of(project) if project else None) or _first_brief(year, difference.before)
+    row = replace(row, activities=list(activities.values()), brief=_edited_brief(content, difference), **edited)
+    amend_project(uow, year.id, row, state=State.ACTIVE if after.active else State.CANCELLED)
+
+
+def _place_name(place: Place) -> str:
+    return " ".join(place.text.split()) or (full_name(place.area) if place.area else "")
+
+
+def _activity_uid(project_uid: str, uid: str) -> str:
+    """Give the ledger's implicit activity, which shares its project's uid, a distinct one in the brief."""
+    return f"{uid}-activity" if uid == project_uid else uid
+
+
+def _first_brief(year: BudgetYear, project: Snapshot) -> Content:
+    """Return a brief for a new or registered project, which has none."""
+    common, brief = to_common_year(year.fiscal_year), project.brief
+    years = {"first_year": common, "last_year": common, "fiscal_year": common}
+    items: list[Item[Body]] = [Item(uid=project.uid, body=Project(name=brief.name, parties=_lead(brief)))]
+    for one in project.activities:
+        body = Activity(name=one.name, money=(Money(year=common, satang=one.budget),) if one.budget else ())
+        items.append(Item(uid=_activity_uid(project.uid, one.uid), body=body, parent=project.uid))
+    return Content(Frame(plan="", unit=year.unit, level=level_of(year.unit), **years), items)
+
+
+def _lead(brief: Brief) -> tuple[Party, ...]:
+    return (Party(name=brief.owner_name, unit=brief.owner or None),) if brief.owner_name else ()
+
+
+def _edited_brief(content: Content, difference: Difference) -> str:
+    items: dict[str, Item[Any]] = dict(content.items)
+    uid, brief, texts = content.every(Project)[0].uid, difference.after.brief, difference.texts
+
+    def edit(key: str, **values: object) -> None:
+        items[key] = replace(items[key], body=replace(items[key].body, **values))
+
+    edit(uid, **{name: new for name, (_old, new) in texts.items() if name in {"name", *TEXTS}})
+    parts = [uid, *(one.uid for one in content.every(Activity))]
+    if "place" in texts:
+        old_lines, lines = (text.splitlines() for text in texts["place"])
+        for key in parts:
+            edit(key, places=tuple(one for one in items[key].body.places if _place_name(one) in lines))
+        added = (Place(text=line, area=brief.district or None) for line in lines if line and line not in old_lines)
+        edit(uid, places=(*items[uid].body.places, *added))
+    if "owner_name" in texts:
+        for key in parts:
+            edit(key, parties=tuple(one for one in items[key].body.parties if one.part != Part.LEADS))
+        edit(uid, parties=(*_lead(brief), *items[uid].body.parties))
+    year = content.frame.fiscal_year
+    for old, new in difference.activities:
+        key = _activity_uid(uid, new.uid)
+        money = items.setdefault(key, Item(uid=key, body=Activity(), parent=uid)).body.money
+        if old.budget != new.budget:
+            current = next((one for one in money if one.year == year), Money(year=year, satang=0))
+            money = (*(one for one in money if one.year != year), replace(current, satang=new.budget or 0))
+        edit(key, name=new.name, money=money)
+    return file_of_items(content.frame, list(items.values())).decode()

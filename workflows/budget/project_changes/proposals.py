@@ -1,0 +1,208 @@
+"""Checks what a person asks for and turns it into a proposal, without writing anything."""
+
+from __future__ import annotations
+
+import uuid
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from typing import Final
+
+from sqlalchemy.orm import Session
+
+from engine import NotAuthorized
+from workflows.budget.ledger.balances import position_of
+from workflows.budget.ledger.command_support import check_amount, checked_text
+from workflows.budget.ledger.errors import BudgetNotFound, InsufficientFunds, InvalidEntry
+from workflows.budget.ledger.models import BudgetYear
+from workflows.budget.ledger.permissions import BudgetAccess, readable_year
+from workflows.budget.ledger.years import activities_of
+from workflows.budget.project_changes.approval_routes import cases_of, route_of
+from workflows.budget.project_changes.compensation import LapsedContract, checked_compensation
+from workflows.budget.project_changes.errors import ChangePending, FormOutdated, NothingChanged, SkipUnexplained
+from workflows.budget.project_changes.projects import find_project, snapshot_of
+from workflows.budget.project_changes.queries import pending_changes, standby_projects
+from workflows.budget.project_changes.values import ActivityState, Brief, Case, Difference, Proposal, Snapshot, digest
+from workflows.organization.geography import provinces_around
+from workflows.organization.roles import split_group
+from workflows.organization.structure.districts import districts_of
+from workflows.organization.structure.installation_scope import planner_of
+from workflows.organization.units import units_below
+from workflows.plans.content.objects.codec import clean
+
+MAX_BRIEF_TEXT: Final = 20_000
+
+
+@dataclass(frozen=True, slots=True)
+class Edit:
+    """What a person wants for one project. Without a uid, it adds a project outside the plan."""
+
+    uid: str = ""
+    texts: Mapping[str, str] = field(default_factory=dict)  # by field of `Brief`
+    budgets: Mapping[str, int] = field(default_factory=dict)  # by activity uid
+    names: Mapping[str, str] = field(default_factory=dict)  # by activity uid
+    added: Sequence[tuple[str, int]] = ()  # the names and budgets of new activities
+    cancel: bool = False
+    seen: str = ""  # the digest of the snapshot that the form showed
+
+
+@dataclass(frozen=True, slots=True)
+class Request:
+    """A request for a change. The year's free funds supply or receive what its edits leave unbalanced."""
+
+    year_id: int
+    edits: Sequence[Edit]
+    reason: str
+    skip_reason: str = ""
+    compensates: int | None = None  # the id of an earlier year's activity, whose lapsed contract the last edit pays
+
+
+def continuation(contract: LapsedContract, amount: int | None = None) -> Edit:
+    """Return the edit that continues a lapsed contract as a project of a later year, by default in full."""
+    texts = {name: getattr(contract.project, name) for name in ("name", "owner", "owner_name", "district")}
+    return Edit(texts=texts, added=[(contract.activity.name, amount or contract.amount)])
+
+
+def requester_of(year: BudgetYear, access: BudgetAccess) -> str:
+    """Return the position in which a reader of the year may request changes, or an empty text."""
+    if access.may_write(year.unit):
+        return planner_of(year.unit)
+    return min((one for one in access.groups if split_group(one)[1] in access.offices), default="")
+
+
+def offices_of(session: Session, unit: str) -> dict[str, str]:
+    """Return the names of the offices that can own a unit's projects, by code."""
+    return {one.code: one.name_th for one in units_below(session, provinces_around(unit))}
+
+
+def district_codes(unit: str) -> list[str]:
+    """Return the districts in which a unit's projects can lie."""
+    return [one.code.rpartition("-")[2] for province in provinces_around(unit) for one in districts_of(province)]
+
+
+def propose(session: Session, access: BudgetAccess, request: Request) -> Proposal:
+    """Return what sending a request would seal, or raise what prevents it."""
+    year = readable_year(session, request.year_id, access, whole=False)
+    if not requester_of(year, access):
+        raise NotAuthorized("Only the planning office or a project's owner may request a change.", act="change_project")
+    builder = _Builder(session, year, access)
+    differences = tuple(one for one in map(builder.difference, request.edits) if one.before != one.after)
+    if not differences:
+        raise NothingChanged
+    if len({one.after.uid for one in differences}) < len(differences):
+        raise InvalidEntry(field="target")
+    ensure_not_pending(session, year.id, differences)
+    draft = Proposal(differences, checked_text(request.reason, "reason", required=True), Case.EDIT, ())
+    if request.compensates is not None:
+        amount = sum(differences[-1].amounts.values()) if differences[-1].is_new else 0
+        draft = replace(draft, compensation=checked_compensation(session, year, request.compensates, amount, access))
+    builder.check_funds(draft.amounts)
+    draft = replace(draft, leftover=max(0, min(builder.position.leftover, -draft.amounts[None])))
+    skipped = builder.skipped_ranks(draft.amounts)
+    skip_reason = checked_text(request.skip_reason, "skip_reason") if skipped else ""
+    if skipped and not skip_reason:
+        raise SkipUnexplained(field="skip_reason")
+    case, route = route_of(session, year.unit, cases_of(draft), draft.moved)
+    return replace(draft, case=case, route=route, skipped=skipped, skip_reason=skip_reason)
+
+
+def ensure_not_pending(session: Session, year_id: int, differences: Sequence[Difference]) -> None:
+    """Allow one pending change per project, so that no body decides on values that another change replaces."""
+    pending = pending_changes(session, year_id)
+    for one in differences:
+        if one.after.uid in pending:
+            raise ChangePending(change_id=pending[one.after.uid])
+
+
+class _Builder:
+    def __init__(self, session: Session, year: BudgetYear, access: BudgetAccess) -> None:
+        self.session, self.year, self.access = session, year, access
+        self.activities = activities_of(session, year.id)
+        self.position = position_of(session, year.id)
+
+    def difference(self, edit: Edit) -> Difference:
+        before = self._before(edit)
+        if edit.cancel and edit.uid:
+            kept = (
+                replace(one, budget=one.budget and one.budget - self._available(one.uid)) for one in before.activities
+            )
+            return Difference(before, replace(before, activities=tuple(kept), active=False))
+        if not before.active or not {*edit.budgets, *edit.names} <= {one.uid for one in before.activities}:
+            raise FormOutdated
+        for amount in (*edit.budgets.values(), *(amount for _name, amount in edit.added)):
+            check_amount(amount)
+        activities = [
+            replace(
+                one,
+                name=_edited(one.name, edit.names.get(one.uid) or one.name),
+                budget=edit.budgets.get(one.uid, one.budget),
+            )
+            for one in before.activities
+        ]
+        for name, amount in edit.added:
+            uid = self._new_uid(f"{before.uid}/{len(activities)}")
+            activities.append(ActivityState(uid, checked_text(clean(name), "added_name", required=True), amount))
+        if not activities or not all(amount for _name, amount in edit.added):
+            raise InvalidEntry(field="added_budget" if edit.uid else "amount")
+        return Difference(before, replace(before, brief=self._brief(before.brief, edit), activities=tuple(activities)))
+
+    def check_funds(self, amounts: Mapping[str | None, int]) -> None:
+        for uid, gain in amounts.items():
+            if gain < 0 and -gain > (available := self._available(uid)):
+                name = self.activities[uid].name if uid else ""
+                raise InsufficientFunds(uid=uid, name=name, available=available, missing=-gain - available)
+
+    def skipped_ranks(self, amounts: Mapping[str | None, int]) -> tuple[int, ...]:
+        waiting: list[int] = []
+        skipped: tuple[int, ...] = ()
+        for one in standby_projects(self.session, self.year.id, self.position):
+            if any(amounts.get(uid, 0) > 0 for uid in one.needs):
+                skipped = tuple(waiting)
+            if one.project.rank and any(amounts.get(uid, 0) < need for uid, need in one.needs.items()):
+                waiting.append(one.project.rank)
+        return skipped
+
+    def _available(self, uid: str | None) -> int:
+        position = self.position.of(self.activities[uid].id if uid else None)
+        return max(0, min(position.available or 0, position.budget or 0))
+
+    def _new_uid(self, name: str) -> str:
+        """Return the same uid for the preview and for sending. Every applied addition changes the count."""
+        return str(uuid.uuid5(uuid.NAMESPACE_OID, f"{self.year.id}/{len(self.activities)}/{name}"))
+
+    def _before(self, edit: Edit) -> Snapshot:
+        is_planner = self.access.may_write(self.year.unit)
+        if not edit.uid:
+            if not is_planner and edit.texts.get("owner") not in self.access.offices:
+                raise InvalidEntry(field="new_owner")
+            return Snapshot(self._new_uid("/".join((edit.texts.get("name", ""), *dict(edit.added)))), Brief())
+        project = find_project(self.session, self.year.id, edit.uid)
+        if project is None or not (is_planner or project.owner in self.access.offices):
+            raise BudgetNotFound(uid=edit.uid)
+        before = snapshot_of(self.session, project, self.position)
+        if edit.seen and edit.seen != digest(before):
+            raise FormOutdated
+        return before
+
+    def _brief(self, old: Brief, edit: Edit) -> Brief:
+        prefix = "brief_" if edit.uid else "new_"
+        new = replace(old, **{name: _edited(getattr(old, name), text) for name, text in edit.texts.items()})
+        offices = offices_of(self.session, self.year.unit)
+        valid = {
+            name: getattr(new, name) == getattr(old, name) or len(text) <= MAX_BRIEF_TEXT
+            for name, text in edit.texts.items()
+        }
+        valid["name"] = valid.get("name", True) and bool(new.name)
+        valid["owner"] = new.owner in {"", old.owner, *offices}
+        valid["district"] = new.district in {"", old.district} or new.district in district_codes(self.year.unit)
+        for name, is_valid in valid.items():
+            if not is_valid:
+                raise InvalidEntry(field=prefix + name)
+        if new.owner:
+            return replace(new, owner_name=old.owner_name if new.owner == old.owner else offices[new.owner])
+        return new
+
+
+def _edited(old: str, typed: str) -> str:
+    """Keep the stored text if a form only changed its white space."""
+    new = clean(typed).strip()
+    return old if new.split() == clean(old).split() else new

@@ -1,0 +1,120 @@
+"""Reads changes, their decisions, and the Y2 projects that wait for funds."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import dataclass
+
+from sqlalchemy import Select, select
+from sqlalchemy.orm import Session
+
+from workflows.budget.ledger.balances import YearPosition
+from workflows.budget.ledger.errors import BudgetNotFound
+from workflows.budget.ledger.models import BudgetYear, YearActivity, YearProject
+from workflows.budget.ledger.permissions import BudgetAccess
+from workflows.budget.ledger.states import Outcome, State
+from workflows.budget.project_changes.models import ChangeDecision, ChangedProject, ProjectChange
+from workflows.budget.project_changes.values import ChangeState, Difference
+
+
+@dataclass(frozen=True, slots=True)
+class Standby:
+    """A Y2 project with what its activities still need, by uid."""
+
+    project: YearProject
+    needs: dict[str, int]
+
+    def split(self, amount: int | None) -> dict[str, int]:
+        """Fill the activities in their order, by default in full. The last one gets any excess."""
+        left = sum(self.needs.values()) if amount is None else amount
+        gains = {}
+        for index, (uid, need) in enumerate(self.needs.items(), 1):
+            gains[uid] = left if index == len(self.needs) else min(left, need)
+            left -= gains[uid]
+        return {uid: gain for uid, gain in gains.items() if gain}
+
+
+@dataclass(frozen=True, slots=True)
+class ReportEntry:
+    """A change with the decision that counts for each step."""
+
+    change: ProjectChange
+    decisions: dict[str, ChangeDecision]
+
+
+def readable_changes(year: BudgetYear, access: BudgetAccess, project_uid: str = "") -> Select[ProjectChange]:
+    """Select a year's changes, newest first. An office reads those that it sent or that concern its projects."""
+    wanted = select(ProjectChange).filter_by(year_id=year.id).order_by(ProjectChange.number.desc())
+    linked = select(ChangedProject.change_id)
+    if not access.may_read(year.unit):
+        own = linked.where(ChangedProject.uid.in_(select(YearProject.uid).where(access.projects(year))))
+        wanted = wanted.where(ProjectChange.id.in_(own) | ProjectChange.requester.in_(access.groups))
+    return wanted.where(ProjectChange.id.in_(linked.filter_by(uid=project_uid))) if project_uid else wanted
+
+
+def readable_change(session: Session, change_id: int, access: BudgetAccess) -> tuple[ProjectChange, BudgetYear]:
+    """Return a change with its year, or raise `BudgetNotFound`."""
+    if 0 < change_id < 2**63 and (change := session.get(ProjectChange, change_id)):
+        year = session.get_one(BudgetYear, change.year_id)
+        if session.scalar(readable_changes(year, access).filter_by(id=change_id)):
+            return change, year
+    raise BudgetNotFound(change_id=change_id)
+
+
+def readable_projects(change: ProjectChange, year: BudgetYear, access: BudgetAccess) -> list[Difference]:
+    """Return a change's differences without those of other offices' projects, which an office may not read."""
+    whole = access.may_read(year.unit)
+    return [
+        one
+        for one in change.proposal.projects
+        if whole or access.offices & {one.before.brief.owner, one.after.brief.owner}
+    ]
+
+
+def pending_changes(session: Session, year_id: int) -> dict[str, int]:
+    """Return the ids of a year's pending changes by project uid."""
+    wanted = select(ChangedProject.uid, ChangedProject.change_id).join(ProjectChange)
+    wanted = wanted.where(ProjectChange.year_id == year_id, ProjectChange.state == ChangeState.PENDING)
+    return {row.uid: row.change_id for row in session.execute(wanted)}
+
+
+def decisions_of(session: Session, change_id: int) -> dict[str, ChangeDecision]:
+    """Return the last decision of each step."""
+    wanted = select(ChangeDecision).filter_by(change_id=change_id).order_by(ChangeDecision.id)
+    return {one.step: one for one in session.scalars(wanted)}
+
+
+def is_paper_decision(session: Session, task_id: str) -> bool:
+    """Tell whether a confirmed paper record completes a task."""
+    return session.scalar(select(ChangeDecision.request_id).filter_by(task_id=task_id)) is not None
+
+
+def standby_projects(session: Session, year_id: int, position: YearPosition) -> list[Standby]:
+    """Return the Y2 projects that need funds in rank order, counting what pending changes will give them."""
+    pending = session.scalars(select(ProjectChange).filter_by(year_id=year_id, state=ChangeState.PENDING))
+    promised = {uid: gain for one in pending for uid, gain in one.proposal.amounts.items() if gain > 0}
+    wanted = (
+        select(YearProject, YearActivity)
+        .join(YearActivity, YearActivity.project_id == YearProject.id)
+        .where(YearActivity.year_id == year_id, YearActivity.outcome == Outcome.Y2, YearActivity.state == State.ACTIVE)
+        .order_by(YearProject.rank.nulls_last(), YearProject.id, YearActivity.position)
+    )
+    found: dict[int, Standby] = {}
+    for project, activity in session.execute(wanted):
+        money = position.of(activity.id)
+        need = (activity.supported or 0) - (money.budget or 0) - money.released - promised.get(activity.uid, 0)
+        if need > 0:
+            found.setdefault(project.id, Standby(project, {})).needs[activity.uid] = need
+    return list(found.values())
+
+
+def report(session: Session, year_id: int, states: Collection[ChangeState] = tuple(ChangeState)) -> list[ReportEntry]:
+    """Return a year's changes in the order of their numbers. The caller checks the permission."""
+    matches = (ProjectChange.year_id == year_id, ProjectChange.state.in_(states))
+    changes = session.scalars(select(ProjectChange).where(*matches).order_by(ProjectChange.number))
+    entries = {one.id: ReportEntry(one, {}) for one in changes}
+    for one in session.scalars(
+        select(ChangeDecision).where(ChangeDecision.change_id.in_(entries)).order_by(ChangeDecision.id)
+    ):
+        entries[one.change_id].decisions[one.step] = one
+    return list(entries.values())

@@ -1,0 +1,161 @@
+"""What a change says: its projects before and after, its case and its route. Amounts are in satang."""
+
+from __future__ import annotations
+
+import hashlib
+from dataclasses import dataclass, fields
+from enum import IntEnum, StrEnum
+from typing import Final
+
+from workflows.core.database.payloads import dump_payload
+
+
+class Case(IntEnum):
+    """The six official cases."""
+
+    EDIT = 1
+    REPLACE = 2  # cancel a project, or add one outside the plan
+    EDIT_FLAGSHIP = 3
+    REPLACE_FLAGSHIP = 4
+    LEFTOVER = 5
+    LAPSE = 6
+
+
+class Step(StrEnum):
+    """The recorded steps in their order. Decisions are stored under these values."""
+
+    OPINION = "bureau_opinion"
+    COMMITTEE = "committee_decision"
+    REGIONAL = "regional_decision"
+    NATIONAL = "national_decision"
+    TRANSFER = "record_transfer"
+
+
+BODIES: Final = (Step.COMMITTEE, Step.REGIONAL, Step.NATIONAL)
+
+
+class ChangeState(StrEnum):
+    """Only a pending change holds funds."""
+
+    PENDING = "pending"
+    APPLIED = "applied"
+    RETURNED = "returned"
+    REJECTED = "rejected"
+    WITHDRAWN = "withdrawn"
+    STOPPED = "stopped"  # its process ended without a result
+
+
+@dataclass(frozen=True, slots=True)
+class Brief:
+    """The fields of a project that a change can edit."""
+
+    name: str = ""
+    reason: str = ""
+    objectives: str = ""
+    output: str = ""
+    outcome: str = ""
+    target_group: str = ""
+    place: str = ""  # one place per line
+    district: str = ""
+    owner: str = ""
+    owner_name: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class ActivityState:
+    """An activity with its current budget, which is None while it is unknown."""
+
+    uid: str
+    name: str
+    budget: int | None
+    outcome: str | None = None  # of the screening
+
+
+@dataclass(frozen=True, slots=True)
+class Snapshot:
+    """A project at one moment."""
+
+    uid: str
+    brief: Brief
+    activities: tuple[ActivityState, ...] = ()
+    flagship: bool = False
+    active: bool = True
+
+    @property
+    def budget(self) -> int:
+        """The sum of the known budgets."""
+        return sum(one.budget or 0 for one in self.activities)
+
+
+@dataclass(frozen=True, slots=True)
+class Difference:
+    """One project before and after a change. A new project has an empty `before`."""
+
+    before: Snapshot
+    after: Snapshot
+
+    @property
+    def is_new(self) -> bool:
+        """Whether the change adds the project."""
+        return not self.before.activities
+
+    @property
+    def texts(self) -> dict[str, tuple[str, str]]:
+        """The old and new values of the changed fields of the brief."""
+        briefs = self.before.brief, self.after.brief
+        pairs = {one.name: (getattr(briefs[0], one.name), getattr(briefs[1], one.name)) for one in fields(Brief)}
+        return {name: (old, new) for name, (old, new) in pairs.items() if old != new}
+
+    @property
+    def activities(self) -> list[tuple[ActivityState, ActivityState]]:
+        """The changed activities before and after. A new one had no name."""
+        known = {one.uid: one for one in self.before.activities}
+        pairs = ((known.get(new.uid, ActivityState(new.uid, "", 0)), new) for new in self.after.activities)
+        return [(old, new) for old, new in pairs if old != new]
+
+    @property
+    def amounts(self) -> dict[str, int]:
+        """What activities gain or lose, by uid."""
+        return {new.uid: gain for old, new in self.activities if (gain := (new.budget or 0) - (old.budget or 0))}
+
+
+@dataclass(frozen=True, slots=True)
+class Compensation:
+    """The activity of an earlier year whose lapsed contract a change pays."""
+
+    year_id: int
+    fiscal_year: int
+    activity_id: int
+    name: str
+    lapsed: int
+    amount: int
+
+
+@dataclass(frozen=True, slots=True)
+class Proposal:
+    """The sealed content of a change. A field that a later release adds needs a default."""
+
+    projects: tuple[Difference, ...]
+    reason: str
+    case: Case
+    route: tuple[Step, ...]
+    skipped: tuple[int, ...] = ()  # the ranks of the Y2 projects that it passes over
+    skip_reason: str = ""
+    leftover: int = 0  # the released money that it uses
+    compensation: Compensation | None = None  # which the last project receives
+
+    @property
+    def amounts(self) -> dict[str | None, int]:
+        """Gains and losses by activity uid. The year's free funds, under None, balance them to zero."""
+        found: dict[str | None, int] = {uid: gain for one in self.projects for uid, gain in one.amounts.items()}
+        return found | {None: -sum(found.values())}
+
+    @property
+    def moved(self) -> int:
+        """The total that changes hands."""
+        return sum(gain for gain in self.amounts.values() if gain > 0)
+
+
+def digest(value: Proposal | Snapshot) -> str:
+    """Return the SHA-256 of a value's stored form."""
+    return hashlib.sha256(dump_payload(value).encode()).hexdigest()

@@ -1,0 +1,1 @@
+"""These modules read budget files, progress sheets and spending reports."""

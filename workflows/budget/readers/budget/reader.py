@@ -1,0 +1,186 @@
+"""Reads the lines of one province or cluster and one fiscal year from a budget file."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+
+from workflows.budget.readers.budget.outline import Entry, Level, assign_roles, subtotal_checks
+from workflows.budget.readers.budget.rows import TableRows
+from workflows.core.money import to_baht
+from workflows.core.province_table import province_rows
+from workflows.core.thai import canonical
+from workflows.imports.readers.context import titles_of
+from workflows.imports.readers.errors import FileUnreadable, Reason, no_table
+from workflows.imports.readers.figures import OF_PROVINCE, unused_row
+from workflows.imports.readers.findings import Code, Finding, Place
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, Choices, Origin
+from workflows.imports.readers.interpretation.interpreter import Interpreter
+from workflows.imports.readers.interpretation.model import RowRole
+from workflows.imports.readers.pipeline.driver import Reading, interpret
+from workflows.imports.readers.pipeline.layouts import sheet_tables
+from workflows.imports.readers.pipeline.repeated_sheets import OF_ALL, repeated_sheets, without_sheets
+from workflows.imports.readers.sheets import Opened, listed
+from workflows.imports.readers.vocabulary.budget_headings import CODE, OFFICE, TABLE_KIND
+from workflows.imports.readers.vocabulary.budget_names import category_of, folded, units_in_title, units_named
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class BudgetLine:
+    """One amount of a budget."""
+
+    at: Place
+    text: str
+    amount: int  # satang
+    project: str = ""  # the umbrella project
+    category: str = ""
+    code: str = ""
+    office: str = ""
+    fiscal_year: int | None = None  # C.E.
+
+
+def read_budget(
+    content: bytes | Opened, *, province: str, fiscal_year: int | None = None, choices: Choices | None = None
+) -> Reading[BudgetLine]:
+    """Read the lines of a province or cluster. A file of another year than `fiscal_year` (C.E.) raises a question.
+
+    Raises:
+        FileUnreadable: The file is no budget, has no data for the unit, or names the unit ambiguously.
+    """
+    return interpret(
+        content, choices, lambda opened, interpreter: _Pass(interpreter, province, fiscal_year).read(opened)
+    )
+
+
+class _Pass:
+    def __init__(self, interpreter: Interpreter, unit: str, year: int | None) -> None:
+        self._interpreter, self._unit, self._year = interpreter, unit, year
+        self._lines: list[BudgetLine] = []
+        self._findings: list[Finding] = []
+        self._other_units: dict[str, None] = {}
+        self._other_years: list[str] = []
+        self._satang = 0
+
+    def read(self, opened: Opened) -> Reading[BudgetLine]:
+        interpreter = self._interpreter
+        for sheet in opened.sheets:
+            for table in sheet_tables(sheet, interpreter, TABLE_KIND):
+                self._read_table(TableRows(table, interpreter, self._findings, self._year))
+        if not self._lines and (self._other_units or self._other_years):
+            named = listed(list(self._other_units)) or "–"
+            message = f"Expected budget lines of {self._unit}, but the file has no data for it."
+            raise FileUnreadable(message, reason=Reason.NO_DATA, unit=self._unit, text=named)
+        if not self._lines:
+            raise no_table("budget", [one for one in self._findings if one.code is Code.UNREADABLE][:5])
+        if self._other_units:
+            self._findings.append(Finding(code=Code.OTHER_UNITS, text=listed(list(self._other_units))))
+        if self._other_years:
+            self._findings.append(Finding(code=Code.OTHER_YEARS, text=listed(self._other_years)))
+        skipped = repeated_sheets((one.at, (one.text, one.amount)) for one in self._lines) or self._ask_about_sheets()
+        lines = [one for one in self._lines if one.at.sheet not in skipped]
+        baht = to_baht(sum(one.amount for one in lines))
+        interpreter.checks = [replace(one, is_partial=one.read != baht) for one in interpreter.checks]
+        return Reading(lines, list(dict.fromkeys(without_sheets(self._findings, skipped))), baht)
+
+    def _ask_about_sheets(self) -> set[str]:
+        """Return a sheet that summarises the others. Ask also about sheets that may be another version or year."""
+        sheets: dict[str, list[BudgetLine]] = {}
+        for line in self._lines:
+            sheets.setdefault(line.at.sheet or "", []).append(line)
+        names = sorted(sheets, key=lambda name: (not OF_ALL.search(name), len(sheets[name]))) if len(sheets) > 1 else []
+        for name in names:
+            if 2 * sum(one.amount for one in sheets[name]) == self._satang:
+                return {name} if self._ask_sheet(name, "summary_sheet", "skip") == "skip" else set()
+        seen: set[tuple[str, str]] = set()
+        for name in names:
+            texts = {(one.project, one.text) for one in sheets[name]}
+            if 2 * len(texts & seen) > len(texts) or sheets[name][0].fiscal_year != self._lines[0].fiscal_year:
+                self._ask_sheet(name, "other_budget_sheet", "read")
+            seen |= texts
+        return set()
+
+    def _ask_sheet(self, name: str, reason: str, value: str) -> str:
+        choice = Choice(
+            aspect=Aspect.SHEET, sheet=name, value=value, origin=Origin.ASSUMED, source=CellRef(name),
+            options=("read", "skip"),
+        )  # fmt: skip
+        return self._interpreter.ask(choice, reason, text=name).value
+
+    def _read_table(self, rows: TableRows) -> None:
+        entries = rows.entries()
+        assign_roles(entries, rows.proposals)
+        own = self._own_names(rows, entries)
+        for entry, check in subtotal_checks(entries, rows.rounding(entries), self._satang):
+            if entry.unit in own or (own and not units_named(entry.unit)):
+                self._interpreter.checks.append(check)
+        for entry in entries:
+            role = entry.role or RowRole.DATA
+            if role is RowRole.DATA and not self._add(rows, entry, is_own=entry.unit in own):
+                role = RowRole.REJECTED
+            self._interpreter.roles[entry.cells.at] = role
+        rows.proposals.ask_about_cells(())
+
+    def _add(self, rows: TableRows, entry: Entry, *, is_own: bool) -> bool:
+        """Add the lines of a row, or record why it has none."""
+        at = entry.cells.at
+        if not is_own and entry.unit:
+            self._other_units[entry.unit[:80]] = None
+            if folded(entry.unit).startswith(("จังหวัด", "กลุม")) and not units_named(entry.unit):
+                self._findings.append(Finding(code=Code.UNREADABLE, at=at, field="unit", text=entry.unit[:80]))
+        elif entry.year not in (None, rows.year):
+            self._other_years.append(str(at.row))
+        elif is_own and rows.report_unreadable(entry):
+            return False
+        elif is_own and entry.amounts and entry.text:
+            self._lines += _lines_of(rows, entry)
+            self._satang += entry.amount
+            return True
+        else:
+            self._findings.append(unused_row(at, list(entry.cells.texts.values())))
+        return False
+
+    def _own_names(self, rows: TableRows, entries: Sequence[Entry]) -> set[str]:
+        """Return how the rows name the wanted unit. Rows without any unit belong to the unit of the title."""
+        names = {one.unit: units_named(one.unit) for one in entries if one.role is RowRole.DATA}
+        named = frozenset[str]().union(*names.values())
+        titles = ((text, cell, units) for text, cell in titles_of(rows.table) if (units := units_in_title(text)))
+        title, cell, titled = next(titles, ("", None, frozenset[str]()))
+        members = {row["iso_code"] for row in province_rows() if row["cluster_code"] == self._unit}
+        are_places = rows.unit_column in (None, *rows.table.of_field(OF_PROVINCE))
+        is_of_cluster = are_places and named <= members and self._unit in titled
+        is_chosen = rows.proposals.is_given(Aspect.AREA)
+        are_offices = not named and (titled or is_chosen or any(self._unit in units_in_title(one) for one in names))
+        if any(names) and not is_of_cluster and not are_offices:
+            return {name for name, units in names.items() if self._is_own(name, units)}
+        if not is_chosen and titled and not self._is_own(title, titled):
+            area = min(titled)
+        else:
+            area = rows.proposals.decide(Aspect.AREA, self._unit, cell)
+        if area == self._unit:
+            return {*names, ""}
+        for entry in entries:
+            entry.unit = title or area
+        return set()
+
+    def _is_own(self, name: str, units: frozenset[str]) -> bool:
+        if self._unit in units and len(units) > 1:
+            message = f"Expected the full name of {self._unit}, but {name!r} fits {' and '.join(sorted(units))}."
+            raise FileUnreadable(message, reason=Reason.AMBIGUOUS_UNIT, unit=self._unit, text=name[:200])
+        return self._unit in units
+
+
+def _lines_of(rows: TableRows, entry: Entry) -> Iterator[BudgetLine]:
+    """A row gives a line for each category column. A row that only names a category describes the row above it."""
+    named = entry.parent if entry.level is Level.CATEGORY and entry.parent else entry
+    columns = [one for one in rows.money if entry.amounts.get(one.at)] or rows.money[:1]
+    for column in columns:
+        yield BudgetLine(
+            at=entry.cells.at,
+            text=named.text,
+            amount=entry.amounts.get(column.at, 0),
+            project=entry.project,
+            category=next(filter(None, map(category_of, [*column.levels, entry.category])), entry.category),
+            code=canonical(rows.text(entry.cells, CODE)),
+            office=rows.text(entry.cells, OFFICE),
+            fiscal_year=rows.year,
+        )

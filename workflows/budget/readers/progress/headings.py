@@ -1,0 +1,126 @@
+"""The headings of progress sheets and of GFMIS reports."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection
+from dataclasses import replace
+from typing import Final
+
+from workflows.imports.readers.figures import NUMBER, OF_DISTRICT, OF_PROVINCE, PLACE, REMARK, YEAR, field_finder
+from workflows.imports.readers.pipeline.layouts import TableKind
+from workflows.imports.readers.sheets import Sheet, shown
+from workflows.imports.readers.tables import OF_YEAR, Column, Table, find_tables, plain_heading, table_below
+from workflows.imports.readers.vocabulary.budget_headings import is_line
+from workflows.plans.content.project_reader import headings as projects
+
+ALLOTTED, PAID, ON_BEHALF, STANDBY, PROGRESS = "allotted", "paid", "on_behalf", "standby", "progress"
+COMMITTED: Final = "committed"  # includes what has been paid
+ORDERS: Final = "open_orders"  # does not include it
+SATANG_PART: Final = "satang"  # belongs to the amount on its left
+MONEY: Final = (ALLOTTED, COMMITTED, ORDERS, PAID, ON_BEHALF, STANDBY)
+TEXTS: Final = ("code", "name", "activity", "unit", "issue", "note", "category", "mark")
+MARKS: Final = ("code", "rank", "result", "flagship")
+OBSTACLES: Final = re.compile("ปัญหา|อุปสรรค|สาเหตุ|obstacle|problem", re.IGNORECASE)
+_OTHER: Final = "other"
+_PERCENT: Final = re.compile("ร้อยละ|%|เปอร์เซ็น|percent", re.IGNORECASE)
+_WORK: Final = "(?:ความ)?(?:ก้าวหน้า|คืบหน้า|สำเร็จ)|ผลงาน|ผล(?:การ)?(?:ดำเนิน(?:งาน|การ)|ปฏิบัติงาน|ก่อสร้าง)"
+_SUM_OF: Final = "(?:ผล|การ|ยอด|รวม|จำนวน|วงเงิน|เงิน|งบประมาณ|งบ|มูลค่า|ที่|total|amount|cumulative)*"
+_ORDER: Final = "(?:po|ใบสั่งซื้อ|ก่อหนี้|ผูกพัน)+"
+PAID_AND_ORDERED: Final = f"(?:เบิกจ่าย(?:สะสม|แล้ว)?(?:รวม|และ)?{_ORDER}|{_ORDER}(?:รวม|และ)?เบิกจ่าย)"
+_COUNTED: Final = re.compile(r"\((?:งวด|ครั้ง|คน|ราย|แห่ง|ไร่|รุ่น|ครัวเรือน|กม\.?|เมตร|โครงการ|กิจกรรม|รายการ)\)")
+_NOT_ACTUAL: Final = re.compile("ตามแผน|ตามเป้า|ปีที่แล้ว|ปีก่อน|ปีที่ผ่านมา|(?:สูง|ต่ำ)กว่า|ผลต่าง|เพิ่มขึ้น|ลดลง|เลขที่|^(?!.*หัก).*คืน")
+_by_words: Final = field_finder(
+    (
+        ("mark", "รหัสอ้างอิง"),
+        ("code", "(?:รหัส|เลขที่(?=โ))(?:งบประมาณ|งบ|รายการ|โครงการ|gfmis|emenscr)*|(?:project|budget)?code|projectid"),
+        ("name", "ชื่อรหัสงบประมาณ|รายการงบประมาณ|ผลผลิตโครงการ"),
+        ("rank", "(?:ลำดับ|อันดับ)ความสำคัญ|อันดับ(?:ที่)?|rank|priority"),
+        ("result", "(?!รวม).{0,20}y1(?:หรือ)?y2|ผล(?:การ)?(?:พิจารณา|กลั่นกรอง)|screening(?:result)?"),
+        ("flagship", "(?:เป็น)?(?:โครงการ(?:สำคัญ)?)?(?:flagship(?:project)?|เรือธง)"),
+        ("quarter", "(?:รอบ)?ไตรมาส(?:ที่)?|quarter"),
+        ("month", "(?:ประจำ)?เดือน|month"),
+        ("month", "วัน(?:ที่|เดือนปี)+(?:รายงาน|บันทึก)(?:ผล|ข้อมูล)?|ประทับเวลา|timestamp|reportdate"),
+        ("category", "(?:หมวด|ประเภท)(?:งบ|งบประมาณ|รายจ่าย)+|งบรายจ่าย|(?:รายจ่าย)?ประจำลงทุน"),
+        ("note", "(?:ปัญหา|อุปสรรค|สาเหตุ).{0,40}|หมายเหตุ|remarks?|notes?|obstacles?|problems?"),
+        ("expected_end", "(?:วัน|เดือน|ปี|ที่|กำหนด|คาดว่า|จะ|ดำเนินการ)+(?:แล้ว)?(?:เสร็จ|สิ้นสุด).{0,15}"),
+        ("expected_end", "สิ้นสุด(?:สัญญา|โครงการ)?|(?:expected|planned)(?:end|completion)(?:date)?|enddate"),
+        (COMMITTED, f"{_SUM_OF}(?:ใช้จ่าย)?{PAID_AND_ORDERED}.{{0,20}}"),
+        (ORDERS, f"{_SUM_OF}(?:po(?![a-z])|ใบสั่ง|purchaseorder|(?:ก่อหนี้|หนี้|ผูกพัน)+(?:po|คง|(?:ที่)?ยังไม่|รอ|ค้าง)).{{0,30}}"),
+        (_OTHER, "(?:แผน|เป้าหมาย|เป้า|ร้อยละ|คาด).{0,12}(?:เบิก|ใช้จ่าย|ก่อหนี้).*|.{0,20}(?:เหลือ|เหลื่อม|ยังไม่).{0,30}"),
+        (_OTHER, "แผน|เป้าหมาย|(?:การ)?สำรองเงิน.*|(?:วันที่|เลขที่).{1,20}"),
+        (ON_BEHALF, f"{_SUM_OF}เบิก(?:จ่าย)?แทน.{{0,20}}"),
+        (PAID, f"{_SUM_OF}(?:เบิก|จ่ายแล้ว|จ่ายจริง|ใช้จ่าย|ใช้ไป|paid|spent|disburse).{{0,45}}"),
+        (COMMITTED, f"{_SUM_OF}(?:ก่อหนี้|ผูกพัน|commit|contracted).{{0,35}}|(?:วงเงิน|มูลค่า|ราคา).{{0,8}}สัญญา.{{0,15}}"),
+        (PROGRESS, f"(?:ร้อยละ|ของ)*(?:{_WORK})(?!.*(?:เบิก|จ่าย|แผน)).{{0,30}}|(?:physical|work)?progress"),
+        (STANDBY, f"{_SUM_OF}(?:สำรอง)?y2(?:ล้าน|บาท)*"),
+        (
+            ALLOTTED,
+            f"{_SUM_OF}(?:(?:ได้รับ|จัดสรร|สุทธิ|หลังโอน|หลังปรับ|พรบ|allot|allocat|netbudget).{{0,30}}|y1(?:ล้าน|บาท)*)",
+        ),
+    )
+)
+_SHARED: Final = (*TEXTS, NUMBER, YEAR, PLACE, OF_DISTRICT, OF_PROVINCE)
+
+
+def field_of(heading: str) -> str | None:
+    """Return the meaning of a plain heading."""
+    field = _by_words(heading) or projects.field_of(heading) or ""
+    if field in (projects.MONEY, projects.TOTAL) or field.startswith(OF_YEAR):
+        return None if heading.startswith(("ปี", "fy")) else ALLOTTED
+    return field if field in _SHARED or _by_words(heading) else None
+
+
+def _refined(column: Column) -> Column:
+    """Read `amount` and `per cent` in the light of the heading above them."""
+    field, above = column.field, [field_of(plain_heading(text)) for text in column.levels[:-1]]
+    is_general = field == ALLOTTED and not _by_words(plain_heading(column.levels[-1]))
+    if is_general or (field in ("quarter", "month") and re.search(r"\d", column.levels[-1])):
+        field = next((one for one in reversed(above) if one in (*MONEY, _OTHER)), field)
+    is_share = field in MONEY and _PERCENT.search(column.levels[-1])
+    is_count = field in (*MONEY, PROGRESS) and _COUNTED.search(column.levels[-1])
+    is_plan = field in (PAID, COMMITTED, ORDERS) and _NOT_ACTUAL.search(column.levels[-1])
+    return replace(column, field=None if is_share or is_count or is_plan or field == _OTHER else field)
+
+
+def _with_satang(table: Table) -> Table:
+    """Mark the satang columns: by their heading, or as the two-digit right half below an amount's merged heading."""
+    columns = {one.at: _refined(one) for one in table.columns}
+    spans = {(one.last_row, one.first_column, one.last_column) for one in table.sheet.merged}
+    for at, one in list(columns.items()):
+        if re.fullmatch("(?!.*บาท).*(?:สต|สตางค์)", plain_heading(one.levels[-1])):
+            is_beside = at - 1 in columns and columns[at - 1].field in MONEY
+            columns[at] = replace(one, field=SATANG_PART if is_beside else None)
+        elif one.field in MONEY and (table.header_rows[-1], at, at + 1) in spans:
+            cells = [shown(value) for row in table.rows for value in row.values[at + 1 : at + 2] if value]
+            if cells and all(re.fullmatch(r"\d\d?|-", cell) for cell in cells):
+                columns[at + 1] = replace(one, at=at + 1, field=SATANG_PART)
+    return replace(table, columns=[columns[at] for at in sorted(columns)])
+
+
+def _is_enough(fields: Collection[str]) -> bool:
+    is_named = not {"name", "activity", "code"}.isdisjoint(fields)
+    return is_named and not {PAID, COMMITTED, ORDERS, PROGRESS, STANDBY}.isdisjoint(fields)
+
+
+def _has_subheadings(table: Table) -> bool:
+    """Tell whether the first row only adds words to the headings of the figures, as in a file without merged cells."""
+    filled = {at for row in table.rows[:1] if not is_line(row) for at, value in enumerate(row.values) if value}
+    return bool(filled) and filled.isdisjoint([0, *(one.at for one in table.columns if one.field in TEXTS)])
+
+
+def _detect(sheet: Sheet) -> list[Table]:
+    tables = find_tables(sheet, field_of, _is_enough, is_line)
+    if len(tables) == 1 and _has_subheadings(tables[0]):
+        tables = [table_below(sheet, field_of, range(tables[0].header_rows[0], tables[0].rows[0].number + 1))]
+    return [_with_satang(table) for table in tables]
+
+
+TABLE_KIND: Final = TableKind(
+    field_of=field_of,
+    is_enough=_is_enough,
+    detect=_detect,
+    fields=(*MONEY, SATANG_PART, PROGRESS, "expected_end", "quarter", "month", *_SHARED, *MARKS[1:]),
+    required="name",
+    ignored=REMARK,
+)

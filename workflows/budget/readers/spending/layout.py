@@ -1,0 +1,192 @@
+"""Finds the table of provinces in a sheet, and what its titles and footnotes state."""
+
+from __future__ import annotations
+
+import csv
+import datetime as dt
+import re
+from collections import Counter
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from decimal import Decimal
+from functools import cache
+from importlib.resources import files
+from typing import Final
+
+from workflows.core.fiscal_years import common_fiscal_year, fiscal_month, fiscal_year_of_month, to_common_year
+from workflows.core.numbers import format_trimmed
+from workflows.core.thai import canonical
+from workflows.imports.readers.sheets import Row, Sheet, Value, shown
+from workflows.imports.readers.tables import plain_heading
+from workflows.imports.readers.values.amounts import named_scale
+from workflows.imports.readers.values.dates import month_of, read_date
+from workflows.imports.readers.vocabulary.budget_names import units_named
+
+AMOUNTS: Final = ("budget", "committed", "paid")
+_EDGE_ROWS: Final = 30
+_EXPENSES: Final = {"capital": "ลงทุน", "current": "(?:ประจำ(?!ปี)|งบดำเนินงาน)", "all": "รวม"}
+_ONLY_EXPENSE: Final = re.compile("(?:รายจ่าย|งบ|ภาพ)?(?:ประจำ|ดำเนินงาน|ลงทุน|รวม)(?:ทั้งสิ้น|ล้าน|บาท)*")
+_ANY_BUDGET: Final = "any_budget"  # counts only without a budget after transfers
+_HEADINGS: Final = {
+    "": "ร้อยละ|%|เป้าหมาย|คงเหลือ|ใช้จ่าย|แผน|ยังไม่|เบิกจ่าย.*(?:po|ก่อหนี้)|(?:po|ก่อหนี้).*เบิกจ่าย",
+    "code": "รหัส",
+    "committed": "po|สำรองเงิน|ใบสั่งซื้อ",
+    "paid": "เบิกจ่าย",
+    "budget": "หลังโอน|สุทธิ",
+    _ANY_BUDGET: "^(?:วงเงิน|งบประมาณ|งบ|ที่|ได้รับ|จัดสรร)+(?:ล้าน|บาท)*$",
+    "name": "^(?:ชื่อ)?(?:จังหวัด|กลุ่มจังหวัด|หน่วยงาน)",
+}
+_CENTRAL: Final = re.compile("ส่วนกลางจัดสรร|ถือจ่าย")
+_AS_OF: Final = re.compile(r"(?:ถึง|ณ|\d [-–]) ?(?:วันที่)? ?(\d{1,2} ?\D{3,22}\d{2,4}|[\d/.-]{6,10})")
+_PRINTED: Final = re.compile("(?:พิมพ์|เรียก|ออก|จัดทำ)(?:รายงาน|ข้อมูล)? ?ณ")
+_PARTIAL: Final = re.compile("(?:เบิก|ใช้)จ่าย(?:เงิน|งบประมาณ|งบ|รายจ่าย| )*(?:(?P<carried>กันไว้)|ลงทุน(?! ?(?:และ|ร้อยละ)))")
+_YEAR: Final = re.compile(r"ปี(?:งบประมาณ)? ?(?:พ\. ?ศ\.)? ?(2[56]\d\d)")
+_TARGET: Final = re.compile(r"เป้าหมายการ(ใช้|เบิก)จ่าย ?เดือน ?(\D{3,12}?) ?(?:พ\.ศ\. ?)?(2[56]\d\d)((?:(?!เป้าหมาย).)*)")
+
+
+@dataclass(frozen=True, slots=True)
+class Table:
+    """The rows below the headings. `amounts` gives the column for each kind of expense and amount."""
+
+    sheet: Sheet
+    rows: Sequence[Row]
+    amounts: Mapping[tuple[str, str], int]
+    name: int | None
+    code: int | None
+    text: str  # around the table
+
+    def label(self, row: Row) -> str:
+        """Return the name in a row. A total's label can begin in an earlier column."""
+        texts = (one for one in (cell(row, self.name), *row.values) if isinstance(one, str))
+        return next((canonical(one)[:100] for one in texts if any(map(str.isalpha, one))), "")
+
+    def units(self, row: Row) -> frozenset[str]:
+        """Return the units that a row can mean. There are several if its name and code disagree."""
+        named = units_named(canonical(shown(cell(row, self.name))))
+        code = canonical(shown(cell(row, self.code))).replace(",", "")
+        coded = frozenset(filter(None, [_gfmis_codes().get(code)]))
+        return named & coded or named | coded
+
+    @property
+    def is_partial(self) -> bool:
+        """Whether the title limits the table to carried money or to capital expenditure."""
+        part = _PARTIAL.search(_text(self.sheet.rows[: -len(self.rows) - 1]))
+        return bool(part and (part["carried"] or ("capital", "paid") not in self.amounts))
+
+    @property
+    def as_of(self) -> dt.date | None:
+        """The date of the figures, which is earlier than the date of printing."""
+        return next(filter(None, map(read_date, _AS_OF.findall(_PRINTED.sub("", self.text)))), None)
+
+    @property
+    def fiscal_year(self) -> int | None:
+        """The stated fiscal year in the Common Era, or else that of the date."""
+        if found := _YEAR.search(self.text):
+            return to_common_year(int(found[1]))
+        return common_fiscal_year(day) if (day := self.as_of) else None
+
+    @property
+    def scale(self) -> int | None:
+        """The stated unit of money, in baht."""
+        return next(filter(None, map(named_scale, self.text.splitlines())), None)
+
+
+def cell(row: Row, column: int | None) -> Value:
+    """Return a cell, or None if the row or the table lacks the column."""
+    return row.values[column] if column is not None and column < len(row.values) else None
+
+
+def is_central(sheet: Sheet) -> bool:
+    """Tell whether a sheet lists the money that central agencies spend in each province."""
+    return bool(_CENTRAL.search(_text(sheet.rows[:_EDGE_ROWS])))
+
+
+def find_table(sheet: Sheet) -> Table | None:
+    """Return a sheet's table of the provinces' own budgets, if it has one."""
+    above = Row(0, ())
+    for index, row in enumerate(() if is_central(sheet) else sheet.rows[:_EDGE_ROWS]):
+        amounts, labels = _columns(above, row)
+        above = row
+        below = (_heading(cell(one, at)) for one in sheet.rows[index + 1 : index + 2] for at in amounts.values())
+        is_divided = any(_ONLY_EXPENSE.fullmatch(text) or "ร้อยละ" in text for text in below)
+        if not is_divided and all(("all", name) in amounts for name in AMOUNTS):
+            text = _text([*sheet.rows[: index + 1], *sheet.rows[-_EDGE_ROWS:]])
+            table = Table(sheet, sheet.rows[index + 1 :], amounts, labels.get("name"), labels.get("code"), text)
+            sample = [one for one in table.rows[:_EDGE_ROWS] if any(cell(one, at) for at in amounts.values())]
+            known = sum(bool(table.units(one)) for one in sample)
+            return table if known and 2 * known >= len(sample) else None
+    return None
+
+
+def stated_targets(sheets: Sequence[Sheet], fiscal_year: int | None) -> Iterator[tuple[int, str, str, str]]:
+    """Yield the month (1 is October), expense, measure and percentage of each target in the footnotes."""
+    for sheet in sheets:
+        for verb, name, year, rest in _TARGET.findall(_text(sheet.rows[-_EDGE_ROWS:])):
+            month = month_of(name)
+            if not month or fiscal_year_of_month(to_common_year(int(year)), month) != fiscal_year:
+                continue
+            for expense, word in _EXPENSES.items():
+                found = re.search(word + r" ?ร้อยละ ?((?:100|\d\d?)(?:\.\d\d?)?)(?!\d)", rest)
+                if found:
+                    percent = format_trimmed(Decimal(found[1]), grouped=False)
+                    yield fiscal_month(month), expense, "used" if verb == "ใช้" else "paid", percent
+
+
+def _columns(above: Row, row: Row) -> tuple[dict[tuple[str, str], int], dict[str, int]]:
+    """Read one or two rows of headings. An amount with two columns is ambiguous and gets none."""
+    amounts: dict[tuple[str, str], list[int]] = {}
+    labels: dict[str, int] = {}
+    width = range(max(len(above.values), len(row.values)))
+    uppers, lowers = ([_heading(cell(one, column)) for column in width] for one in (above, row))
+    for column, (upper, lower) in enumerate(zip(_spread(uppers, lowers), lowers, strict=True)):
+        field = _first_match(_HEADINGS, upper if not lower or _ONLY_EXPENSE.fullmatch(lower) else lower)
+        if field in (*AMOUNTS, _ANY_BUDGET):
+            expense = _first_match(_EXPENSES, f"{upper} {lower}") or "all"
+            amounts.setdefault((expense, field), []).append(column)
+        else:
+            labels.setdefault(field, column)
+    for expense in _EXPENSES:
+        amounts.setdefault((expense, "budget"), amounts.pop((expense, _ANY_BUDGET), []))
+    return {key: columns[0] for key, columns in amounts.items() if len(columns) == 1}, labels
+
+
+def _spread(uppers: Sequence[str], lowers: Sequence[str]) -> list[str]:
+    """Give each column its group's heading. Where the groups repeat their columns, it can stand above any of them."""
+    counts, spread = Counter(filter(None, lowers)), list(uppers)
+    groups: list[dict[str, int]] = []
+    for column, lower in enumerate(lowers):
+        if column and lower and not spread[column]:
+            spread[column] = spread[column - 1]
+        if counts[lower] > 1:
+            if not groups or lower in groups[-1]:
+                groups.append({})
+            groups[-1][lower] = column
+    names = [{uppers[column] for column in group.values()} - {""} for group in groups]
+    if all(len(one) == 1 for one in names) and len(set(map(len, groups))) == 1:
+        for group, (name,) in zip(groups, names, strict=True):
+            for column in group.values():
+                spread[column] = name
+    return spread
+
+
+def _heading(value: Value) -> str:
+    return plain_heading(shown(value)[:200].replace("%", "ร้อยละ"))
+
+
+def _first_match(patterns: Mapping[str, str], text: str) -> str:
+    return next((name for name, pattern in patterns.items() if re.search(pattern, text)), "")
+
+
+def _text(rows: Sequence[Row]) -> str:
+    return "\n".join(canonical(" ".join(map(shown, row.values))[:1000]) for row in rows)
+
+
+@cache
+def _gfmis_codes() -> dict[str, str]:
+    text = files("workflows.budget.readers.spending").joinpath("gfmis_codes.csv").read_text("utf-8")
+    return {row["gfmis_code"]: row["unit"] for row in csv.DictReader(text.splitlines())}
+
+
+def all_units() -> set[str]:
+    """Return the codes of the provinces and clusters that a complete report lists."""
+    return set(_gfmis_codes().values())

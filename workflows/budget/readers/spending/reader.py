@@ -1,0 +1,171 @@
+"""Reads each unit's budget, commitments and payments, and checks them against the report's own totals."""
+
+from __future__ import annotations
+
+import datetime as dt
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
+from decimal import ROUND_HALF_UP
+from typing import Final
+
+from workflows.budget.readers.spending.layout import (
+    AMOUNTS,
+    Table,
+    all_units,
+    cell,
+    find_table,
+    is_central,
+    stated_targets,
+)
+from workflows.core.money import MAX_SATANG, SATANG_PER_BAHT, format_whole_baht
+from workflows.imports.readers.cells.preparation import prepare
+from workflows.imports.readers.errors import FileUnreadable, Reason
+from workflows.imports.readers.findings import Place
+from workflows.imports.readers.formats.format_detection import open_file
+from workflows.imports.readers.interpretation.interpreter import Interpreter
+from workflows.imports.readers.sheets import Opened, Row, letters, listed, shown
+from workflows.imports.readers.values.amounts import read_number
+from workflows.imports.readers.values.scales import in_unit
+
+_MILLION: Final = 1_000_000
+_TOTAL: Final = re.compile(r"(?:ยอด|ผล)?รวม|(?:grand |sub)?total", re.IGNORECASE)
+_NO_UNIT: Final = re.compile("(?:ชื่อ|กลุ่ม|จังหวัด|[/ ])+|(?:(?:ค่า)?เฉลี่ย|คิดเป็น|ร้อยละ).*")  # a heading or a statistic
+_Amounts = Mapping[tuple[str, str], int]
+
+
+@dataclass(frozen=True, slots=True)
+class SpendingLine:
+    """A unit's budget, open commitments and payments in satang, for `all`, `current` and `capital` expenditure."""
+
+    at: Place
+    unit: str
+    amounts: dict[str, tuple[int, int, int]]
+
+
+@dataclass(frozen=True, slots=True)
+class SpendingFile:
+    """One report. `notices` gives the details of each warning by its code."""
+
+    lines: list[SpendingLine]
+    as_of: dt.date | None
+    fiscal_year: int | None  # C.E.
+    notices: dict[str, str]
+    targets: list[tuple[int, str, str, str]]
+
+
+def refusal(problem: str, text: str = "") -> FileUnreadable:
+    """Return the error for a report that cannot be used."""
+    message = f"Expected a consistent report on the provinces' spending, but found: {problem} {text}"
+    return FileUnreadable(message, reason=Reason.INVALID_SPENDING, problem=problem, text=text)
+
+
+def read_spending(content: bytes) -> SpendingFile:
+    """Read the whole workbook or its sheet of provinces. Of several weeks in one file, the newest is read.
+
+    Raises:
+        FileUnreadable: The file lacks that sheet, or its figures are unreadable or contradict each other.
+    """
+    opened = open_file(content)
+    # A filter only hides rows, and the total still includes them.
+    sheets = [replace(one, hidden_rows=(), hidden_columns=()) for one in opened.sheets if find_table(one)]
+    tables = list(filter(None, map(find_table, prepare(Opened(sheets), Interpreter({}))[0].sheets)))
+    if not tables:
+        raise refusal("central" if any(map(is_central, opened.sheets)) else "no_sheet")
+    if not (tables := [one for one in tables if not one.is_partial]):
+        raise refusal("partial")
+    newest = max(one.as_of or dt.date.min for one in tables)
+    readings = [_read(one) for one in tables if (one.as_of or dt.date.min) == newest]
+    found = max(readings, key=lambda one: len(one.lines))
+    totals = {line.unit: line.amounts["all"] for line in found.lines}
+    if any(totals.get(line.unit) != line.amounts["all"] for one in readings for line in one.lines):
+        raise refusal("sheets_differ", listed([one.lines[0].at.sheet or "" for one in readings]))
+    if tables[1:]:
+        found.notices["several_sheets"] = found.lines[0].at.sheet or ""
+    return replace(found, targets=sorted(set(stated_targets(opened.sheets, found.fiscal_year))))
+
+
+def _read(table: Table) -> SpendingFile:
+    rows = [row for row in table.rows if _has_figures(table, row)]
+    largest = max((read_number(cell(row, table.amounts["all", "budget"])) or 0 for row in rows), default=0)
+    scale = table.scale or (_MILLION if largest < _MILLION else 1)
+    lines: dict[str, SpendingLine] = {}
+    counted: dict[int, _Amounts] = {}
+    totals: dict[int, _Amounts] = {}
+    unknown = []
+    for row in rows:
+        amounts = {key: _satang(table, row, column, scale) for key, column in table.amounts.items()}
+        label, units = table.label(row), table.units(row)
+        if _TOTAL.match(label) or not (label or units):
+            totals[row.number] = amounts
+            continue
+        counted[row.number] = amounts
+        if len(units) > 1 or units & lines.keys():
+            raise refusal("unit", f"{row.number} ({label})")
+        if units:
+            lines[min(units)] = SpendingLine(Place(table.sheet.name, row.number), min(units), _by_expense(amounts))
+        else:
+            unknown.append(label)
+    if not lines:
+        raise refusal("no_sheet")
+    step = _precision(list(counted.values()), scale)
+    _check_sums(table, counted, totals, step)
+    missing = sorted(all_units() - lines.keys())
+    notices = (
+        ("unknown_units", unknown, listed(unknown)),
+        ("missing_units", missing, listed(missing)),
+        ("rounded", step > SATANG_PER_BAHT, format_whole_baht(step)),
+        ("no_split", any(not {"current", "capital"} <= one.amounts.keys() for one in lines.values()), ""),
+        ("no_total", not totals, ""),
+        ("no_scale", not table.scale, f"{scale:,}"),
+        ("no_date", not table.as_of, ""),
+    )
+    noted = {code: text for code, applies, text in notices if applies}
+    return SpendingFile(list(lines.values()), table.as_of, table.fiscal_year, noted, [])
+
+
+def _has_figures(table: Table, row: Row) -> bool:
+    if _NO_UNIT.fullmatch(table.label(row)):
+        return False
+    return any(read_number(cell(row, at)) is not None for at in table.amounts.values()) or bool(table.units(row))
+
+
+def _satang(table: Table, row: Row, column: int, scale: int) -> int:
+    """Return an amount. A dash is zero, and so is an empty cell outside the columns of totals."""
+    value = cell(row, column)
+    text = shown(value).strip()
+    is_optional = all(table.amounts["all", name] != column for name in AMOUNTS)
+    if text in {"-", "–"} or (not text and is_optional):
+        return 0
+    number = read_number(in_unit(value, scale))
+    if number is None or abs(number) > MAX_SATANG // (scale * SATANG_PER_BAHT):
+        raise refusal("amount", f"{letters(column)}{row.number}")
+    return int((number * scale * SATANG_PER_BAHT).to_integral_value(ROUND_HALF_UP))
+
+
+def _by_expense(amounts: _Amounts) -> dict[str, tuple[int, int, int]]:
+    complete = (kind for kind in ("all", "current", "capital") if all((kind, name) in amounts for name in AMOUNTS))
+    return {kind: (amounts[kind, "budget"], amounts[kind, "committed"], amounts[kind, "paid"]) for kind in complete}
+
+
+def _precision(rows: Sequence[_Amounts], scale: int) -> int:
+    """Return the last digit's value in satang. Excel writes only the two displayed decimals to CSV."""
+    step = scale
+    while step > 1 and any(amount % step for row in rows for amount in row.values()):
+        step //= 10
+    return step
+
+
+def _check_sums(table: Table, rows: Mapping[int, _Amounts], totals: Mapping[int, _Amounts], step: int) -> None:
+    rounding = step if step > 1 else 0
+    for number, row in rows.items():
+        parts = _by_expense(row)
+        for name in AMOUNTS if {"current", "capital"} <= parts.keys() else ():
+            if abs(row["current", name] + row["capital", name] - row["all", name]) > rounding:
+                raise refusal("parts", f"{letters(table.amounts['all', name])}{number}")
+    if totals:
+        number = max(totals, key=lambda one: totals[one]["all", "budget"])  # The others are subtotals.
+        for key, column in reversed(list(table.amounts.items())):
+            summed, stated = sum(row[key] for row in rows.values()), totals[number][key]
+            if 2 * abs(summed - stated) > rounding * (len(rows) + 1):
+                raise refusal("total", f"{letters(column)}{number}")

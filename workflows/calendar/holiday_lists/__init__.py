@@ -1,1 +1,0 @@
-"""The parts of the holiday reader. Its entry point is `workflows.calendar.imports`."""

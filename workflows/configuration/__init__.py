@@ -1,1 +1,0 @@
-"""The commands by which administrators change the rules of an installation."""

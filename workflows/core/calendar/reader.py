@@ -1,0 +1,139 @@
+"""Reads the days off of areas; a calendar that did not change costs one small question a transaction."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Sequence
+from dataclasses import dataclass
+from functools import cache
+from typing import Any, Final
+
+from sqlalchemy import ColumnElement, RootTransaction, Row, or_, select
+from sqlalchemy.orm import Session
+
+from engine import Cache, Prepared
+from workflows.core.calendar.area_calendar import AwaitedDay, Calendar, calendar_of
+from workflows.core.calendar.holidays import DayOff, DaysOff
+from workflows.core.calendar.models import CalendarRevision, Holiday, WorkingHours
+from workflows.core.calendar.shipped_holidays import ANNOUNCED_UNTIL, shipped_awaited, shipped_holidays
+from workflows.core.calendar.working_hours import Hours
+
+_IN_SESSION: Final = "workflows.core.calendar"
+_NEWEST: Final = Prepared(
+    select(CalendarRevision.id, CalendarRevision.stamp, CalendarRevision.announced_until)
+    .order_by(CalendarRevision.id.desc())
+    .limit(1)
+)
+
+
+@dataclass(frozen=True, slots=True)
+class _Revision:
+    id: int
+    stamp: str
+    announced_until: dt.date
+
+
+def read_calendar(session: Session, areas: Sequence[str]) -> Calendar:
+    """Return the calendar in force for areas (`TH`, a region, a province); the shipped one before any was written."""
+    revision = _newest(session)
+    if revision is None:
+        return shipped_calendar(tuple(areas))
+    content = _content(session, revision)
+    key = (revision.stamp, tuple(area for area in areas if area in content.areas))
+    return _calendars.get_or_load(key, lambda: _of_areas(content, revision, key[1]))
+
+
+def own_hours(session: Session) -> frozenset[str]:
+    """Return the areas and offices for which working hours are set; read once for each revision of the calendar."""
+    revision = _newest(session)
+    if revision is None:
+        return frozenset()
+    found = _with_hours.get(revision.stamp)
+    if found is None:
+        areas = session.scalars(select(WorkingHours.area).where(*in_force(WorkingHours, revision.id)).distinct())
+        found = frozenset(areas)
+        _with_hours.put(revision.stamp, found)
+    return found
+
+
+@cache
+def shipped_calendar(areas: tuple[str, ...]) -> Calendar:
+    """Return the calendar of areas as the product is shipped with it, without a database."""
+    return Calendar(
+        DaysOff(holiday.as_day_off() for holiday in shipped_holidays() if holiday.area in areas),
+        ANNOUNCED_UNTIL,
+        tuple(AwaitedDay(day.date, day.until, day.name) for day in shipped_awaited() if day.until),
+        areas=areas,
+    )
+
+
+@dataclass(frozen=True, slots=True)
+class _Content:
+    """The days off and working hours of all areas by one revision: after a change many areas are asked for at once."""
+
+    days: Sequence[Row[Any]]
+    hours: Sequence[Hours]
+    areas: frozenset[str]
+    """Those that have any of their own; most provinces have none and share the calendar of their region."""
+
+
+# A revision's stamp identifies its content in any database.
+_with_hours: Final = Cache[str, frozenset[str]](4)
+_contents: Final = Cache[str, _Content](4)
+_calendars: Final = Cache[tuple[str, tuple[str, ...]], Calendar](256)
+
+
+def _newest(session: Session) -> _Revision | None:
+    """Return the newest revision, asked for once a transaction."""
+    connection = session.connection()
+    transaction = connection.get_transaction()
+    asked: tuple[RootTransaction | None, _Revision | None] | None = session.info.get(_IN_SESSION)
+    if asked is not None and asked[0] is transaction:
+        return asked[1]
+    session.flush()
+    row = _NEWEST.row(connection, {})
+    revision = _Revision(**row) if row is not None else None
+    session.info[_IN_SESSION] = (transaction, revision)
+    return revision
+
+
+def forget(session: Session) -> None:
+    """Ask again in this transaction: the calendar was changed in it."""
+    session.info.pop(_IN_SESSION, None)
+
+
+def _content(session: Session, revision: _Revision) -> _Content:
+    found = _contents.get(revision.stamp)
+    if found is None:
+        days: Sequence[Any] = session.execute(
+            select(Holiday.area, Holiday.date, Holiday.until, Holiday.name, Holiday.source)
+            .where(*in_force(Holiday, revision.id))
+            .order_by(Holiday.date, Holiday.id)
+        ).all()
+        hours = session.execute(
+            select(WorkingHours.__table__).where(*in_force(WorkingHours, revision.id)).order_by(WorkingHours.id)
+        )
+        settings = tuple(
+            Hours(area=row.area, valid_from=row.valid_from, opens=row.opens, closes=row.closes, due_at=row.due_at)
+            for row in hours
+        )
+        areas = frozenset(each.area for each in days) | {each.area for each in settings}
+        found = _Content(days, settings, areas)
+        _contents.put(revision.stamp, found)
+    return found
+
+
+def _of_areas(content: _Content, revision: _Revision, areas: Sequence[str]) -> Calendar:
+    held = [row for row in content.days if row.area in areas]
+    return calendar_of(
+        areas,
+        (DayOff(row.date, row.name, row.source) for row in held if row.until is None),
+        revision.announced_until,
+        (AwaitedDay(row.date, row.until, row.name) for row in held if row.until is not None),
+        (hours for hours in content.hours if hours.area in areas),
+    )
+
+
+def in_force(table: type[Holiday | WorkingHours], revision: int) -> tuple[ColumnElement[bool], ...]:
+    """Return the conditions of what a revision holds."""
+    return table.added_in <= revision, or_(table.withdrawn_in.is_(None), table.withdrawn_in > revision)

@@ -1,0 +1,110 @@
+"""Draws bars from zero and progress against a target."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from decimal import Decimal
+from typing import Final
+
+from workflows.core.charts.figure import WIDE, Cell, Drawing, Figure, Row, link, value_cell, with_unit
+from workflows.core.charts.labels import LINE_HEIGHT, text_width, wrapped
+from workflows.core.charts.numbers import label_text
+from workflows.core.charts.specs import BarChart, Progress
+from workflows.core.charts.svg import Colour, canvas, element, paint, swatch, text
+from workflows.core.charts.texts import Words
+
+_THINNEST: Final = 0.4
+"""The least width of a bar in per cent, so that a small value does not look like zero."""
+
+
+def bar_svg(value: Decimal | float, most: Decimal | float, least: Decimal | float = 0, colour: Colour = "brand") -> str:
+    """Return one bar for a table cell. Its scale includes zero, `least` and `most`; the row must show the number."""
+    low, high = _extent(map(Decimal, (value, least, most)))
+    parts = [_bar(Decimal(value), low, high, y=0, height=10)]
+    if low < 0:
+        parts.append(_rule(_share(Decimal(0), low, high), 0, 10, stroke=paint("ink")))
+    return element("svg", *parts, class_="chart-bar", width="100%", height=10, fill=paint(colour), aria_hidden="true")
+
+
+def bar_figure(chart: BarChart, words: Words) -> Figure:
+    """Return a table with a bar in each row, so that the browser wraps long labels."""
+    low, high = _extent(bar.value for bar in chart.bars)
+    others: Colour = "edge" if any(bar.highlighted for bar in chart.bars) else "brand"
+    rows = [
+        Row(
+            Cell(bar.label, url=link(bar.url)),
+            [value_cell(bar.value, words, bar.note)],
+            bar.highlighted,
+            "" if bar.value is None else bar_svg(bar.value, high, low, "brand" if bar.highlighted else others),
+        )
+        for bar in chart.bars
+    ]
+    headings = [chart.heading or words.item, chart.unit or words.value]
+    return Figure("bars", headings, rows, notes=[] if rows else [words.no_data])
+
+
+def bar_drawing(figure: Figure) -> Drawing:
+    """Return the table of a bar chart as one drawing, for documents."""
+    values = [with_unit(row.cells[0].text, row.cells[0].note) for row in figure.rows]
+    column = min(WIDE / 3, max(map(text_width, [*values, figure.headings[1]])) + 1)
+    rows = [(figure.headings[0], figure.headings[1], True, "")]
+    rows += [
+        (row.heading.text, value, row.highlighted, row.bar) for row, value in zip(figure.rows, values, strict=True)
+    ]
+    parts, top, width = [], 0, WIDE - column - 16
+    for label, value, bold, bar in rows:
+        left, right, weight = wrapped(label, width), wrapped(value, column), 600 if bold else None
+        for lines, x, anchor in ((left, 0, None), (right, WIDE, "end")):
+            for index, line in enumerate(lines):
+                parts.append(text(line, x, top + 17 + index * LINE_HEIGHT, text_anchor=anchor, font_weight=weight))
+        top += max(len(left), len(right)) * LINE_HEIGHT + 2
+        if bar:
+            parts.append(canvas(width, 10, bar, y=top))
+            top += 16
+    return Drawing(canvas(WIDE, top, *parts), WIDE, top)
+
+
+def progress_figure(chart: Progress, words: Words) -> Figure:
+    """Return a bar with marks for the target and the baseline. The legend gives all of its numbers."""
+    low, high = _extent((chart.value, chart.target, chart.baseline))
+    parts = [element("rect", y=6, width="100%", height=12, rx=2, fill=paint("edge"), fill_opacity=0.2)]
+    entries = [(element("rect", y=3, width=28, height=10, rx=2, fill=paint("brand")), words.latest, chart.value)]
+    notes = []
+    if chart.value is not None:
+        parts.append(_bar(chart.value, low, high, y=6, height=12, fill=paint("brand")))
+        gap = chart.value - chart.target if chart.lower_is_better else chart.target - chart.value
+        notes.append(
+            words.remaining.format(f"{label_text(gap, words)} {chart.unit}".strip()) if gap > 0 else words.reached
+        )
+    for name, value, dashes in ((words.target, chart.target, None), (words.baseline, chart.baseline, "3 2")):
+        if value is not None:
+            at = min(99.6, max(0.4, _share(value, low, high)))
+            style = {"stroke": paint("ink"), "stroke_width": "2.5", "stroke_dasharray": dashes}
+            parts += [_rule(at, 6, 18, stroke=paint("surface"), stroke_width=5), _rule(at, 0, 24, **style)]
+            entries.append((_rule(50, 0, 16, **style), name, value))
+    svg = element("svg", *parts, width="100%", height=24, role="img", aria_label=chart.title)
+    rows = [Row(Cell(name), [value_cell(value, words)]) for _symbol, name, value in entries]
+    legend = [
+        (swatch(symbol), f"{name}: {value_cell(value, words).text} {'' if value is None else chart.unit}".strip())
+        for symbol, name, value in entries
+    ]
+    return Figure("progress", [words.item, chart.unit or words.value], rows, [Drawing(svg, WIDE, 24)], legend, notes)
+
+
+def _extent(values: Iterable[Decimal | None]) -> tuple[Decimal, Decimal]:
+    known = [Decimal(0), *(value for value in values if value is not None)]
+    return min(known), max(known)
+
+
+def _share(value: Decimal, low: Decimal, high: Decimal) -> float:
+    return float(100 * (value - low) / (high - low or 1))
+
+
+def _bar(value: Decimal, low: Decimal, high: Decimal, **attributes: str | float) -> str:
+    zero = _share(Decimal(0), low, high)
+    width = max(_THINNEST, abs(_share(value, low, high) - zero)) if value else 0
+    return element("rect", x=f"{zero - width if value < 0 else zero:.2f}%", width=f"{width:.2f}%", rx=2, **attributes)
+
+
+def _rule(share: float, top: float, bottom: float, **attributes: str | float | None) -> str:
+    return element("line", x1=f"{share:.2f}%", x2=f"{share:.2f}%", y1=top, y2=bottom, **attributes)

@@ -1,0 +1,71 @@
+"""Defines a rendered chart: its drawings, legend and table."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from decimal import Decimal
+from typing import Final
+
+from workflows.core.charts.texts import Words
+from workflows.core.numbers import format_trimmed
+
+WIDE: Final = 640
+NARROW: Final = 330
+
+
+@dataclass(frozen=True, slots=True)
+class Cell:
+    """A table cell in plain text."""
+
+    text: str
+    note: str = ""
+    url: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Row:
+    """A table row; `bar` is SVG markup."""
+
+    heading: Cell
+    cells: Sequence[Cell]
+    highlighted: bool = False
+    bar: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Drawing:
+    """SVG markup and its natural size."""
+
+    svg: str
+    width: float
+    height: float
+
+
+@dataclass(frozen=True, slots=True)
+class Figure:
+    """Everything that a page or a document shows of a chart."""
+
+    kind: str
+    headings: Sequence[str]
+    rows: Sequence[Row]
+    drawings: Sequence[Drawing] = ()  # a second drawing replaces the first in narrow columns
+    legend: Sequence[tuple[str, str]] = ()  # the SVG markup of a symbol, and its text
+    notes: Sequence[str] = ()
+
+
+def value_cell(value: Decimal | None, words: Words, note: str = "", url: str = "") -> Cell:
+    """Return the cell of a value. Without a value, the note says why there is none."""
+    if value is None:
+        return Cell(note or words.no_data, url=link(url))
+    return Cell(format_trimmed(value), note, link(url))
+
+
+def link(url: str) -> str:
+    """Return a URL if it leads to a web page, and otherwise an empty string."""
+    return url if url.startswith(("/", "?", "#", "https://", "http://")) else ""
+
+
+def with_unit(name: str, unit: str) -> str:
+    """Return a column heading."""
+    return f"{name} ({unit})" if unit else name

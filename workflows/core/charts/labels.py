@@ -1,0 +1,92 @@
+"""Measures, wraps and places text so that labels do not overlap."""
+
+from __future__ import annotations
+
+import re
+import unicodedata
+from collections.abc import Iterable
+from dataclasses import dataclass, field
+from itertools import accumulate
+from typing import Final
+
+from workflows.core.charts.svg import FONT_SIZE, element, paint, text
+
+Box = tuple[float, float, float, float]
+"""Left, top, right and bottom."""
+
+LINE_HEIGHT: Final = 22
+_BREAKS: Final = re.compile(r"(?<= )|(?=[เแโใไ])|(?<=์)")  # after a space, or at a Thai syllable boundary
+_WIDTHS: Final = {
+    **dict.fromkeys(" .,:;iljเ", 0.32),
+    **dict.fromkeys("0123456789", 0.6),
+    **dict.fromkeys("MWmw%@…ญฌฒณ", 0.95),
+}
+
+
+def text_width(content: str) -> float:
+    """Return a generous estimate of a text's width in Sarabun. Thai marks above and below a letter take no space."""
+    return FONT_SIZE * sum(_WIDTHS.get(sign, 0.66) for sign in str(content) if unicodedata.category(sign) != "Mn")
+
+
+def wrapped(content: str, width: float) -> list[str]:
+    """Split a text into lines that fit a width."""
+    rest, lines = " ".join(content.split()), []
+    while (end := _fitting(rest, width)) < len(rest):
+        breaks = [found.start() for found in _BREAKS.finditer(rest, end // 2, end) if found.start()]
+        end = max(breaks, key=lambda at: (rest[at - 1] == " ", at), default=end)
+        lines.append(rest[:end].rstrip())
+        rest = rest[end:].lstrip()
+    return [*lines, rest]
+
+
+def clipped(content: str, width: float) -> str:
+    """Return a text that fits a width, with an ellipsis if it was cut."""
+    return content if text_width(content) <= width else f"{content[: _fitting(content, width - FONT_SIZE)]}…"
+
+
+def _fitting(content: str, width: float) -> int:
+    widths = accumulate(map(text_width, content))
+    return next((max(1, index) for index, used in enumerate(widths) if used > width), len(content))
+
+
+@dataclass(slots=True)
+class Labels:
+    """Places labels inside `bounds`, in order of importance, and leaves out those that have no space."""
+
+    bounds: Box
+    taken: list[Box] = field(default_factory=list)
+
+    def avoid(self, x: float, y: float, radius: float) -> None:
+        """Keep labels off a marker."""
+        self.taken.append((x - radius, y - radius, x + radius, y + radius))
+
+    def place(self, content: str, centres: Iterable[tuple[float, float]], *, bold: bool = False) -> str:
+        """Return the label at the first free position, or an empty string."""
+        half, rise = text_width(content) / 2 + 2, FONT_SIZE * 0.68
+        left, top, right, bottom = self.bounds
+        for wanted, y in centres:
+            x = min(max(wanted, left + half), right - half)
+            box = (x - half, y - rise, x + half, y + rise)
+            inside = 2 * half <= right - left and top <= box[1] and box[3] <= bottom
+            if inside and not any(_overlap(box, other) for other in self.taken):
+                self.taken.append(box)
+                return text(content, x, y + FONT_SIZE * 0.36, font_weight=600 if bold else None)
+        return ""
+
+
+def label_layer(labels: Iterable[str]) -> str:
+    """Return placed labels with a halo that keeps them readable over lines."""
+    return element(
+        "g",
+        *labels,
+        text_anchor="middle",
+        stroke=paint("surface"),
+        stroke_width=3,
+        stroke_linejoin="round",
+        paint_order="stroke",
+        pointer_events="none",
+    )
+
+
+def _overlap(one: Box, other: Box) -> bool:
+    return one[0] < other[2] and other[0] < one[2] and one[1] < other[3] and other[1] < one[3]

@@ -1,0 +1,272 @@
+"""Draws line charts and sparklines."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from decimal import Decimal
+from itertools import pairwise
+from statistics import median_low
+from typing import Final
+
+from workflows.core.charts.figure import NARROW, WIDE, Cell, Drawing, Figure, Row, value_cell, with_unit
+from workflows.core.charts.labels import Labels, clipped, label_layer, text_width
+from workflows.core.charts.numbers import axis_ticks, label_text, tick_texts
+from workflows.core.charts.specs import Break, Line, LineChart, Point, Sparkline
+from workflows.core.charts.svg import Colour, canvas, element, paint, swatch, text, tooltip
+from workflows.core.charts.texts import Words
+from workflows.core.numbers import format_trimmed
+
+_HEIGHT, _TOP, _BOTTOM, _AXIS = 270, 44, 218, 244
+_INSET: Final = 20
+_MARKER_SPACE: Final = 9
+_MANY_YEARS: Final = 4
+_MOST_LABELS: Final = 20
+_STYLES: Final[Sequence[tuple[Colour, str | None]]] = (
+    ("brand", None),
+    ("due", "1 4"),
+    ("partly", "12 4"),
+    ("declined", "9 4 1 4"),
+    ("edge", None),
+    ("ink", "3 4"),
+)
+_TARGET_DASHES: Final = "5 6"
+
+_Known = tuple[Point, Decimal]
+
+
+@dataclass(frozen=True, slots=True)
+class _Series:
+    line: Line
+    runs: Sequence[Sequence[_Known]]
+    rank: int  # among the measured lines, or among the targets
+
+    @property
+    def known(self) -> list[_Known]:
+        return [known for run in self.runs for known in run]
+
+    def stroke(self, path: str) -> str:
+        colour, dashes = _STYLES[self.rank]
+        return element(
+            "path",
+            d=path,
+            fill="none",
+            stroke=paint(colour),
+            stroke_linecap="round",
+            stroke_linejoin="round",
+            stroke_width=1.8 if self.rank or self.line.target else 2.5,
+            stroke_dasharray=_TARGET_DASHES if self.line.target else dashes,
+        )
+
+    def marker(self, x: float, y: float, *children: str, provisional: bool = False) -> str:
+        colour = paint(_STYLES[self.rank][0])
+        fill = paint("surface") if provisional or self.line.target else colour
+        style: dict[str, str | float] = {"fill": fill, "stroke": colour, "stroke_width": 1.8}
+        if self.line.target:
+            return element("path", *children, d=f"M{x:.1f} {y - 5:.1f}l5 5-5 5-5-5z", **style)
+        return element("circle", *children, cx=x, cy=y, r=2 if self.rank and not provisional else 3.5, **style)
+
+
+@dataclass(frozen=True, slots=True)
+class _Scale:
+    days: tuple[dt.date, dt.date]
+    values: tuple[Decimal, Decimal]
+    xs: tuple[float, float]
+    ys: tuple[float, float]
+
+    def x(self, day: dt.date) -> float:
+        first, last = self.days
+        return _between(self.xs, (day - first) / (last - first) if first != last else 0.5)
+
+    def y(self, value: Decimal) -> float:
+        low, high = self.values
+        return _between(self.ys, float((value - low) / (high - low)) if low != high else 0.5)
+
+    def path(self, series: _Series) -> str:
+        return "".join("M" + " ".join(f"{self.x(p.at):g},{self.y(value):g}" for p, value in run) for run in series.runs)
+
+
+def line_figure(chart: LineChart, words: Words) -> Figure:
+    """Return a line chart in two widths, with its legend and its table."""
+    lines = [line for line in chart.lines if line.points]
+    headings = [words.period, *(with_unit(line.name or words.value, chart.unit) for line in lines)]
+    ranked = [
+        _Series(line, _runs(line, chart.breaks), rank)
+        for target in (False, True)
+        for rank, line in enumerate(line for line in lines if line.target == target)
+    ]
+    series = [one for one in ranked if one.runs and one.rank < len(_STYLES)]
+    rows = _rows(lines, chart.breaks, words)
+    if not series:
+        return Figure("line", headings, rows, notes=[words.no_data])
+    periods = sorted({point.at: point.label for one in reversed(series) for point in one.line.points}.items())
+    breaks = [one for one in chart.breaks if periods[0][0] < one.at <= periods[-1][0]]
+    drawings = [_drawing(chart, series, periods, breaks, words=words, width=width) for width in (WIDE, NARROW)]
+    left_out = ", ".join(str(one.line.name) for one in ranked if one.rank >= len(_STYLES))
+    legend = [(swatch(one.stroke("M1 8H27"), one.marker(14, 8)), one.line.name) for one in series]
+    if len(lines) == 1 and not lines[0].target:
+        legend = []
+    if any(point.provisional for one in series for point, _value in one.known):
+        legend.append((swatch(series[0].marker(14, 8, provisional=True)), words.provisional))
+    if _missing(series[0]):
+        reasons = (str(point.note or words.no_data) for point in series[0].line.points if point.value is None)
+        legend.append((swatch(_crosses([14], 8)), " / ".join(dict.fromkeys(reasons))))
+    legend += [(swatch(_break_line(14, 0, 16)), one.label) for one in sorted(breaks, key=lambda one: one.at)]
+    return Figure("line", headings, rows, drawings, legend, [words.not_drawn.format(left_out)] if left_out else [])
+
+
+def sparkline_figure(chart: Sparkline) -> Figure:
+    """Return a sparkline whose accessible name gives its first and last value."""
+    line, width, height = Line(chart.title, chart.points), 96, 28
+    series, drawings = _Series(line, _runs(line, ()), 0), []
+    if known := series.known:
+        days, values = [point.at for point in chart.points], [value for _point, value in known]
+        scale = _Scale((min(days), max(days)), (min(values), max(values)), (5, width - 5), (height - 5, 5))
+        marked = [*(run[0] for run in series.runs[:-1] if len(run) == 1), known[-1]]
+        markers = [series.marker(scale.x(p.at), scale.y(value), provisional=p.provisional) for p, value in marked]
+        ends = dict.fromkeys(f"{point.label}: {format_trimmed(value)}" for point, value in (known[0], known[-1]))
+        name = f"{chart.title} ({'; '.join(ends)})"
+        svg = canvas(width, height, series.stroke(scale.path(series)), *markers, role="img", aria_label=name)
+        drawings.append(Drawing(svg, width, height))
+    return Figure("sparkline", [], [], drawings)
+
+
+def _runs(line: Line, breaks: Sequence[Break]) -> list[list[_Known]]:
+    """Split a line at missing values, at changes of method, and where it skips its usual interval."""
+    points = sorted(line.points, key=lambda point: point.at)
+    usual = median_low([(b.at - a.at).days for a, b in pairwise(points) if a.at != b.at] or [0])
+    runs: list[list[_Known]] = []
+    for before, point in zip([None, *points], points, strict=False):
+        if point.value is None:
+            continue
+        if before is None or before.value is None:
+            runs.append([])
+        elif not line.target:
+            skipped = (point.at - before.at).days > 1.5 * usual
+            if skipped or any(before.at < one.at <= point.at for one in breaks):
+                runs.append([])
+        runs[-1].append((point, point.value))
+    return runs
+
+
+def _rows(lines: Sequence[Line], breaks: Sequence[Break], words: Words) -> list[Row]:
+    columns = [{(point.at, point.label): point for point in line.points} for line in lines]
+    periods = sorted({period for column in columns for period in column})
+    rows = []
+    for index, (day, label) in enumerate(periods):
+        changes = "; ".join(str(one.label) for one in breaks if index and periods[index - 1][0] < one.at <= day)
+        rows.append(Row(Cell(label, changes), [_cell(column.get((day, label)), words) for column in columns]))
+    return rows
+
+
+def _cell(point: Point | None, words: Words) -> Cell:
+    if point is None:
+        return Cell("–")
+    status = words.provisional if point.provisional and point.value is not None else ""
+    return value_cell(point.value, words, point.note or status, point.url)
+
+
+def _drawing(
+    chart: LineChart,
+    series: Sequence[_Series],
+    periods: Sequence[tuple[dt.date, str]],
+    breaks: Sequence[Break],
+    *,
+    words: Words,
+    width: int,
+) -> Drawing:
+    ticks = axis_ticks([value for one in series for _point, value in one.known])
+    texts = tick_texts(ticks, words)
+    left = max(map(text_width, texts)) + 8
+    overhang = [text_width(clipped(periods[end][1], width / 3)) / 2 for end in (0, -1)]
+    xs = (max(left + _INSET, overhang[0]), width - max(_INSET, overhang[1]))
+    scale = _Scale((periods[0][0], periods[-1][0]), (ticks[0], ticks[-1]), xs, (_BOTTOM, _TOP))
+    parts = [text(clipped(chart.unit, width), 0, 15, "muted")] if chart.unit else []
+    for tick, content in zip(ticks, texts, strict=True):
+        y = scale.y(tick)
+        rule = element("line", x1=left, x2=width, y1=y, y2=y, stroke=paint("line" if tick else "edge"))
+        parts.append(
+            element("g", rule, text(content, left - 6, y + 5, "muted", text_anchor="end"), class_="chart-tick")
+        )
+    parts += _time_axis(periods, scale, width)
+    for change in breaks:
+        before = max(day for day, _label in periods if day < change.at)
+        parts.append(_break_line((scale.x(before) + scale.x(change.at)) / 2, _TOP - 12, _AXIS))
+    if missing := _missing(series[0]):
+        parts.append(_crosses([scale.x(day) for day in missing], _AXIS - 9))
+    labels = Labels((left, 19.5, width, _AXIS))
+    for one in reversed(series):
+        marks = _markers(one, scale, labels)
+        parts.append(element("g", one.stroke(scale.path(one)), *marks, data_line=one.line.name))
+    parts.append(label_layer(_value_labels(series, scale, labels, words)))
+    return Drawing(canvas(width, _HEIGHT, *parts, role="img", aria_label=chart.title), width, _HEIGHT)
+
+
+def _time_axis(periods: Sequence[tuple[dt.date, str]], scale: _Scale, width: int) -> Iterator[str]:
+    """Label the latest period, and earlier ones at even distances."""
+    same_month = [period for period in periods if period[0].month == periods[-1][0].month]
+    if len({day.year for day, _label in same_month}) >= _MANY_YEARS and len(periods) > 2 * len(same_month):
+        periods = same_month
+    names = [(scale.x(day), clipped(label, width / 3)) for day, label in periods]
+    space, last = max(text_width(name) for _x, name in names) + 6, float("inf")
+    for x, name in reversed(names):
+        if last - x >= space and text_width(name) / 2 <= min(x, width - x) + 1:
+            last = x
+            yield element("path", d=f"M{x:g} {_AXIS - 2}v6", stroke=paint("edge"))
+            yield text(name, x, _AXIS + 20, "muted", text_anchor="middle", class_="chart-period")
+
+
+def _markers(series: _Series, scale: _Scale, labels: Labels) -> Iterator[str]:
+    """Mark every point if there is space, and otherwise only the last, isolated and provisional ones."""
+    known = series.known
+    spacious = scale.x(known[-1][0].at) - scale.x(known[0][0].at) >= _MARKER_SPACE * (len(known) - 1)
+    for run in series.runs:
+        for point, value in run:
+            x, y = scale.x(point.at), scale.y(value)
+            if not series.rank and spacious:
+                labels.avoid(x, y, 4)
+            if spacious or point.provisional or len(run) == 1 or point is known[-1][0]:
+                tips = [tooltip(f"{point.label}: {format_trimmed(value)}")] if spacious else []
+                yield series.marker(x, y, *tips, provisional=point.provisional)
+
+
+def _value_labels(series: Sequence[_Series], scale: _Scale, labels: Labels, words: Words) -> Iterator[str]:
+    """Label the last value of the main line and of its targets, and the others if there is space between them."""
+
+    def label(known: Sequence[_Known], index: int, *, bold: bool = False) -> str:
+        point, value = known[index]
+        around = [other for _point, other in known[max(0, index - 1) : index + 2]]
+        offset = 14.5 if value == min(around) < max(around) else -14.5
+        x, y = scale.x(point.at), scale.y(value)
+        return labels.place(label_text(value, words), [(x, y + offset), (x, y - offset)], bold=bold)
+
+    main = [one for one in series if not one.rank]
+    for one in main:
+        yield label(one.known, len(one.known) - 1, bold=not one.line.target)
+    for one in main:
+        known = one.known
+        if len(known) > _MOST_LABELS or (len(main) < len(series) and not one.line.target):
+            continue  # between several lines, a label could belong to any of them
+        space = max(text_width(label_text(value, words)) for _point, value in known) + 4
+        if all(scale.x(b.at) - scale.x(a.at) >= space for (a, _), (b, _) in pairwise(known)):
+            yield from (label(known, index) for index in range(len(known) - 1))
+        else:
+            yield label(known, 0)
+
+
+def _missing(series: _Series) -> list[dt.date]:
+    return [point.at for point in series.line.points if point.value is None and not series.line.target]
+
+
+def _crosses(xs: Sequence[float], y: float) -> str:
+    path = "".join(f"M{x - 3:g} {y - 3:g}l6 6m0-6l-6 6" for x in xs)
+    return element("path", d=path, stroke=paint("muted"), stroke_width=1.4, class_="chart-missing")
+
+
+def _break_line(x: float, top: float, bottom: float) -> str:
+    return element("path", d=f"M{x - 1.5:g} {top}V{bottom}m3 0V{top}", stroke=paint("edge"), class_="chart-break")
+
+
+def _between(ends: tuple[float, float], share: float) -> float:
+    return round(ends[0] + share * (ends[1] - ends[0]), 1)

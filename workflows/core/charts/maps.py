@@ -1,0 +1,202 @@
+"""Draws values by province as shaded outlines, and values by district as shaded circles inside their province."""
+
+from __future__ import annotations
+
+import re
+import zlib
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from typing import Final, NamedTuple
+
+from workflows.core.charts.figure import Cell, Drawing, Figure, Row, link, value_cell
+from workflows.core.charts.geometry import coarse_outline, outlines, rings, seats, spread
+from workflows.core.charts.labels import Labels, label_layer, text_width
+from workflows.core.charts.numbers import CLASSES, class_ranges, label_text
+from workflows.core.charts.specs import Area, AreaMap, Category
+from workflows.core.charts.svg import canvas, element, paint, swatch, text, tooltip
+from workflows.core.charts.texts import Words
+
+_WIDTH, _COUNTRY_HEIGHT, _PROVINCE_HEIGHT, _MARGIN = 360, 652, 520, 30
+_CELL, _COUNTRY_SCALE = 4, 0.5
+_FEW_DISTRICTS: Final = 10
+_TINTS: Final = (0.2, 0.35, 0.52, 0.76, 1.0)
+_TEXTURES: Final = ("", "M2.5 3h1.2", "M0 6L6 0M-1 1L1-1M5 7L7 5", "M0 3H6M3 0V6", "")
+
+
+class _Layout(NamedTuple):
+    shapes: Mapping[str, str]  # by code; a district map includes its province
+    labels: str
+    height: float
+    notes: Sequence[str] = ()
+
+
+def map_figure(chart: AreaMap, words: Words) -> Figure:
+    """Return a map with its legend, and a table that begins with the highest value."""
+    named = {category.key: category.label for category in chart.categories}
+    rows = [
+        Row(Cell(area.label, url=link(area.url)), [_cell(area, named, words)], area.highlighted)
+        for area in sorted(chart.areas, key=lambda area: (area.value is None, -(area.value or 0)))
+    ]
+    headings = [words.area, chart.unit or words.value]
+    codes = [code for code in seats() if f"TH-{code[:2]}" == chart.province] if chart.province else list(outlines())
+    given = {area.code.rpartition("-")[2] if chart.province else area.code: area for area in chart.areas}
+    absent = ", ".join(str(area.label) for code, area in given.items() if code not in codes)
+    notes = [words.not_drawn.format(absent)] if absent else []
+    if not codes:
+        return Figure("map", headings, rows, notes=notes)
+    areas = {code: given.get(code) or Area(code, "", None) for code in codes}
+    categories, areas = (chart.categories, areas) if named else _classified(areas, words)
+
+    prefix = f"map-{zlib.crc32(repr(chart).encode()):x}"  # several maps on a page need different pattern IDs
+    ids = {category.key: f"{prefix}-{index}" for index, category in enumerate(categories)}
+    shapes, overlay, height, numbered = _districts(chart.province, areas) if chart.province else _provinces(areas)
+    scale = 1 if chart.province else _COUNTRY_SCALE
+    shaded = []
+    for code, area in sorted(areas.items(), key=lambda pair: (pair[1].highlighted, pair[1].category not in ids)):
+        if area.highlighted:  # the frame lies under the area, so that a small one keeps its colour
+            shaded.append(_frame(shapes[code], 5 / scale))
+        shaded.append(_shaded(area, shapes[code], ids, _cell(area, named, words)))
+    svg = canvas(
+        _WIDTH,
+        height,
+        element("defs", *(_pattern(category, ids[category.key], 1 / scale) for category in categories)),
+        element(
+            "g",
+            shapes.get(chart.province, ""),
+            *shaded,
+            overlay,
+            stroke=paint("edge"),
+            stroke_width=0.8 / scale,
+            stroke_linejoin="round",
+            transform=None if chart.province else f"translate(5 5) scale({scale})",
+            aria_hidden="true",
+        ),
+        role="group",
+        aria_label=chart.title,
+    )
+    legend = [(_symbol(category, f"{ids[category.key]}-key"), category.label) for category in categories]
+    if any(area.category not in ids for area in areas.values()):
+        legend.append((swatch(_box(paint("surface"), stroke=paint("edge"), stroke_dasharray="3 2")), words.no_data))
+    frame = swatch(_box("none", stroke=paint("ink"), stroke_width=2))
+    legend += [(frame, area.label) for area in areas.values() if area.highlighted]
+    unit = [words.unit.format(chart.unit)] if chart.unit and not named else []
+    sources = [words.seats, words.outlines] if chart.province else [words.outlines]
+    return Figure("map", headings, rows, [Drawing(svg, _WIDTH, height)], legend, [*unit, *numbered, *notes, *sources])
+
+
+def _cell(area: Area, named: Mapping[str, str], words: Words) -> Cell:
+    return value_cell(area.value, words, area.note or named.get(area.category, ""))
+
+
+def _classified(areas: Mapping[str, Area], words: Words) -> tuple[Sequence[Category], dict[str, Area]]:
+    ranges = class_ranges([area.value for area in areas.values() if area.value is not None])
+    categories, classified = [], dict(areas)
+    for index, (low, high) in enumerate(ranges):
+        label = (
+            label_text(low, words)
+            if low == high
+            else words.range.format(label_text(low, words), label_text(high, words))
+        )
+        level = round(index * (CLASSES - 1) / (len(ranges) - 1)) if len(ranges) > 1 else CLASSES // 2
+        categories.append(Category(str(index), label, level))
+        for code, area in areas.items():
+            if area.value is not None and low <= area.value <= high:
+                classified[code] = replace(area, category=str(index))
+    return categories, classified
+
+
+def _provinces(areas: Mapping[str, Area]) -> _Layout:
+    shapes = {code: element("path", d=coarse_outline(code, _CELL)) for code in areas}
+    chosen = [code for code, area in areas.items() if area.highlighted]
+    labels, names = Labels((0, 0, _WIDTH - 10, _COUNTRY_HEIGHT - 10)), []
+    for code in chosen:  # the name helps to find a small province
+        xs, ys = ([at * _COUNTRY_SCALE / _CELL for at in axis] for axis in zip(*max(rings(code), key=len), strict=True))
+        x = (min(xs) + max(xs)) / 2
+        names.append(labels.place(areas[code].label, [(x, max(ys) + 13), (x, min(ys) - 13)], bold=True))
+    named = element("g", label_layer(names), transform=f"scale({1 / _COUNTRY_SCALE:g})")
+    return _Layout(shapes, named, _COUNTRY_HEIGHT)
+
+
+def _districts(province: str, areas: Mapping[str, Area]) -> _Layout:
+    """Place a circle for each district. Where its name has no space, it gets a number that a note explains."""
+    positions = [seats()[code] for code in areas]
+    xs, ys = zip(*positions, *(corner for ring in rings(province) for corner in ring), strict=True)
+    across, down = max(xs) - min(xs), max(ys) - min(ys)
+    few = len(areas) <= _FEW_DISTRICTS
+    scale = min((_WIDTH - 2 * _MARGIN) / across, ((_WIDTH if few else _PROVINCE_HEIGHT) - 2 * _MARGIN) / down)
+    left, top = (_WIDTH - across * scale) / 2 - min(xs) * scale, _MARGIN - min(ys) * scale
+    height, radius = round(down * scale) + 2 * _MARGIN, 16 if few else 11
+    centres = spread([(left + x * scale, top + y * scale) for x, y in positions], [radius + 1] * len(areas))
+    shapes = {
+        province: element(
+            "path",
+            d=outlines()[province],
+            transform=f"translate({left:.1f} {top:.1f}) scale({scale:.5f})",
+            fill=paint("edge"),
+            fill_opacity=0.08,
+            stroke_width=1 / scale,
+        )
+    }
+    labels, names = Labels((0, 0, _WIDTH, height)), []
+    for code, (x, y) in zip(areas, centres, strict=True):
+        shapes[code] = element("circle", cx=x, cy=y, r=radius)
+        labels.avoid(x, y, radius)
+    numbered: list[str] = []
+    for area, (x, y) in sorted(zip(areas.values(), centres, strict=True), key=lambda pair: not pair[0].highlighted):
+        if name := re.sub(r"^อำเภอ\s*| District$", "", str(area.label)):
+            dx, dy = radius + text_width(name) / 2 + 2.5, radius + 10
+            names.append(
+                labels.place(name, [(x, y + dy), (x, y - dy), (x + dx, y), (x - dx, y)], bold=area.highlighted)
+            )
+            if not names[-1]:
+                numbered.append(f"({len(numbered) + 1})\u00a0{name}")
+                names.append(text(str(len(numbered)), x, y + 5))
+    return _Layout(shapes, label_layer(names), height, [" ".join(numbered)] if numbered else [])
+
+
+def _shaded(area: Area, shape: str, ids: Mapping[str, str], cell: Cell) -> str:
+    """Return an area with its tooltip. Keyboard users follow its link from the table."""
+    pattern, url = ids.get(area.category), link(area.url)
+    return element(
+        "a" if url else "g",
+        tooltip(f"{area.label}: {cell.text}" if area.label else cell.text),
+        shape,
+        data_area=area.code,
+        href=url or None,
+        tabindex=-1 if url else None,
+        fill=f"url(#{pattern})" if pattern else paint("surface"),
+        stroke=paint("surface") if pattern and area.code in outlines() else None,
+        stroke_dasharray=None if pattern else "3 2",
+    )
+
+
+def _frame(shape: str, width: float) -> str:
+    halo = element("g", shape, stroke=paint("surface"), stroke_width=1.5 * width)
+    return element("g", halo, shape, fill="none", stroke=paint("ink"), stroke_width=width)
+
+
+def _pattern(category: Category, name: str, scale: float = 1) -> str:
+    colour = paint(category.colour)
+    parts = [
+        element("rect", width=6, height=6, fill=paint("surface")),
+        element("rect", width=6, height=6, fill=colour, fill_opacity=_TINTS[category.level]),
+    ]
+    if texture := _TEXTURES[category.level]:
+        parts.append(element("path", d=texture, stroke=colour))
+    return element(
+        "pattern",
+        *parts,
+        id=name,
+        width=6,
+        height=6,
+        patternUnits="userSpaceOnUse",
+        patternTransform=f"scale({scale:g})",
+    )
+
+
+def _symbol(category: Category, name: str) -> str:
+    return swatch(_pattern(category, name), _box(f"url(#{name})", stroke=paint("edge")))
+
+
+def _box(fill: str, **attributes: str | float) -> str:
+    return element("rect", x=1, y=1, width=26, height=14, fill=fill, **attributes)

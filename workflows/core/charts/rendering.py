@@ -1,0 +1,67 @@
+"""Renders any chart, for a page or as a standalone SVG file."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import replace
+
+from workflows.core.charts.bars import bar_drawing, bar_figure, progress_figure
+from workflows.core.charts.figure import WIDE, Drawing, Figure
+from workflows.core.charts.labels import LINE_HEIGHT, text_width, wrapped
+from workflows.core.charts.lines import line_figure, sparkline_figure
+from workflows.core.charts.maps import map_figure
+from workflows.core.charts.specs import AreaMap, BarChart, Chart, LineChart, Progress, Sparkline
+from workflows.core.charts.svg import canvas, element, text, tooltip, with_print_colours
+from workflows.core.charts.texts import ENGLISH, THAI
+
+
+def render(chart: Chart, language: str = "th") -> Figure:
+    """Return the drawings, legend and table of a chart."""
+    figure = _figure(chart, language)
+    if isinstance(chart, Sparkline) or not chart.unit.lower().startswith(("บาท", "baht")):
+        return figure
+    rows = [replace(row, cells=[replace(one, text=_satang(one.text)) for one in row.cells]) for row in figure.rows]
+    return replace(figure, rows=rows)
+
+
+def _satang(cell: str) -> str:
+    """Write a fraction of a baht with both of its digits."""
+    return f"{cell}0" if re.fullmatch(r"-?[\d,]+\.\d", cell) else cell
+
+
+def _figure(chart: Chart, language: str) -> Figure:
+    words = ENGLISH if language == "en" else THAI
+    match chart:
+        case LineChart():
+            return line_figure(chart, words)
+        case Sparkline():
+            return sparkline_figure(chart)
+        case BarChart():
+            return bar_figure(chart, words)
+        case Progress():
+            return progress_figure(chart, words)
+        case AreaMap():
+            return map_figure(chart, words)
+
+
+def standalone_svg(chart: Chart, language: str = "th") -> str:
+    """Return an SVG file with the drawing, legend and credits. It needs only the Sarabun font."""
+    figure = render(chart, language)
+    drawing = bar_drawing(figure) if isinstance(chart, BarChart) else next(iter(figure.drawings), Drawing("", WIDE, 1))
+    parts, width = [tooltip(chart.title), drawing.svg], drawing.width
+    x, top, bottom = width, drawing.height, drawing.height
+    for symbol, label in figure.legend:
+        needed = 34 + text_width(label)
+        if x + needed > width:
+            x, top = 0, bottom + 4
+        lines = wrapped(label, width - 34)
+        parts.append(element("g", symbol, transform=f"translate({x:g} {top + 3:g})"))
+        parts += [text(line, x + 34, top + 16 + index * LINE_HEIGHT) for index, line in enumerate(lines)]
+        x, bottom = x + needed + 12, top + len(lines) * LINE_HEIGHT
+    for note in figure.notes:
+        for line in wrapped(note, width):
+            parts.append(text(line, 0, bottom + 17, "muted", font_size=12))
+            bottom += LINE_HEIGHT
+    svg = canvas(width, bottom, *parts, xmlns="http://www.w3.org/2000/svg", font_family="Sarabun")
+    # In an SVG file, Typst draws the next letter on top of SARA AM. It sets the vowel's two parts correctly.
+    return re.sub("([\u0e48-\u0e4b]?)\u0e33", "\u0e4d\\1\u0e32", with_print_colours(svg))

@@ -1,0 +1,1 @@
+"""These modules recognise, check and store uploaded files under their SHA-256 hash."""

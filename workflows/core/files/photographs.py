@@ -1,0 +1,94 @@
+"""Turns a phone's photograph into two small, upright JPEG files, and reads where and when it was taken."""
+
+from __future__ import annotations
+
+import datetime as dt
+import io
+import re
+from contextlib import suppress
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from workflows.core.files.errors import ImageRefused
+from workflows.core.files.image_size import JPEG_START
+from workflows.core.files.kinds import JPEG
+from workflows.core.files.reencoding import DAMAGED, FORMATS, MAX_PIXELS, EncodedImage, decoding, in_srgb
+from workflows.core.fiscal_years import to_common_year
+
+if TYPE_CHECKING:
+    from PIL.Image import Exif, Image
+
+Coordinates = tuple[float, float]
+LONGEST_SIDE: Final = 1600
+_SMALL_SIDE: Final = 480
+_MAX_JPEG_PIXELS: Final = 210_000_000  # a baseline JPEG is decoded at a fraction of its size
+_HEIC: Final = re.compile(rb"....ftyp(?:hei[cxms]|hev[cx]|m[is]f1)", re.DOTALL)
+_GPS, _EXIF, _TAKEN = 0x8825, 0x8769, 0x9003
+_BUDDHIST_FROM: Final = 2500
+_POLE, _DATE_LINE = 90, 180
+_BAD_METADATA: Final = (*DAMAGED, ZeroDivisionError, UserWarning)
+
+
+class Photograph(NamedTuple):
+    """A photograph without metadata, and what its metadata said."""
+
+    image: EncodedImage
+    small: EncodedImage
+    place: Coordinates | None
+    taken_on: dt.date | None
+
+
+def read_photograph(data: bytes, original_exif: bytes = b"") -> Photograph:
+    """Convert a file, or raise `ImageRefused`. A browser that has shrunk it sends the original's Exif block."""
+    from PIL import Image as Pillow
+    from PIL import ImageOps
+
+    with decoding(data), _opened(data) as source:
+        source.load()
+        exif = Pillow.Exif()
+        with suppress(*_BAD_METADATA):
+            exif.load(original_exif or source.info.get("exif", b""))
+        with suppress(*_BAD_METADATA):
+            ImageOps.exif_transpose(source, in_place=True)
+        pixels = in_srgb(source)
+        image = Pillow.new("RGB", pixels.size, "white")
+        image.paste(pixels, mask=pixels if pixels.mode == "RGBA" else None)
+        return Photograph(_shrunk(image, LONGEST_SIDE), _shrunk(image, _SMALL_SIDE), _place(exif), _day(exif))
+
+
+def _opened(data: bytes) -> Image:
+    from PIL import Image as Pillow
+    from PIL.JpegImagePlugin import JpegImageFile
+
+    if _HEIC.match(data):
+        raise ImageRefused(reason="heic")
+    is_jpeg, file = data.startswith(JPEG_START), io.BytesIO(data)
+    image = JpegImageFile(file) if is_jpeg else Pillow.open(file, formats=FORMATS)
+    if image.width * image.height > (_MAX_JPEG_PIXELS if is_jpeg and "progressive" not in image.info else MAX_PIXELS):
+        raise ImageRefused(reason="too_many_pixels")
+    scale = LONGEST_SIDE / max(image.size)
+    image.draft(None, (max(1, int(image.width * scale)), max(1, int(image.height * scale))))
+    return image
+
+
+def _shrunk(image: Image, side: int) -> EncodedImage:
+    image.thumbnail((side, side))
+    image.save(output := io.BytesIO(), "JPEG", quality=80)
+    return EncodedImage(output.getvalue(), JPEG, *image.size)
+
+
+def _place(exif: Exif) -> Coordinates | None:
+    """Phones that lack or hide the position write zeros."""
+    with suppress(*_BAD_METADATA):
+        gps = exif.get_ifd(_GPS)
+        north, east = (sum(float(part) / 60**index for index, part in enumerate(gps[tag])) for tag in (2, 4))
+        if 0 < north <= _POLE and 0 < east <= _DATE_LINE:
+            return -north if gps.get(1) == "S" else north, -east if gps.get(3) == "W" else east
+    return None
+
+
+def _day(exif: Exif) -> dt.date | None:
+    """The year may be in the Buddhist era."""
+    with suppress(*_BAD_METADATA):
+        year, month, day = map(int, re.findall(r"\d+", exif.get_ifd(_EXIF)[_TAKEN])[:3])
+        return dt.date(to_common_year(year) if year > _BUDDHIST_FROM else year, month, day)
+    return None

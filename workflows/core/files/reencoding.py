@@ -1,0 +1,160 @@
+"""Converts an image to an upright PNG or JPEG without metadata."""
+
+from __future__ import annotations
+
+import hashlib
+import io
+import re
+import struct
+import zlib
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Final
+
+from workflows.core.files.errors import ImageRefused
+from workflows.core.files.image_size import JPEG_START, PNG_START
+from workflows.core.files.kinds import JPEG, PNG
+from workflows.core.files.limits import MEGABYTE
+
+if TYPE_CHECKING:
+    from PIL.Image import Image
+
+MAX_BYTES: Final = 20 * MEGABYTE
+MAX_PIXELS: Final = 50_000_000
+LONGEST_SIDE: Final = {JPEG: 3_508, PNG: 7_016}  # an A4 page at 300 and 600 dpi
+FORMATS: Final = ("PNG", "JPEG", "GIF", "BMP", "TIFF", "WEBP")
+_PNG_CHUNKS: Final = frozenset({b"IHDR", b"PLTE", b"tRNS", b"IDAT"})
+_PNG_END: Final = b"\0\0\0\0IEND\xaeB`\x82"
+_JPEG_HEADER: Final = b"\xff\xd8\xff\xe0\0\x10JFIF\0\x01\x01\0\0\x01\0\x01\0\0"
+_JPEG_SEGMENTS: Final = frozenset({b"\xff\xdb", b"\xff\xc0", b"\xff\xc4", b"\xff\xda"})
+_JPEG_MARKER: Final = re.compile(rb"\xff[^\0]")
+_PLAIN_MODES: Final = frozenset({"1", "L", "P", "RGB", "RGBA"})
+DAMAGED: Final = (OSError, ValueError, SyntaxError, EOFError, TypeError, LookupError, OverflowError, struct.error)
+
+
+@dataclass(frozen=True, slots=True)
+class EncodedImage:
+    """An image as it is stored."""
+
+    data: bytes
+    media_type: str
+    width: int
+    height: int
+
+    @property
+    def sha256(self) -> str:
+        """Its address in the file store."""
+        return hashlib.sha256(self.data).hexdigest()
+
+
+def media_type_of(data: bytes) -> str:
+    """Return the media type of a stored image."""
+    return PNG if data.startswith(PNG_START) else JPEG
+
+
+def reencode(data: bytes, *, edit: Callable[[Image], Image] | None = None) -> EncodedImage:
+    """Return an image as it is stored. A file that already has that form keeps its bytes, and so its hash.
+
+    `edit` crops or turns the pixels as they are in the file, in place of the camera's orientation.
+
+    Raises:
+        ImageRefused: It is past a limit, which is checked before decoding, or is damaged or of another format.
+    """
+    from PIL import Image as Pillow
+
+    with decoding(data), Pillow.open(io.BytesIO(data), formats=FORMATS) as image:
+        if image.width * image.height > MAX_PIXELS:
+            raise ImageRefused(reason="too_many_pixels")
+        return _converted(image, data, edit)
+
+
+@contextmanager
+def decoding(data: bytes) -> Iterator[None]:
+    """Raise `ImageRefused` for a file that is too large, or that the block fails to decode."""
+    from PIL import Image as Pillow
+    from PIL import UnidentifiedImageError
+
+    if len(data) > MAX_BYTES:
+        raise ImageRefused(reason="too_large")
+    try:
+        yield
+    except (Pillow.DecompressionBombError, Pillow.DecompressionBombWarning) as error:
+        raise ImageRefused(reason="too_many_pixels") from error
+    except UnidentifiedImageError as error:
+        raise ImageRefused(reason="broken" if data.startswith((PNG_START, JPEG_START)) else "other_type") from error
+    except DAMAGED as error:
+        raise ImageRefused(reason="broken") from error
+
+
+def _converted(image: Image, data: bytes, edit: Callable[[Image], Image] | None) -> EncodedImage:
+    from PIL import ImageOps
+
+    is_lossy = data.startswith(JPEG_START) or (image.format == "WEBP" and b"VP8L" not in data[:4096])
+    media_type = JPEG if is_lossy and not image.has_transparency_data else PNG
+    image.load()
+    fits = image.mode in _PLAIN_MODES and max(image.size) <= LONGEST_SIDE[media_type]
+    if fits and not edit and (_is_bare_png(data) or _is_bare_jpeg(data)):
+        return EncodedImage(data, media_type, *image.size)
+    if edit:
+        image = edit(image)
+    else:
+        with suppress(*DAMAGED):  # damaged metadata does not spoil the pixels
+            ImageOps.exif_transpose(image, in_place=True)
+    image = in_srgb(image)
+    encoded = _encoded(image, media_type)
+    if len(encoded.data) > MAX_BYTES and not image.has_transparency_data:
+        encoded = _encoded(image.convert("RGB"), JPEG)
+    if len(encoded.data) > MAX_BYTES:
+        raise ImageRefused(reason="too_large")
+    return encoded
+
+
+def in_srgb(image: Image) -> Image:
+    """Return an image whose colours need no profile."""
+    from PIL import ImageCms
+
+    if image.mode.startswith("I;16"):
+        return image.convert("I").point(lambda value: value / 257).convert("L")
+    if image.has_transparency_data:
+        image = image.convert("RGBA")
+    if (profile := image.info.get("icc_profile")) and image.mode in {"RGB", "RGBA", "CMYK"}:
+        with suppress(ImageCms.PyCMSError):
+            mode, srgb = "RGBA" if image.mode == "RGBA" else "RGB", ImageCms.createProfile("sRGB")
+            image = ImageCms.profileToProfile(image, io.BytesIO(profile), srgb, outputMode=mode) or image
+    return image if image.mode in _PLAIN_MODES else image.convert("RGB")
+
+
+def _encoded(image: Image, media_type: str) -> EncodedImage:
+    from PIL.Image import Resampling
+
+    if max(image.size) > (side := LONGEST_SIDE[media_type]):
+        image = image.convert("RGB") if image.mode in {"1", "P"} else image
+        image.thumbnail((side, side), Resampling.LANCZOS)
+    image.info = {}
+    output = io.BytesIO()
+    if media_type == PNG:
+        image.save(output, "PNG")
+    else:
+        image.save(output, "JPEG", quality=90, subsampling=0)  # full colour resolution keeps thin lines sharp
+    return EncodedImage(output.getvalue(), media_type, *image.size)
+
+
+def _is_bare_png(data: bytes) -> bool:
+    """Return whether a file is a PNG with intact pixel chunks and nothing else."""
+    at = len(PNG_START)
+    while data[at + 4 : at + 8] in _PNG_CHUNKS:
+        end = at + 8 + int.from_bytes(data[at : at + 4])
+        if zlib.crc32(data[at + 4 : end]) != int.from_bytes(data[end : end + 4]):
+            return False
+        at = end + 4
+    return data.startswith(PNG_START) and data[at:] == _PNG_END
+
+
+def _is_bare_jpeg(data: bytes) -> bool:
+    """Return whether a file is a baseline JPEG with its tables, one scan and nothing else."""
+    at = len(_JPEG_HEADER)
+    while data[at : at + 2] in _JPEG_SEGMENTS:
+        at += 2 + int.from_bytes(data[at + 2 : at + 4])
+    marker = _JPEG_MARKER.search(data, at)
+    return data.startswith(_JPEG_HEADER) and marker is not None and data[marker.start() :] == b"\xff\xd9"

@@ -1,0 +1,164 @@
+"""What a file is, by its content; name and declared type may not say otherwise.
+
+Documents that are archives (Office Open XML, OpenDocument): of which kind, and whether they could do harm.
+"""
+
+from __future__ import annotations
+
+import io
+import zipfile
+from collections.abc import Iterator, Sequence
+from pathlib import Path
+from typing import IO, Final
+
+from workflows.core.files.active_content import watcher_of
+from workflows.core.files.archives import START as ARCHIVE_START
+from workflows.core.files.archives import Archive, broken
+from workflows.core.files.errors import FileRefused
+from workflows.core.files.image_size import JPEG_START, PNG_START, check_pixels
+from workflows.core.files.kinds import DOCX, JPEG, KIND_OF_TYPE, ODS, ODT, PDF, PNG, PPTX, XLSX, FileKind
+from workflows.core.files.limits import CHUNK, Budget, Limits, too_much
+from workflows.core.files.pdf import START as PDF_START
+from workflows.core.files.pdf import check_pdf
+
+_CONTENT_TYPES: Final = "[Content_Types].xml"
+_MAIN_PARTS: Final = {"word/document": DOCX, "xl/workbook": XLSX, "ppt/presentation": PPTX}
+_MACRO_PARTS: Final = ("vbaproject.bin", "vbadata.xml")
+_MACRO_FOLDERS: Final = ("xl/macrosheets/", "word/activex/", "xl/activex/", "ppt/activex/", "basic/", "scripts/")
+_PROGRAMS: Final = (
+    *(".exe", ".dll", ".scr", ".com", ".msi", ".jar", ".lnk", ".hta", ".bat", ".cmd", ".ps1"),
+    *(".js", ".jse", ".vbs", ".vbe", ".wsf", ".html", ".htm", ".sh", ".py"),
+)
+_LONGEST_TYPE: Final = 100
+_MAY_BE_EMPTY: Final = "Configurations2/"
+"""LibreOffice writes XML without anything in it there."""
+
+_OLD_OFFICE: Final = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"
+
+
+def recognise(path: Path, *, name: str, declared: str, kinds: Sequence[FileKind], limits: Limits) -> FileKind:
+    """Return the kind of a file after looking through all of it.
+
+    Raises:
+        FileRefused: It is empty, of no accepted kind, of another kind than its name or its declared type say, broken,
+            or holds what could do harm; `reason` among the facts says which.
+    """
+    size = path.stat().st_size
+    if size == 0:
+        raise FileRefused("Expected a file with content, but it is empty.", reason="empty")
+    kind = _kind(path, size, limits)
+    if kind not in kinds:
+        raise _other()
+    if not kind.fits_name(name) or not kind.fits_declaration(declared):
+        raise FileRefused(
+            f"Expected name, declared type and content to agree, but the content is {kind.name}.",
+            reason="mismatch",
+            kind=kind.called,
+            ending=kind.ending,
+        )
+    return kind
+
+
+def _kind(path: Path, size: int, limits: Limits) -> FileKind:
+    with path.open("rb") as file:
+        start = file.read(CHUNK)
+        if start.startswith(PDF_START) and _is_known_as("pdf", start):
+            check_pdf(file, size, limits)
+            return KIND_OF_TYPE[PDF]
+        if start.startswith(ARCHIVE_START):
+            return KIND_OF_TYPE[check_document(file, size, limits)]
+        if start.startswith((PNG_START, JPEG_START)):
+            check_pixels(start, limits)
+            return KIND_OF_TYPE[PNG if start.startswith(PNG_START) else JPEG]
+    if start.startswith(_OLD_OFFICE):
+        raise FileRefused("Expected a document of today's form, but it is of an old one, or encrypted.", reason="old")
+    raise _other()
+
+
+def _is_known_as(ending: str, start: bytes) -> bool:
+    import puremagic
+
+    try:
+        return f".{ending}" in {guess.extension for guess in puremagic.magic_string(start[:8192])}
+    except puremagic.PureError:
+        return False
+
+
+def _other() -> FileRefused:
+    return FileRefused("Expected a file of an accepted kind, but the content is something else.", reason="other_type")
+
+
+def check_document(file: IO[bytes], size: int, limits: Limits) -> str:
+    """Return the media type of a document after every part of it was unpacked and looked at.
+
+    Raises:
+        FileRefused: It is no such document, is broken, unpacks to too much, or holds what could do harm.
+    """
+    return _check(file, Budget(limits, size), 1)
+
+
+def _check(file: IO[bytes], budget: Budget, depth: int) -> str:
+    if depth > budget.limits.depth:
+        raise too_much(f"documents stand in it in more than {budget.limits.depth} layers")
+    archive = Archive(file, budget)
+    names = [entry.filename for entry in archive.entries]
+    _check_names(names)
+    media_type = _media_type(archive, names)
+    for entry in archive.entries:
+        _check_part(archive, entry, budget, depth)
+    return media_type
+
+
+def _check_names(names: list[str]) -> None:
+    for name in names:
+        lower = name.lower()
+        if lower.endswith(_MACRO_PARTS) or lower.startswith(_MACRO_FOLDERS):
+            raise FileRefused("Expected a document without macros, but it holds some.", reason="macros")
+        if lower.endswith(_PROGRAMS):
+            raise FileRefused("Expected a document without programs, but it holds one.", reason="program")
+
+
+def _media_type(archive: Archive, names: list[str]) -> str:
+    if _CONTENT_TYPES in names:
+        # Word on the web calls its main part word/document2.xml.
+        found = {
+            kind
+            for name in names
+            for part, kind in _MAIN_PARTS.items()
+            if name.startswith(part) and name.endswith(".xml") and name[len(part) : -4].strip("0123456789") == ""
+        }
+        if len(found) == 1:
+            return found.pop()
+    elif names and names[0] == "mimetype":
+        said = _start(archive.content(archive.entries[0]))[:_LONGEST_TYPE].decode("ascii", "replace").strip()
+        if said in (ODT, ODS) and "content.xml" in names:
+            return said
+    raise FileRefused("Expected a document, but the archive holds something else.", reason="other_type")
+
+
+def _check_part(archive: Archive, entry: zipfile.ZipInfo, budget: Budget, depth: int) -> None:
+    pieces = archive.content(entry)
+    start = _start(pieces)
+    if entry.is_dir() and start:
+        raise broken("a folder of it has content")
+    if not start and entry.filename.startswith(_MAY_BE_EMPTY):
+        return
+
+    def check_nested(held: io.BytesIO) -> None:
+        _check(held, budget, depth + 1)
+
+    watcher = watcher_of(entry.filename, start, budget.limits, check_nested)
+    watcher.feed(start)
+    for piece in pieces:
+        watcher.feed(piece)
+    watcher.close()
+
+
+def _start(pieces: Iterator[bytes]) -> bytes:
+    """Return the first bytes of a part, enough to know what it is."""
+    start = b""
+    for piece in pieces:
+        start += piece
+        if len(start) >= CHUNK // 2:
+            break
+    return start

@@ -1,0 +1,144 @@
+"""Gives each job to one runner at a time, retries it, and gives up on a job that keeps crashing its runner."""
+
+from __future__ import annotations
+
+import datetime as dt
+from abc import abstractmethod
+from collections.abc import Callable, Mapping
+from contextlib import suppress
+from dataclasses import dataclass
+from typing import Any, ClassVar, Final, TypeAlias
+
+from sqlalchemy import ColumnElement, select, true, update
+from typing_extensions import override
+
+from engine import DatabaseUnavailable, ProcessEngine, UnitOfWork
+from workflows.core.jobs.backoff import DEFAULT_BACKOFF
+from workflows.core.jobs.models import LeasedRow
+from workflows.core.jobs.runner import Runner
+
+LEASE: Final = dt.timedelta(minutes=5)
+ATTEMPTS: Final = 3
+
+Save: TypeAlias = Callable[[UnitOfWork], object]
+"""Stores a job's result, in the transaction that ends the job."""
+
+
+class AttemptsExhaustedError(Exception):
+    """No attempt at a job ended, so the job itself may be what crashes its runners."""
+
+
+@dataclass(frozen=True, slots=True)
+class Lease:
+    """One claim of a job. It is lost when the job is claimed again, replaced, ended or deleted."""
+
+    job_id: int
+    turn: int
+    attempt: int
+
+
+class LeasedRunner(Runner):
+    """Runs the jobs of a table, oldest first. Any number of runners can share a database."""
+
+    table: ClassVar[type[LeasedRow]]
+    lease_time: ClassVar[dt.timedelta] = LEASE
+    retry_on: ClassVar[tuple[type[Exception], ...]] = ()
+    on_claim: ClassVar[Mapping[str, object]] = {}  # values for the table's own columns
+    on_release: ClassVar[Mapping[str, object]] = {}
+
+    def __init__(self, engine: ProcessEngine) -> None:
+        super().__init__(engine)
+        self._id: ColumnElement[Any] = self.table.__mapper__.primary_key[0]
+        self._held: Lease | None = None
+
+    @override
+    def __call__(self, now: dt.datetime, /) -> None:
+        if self._next(now) is not None:
+            self._start(self.run_due)
+
+    @override
+    def stop(self, *, timeout: float = 0) -> None:
+        """Stop, and release an unfinished job for another runner without using up an attempt."""
+        super().stop(timeout=timeout)
+        if (lease := self._held) is not None:
+            self._release(lease, dt.timedelta(), attempts=lease.attempt - 1)
+
+    def run_due(self, *where: ColumnElement[bool]) -> int:
+        """Run the due jobs that match `where` in this thread, and return how many were claimed."""
+        claimed = 0
+        while not self._stopping.is_set() and (last := self._next(self._engine.clock.now(), *where)) is not None:
+            if (lease := self._claim(last)) is not None:
+                self._held = lease
+                try:
+                    self._attempt(lease)
+                finally:
+                    self._held = None
+                claimed += 1
+        return claimed
+
+    @abstractmethod
+    def _execute(self, lease: Lease) -> None:
+        """Do the work, and call `_finish`."""
+
+    @abstractmethod
+    def _fail(self, lease: Lease, error: Exception) -> None:
+        """Record with `_finish` that the job has failed and is not retried."""
+
+    def _scope(self) -> ColumnElement[bool]:
+        """Select the rows of the table that belong to this runner."""
+        return true()
+
+    def _renew(self, lease: Lease, /, **values: object) -> None:
+        """Store progress and extend the lease."""
+        self._write(lease, {**values, "due_at": self._engine.clock.now() + self.lease_time})
+
+    def _finish(self, lease: Lease, save: Save | None = None, /, **values: object) -> None:
+        """End the job and store its result."""
+        self._write(lease, {**values, "due_at": None}, save=save)
+
+    def _next(self, now: dt.datetime, *where: ColumnElement[bool]) -> Lease | None:
+        table = self.table
+        due = select(self._id, table.turn, table.attempts).where(table.due_at <= now, self._scope(), *where)
+        with self._engine.reading() as read:
+            row = read.session.execute(due.order_by(table.due_at, self._id).limit(1)).first()
+        return None if row is None else Lease(*row)
+
+    def _claim(self, last: Lease) -> Lease | None:
+        now, lease = self._engine.clock.now(), Lease(last.job_id, last.turn + 1, last.attempt + 1)
+        values = {**self.on_claim, "turn": lease.turn, "attempts": lease.attempt, "due_at": now + self.lease_time}
+        return lease if self._write(last, values, self.table.due_at <= now) else None
+
+    def _attempt(self, lease: Lease) -> None:
+        if lease.attempt > ATTEMPTS:
+            exhausted = AttemptsExhaustedError(f"begun {ATTEMPTS} times and never ended")
+            self._log_failure(exhausted)
+            self._fail(lease, exhausted)
+            return
+        try:
+            self._execute(lease)
+        except DatabaseUnavailable:  # the job returns when its lease expires
+            raise
+        except Exception as error:  # noqa: BLE001 (one job must not hold up the others)
+            self._log_failure(error)
+            if isinstance(error, self.retry_on) and lease.attempt < ATTEMPTS:
+                self._release(lease, DEFAULT_BACKOFF.after(lease.attempt))
+            else:
+                self._fail(lease, error)
+
+    def _release(self, lease: Lease, delay: dt.timedelta, **values: object) -> None:
+        due_at = self._engine.clock.now() + delay
+        with suppress(DatabaseUnavailable):  # the job then returns when its lease expires
+            self._write(lease, {**self.on_release, **values, "turn": lease.turn + 1, "due_at": due_at})
+
+    def _write(
+        self, lease: Lease, values: Mapping[str, object], *where: ColumnElement[bool], save: Save | None = None
+    ) -> bool:
+        """Update the job. If the lease is lost, write nothing and return False."""
+        held = self._id == lease.job_id, self.table.turn == lease.turn, self.table.due_at.is_not(None)
+        with self._engine.unit_of_work() as uow:
+            change = update(self.table).where(*held, *where).values(changed_at=uow.now, **values)
+            if uow.session.scalar(change.returning(self.table.turn)) is None:
+                return False
+            if save is not None:
+                save(uow)
+        return True

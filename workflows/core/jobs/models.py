@@ -1,0 +1,36 @@
+"""The columns that every table of jobs has, and the table that new kinds of job share (job_queue)."""
+
+from __future__ import annotations
+
+from sqlalchemy import Index
+from sqlalchemy.orm import Mapped, mapped_column
+
+from engine import Base
+from workflows.core.database.columns import BIG, Key, Moment, Txt
+
+
+class LeasedRow(Base):
+    """A job that one runner at a time can claim."""
+
+    __abstract__ = True
+
+    # When a runner may claim it. For a running job that is the end of its lease; for an ended job it is None.
+    due_at: Mapped[Moment | None] = mapped_column(index=True)
+    attempts: Mapped[int] = mapped_column(default=0)  # since it was last requested
+    turn: Mapped[int] = mapped_column(default=0)  # grows with each claim; only the latest claim may write
+    changed_at: Mapped[Moment]
+
+
+class QueuedJob(LeasedRow):
+    """The latest job of one kind for one key."""
+
+    __tablename__ = "job_queue"
+    __table_args__ = (Index("ix_job_queue_kind_key", "kind", "key", unique=True),)
+
+    id: Mapped[Key]
+    kind: Mapped[Txt]
+    key: Mapped[Txt]
+    payload: Mapped[Txt]  # JSON
+    done: Mapped[int] = mapped_column(BIG)
+    total: Mapped[int] = mapped_column(BIG)
+    error: Mapped[Txt]  # the class of the exception that ended it; its message could hold personal data

@@ -1,0 +1,115 @@
+"""Jobs with typed payloads in the shared table. See docs/recipes/add-a-background-job.md."""
+
+from __future__ import annotations
+
+import datetime as dt
+import threading
+from abc import abstractmethod
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from dataclasses import asdict, dataclass
+from typing import ClassVar, Final, Generic, TypeVar
+
+from sqlalchemy import ColumnElement, select
+from sqlalchemy.dialects import postgresql, sqlite
+from sqlalchemy.orm import Session
+from typing_extensions import override
+
+from engine import EngineError, UnitOfWork
+from workflows.core.database.payloads import dump_payload, load_payload
+from workflows.core.jobs.leases import Lease, LeasedRunner, Save
+from workflows.core.jobs.models import QueuedJob
+
+Payload = TypeVar("Payload")
+HEARTBEAT: Final = 1.0  # seconds
+
+
+class JobStalledError(Exception):
+    """A job has reported no progress within its `stall_timeout`."""
+
+
+@dataclass(slots=True)
+class Progress:
+    """How far a job is. The heartbeat stores it, so a job can report from inside a transaction."""
+
+    done: int = 0
+    total: int = 0
+
+    def report(self, done: int, total: int) -> None:
+        """Note that `done` of `total` items are finished."""
+        self.done, self.total = done, total
+
+
+class QueueRunner(LeasedRunner, Generic[Payload]):
+    """One kind of job in the shared table. A subclass sets `kind` and `payload_type`, and implements `run`."""
+
+    kind: ClassVar[str]
+    payload_type: type[Payload]
+    stall_timeout: ClassVar[dt.timedelta] = dt.timedelta(hours=1)
+    table = QueuedJob
+    lease_time = dt.timedelta(minutes=1)
+
+    @classmethod
+    def enqueue(cls, uow: UnitOfWork, payload: Payload, *, key: str = "") -> None:
+        """Queue a job. It replaces any job of this kind and key, whose result is then discarded."""
+        values = {"payload": dump_payload(payload), "due_at": uow.now, "changed_at": uow.now, "error": ""}
+        values |= {"attempts": 0, "done": 0, "total": 0}
+        insert = sqlite.insert if uow.session.get_bind().dialect.name == "sqlite" else postgresql.insert
+        new = insert(QueuedJob).values(kind=cls.kind, key=key, **values)
+        replaced = {**values, "turn": QueuedJob.turn + 1}
+        uow.session.execute(new.on_conflict_do_update(index_elements=["kind", "key"], set_=replaced))
+
+    @classmethod
+    def find(cls, session: Session, key: str = "") -> QueuedJob | None:
+        """Return the job of this kind and key, with its progress or error."""
+        return session.scalar(select(QueuedJob).filter_by(kind=cls.kind, key=key))
+
+    @abstractmethod
+    def run(self, payload: Payload, progress: Progress, /) -> Save | None:
+        """Do the work, and return a function that stores the result. After a crash, this runs again."""
+
+    @override
+    def _scope(self) -> ColumnElement[bool]:
+        return QueuedJob.kind == self.kind
+
+    @override
+    def _execute(self, lease: Lease) -> None:
+        with self._engine.reading() as read:
+            stored = read.session.get_one(QueuedJob, lease.job_id).payload
+        with self._heartbeat(lease) as progress:
+            save = self.run(load_payload(stored, self.payload_type), progress)
+        self._finish(lease, save, **asdict(progress))
+
+    @override
+    def _fail(self, lease: Lease, error: Exception) -> None:
+        self._finish(lease, error=type(error).__name__)
+
+    def _abandon(self, lease: Lease) -> None:
+        """Fail a hung job. Its thread cannot be killed, so the next poll starts another for the remaining jobs."""
+        error = JobStalledError(f"no progress for {self.stall_timeout}")
+        self._fail(lease, error)
+        self._threads.clear()
+        self._log_failure(error)
+
+    @contextmanager
+    def _heartbeat(self, lease: Lease) -> Iterator[Progress]:
+        progress, ended = Progress(), threading.Event()
+
+        def renew() -> None:
+            last, idle = asdict(progress), 0.0  # Counting heartbeats ignores a jump of the clock.
+            while not ended.wait(HEARTBEAT):
+                current = asdict(progress)
+                last, idle = current, idle + HEARTBEAT if current == last else 0.0
+                with suppress(EngineError):  # the next heartbeat tries again
+                    if idle > self.stall_timeout.total_seconds():
+                        self._abandon(lease)
+                        return
+                    self._renew(lease, **current)
+
+        thread = threading.Thread(target=renew, name=f"heartbeat-{self.kind}", daemon=True)
+        thread.start()
+        try:
+            yield progress
+        finally:
+            ended.set()
+            thread.join()

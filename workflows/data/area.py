@@ -1,0 +1,10 @@
+"""What the data area contributes to the engine."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from workflows.data.imports.undo_command import UndoDataImport
+from workflows.organization.declarations import Area
+
+AREA: Final = Area(commands=(UndoDataImport,))

@@ -1,0 +1,189 @@
+"""Checks the values of indicators: totals against their parts, sudden jumps, and zeros that mean no data."""
+
+from __future__ import annotations
+
+import re
+from bisect import bisect_left, bisect_right
+from collections import defaultdict
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import replace
+from decimal import Decimal
+from itertools import accumulate, chain, takewhile
+from typing import Final
+
+from workflows.core.numbers import format_trimmed
+from workflows.core.province_table import NATION
+from workflows.data.imports.reader.locations import Level, Location
+from workflows.data.imports.reader.periods import Frequency
+from workflows.data.imports.reader.series import Figure, IndicatorLine
+from workflows.imports.readers.findings import Code, Finding, Place
+from workflows.imports.readers.interpretation.choices import CellRef
+from workflows.imports.readers.interpretation.interpreter import Interpreter
+from workflows.imports.readers.interpretation.model import Check, CheckKind
+from workflows.imports.readers.non_data_rows import TOTAL
+from workflows.imports.readers.values.outliers import jumps
+
+_RATE: Final = re.compile(
+    r"ร้อยละ|%|อัตรา|เฉลี่ย|ต่อ|/|สัดส่วน|ดัชนี|คะแนน|หนาแน่น|percent|average|index|(?<![a-z])(?:rate|ratio|mean|per)(?![a-z])",
+    re.IGNORECASE,
+)
+_SMALL_ERROR: Final = Decimal("0.01")  # of the total
+_ROUNDING: Final = Decimal("0.001")
+_FAR_FROM_ZERO: Final = 100
+_FEWEST_YEARS: Final = 4  # that show a pattern
+_LARGE_ERROR: Final = Decimal("0.1")
+
+_Sum = tuple[IndicatorLine, Figure, Sequence[Figure]]
+"""A stated total in its series, and the figures that should add up to it."""
+
+
+def is_additive(line: IndicatorLine) -> bool:
+    """Return whether the name and unit of a series allow its values to be added."""
+    return not _RATE.search(f"{line.measure} {line.unit}")
+
+
+def check_values(lines: Sequence[IndicatorLine], interpreter: Interpreter) -> list[Finding]:
+    """Record the totals as checks, and return what is odd about single values."""
+    findings: list[Finding] = []
+    jumped: set[Figure] = set()
+    for line in (one for one in lines if one.frequency is Frequency.YEAR and len(one.figures) > 1):
+        figures = line.in_order()  # Months and quarters are seasonal, so only years are compared.
+        for index in jumps({index: one.value for index, one in enumerate(figures)}):
+            jumped.add(figures[index])
+            findings.append(_finding(Code.JUMP, figures[index], figures[index].value or Decimal(0)))
+        findings += _suspect_zeros(figures)
+    if any(line.is_total or line.area == NATION for line in lines):
+        additive = list(filter(is_additive, lines))
+        sums = chain(
+            _over_areas(additive), _over_dimensions(additive), _over_measures(additive), _over_months(additive)
+        )
+        findings += _compare(sums, jumped, interpreter)
+    return findings
+
+
+def _suspect_zeros(figures: Sequence[Figure]) -> Iterator[Finding]:
+    """Report zeros before or after large values: publishers write them for years without data."""
+    for run in (figures, figures[::-1]):
+        zeros = list(takewhile(lambda one: one.value == 0, run))
+        others = [abs(one.value) for one in run if one.value] if zeros else []
+        if len(others) > 1 and len(zeros) + len(others) >= _FEWEST_YEARS and min(others) >= _FAR_FROM_ZERO:
+            yield _finding(Code.SUSPECT_ZERO, zeros[0], Decimal(len(zeros)))
+
+
+def _compare(sums: Iterator[_Sum], jumped: Collection[Figure], interpreter: Interpreter) -> Iterator[Finding]:
+    """Report each wrong total. It fails a check if most totals are off, or if the only row of totals is far off."""
+    agreeing: list[Check] = []
+    far_off: list[Check] = []
+    rows: list[Place] = []
+    for line, total, parts in sums:
+        values = [one.value for one in parts if one.value is not None and one not in jumped]
+        if total.value is None or len(values) < max(len(parts), 2):
+            continue
+        finest = Decimal(1).scaleb(min(0, *(int(one.normalize().as_tuple().exponent) for one in values)))
+        source = CellRef(total.at.sheet, total.at.row, total.column)
+        check = Check(
+            kind=CheckKind.SUM,
+            source=source,
+            stated=total.value,
+            read=sum(values, Decimal(0)),
+            tolerance=finest * len(values) / 2,
+            is_partial=True,
+        )
+        difference = check.stated - check.read
+        is_far = abs(difference) > _SMALL_ERROR * abs(total.value)
+        if check.agrees:
+            agreeing.append(check)
+        elif min(values) <= total.value <= max(values) or (is_far and not line.is_total):
+            continue  # a mean, or a larger area of which the table lists only some parts
+        else:
+            far_off += [replace(check, is_partial=False)] if is_far else []
+            found = _finding(Code.TOTAL_MISMATCH, total, difference)
+            yield replace(found, stated=format_trimmed(check.stated), summed=format_trimmed(check.read))
+        rows.append(total.at)
+    is_large = any(abs(one.stated - one.read) > _LARGE_ERROR * abs(one.stated) for one in far_off)
+    is_misread = 2 * len(far_off) > len(rows) or (is_large and len(set(rows)) == 1)
+    interpreter.checks += [*agreeing, *(far_off if is_misread else ())]
+
+
+def _parent(location: Location) -> str | None:
+    if location.level is Level.TAMBON:
+        return location.district
+    return {Level.DISTRICT: location.province, Level.PROVINCE: NATION}.get(location.level or Level.NATION)
+
+
+def _with_parts(total: IndicatorLine, parts: Sequence[IndicatorLine]) -> Iterator[_Sum]:
+    for period, figure in total.figures.items():
+        figures = [one.figures[period] for one in parts if period in one.figures]
+        yield total, figure, [one for one in figures if one.at.sheet == figure.at.sheet] or figures
+
+
+def _over_areas(lines: Sequence[IndicatorLine]) -> Iterator[_Sum]:
+    parts: defaultdict[object, list[IndicatorLine]] = defaultdict(list)
+    unclear = set()  # measures with rows that may or may not be part of a total
+    for line in lines:
+        parts[line.measure, line.unit, line.frequency, _parent(line.location)].append(line)
+        if line.location.level is Level.CLUSTER or (line.area is None and line.location.level is not Level.REGION):
+            unclear.add(line.measure)
+    for line in lines:
+        if line.area and line.measure not in unclear:
+            yield from _with_parts(line, parts.pop((line.measure, line.unit, line.frequency, line.area), []))
+
+
+def _over_dimensions(lines: Sequence[IndicatorLine]) -> Iterator[_Sum]:
+    groups: defaultdict[object, tuple[list[IndicatorLine], list[IndicatorLine]]] = defaultdict(lambda: ([], []))
+    for line in lines:
+        for dimension, text in line.dimensions.items():
+            others = tuple(item for item in line.dimensions.items() if item[0] != dimension)
+            totals, parts = groups[line.name, line.unit, line.area, line.place, line.frequency, dimension, others]
+            (totals if TOTAL.fullmatch(text) else parts).append(line)
+    for totals, parts in groups.values():
+        if len(totals) == 1:
+            yield from filter(_is_flat, _with_parts(totals[0], parts))
+
+
+def _over_measures(lines: Sequence[IndicatorLine]) -> Iterator[_Sum]:
+    """Yield the totals in the first or last row of a table whose other rows each name a measure."""
+    groups: defaultdict[object, list[IndicatorLine]] = defaultdict(list)
+    for line in lines:
+        groups[line.at.sheet, line.unit, line.location, line.frequency].append(line)
+    for group in groups.values():
+        parts = [one for one in group if not one.is_total and not one.dimensions]
+        if len(parts) == len(group) - 1 and len({one.at for one in group}) == len(group):
+            for total in (one for one in (group[0], group[-1]) if one.is_total):
+                yield from filter(_is_flat, _with_parts(total, parts))
+
+
+def _is_flat(stated: _Sum) -> bool:
+    """Return False if the parts exceed their total because they include subtotals or further breakdowns."""
+    _line, total, parts = stated
+    values = [one.value for one in parts if one.value]
+    sums = list(accumulate(values, initial=Decimal(0)))
+    if total.value is None or sums[-1] <= total.value * (1 + _SMALL_ERROR):
+        return True
+    ordered = sorted(sums)
+
+    def is_reached(start: Decimal, amount: Decimal) -> bool:
+        slack = abs(amount) * _ROUNDING
+        return bisect_left(ordered, start + amount - slack) < bisect_right(ordered, start + amount + slack)
+
+    excess = sums[-1] - total.value
+    return not (
+        any(is_reached(start, total.value) or is_reached(start, excess) for start in sums)
+        or any(is_reached(start, value) for start, value in zip(sums[1:], values, strict=True))
+    )
+
+
+def _over_months(lines: Sequence[IndicatorLine]) -> Iterator[_Sum]:
+    parts: defaultdict[object, list[Figure]] = defaultdict(list)
+    for line in (one for one in lines if one.frequency is not Frequency.YEAR):
+        for period, figure in line.figures.items():
+            year = period.reporting_year(is_fiscal=line.is_fiscal)
+            parts[line.measure, line.unit, line.location, line.frequency, year].append(figure)
+    for line in (one for one in lines if parts and one.frequency is Frequency.YEAR):
+        for period, figure in line.figures.items():
+            for frequency in (Frequency.MONTH, Frequency.QUARTER):
+                yield line, figure, parts.pop((line.measure, line.unit, line.location, frequency, period.year), [])
+
+
+def _finding(code: Code, figure: Figure, number: Decimal) -> Finding:
+    return Finding(code=code, at=figure.at, field=f"values.{figure.period.text}", text=format_trimmed(number))

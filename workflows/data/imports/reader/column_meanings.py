@@ -1,0 +1,293 @@
+"""Proposes the meaning of each column of an indicator table from its heading and its cells."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
+from itertools import pairwise
+from typing import Final
+
+from workflows.core.thai import canonical
+from workflows.data.imports.reader.headings import (
+    AREA_CODE,
+    DIMENSION,
+    FIELDS,
+    GRAND_TOTAL,
+    LOCAL,
+    MEASURE,
+    MONTH,
+    OF_AREAS,
+    OF_PERIODS,
+    OTHER,
+    PART,
+    REGION,
+    REVISED,
+    ROLE,
+    SOURCE,
+    STATUS,
+    UNIT,
+    VALUE,
+    Figures,
+    field_of,
+)
+from workflows.data.imports.reader.locations import ABOVE_PROVINCE, Level, in_title, locate
+from workflows.data.imports.reader.measures import is_unit, shared_unit, split_mark, split_unit
+from workflows.data.imports.reader.periods import period_in_column, split_period
+from workflows.imports.readers.columns import IGNORE
+from workflows.imports.readers.figures import NUMBER, OF_PROVINCE, PLACE, REMARK, YEAR
+from workflows.imports.readers.non_data_rows import TOTAL, is_note
+from workflows.imports.readers.sheets import Value, shown
+from workflows.imports.readers.tables import OF_YEAR, Column, Table, plain_heading
+from workflows.imports.readers.values.amounts import read_number, says_nothing
+from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, TAMBON
+
+_SAMPLE: Final = 60  # different cells by which a column is recognized
+_SMALLEST_CODE: Final = 1_000
+_FINAL: Final = re.compile(r"จริง|ยืนยัน|สมบูรณ์|ทางการ|ปรับปรุง|final|actual|revised|normal", re.IGNORECASE)
+_CLASSIFIES: Final = re.compile(r"ประเภท|ชนิด|กลุ่ม|ระดับ|สาขา|type|category|group", re.IGNORECASE)
+_BROKEN_DOWN: Final = re.compile(r"(?:จำแนก|แยก)ตาม")
+_OF_LAND: Final = re.compile("เนื้อที่|พื้นที่|ไร่")
+_RAI_NGAN_WA: Final = re.compile(r"[\d,]+-[0-3]-[\d.]+")
+_OF_YEARS: Final = re.compile(r"^ปี|year|^yr", re.IGNORECASE)
+
+
+class ColumnMeanings:
+    """Holds the visible columns of a table, and proposes a field for each."""
+
+    def __init__(self, table: Table, provinces: tuple[str, ...]) -> None:
+        self._provinces, self._titles = provinces, [text for text in table.above if not is_note([text])]
+        self._rows = [row.values for row in table.rows if _is_record(row.values)]
+        headed = {column.at: column for column in table.columns}
+        for column in (one for one in table.columns if (one.field or "").startswith(OF_YEAR)):
+            after = headed.get(column.at + 1, Column(column.at + 1, "", None))
+            if not after.heading and not after.is_chosen and self._alternates(after.at):
+                headed[after.at] = replace(column, at=after.at)  # A CSV file does not keep merged headings.
+        visible = (at for at in range(max(headed, default=-1) + 1) if at not in table.sheet.hidden_columns)
+        self.columns = {at: headed.get(at, Column(at, "", None)) for at in visible}
+        self.samples = {at: self.texts(at, _SAMPLE) for at in self.columns}
+        self.classes: list[int] = []
+        """The columns whose labels classify the measure of the title, and name their series without it."""
+
+    def texts(self, at: int, limit: int | None = None) -> list[str]:
+        """Return the different texts of a column, in the order of the rows."""
+        cells = list(dict.fromkeys(row[at] for row in self._rows if at < len(row)))[:limit]
+        return [canonical(shown(cell)) for cell in cells if not says_nothing(cell)]
+
+    def count_totals(self, columns: Sequence[int]) -> int:
+        """Count the cells of some columns that label a total."""
+        return sum(bool(TOTAL.fullmatch(shown(row[at]))) for row in self._rows for at in columns if at < len(row))
+
+    def nested(self, at: int) -> set[str]:
+        """Return the labels that recur below different rows, such as the same occupations below each sex."""
+        counts = Counter(canonical(shown(row[at])) for row in self._rows if at < len(row) and row[at])
+        repeated = {text for text, count in counts.items() if count > 1}
+        return repeated if len(repeated) > 1 and next(iter(counts)) not in repeated else set()
+
+    def is_english(self, at: int) -> bool:
+        """Return whether most cells of a column have no Thai text."""
+        return self._most(at, str.isascii)
+
+    def is_offset(self, at: int) -> bool:
+        """Return whether a column is the one before it minus a constant, such as a target."""
+        pairs = {(read_number(row[at - 1]), read_number(row[at])) for row in self._rows[:_SAMPLE] if at < len(row)}
+        differences = [round(float(left - right), 4) for left, right in pairs if left and right]
+        return bool(differences[2:]) and len(set(differences)) == 1
+
+    def is_indented(self, at: int) -> bool:
+        """Return whether a column holds the indented labels of the one before it: no row fills both."""
+        if at - 1 not in self.columns or self.columns[at].heading not in ("", self.columns[at - 1].heading):
+            return False
+        return not self._has_numbers(at) and not any(len(row) > at and row[at] and row[at - 1] for row in self._rows)
+
+    def propose(self, headings: Mapping[int, Figures]) -> dict[int, str]:
+        """Return a field for each column."""
+        fields: dict[int, str] = {}
+        for at, column in self.columns.items():
+            fields[at] = self._by_heading(column, headings[at]) or self._by_cells(column, fields)
+            if fields.get(at - 1) in OF_AREAS and self.is_indented(at):
+                fields[at] = PLACE
+            elif fields[at] == VALUE and not any(headings[at].period) and self._is_empty(at):
+                fields[at] = IGNORE
+        self._add_separating_columns(fields, headings)
+        values = [headings[at] for at, field in fields.items() if field == VALUE]
+        if MEASURE not in fields.values() and not all(one.measure != one.part for one in values):
+            unknown = (at for at, field in fields.items() if field == DIMENSION and self.columns[at].field is None)
+            names = [at for at in unknown if not self._has_numbers(at) and not self._level(at)]
+            if (first := next((at for at in names if self._names_measures(at)), None)) is not None:
+                fields[first] = MEASURE
+            elif any(one.field for one in self.columns.values()):
+                self.classes = names
+        if any(one.period.year for one in values) and YEAR not in fields.values():  # sums and means of the years
+            fields |= {at: IGNORE for at, field in fields.items() if field == VALUE and not headings[at].period.year}
+        return fields
+
+    def _names_measures(self, at: int) -> bool:
+        """Return whether a column of labels names measures, and not just the classes of the one in the title."""
+        is_mixed = any(split_unit(text)[1] or locate(text, (PROVINCE,), ()).is_certain for text in self.samples[at])
+        return is_mixed or not any(map(_BROKEN_DOWN.search, self._titles))
+
+    def _alternates(self, at: int) -> bool:
+        """Return whether a column has numbers, and only in rows where the column before it is empty."""
+        rows = [row for row in self._rows if at < len(row) and read_number(row[at]) is not None]
+        return bool(rows) and all(row[at - 1] is None for row in rows)
+
+    def _is_empty(self, at: int) -> bool:
+        return not any(at < len(row) and shown(row[at]).strip() for row in self._rows)
+
+    def _most(self, at: int, fits: Callable[[str], object]) -> bool:
+        texts = [text for text in self.samples[at] if not TOTAL.fullmatch(text)]
+        return 2 * sum(bool(fits(text)) for text in texts) > len(texts)
+
+    def _has_numbers(self, at: int) -> bool:
+        if _OF_LAND.search(self.columns[at].heading) and any(map(_RAI_NGAN_WA.fullmatch, self.samples[at])):
+            return True  # They are reported as unreadable values, and must not become labels.
+        if self.samples[at] and all(map(GRAND_TOTAL.fullmatch, self.samples[at])):
+            return False
+        return not self._most(at, lambda text: read_number(split_mark(text)[0]) is None)
+
+    def _by_heading(self, column: Column, heading: Figures) -> str | None:
+        at, field = column.at, column.field
+        if column.is_chosen and field in FIELDS:
+            return field
+        if field in (REMARK, OTHER):
+            return LOCAL if self._level(at) is Level.LOCAL_GOVERNMENT else IGNORE
+        if any(heading.period) and field not in (UNIT, STATUS, SOURCE):
+            return PLACE if not self._has_numbers(at) and self._level(at) else VALUE
+        if field is None or field not in FIELDS:
+            return None
+        return None if self._is_misleading(column) else self._confirmed(column, field)
+
+    def _is_misleading(self, column: Column) -> bool:
+        """Return whether a column holds values although its heading suggests labels, as in a count of districts."""
+        at, field = column.at, column.field
+        if not self.samples[at] or not self._has_numbers(at) or field == NUMBER:
+            return False
+        if len(column.levels) > 1 and field_of(plain_heading(column.levels[-1])) is None:
+            return True
+        numbers = [number for text in self.samples[at] if (number := read_number(text)) is not None]
+        is_size = any(number != int(number) or number < _SMALLEST_CODE for number in numbers)
+        return is_size and field in (*OF_AREAS, LOCAL) and field not in (REGION, OF_PROVINCE)
+
+    def _confirmed(self, column: Column, field: str) -> str:
+        at = column.at
+        if not self.samples[at]:
+            return field
+        is_dimension = False
+        if field == STATUS:
+            is_dimension = not any(split_mark(text)[1] or _FINAL.search(text) for text in self.samples[at])
+            if is_dimension and self._is_translation(at):
+                return IGNORE
+        elif field == MONTH:
+            is_dimension = not self._most(at, lambda text: any(period_in_column(text, column.heading)[0]))
+        elif field == REGION:  # ภาคเกษตร
+            is_dimension = self._most(at, lambda text: re.match("(?:นอก)?ภาค[ก-๙]", text)) and not self._level(at)
+        elif field == PLACE:  # ในเขตเทศบาล, นอกเขตเทศบาล
+            is_dimension = all(map(PART.fullmatch, self.samples[at])) and len(self.samples[at]) > 1
+        elif field == MEASURE and not self._has_numbers(at) and self._is_repeated(at):
+            return IGNORE
+        return DIMENSION if is_dimension else field
+
+    def _is_repeated(self, at: int) -> bool:
+        """Return whether a column repeats the Thai names of the measures in English."""
+        before = (one.at for one in self.columns.values() if one.at < at and one.field == MEASURE)
+        return self.is_english(at) and any(not self.is_english(other) for other in before)
+
+    def _is_translation(self, at: int) -> bool:
+        """Return whether a column after the values has one English text for each Thai label before them."""
+        if not self.is_english(at) or self._has_numbers(at):
+            return False
+        thai = [other for other in self.columns if other < at and self.samples[other] and not self.is_english(other)]
+        if not thai or not any(self._has_numbers(other) for other in self.columns if thai[-1] < other < at):
+            return False
+        pairs = {(tuple(row[other] for other in thai), row[at]) for row in self._rows if at < len(row) and row[at]}
+        return len(pairs) == len(dict(pairs))
+
+    def _by_cells(self, column: Column, before: Mapping[int, str]) -> str:
+        at = column.at
+        is_leading = VALUE not in before.values()
+        if self._has_numbers(at):
+            has_years = YEAR in before.values() or any(one.field == YEAR for one in self.columns.values())
+            may_be_years = is_leading and not has_years and (not column.heading or _OF_YEARS.search(column.heading))
+            return YEAR if may_be_years and self._most(at, _is_period) else VALUE if column.heading else IGNORE
+        if level := self._level(at):
+            return (
+                LOCAL if level is Level.LOCAL_GOVERNMENT else DIMENSION if self._is_second_area(at, before) else PLACE
+            )
+        if all(map(is_unit, self.samples[at])) and not any(one.field == UNIT for one in self.columns.values()):
+            return UNIT
+        is_undated_value = ROLE.fullmatch(column.heading) and self._most(at, lambda text: shared_unit([text]))
+        if is_undated_value or not (is_leading or _CLASSIFIES.match(column.heading)) or self._is_translation(at):
+            return IGNORE
+        return MONTH if self._most(at, _is_period) else DIMENSION
+
+    def _is_second_area(self, at: int, before: Mapping[int, str]) -> bool:
+        """Return whether the title or another column already gives the area, as with origin and destination."""
+        titled = {one.province for text in self._titles if (one := in_title(text, self._provinces)) and one.province}
+        if titled and self.columns[at].heading and self._level(at) in (*ABOVE_PROVINCE, Level.PROVINCE):
+            texts = self.texts(at)
+            if "จังหวัด" not in texts and titled.isdisjoint(locate(text, (PROVINCE,), ()).province for text in texts):
+                return True
+        others = [one.at for one in self.columns.values() if before.get(one.at, one.field) in OF_AREAS and one.at != at]
+        if self._level(at) is Level.NATION and len(self.samples[at]) > 1:  # countries
+            return bool(others)
+        kind = (self._level(at), self.is_english(at))
+        return any((self._level(other), self.is_english(other)) == kind for other in others)
+
+    def _level(self, at: int) -> Level | None:
+        """Return the most frequent level in a column that mainly names areas."""
+        texts = [text for text in self.samples[at] if not TOTAL.fullmatch(text) and not text.isdecimal()]
+        found = (locate(text, (DISTRICT, PROVINCE, TAMBON), self._provinces) for text in texts)
+        levels = Counter(one.level for one in found if one.is_certain)
+        return levels.most_common(1)[0][0] if levels and 2 * levels.total() >= len(texts) else None
+
+    def _add_separating_columns(self, fields: dict[int, str], headings: Mapping[int, Figures]) -> None:
+        """Make a dimension of each column without which several rows would have the same labels."""
+        labels = [
+            at
+            for at, field in fields.items()
+            if field in (MEASURE, DIMENSION, UNIT, LOCAL, AREA_CODE, *OF_AREAS, *OF_PERIODS)
+        ]
+        values = [at for at, field in fields.items() if field == VALUE]
+        texts = [at for at, field in fields.items() if field in (IGNORE, SOURCE) and self.columns[at].field != REMARK]
+        codes = [at for at in values[:-1] if not any(headings[at].period) and not headings[at].location]
+        count = self._distinct(labels)
+        for at in (*sorted(texts, key=self._has_numbers), *codes):
+            if count == len(self._rows):
+                break
+            if self._is_translation(at):
+                continue
+            is_number = self._has_numbers(at)
+            is_only_value = at in codes and headings[values[-1]] == Figures()  # The last is headed just "value".
+            is_label = is_only_value or (at in codes and self._counts_up(at))
+            if is_number and not is_label and (not labels or 2 * self._distinct([at]) > len(self._rows)):
+                continue
+            with_it = self._distinct([*labels, at])
+            if with_it >= 2 * count or (not is_number and 2 * (with_it - count) >= len(self._rows) - count):
+                fields[at], count = DIMENSION, with_it
+                labels.append(at)
+
+    def _counts_up(self, at: int) -> bool:
+        """Return whether a column holds consecutive numbers, such as ages or village numbers."""
+        numbers = [number for text in self.samples[at] if (number := read_number(text)) is not None]
+        return len(numbers) > 1 and numbers[0] in (0, 1) and all(b - a == 1 for a, b in pairwise(numbers))
+
+    def _distinct(self, columns: Sequence[int]) -> int:
+        """Count the combinations of cells in some columns. An empty cell repeats the one above it."""
+        seen, last = set(), dict.fromkeys(columns, "")
+        for row in self._rows:
+            last.update((at, str(row[at])) for at in columns if at < len(row) and row[at] is not None)
+            is_total = 0 not in last and isinstance(row[0], str) and TOTAL.match(row[0])  # merged over the labels
+            seen.add((bool(is_total), *last.values()))
+        return len(seen)
+
+
+def _is_record(values: Sequence[Value]) -> bool:
+    filled = [value for value in values if value is not None]
+    return bool(filled[2:]) or (len(filled) > 1 and not is_note([shown(filled[0])]))
+
+
+def _is_period(text: str) -> bool:
+    period, rest = split_period(split_mark(REVISED.sub("", text))[0])
+    return any(period) and not rest

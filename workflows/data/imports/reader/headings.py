@@ -1,0 +1,151 @@
+"""What the headings of an indicator table mean."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection
+from dataclasses import dataclass, replace
+from typing import Final
+
+from workflows.core.thai import canonical
+from workflows.data.imports.reader.locations import Level, Location, locate
+from workflows.data.imports.reader.measures import is_unit, split_mark, split_unit
+from workflows.data.imports.reader.periods import FISCAL, NO_PERIOD, Period, combined, split_period, split_span
+from workflows.imports.readers.figures import (
+    COMMON_WORDS,
+    NUMBER,
+    OF_DISTRICT,
+    OF_PROVINCE,
+    OF_TAMBON,
+    PLACE,
+    YEAR,
+    field_finder,
+)
+from workflows.imports.readers.tables import OF_YEAR, Column, plain_heading
+from workflows.imports.readers.values.areas import DISTRICT, PROVINCE
+
+MEASURE, DIMENSION, VALUE, UNIT, STATUS, SOURCE = "measure", "dimension", "value", "unit", "status", "source"
+REGION, LOCAL, AREA_CODE, MONTH = "region", "local_government", "area_code", "month"
+OTHER, OF_PROJECTS = "other", "projects"
+OF_AREAS: Final = (REGION, OF_PROVINCE, OF_DISTRICT, PLACE, OF_TAMBON)
+"""From the largest to the smallest."""
+OF_PERIODS: Final = (YEAR, MONTH)
+LABELS: Final = (MEASURE, UNIT, *OF_AREAS)
+FIELDS: Final = (MEASURE, DIMENSION, VALUE, UNIT, *OF_AREAS, LOCAL, AREA_CODE, *OF_PERIODS, STATUS, SOURCE, NUMBER)
+"""What a column can hold, besides the values of one year."""
+PART: Final = re.compile(
+    r"(?:- ?)?(?:(?:(?:เพศ)?(?:ชาย|หญิง)|รวม)(?: [a-z]+)?|(?:fe)?male|total|(?:ค่า)?เป้าหมาย|ผล(?:การดำเนินงาน)?"
+    r"|(?:ใน|นอก)เขต.*|เขต(?:เมือง|ชนบท)|\d\d?(?: ?- ?\d\d?)?(?: ?ปี)?(?: ?ขึ้นไป| ?และมากกว่า|\+)?|urban|rural|อื่น ?ๆ)",
+    re.IGNORECASE,
+)
+"""Words that name a part of a measure, and mean nothing without it."""
+GRAND_TOTAL: Final = re.compile(r"(?:ยอด)?รวม(?:ยอด|ทั้งสิ้น|ทั้งหมด)?(?: total)?|(?:grand )?total", re.IGNORECASE)
+
+_NAME: Final = r"(?:name)?(?:th|thai|t|en|eng|english|e)?(?:name)?"
+_field_of_words: Final = field_finder(
+    (
+        *COMMON_WORDS,
+        (NUMBER, r"id"),
+        (MEASURE, r"(?:ชื่อ|รายการ)?(?:ตัวชี้วัด|ตัวบ่งชี้|เครื่องชี้)(?:สำคัญ|การพัฒนา|จังหวัด|หน่วย(?:นับ|วัด)?)*|รายการ(?:ข้อมูล)?|ชื่อข้อมูล"),
+        (MEASURE, r"indicators?|measure|kpi|items?|tablename"),
+        (DIMENSION, r"เพศ|(?:กลุ่ม|ช่วง|หมวด)อายุ(?:ปี)?|สัญชาติ|หมู่ที่|sex|gender|agegroup|attribute"),
+        (UNIT, r"หน่วย(?:นับ|วัด)?|units?"),
+        (STATUS, r"สถานะ(?:ข้อมูล)?|status"),
+        (YEAR, r"(?:budget|data)year|year(?:be|ce|ad|th|en)|timeperiod"),
+        (MONTH, rf"(?:ปี)?(?:เดือน|ไตรมาส)(?:ที่|ปี)?|วันที่|วันเดือนปี|(?:year)?month{_NAME}|quarter|date|period|y+mm"),
+        (REGION, rf"(?:ชื่อ|ภูมิ)?ภาค|กลุ่มจังหวัด|เขต(?:สุขภาพ|ตรวจราชการ)(?:ที่)?|reg(?:ion)?{_NAME}"),
+        (OF_PROVINCE, rf"(?:prov(?:ince)?|changwat|cwt){_NAME}"),
+        (OF_DISTRICT, rf"(?:district|amp(?:hoe|hur)?){_NAME}|(?:ชื่อ)?สำนักทะเบียน"),
+        (OF_TAMBON, rf"(?:subdistrict|tambon){_NAME}"),
+        (PLACE, r"(?:ภาค|(?:กลุ่ม)?จังหวัด|อำเภอ|เขตการปกครอง|และ){2,}|(?:region|province|district|area|and){2,}"),
+        (LOCAL, r"(?:ชื่อ)?(?:อปท|องค์กรปกครองส่วนท้องถิ่น)|localgovernment"),
+        (
+            AREA_CODE,
+            r"รหัส(?:จังหวัด|อำเภอ|ตำบล|พื้นที่)|(?:prov(?:ince)?|cwt|(?:sub)?district|amphoe|tambon|area)(?:code|id)",
+        ),
+        (OF_PROJECTS, r"(?:ชื่อ)?โครงการ(?:กิจกรรม)?|(?:ชุด|กลุ่ม)โครงการ(?:สำคัญ)?|แหล่ง(?:งบประมาณ|เงิน)"),
+        (SOURCE, r"แหล่ง(?:ที่มา|ข้อมูล).*|ที่มา|source"),
+        (OTHER, r"รหัส.*|.*code|หน่วยงาน.*|ผู้รับผิดชอบ|อันดับ(?:ที่)?|ประเด็น(?:การพัฒนา)?|ด้าน|หมวด"),
+        (OTHER, r"ลำดับที่(?!ของ|ใน)[ก-๙]+|(?:ค่า)?พิกัด[a-z]*|ละติจูด|ลองจิจูด|lat(?:itude)?|longitude|lon"),
+    )
+)
+
+_SAYS_NOTHING: Final = re.compile(r"ค่า|ค่าข้อมูล|ค่าตัวชี้วัด|ข้อมูล(?:รายปี|ย้อนหลัง|ปี)?|รายปี|จำนวน|(?:obs)?values?|")
+ROLE: Final = re.compile(r"(?:ค่า|ข้อมูล)?(?:เป้าหมาย|ฐาน|พื้นฐาน|ผล(?:การดำเนินงาน|งาน)?)(?:รายปี)?|baseline|target|actual")
+_REMARK: Final = re.compile(r"[(\[].*[)\]]|[a-z]\.?", re.IGNORECASE)
+"""Beside a year it names no measure."""
+_ENDS_IN_LETTER: Final = re.compile(r"\S[ _][a-z]$", re.IGNORECASE)
+_GROUPED_YEAR: Final = re.compile(r"^2[, ](5\d\d)$")  # in the format of the figures below it
+REVISED: Final = re.compile(r"(?:(?<=\d{4})|(?<=\d{4}\))) ?r\d?$|(?<=\d{4}p)\d$", re.IGNORECASE)
+"""The mark of a revised year. Its values are ordinary ones."""
+
+
+@dataclass(frozen=True, slots=True)
+class Figures:
+    """What the heading of a column of values says about them."""
+
+    measure: str = ""
+    part: str = ""
+    """The end of the measure, where it names a part such as `ชาย`."""
+    unit: str | None = None
+    period: Period = NO_PERIOD
+    location: Location | None = None
+    is_total: bool = False
+    """The column adds up the areas or months of the other columns."""
+    mark: str | None = None
+    beside: str = ""
+    """The words of the measure that share a cell with the year."""
+    span: str = ""
+    """The part of the year that the values cover."""
+
+
+def field_of(heading: str) -> str | None:
+    """Return the field that a plain heading names."""
+    return _field_of_words(REVISED.sub("", heading))
+
+
+def is_enough(fields: Collection[str]) -> bool:
+    """Return whether headings are those of indicators: of measures, areas or periods."""
+    years = sum(field.startswith(OF_YEAR) for field in fields)
+    return years > 1 or any(field in (MEASURE, VALUE, LOCAL, AREA_CODE, *OF_PERIODS, *OF_AREAS) for field in fields)
+
+
+def read_heading(column: Column, provinces: tuple[str, ...], *, is_fiscal: bool) -> Figures:
+    """Return what the header cells of a column of values say."""
+    found, words = Figures(), []
+    is_fiscal = is_fiscal or bool(FISCAL.search(column.heading))
+    is_dated = split_period(split_span(canonical(column.heading))[0])[0].year or column.field
+    for level in column.levels:
+        text, unit = split_unit(REVISED.sub("", _GROUPED_YEAR.sub(r"2\1", canonical(level))))
+        if is_dated:
+            text, span = split_span(text)
+            found = replace(found, span=span or found.span)
+        unmarked, mark = split_mark(text)
+        period, rest = split_period(unmarked)
+        if not any(period) and _ENDS_IN_LETTER.search(text):  # วิตามิน E
+            rest, mark = text, None
+        elif period.year and not mark:  # (p) 2566
+            rest, mark = split_mark(rest) if _REMARK.fullmatch(rest) else (rest, None)
+        found = replace(found, period=combined(period, found.period, is_fiscal=is_fiscal), mark=mark or found.mark)
+        plain = plain_heading(rest)
+        if field_of(plain) in (*OF_PERIODS, *LABELS, DIMENSION) and not unit:
+            continue
+        named = locate(rest, (DISTRICT, PROVINCE), provinces)
+        if is_unit(rest):
+            unit = rest
+        elif named.level not in (None, Level.LOCAL_GOVERNMENT):
+            found = replace(found, location=named)
+        elif not _SAYS_NOTHING.fullmatch(plain):
+            words.append(rest)
+            found = replace(found, beside=rest) if period.year else found
+        found = replace(found, unit=unit or found.unit)
+    endings = (" ".join(words[at:]) for at in range(len(words)))
+    return replace(found, measure=" ".join(words), part=next(filter(PART.fullmatch, endings), ""))
+
+
+def split_role(figures: Figures) -> tuple[str, str]:
+    """Return the words of a column that name a measure, and the others: `เป้าหมาย`, or `(r)` beside the year."""
+    remark = figures.beside if _REMARK.fullmatch(figures.beside) else ""
+    words = "".join(figures.measure.rsplit(remark, 1) if remark else figures.measure).split()
+    roles = [word for word in words if ROLE.fullmatch(word)]
+    return " ".join(word for word in words if word not in roles), " ".join([*roles, remark]).strip()

@@ -1,0 +1,208 @@
+"""The columns of an indicator table: those that label a row, and what each column of values holds."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Mapping
+from dataclasses import replace
+from decimal import Decimal
+from functools import cached_property
+from itertools import pairwise
+from typing import Final
+
+from workflows.data.imports.reader.column_meanings import ColumnMeanings
+from workflows.data.imports.reader.headings import (
+    AREA_CODE,
+    DIMENSION,
+    FIELDS,
+    LOCAL,
+    MEASURE,
+    OF_AREAS,
+    OF_PERIODS,
+    REVISED,
+    VALUE,
+    Figures,
+    read_heading,
+    split_role,
+)
+from workflows.data.imports.reader.locations import Location, split_area
+from workflows.data.imports.reader.measures import PERCENT, is_percentage, split_mark, split_unit
+from workflows.data.imports.reader.periods import (
+    FISCAL,
+    Period,
+    period_in_column,
+    periods_of_dates,
+    runs_from_october,
+    split_span,
+)
+from workflows.imports.readers.columns import IGNORE
+from workflows.imports.readers.figures import OF_TAMBON, YEAR
+from workflows.imports.readers.findings import Code, Finding
+from workflows.imports.readers.interpretation.interpreter import Interpreter
+from workflows.imports.readers.non_data_rows import TOTAL
+from workflows.imports.readers.pipeline.layouts import refine_columns
+from workflows.imports.readers.sheets import letters
+from workflows.imports.readers.tables import OF_YEAR, Table
+from workflows.imports.readers.values.amounts import read_number
+from workflows.imports.readers.values.date_order import Pattern, month_first_columns
+
+_OF_PERSONS: Final = 10_000_000  # numbers from which on a column may hold telephones
+_MEANS: Final = ("ค่าเฉลี่ย", "เฉลี่ย")
+
+
+class Layout:
+    """Decides the meaning of each column."""
+
+    def __init__(self, table: Table, provinces: tuple[str, ...], interpreter: Interpreter) -> None:
+        self._sheet, self._interpreter = table.sheet.name, interpreter
+        self.cells = ColumnMeanings(table, provinces)
+        self.findings: list[Finding] = []
+        columns = self.cells.columns
+        self.names = _unique({at: column.heading for at, column in columns.items()})
+        self.is_fiscal = any(map(FISCAL.search, (*table.above, self._sheet or "", *self.names.values())))
+        headings = {at: read_heading(column, provinces, is_fiscal=self.is_fiscal) for at, column in columns.items()}
+        if any(one.measure[:1].isdigit() and not any(one.period) for one in headings.values()):  # 70 beside 60-69
+            headings |= {at: Figures(one.heading) for at, one in columns.items() if re.fullmatch(r"\d\d", one.heading)}
+        self.labels: dict[int, str] = {}
+        """The field of each column that describes its row."""
+        self.figures: dict[int, Figures] = {}
+        self._decide(table, headings)
+        self.classes = {self.names[at] for at in self.cells.classes}
+        self.counts = {at for at, one in self.figures.items() if one.period.year or self._is_small(at)}
+        """The columns of values that surely hold no telephone or ID numbers."""
+        self.translations = self._translations()
+        self.areas = self._area_columns()
+        self.indented = {one for at in self.areas if self.cells.is_indented(at) for one in (at - 1, at)}
+        pairs = (*pairwise(self.of(MEASURE, DIMENSION)), *pairwise(self.of(YEAR)))
+        self.sublabels = {at for before, at in pairs if columns[at].heading in ("", columns[before].heading)}
+        """The columns whose labels are indented below those of the column before them."""
+        keys = [at for at in (*self.areas, *self.of(MEASURE, DIMENSION, *OF_PERIODS)) if at not in self.translations]
+        self.nested = self.cells.nested(keys[0]) if len(keys) == 1 else set()
+        """The labels that break down the row above them."""
+        self.has_tambons = any(self.labels[at] == OF_TAMBON or "ตำบล" in self.names[at] for at in self.areas)
+        self.periods = {at: self._periods_of(table, at) for at in self.of(*OF_PERIODS)}
+        """For each text of a period column: the period, its other words and its footnote mark."""
+        self.has_dated_rows = any(one[0].year for known in self.periods.values() for one in known.values())
+        self.has_years = self.has_dated_rows or any(one.period.year for one in self.figures.values())
+        years = {at: one.field for at, one in columns.items() if (one.field or "").startswith(OF_YEAR)}
+        self.year_columns = set(years) if len(set(years.values())) > 1 else set()
+        """The columns that keep their year in a row that states another, such as the year of its baseline."""
+        self._settle()
+        self._settle_words()
+        self.groups: list[list[int]] = []
+        """The columns of values. Those below one merged heading form a group."""
+        for at, one in self.figures.items():
+            if self.figures.get(at - 1) == one:
+                self.groups[-1].append(at)
+            else:
+                self.groups.append([at])
+
+    def of(self, *fields: str) -> list[int]:
+        """Return the columns of some fields, from left to right."""
+        return [at for at, field in self.labels.items() if field in fields]
+
+    @cached_property
+    def compared(self) -> dict[str, Location]:
+        """The measures that repeat another for a larger area, as `รายได้ของประเทศ` does beside `รายได้`."""
+        names = {text: split_area(split_unit(text)[0]) for at in self.of(MEASURE) for text in self.cells.texts(at)}
+        counts = Counter(name for name, _area in names.values())
+        return {text: area for text, (name, area) in names.items() if area and (counts[name] > 1 or name in _MEANS)}
+
+    def _decide(self, table: Table, headings: Mapping[int, Figures]) -> None:
+        proposed = self.cells.propose(headings)
+        for at, field in proposed.items():
+            if field == VALUE and headings[at].period.year:
+                proposed[at] = f"{OF_YEAR}{headings[at].period.year}"
+        proposed |= {at: one.field or IGNORE for at, one in self.cells.columns.items() if one.is_chosen}
+        refine_columns(self._interpreter, table, {at: proposed[at] for at in table.positions() if at in proposed})
+        for at, field in proposed.items():
+            if field.startswith(OF_YEAR):
+                period = headings[at].period._replace(year=int(field.removeprefix(OF_YEAR)))
+                self.figures[at] = replace(headings[at], period=period)
+            elif field == VALUE:
+                self.figures[at] = headings[at]
+            elif field in FIELDS:
+                self.labels[at] = field
+
+    def _is_small(self, at: int) -> bool:
+        return all(
+            abs(read_number(text) or Decimal(0)) < _OF_PERSONS or "," in text or "." in text
+            for text in self.cells.samples[at]
+        )
+
+    def _translations(self) -> set[int]:
+        """Return the columns to the right of the values that repeat the Thai areas in English, as in yearbooks."""
+        last, areas = max(self.figures, default=0), self.of(*OF_AREAS)
+        has_thai = any(at < last and not self.cells.is_english(at) for at in areas)
+        return {at for at in areas if has_thai and at > last and self.cells.is_english(at)}
+
+    def _area_columns(self) -> list[int]:
+        """Return the columns that give the area, largest first. Names win, because publishers have their own codes."""
+        named = sorted(self.of(*OF_AREAS), key=lambda at: (at in self.translations, OF_AREAS.index(self.labels[at])))
+        codes = self.of(AREA_CODE)
+        provinces = [at for at in named if self.labels[at] != OF_AREAS[0]]
+        return [*named, *codes[len(provinces) :]] or self.of(LOCAL)
+
+    def _periods_of(self, table: Table, at: int) -> dict[str, tuple[Period, str, str | None]]:
+        texts = {text: split_mark(REVISED.sub("", text)) for text in self.cells.texts(at)}
+        month_first = bool(month_first_columns(table, [at], self._interpreter, Pattern.MONTHLY))
+        read = {
+            text: period_in_column(split_span(bare)[0], self.names[at], month_first=month_first)
+            for text, (bare, _) in texts.items()
+        }
+        periods = [period for period, _rest in read.values()]
+        if not self.of(YEAR) and not any(one.year for one in periods):
+            self.is_fiscal |= runs_from_october(periods)
+        meant = periods_of_dates(periods)
+        return {text: (meant.get(period, period), rest, texts[text][1]) for text, (period, rest) in read.items()}
+
+    def _settle(self) -> None:
+        """Complete each column from the others: dates, totals, and a unit that is stated above one year only."""
+        every = list(self.figures.values())
+        meant = periods_of_dates(one.period for one in every)
+        self.is_fiscal |= runs_from_october([one.period for one in every if not one.period.year])
+        has_parts = any(one.location or one.period.month or one.period.quarter for one in every)
+        has_parts = has_parts and all(TOTAL.fullmatch(one.part) for one in every if one.part)
+        units = {one.measure: one.unit for one in every if one.unit}
+        with_unit = {(one.measure, one.period, one.location) for one in every if one.unit}
+        for at, one in self.figures.items():
+            unit = one.unit if (one.measure, one.period, one.location) in with_unit else units.get(one.measure)
+            before = self.figures.get(at - 1, one)
+            if not unit and before.measure != one.measure and is_percentage(before.unit or before.measure):
+                unit = PERCENT if self.cells.is_offset(at) else None
+            settled = replace(one, unit=unit, period=meant.get(one.period, one.period))
+            total = one.part or one.measure
+            if has_parts and TOTAL.fullmatch(total) and not (one.location or any(one.period[1:])):
+                measure = one.measure.removesuffix(total).strip()
+                settled = replace(settled, measure=measure, part="", beside="", is_total=True)
+            self.figures[at] = settled
+
+    def _settle_words(self) -> None:
+        """Drop and report roles and remarks that do not distinguish columns. Report doubtful words beside years."""
+        figures = self.figures
+        parted = {at: split_role(one) for at, one in figures.items()}
+        keys = {at: (parted[at][0], one.unit, one.period, one.span, one.location) for at, one in figures.items()}
+        counts = Counter(keys.values())
+        needed = {parted[at][1] for at, key in keys.items() if counts[key] > 1}
+        has_others = bool(self.of(MEASURE)) or any(not one.beside for one in figures.values())
+        periods = {one.period for one in figures.values()}
+        for at, one in figures.items():
+            measure, stray = parted[at]
+            finding = Finding(code=Code.BESIDE_YEAR, sheet=self._sheet, column=letters(at))
+            is_once = len(periods) > 1 and sum(other.beside == one.beside for other in figures.values()) == 1
+            if stray and stray not in needed:
+                figures[at] = replace(one, measure=measure, part=one.part if measure.endswith(one.part) else "")
+                self.findings.append(replace(finding, text=stray))
+            elif one.beside and (stray or has_others or is_once):
+                self.findings.append(replace(finding, text=one.beside, kind=MEASURE))
+            if one.span and not any(one.period[1:]):
+                self.findings.append(replace(finding, text=one.span, kind=MEASURE))
+
+
+def _unique(headings: Mapping[int, str]) -> dict[int, str]:
+    """Return a name for each column: its heading, with its letters where that is empty or repeated."""
+    counts = Counter(headings.values())
+    return {
+        at: text if text and counts[text] == 1 else f"{text} {letters(at)}".strip() for at, text in headings.items()
+    }

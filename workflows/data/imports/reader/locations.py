@@ -1,0 +1,212 @@
+"""Recognizes the areas of published statistics, from the nation down to local governments."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection
+from enum import StrEnum
+from functools import cache, lru_cache
+from typing import Final, NamedTuple
+
+from workflows.core.province_table import NATION, province_rows, region_code
+from workflows.core.thai import canonical
+from workflows.imports.readers.findings import Code
+from workflows.imports.readers.tables import plain_heading
+from workflows.imports.readers.values.areas import CALLED, DISTRICT, PROVINCE, TAMBON, Areas, full_name, province_code
+
+_NATION: Final = (
+    r"(?:ทั่ว|ทั้ง|ระดับ|ภาพรวม|รวม)(?:ราชอาณาจักร|ประเทศ)(?:ไทย)?|(?<!แห่ง)ประเทศไทย|whole ?(?:kingdom|country)"
+    r"|nationwide|thailand"
+)
+_NATION_IN_TITLE: Final = re.compile(rf"{_NATION}|ของประเทศ|ของไทย", re.IGNORECASE)
+_NATION_ALONE: Final = re.compile(rf"{_NATION}|ประเทศ|ราชอาณาจักร|national")
+_OTHER_REGION: Final = re.compile(
+    r"ภาคตะวันตก|west(?:ern)?(?:region)?|มหานครกรุงเทพ|greaterbangkok|(?:กรุงเทพ|กทม).*(?:ปริมณฑล|จังหวัด).*|ปริมณฑล"
+    r"|(?:bangkok|bkk).*(?:vicinit|region).*|เขต(?:สุขภาพ|ตรวจราชการ)(?:ที่)?\d+|ภาค(?:เหนือ|กลาง|ใต้|ตะวันออก).+"
+)
+"""Regions that publishers use but the planning system does not. They have no code."""
+_LOCAL: Final = re.compile(
+    r"(?:ท้องถิ่น)?(?:เทศบาล|เมืองพัทยา)|องค์การบริหารส่วน|อบ[ตจ]|ท[นมต]\.|.+ municipality$", re.IGNORECASE
+)
+_AT_END: Final = re.compile(r" ?\(?(?:ของ|ทั้ง|ทั่ว)?(?<!ระดับ)(?P<name>ประเทศ(?:ไทย)?|(?:ภาค|จังหวัด)[ก-๙]*)\)?$")
+_NUMBERING: Final = re.compile(r"^(?:[-•]|\d[\d.]*\)?)[\s:-]*(?=[^\d.])|(?<=\D)\s*(?:\*+|\d/|\(\d\))$")
+_BILINGUAL: Final = re.compile(r"([^a-z]*[ก-๙][^a-z]*?)[\s(/:-]*([a-z][^ก-๙]*)", re.IGNORECASE)
+_LONGEST: Final = 120
+_LONGEST_NAME: Final = 4  # in words
+_NEARLY_ALL: Final = 70  # provinces: older tables have fewer than 77
+_FEWEST_REGIONS: Final = 4
+
+
+class Level(StrEnum):
+    """The kind of an area, from the largest to the smallest."""
+
+    NATION = "nation"
+    REGION = "region"
+    CLUSTER = "cluster"
+    PROVINCE = "province"
+    DISTRICT = "district"
+    TAMBON = "tambon"
+    LOCAL_GOVERNMENT = "local_government"
+
+
+ABOVE_PROVINCE: Final = (Level.NATION, Level.REGION, Level.CLUSTER)
+
+
+class Location(NamedTuple):
+    """An area with its code, or with its name where it has no code."""
+
+    area: str | None = None
+    level: Level | None = None
+    place: str | None = None
+    within: str | None = None
+    """The code of the area that contains a place without a code."""
+    guessed_from: str | None = None
+
+    @property
+    def is_certain(self) -> bool:
+        """Whether the name was recognized as it is spelled."""
+        return self.level is not None and self.guessed_from is None
+
+    @property
+    def province(self) -> str | None:
+        """The province that is or contains the area."""
+        digits = (self.area or self.within or "").removeprefix("TH-")[:PROVINCE]
+        return f"TH-{digits}" if digits.isdecimal() else None
+
+    @property
+    def district(self) -> str | None:
+        """The district that is or contains the area."""
+        code = self.area or self.within or ""
+        return code[:DISTRICT] if code.isdecimal() else None
+
+
+@lru_cache(maxsize=4_096)
+def of_code(code: str) -> Location:
+    """Return the area of a code such as `TH`, `NORTH`, `TH-52`, `52`, `5205` or `52050000`."""
+    if code in _groups():
+        return Location(code, _groups()[code][0])
+    digits = re.sub(r"^TH-?|(?:00)+$", "", code)
+    level = {PROVINCE: Level.PROVINCE, DISTRICT: Level.DISTRICT, TAMBON: Level.TAMBON}.get(len(digits))
+    if level is None or full_name(digits) in (digits, full_name(digits[:-2])):
+        return Location(place=code)
+    return Location(f"TH-{digits}" if level is Level.PROVINCE else digits, level)
+
+
+def members_of(code: str) -> Collection[str]:
+    """Return the provinces of the nation, a region or a cluster."""
+    return _groups()[code][1] if code in _groups() else ()
+
+
+@lru_cache(maxsize=16_384)
+def locate(text: str, levels: tuple[int, ...], provinces: tuple[str, ...], district: str | None = None) -> Location:
+    """Return the area that a cell names in Thai, English or both.
+
+    The `levels` are tried in order. Districts are looked up in `provinces`, and tambons in `district`.
+    """
+    text = canonical(text)
+    name = _NUMBERING.sub("", text[:_LONGEST])
+    if _LOCAL.match(name):
+        within = _areas(provinces).in_text(name).area if "จังหวัด" in name else None
+        return Location(level=Level.LOCAL_GOVERNMENT, place=text, within=within)
+    best = Location(place=text)
+    both = _BILINGUAL.fullmatch(name)
+    for spelling in both.groups() if both else (name,):
+        if found := _above_province(spelling):
+            return found
+        if re.fullmatch(r"TH-?\d\d|\d{4}|\d{6}", spelling) or (levels[0] == PROVINCE and spelling.isdecimal()):
+            return of_code(spelling)
+        named = _areas(provinces).by_name(spelling, levels, district)
+        if named.area and not named.doubt:
+            return of_code(named.area)
+        if named.area and named.doubt is Code.AREA_GUESSED:
+            best = of_code(named.area)._replace(guessed_from=text)
+    return best
+
+
+def locate_region(text: str) -> Location:
+    """Return the area that a cell below the heading "region" names, where `เหนือ` is short for `ภาคเหนือ`."""
+    if text.isdecimal():
+        return Location(level=Level.REGION, place=text)
+    region = locate(f"ภาค{text}", (PROVINCE,), ())
+    return region if region.is_certain else locate(text, (PROVINCE,), ())
+
+
+def split_area(text: str) -> tuple[str, Location | None]:
+    """Return the name of a measure without the area at its end, and that area."""
+    found = _AT_END.search(text[:_LONGEST])
+    if found is None:
+        return text, None
+    named = locate(found["name"], (PROVINCE,), ())
+    return text[: found.start()], named if named.is_certain else None
+
+
+def in_title(text: str, provinces: tuple[str, ...]) -> Location | None:
+    """Return the smallest area that a title or the name of a sheet mentions."""
+    alone = locate(text, (DISTRICT, PROVINCE), provinces)
+    if alone.is_certain and alone.level is not Level.LOCAL_GOVERNMENT and any(map(str.isalpha, text)):
+        return alone
+    text = canonical(text)
+    plain = plain_heading(text)
+    group = max((name for name in _group_names() if not name.isascii() and name in plain), key=len, default="")
+    if "กลุ่มจังหวัด" in text:
+        return of_code(_group_names()[group]) if group.startswith("กลุ่ม") else None
+    named = _areas(provinces).in_text(text, may_be_bare=False)
+    if not named.area and (other := _areas(provinces).other_province([text], may_be_bare=False)):
+        named = _areas((other,)).in_text(text, may_be_bare=False)
+    if named.area and (named.doubt is not Code.AREA_GUESSED or full_name(named.area).split(".")[-1] in text):
+        return of_code(named.area)
+    words = re.findall(r"[ก-๙]+|[a-z]+", CALLED.sub(" ", text[: 2 * _LONGEST]), re.IGNORECASE)
+    phrases = {" ".join(words[at : at + 1 + more]) for at in range(len(words)) for more in range(_LONGEST_NAME)}
+    codes = {code for phrase in phrases if (code := province_code(phrase))}
+    if len(codes) == 1 and not re.search("ไม่รวม|ยกเว้น|ปริมณฑล|exclud", text):
+        return of_code(codes.pop())
+    regions = [one for one in phrases if one.lower().endswith(" region") and plain_heading(one) in _group_names()]
+    if group := group or plain_heading(max(regions, key=len, default="")):
+        return of_code(_group_names()[group])
+    return of_code(NATION) if _NATION_IN_TITLE.search(text) else None
+
+
+def made_of(parts: Collection[Location]) -> Location | None:
+    """Return the area that a total of these areas represents, if there is one."""
+    provinces = {one.province for one in parts if one.province}
+    regions = {one for one in parts if one.level is Level.REGION}
+    if len(provinces) >= _NEARLY_ALL or len(regions) >= _FEWEST_REGIONS:
+        return of_code(NATION)
+    if len(provinces) == 1 and not regions:
+        return of_code(provinces.pop())
+    return next((of_code(code) for code, (_level, members) in _groups().items() if members == provinces), None)
+
+
+def _above_province(name: str) -> Location | None:
+    plain = plain_heading(name)
+    if _NATION_ALONE.fullmatch(plain):
+        return of_code(NATION)
+    if code := _group_names().get(plain):
+        return of_code(code)
+    return Location(level=Level.REGION, place=name) if _OTHER_REGION.fullmatch(plain) else None
+
+
+@lru_cache(maxsize=128)
+def _areas(provinces: tuple[str, ...]) -> Areas:
+    return Areas("", provinces)  # With no area as the whole, "all districts" names nothing.
+
+
+@cache
+def _groups() -> dict[str, tuple[Level, set[str]]]:
+    groups: dict[str, tuple[Level, set[str]]] = {}
+    for row in province_rows():
+        codes = (NATION, region_code(row["region_en"]), row["cluster_code"])
+        for code, level in zip(codes, ABOVE_PROVINCE, strict=True):
+            groups.setdefault(code, (level, set()))[1].add(row["iso_code"])
+    return groups
+
+
+@cache
+def _group_names() -> dict[str, str]:
+    names = {"ภาคอีสาน": "NORTHEAST"}
+    for row in province_rows():
+        cluster = (row["cluster_th"], row["cluster_th"].removeprefix("กลุ่มจังหวัด"), row["cluster_en"])
+        english = (row["region_en"] + ending for ending in ("", "ern", "region", "ernregion"))
+        names |= dict.fromkeys(map(plain_heading, cluster), row["cluster_code"])
+        names |= dict.fromkeys(map(plain_heading, (row["region_th"], *english)), region_code(row["region_en"]))
+    return names

@@ -1,0 +1,186 @@
+"""What the titles, headings and notes of a table of indicators say: measure, unit, years, and what is provisional."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+from functools import lru_cache
+from typing import Final
+
+from workflows.core.thai import canonical
+from workflows.data.imports.reader.locations import locate
+from workflows.data.imports.reader.periods import FISCAL, NO_PERIOD, Period, combined, split_period, split_span
+from workflows.imports.readers.non_data_rows import is_note
+from workflows.imports.readers.sheets import narrow
+from workflows.imports.readers.values.amounts import says_nothing, scale_of
+from workflows.imports.readers.values.areas import PROVINCE, is_province
+from workflows.imports.readers.values.office_headings import is_office
+from workflows.imports.readers.values.years import split_years
+
+_UNITS: Final = (
+    r"(?:(?:ร้อย|พัน|หมื่น|แสน|ล้าน)*(?:บาท|คน|ราย|ครัวเรือน|ครอบครัว|แห่ง|ไร่|ตัน|กิโล[ก-๙]+|กก\.?|กม\.?|เมตร|ลิตร"
+    r"|ตาราง[ก-๙]+|ตร\.[ก-๙.]+"
+    r"|ลูกบาศก์เมตร|ลบ\.[ก-๙.]*|จุด|ครั้ง|วัน|คืน|ปี|ตัว|คัน|คดี|เรื่อง|หมู่บ้าน|ชุมชน|กลุ่ม|แปลง|ห้อง|หลัง|เตียง|คะแนน|เท่า|ระดับ|หน่วย|ชิ้น|เครื่อง"
+    r"|เลขหมาย|เที่ยว|โครงการ|ผลิตภัณฑ์|มิลลิ[ก-๙]+|มม\.|ไมโคร[ก-๙]+|องศา[ก-๙]*|เมกะวัตต์|ดอลลาร์[ก-๙]*)"
+    r"|ร้อยละ|เปอร์เซ็นต์|%|percent|(?:(?:million|thousand)s? (?:of )?|1,?000 )?(?:baht|persons?|คน|บาท|ไร่|ตัน)"
+    r"|kg|tons?|rai)(?:(?: ?/|-| ?ต่อ).{1,30})?|(?:อัตรา)?ต่อ.{1,30}"
+)
+_UNIT: Final = re.compile(
+    r"\(? ?(?:หน่วย(?:นับ|วัด)?|unit) ?(?::|=|เป็น| ) ?(?P<called>[^():]{1,40}?) ?(?:\)"
+    rf"|$)|[(\[] ?(?P<known>{_UNITS})(?:(?<=[ก-๙.])[ :]{{1,3}}[a-z][a-z. ]{{1,30}})? ?[)\]]",
+    re.IGNORECASE,
+)
+_UNIT_ALONE: Final = re.compile(_UNITS, re.IGNORECASE)
+_WITH_UNIT: Final = re.compile(rf"(ร้อยละ) ?[\d.]+|[\d,.]+ ?({_UNITS})")
+CONTINUED: Final = re.compile(r" ?\((?:ต่อ|cont(?:inued|'?d)?\.?)\)", re.IGNORECASE)
+_PROVISIONAL: Final = (
+    r"เบื้องต้น|ประมาณการ|คาดการณ์|ชั่วคราว|ไม่เป็นทางการ|ยังไม่(?:ครบ|สมบูรณ์|ยืนยัน)|provisional|preliminary|estimate"
+)
+_MARK: Final = re.compile(
+    rf" ?(?:\(?(?P<sign>\*+|(?<![a-z])[pe](?![a-z])|(?:(?<= )|(?<=^25\d\d))\d/)\)?"
+    rf"|\(?(?:ข้อมูล|ตัวเลข)?(?P<word>{_PROVISIONAL})\)?)$",
+    re.IGNORECASE,
+)
+_IN_NOTE: Final = re.compile(r"(\*+|(?<![\d/])\d/(?!\d))")
+_TABLE: Final = re.compile(r"(?:ตาราง(?:ที่)?|table|ตัวชี้วัด(?=ที่| ?[:\d])(?:ที่)?) ?[\d.-]* ?:? ?(?:แสดง)?", re.IGNORECASE)
+_DIVIDED: Final = re.compile(
+    r" ?(?:(?:จำแนก|แยก)(?:ตาม|เป็น|ราย)|(?:เป็น)?ราย(?:ภาค|จังหวัด|อำเภอ|ตำบล|ปี|เดือน(?![ก-๙])|ไตรมาส)|เรียงลำดับ).*"
+)
+_AS_OF: Final = re.compile(r"(?:ข้อมูล ?ณ|(?<![ก-๙])ณ (?:วันที่|สิ้น|เดือน|\d)|ตั้งแต่ต้นปี|as of ).*", re.IGNORECASE)
+_BASE_YEAR: Final = re.compile(
+    r"\(?(?:(?:ปีฐาน|ปีอ้างอิง|ราคาคงที่|(?:base|reference) year)[ปีพศ. =]{0,10}\d{4}(?: ?= ?100)?|(?:ปี ?)?\d{4} ?= ?100)\)?",
+    re.IGNORECASE,
+)
+_OF_AREA: Final = re.compile(r"(?:^| |ของ|ใน)(?:(?:อำเภอ|อ\.)[ก-๙]+|(?:จังหวัด|จ\.) ?(?P<province>[ก-๙]+))")
+_UNNAMED: Final = re.compile(r"(?:sheet|แผ่น(?:งาน)?|ชีต|data|ข้อมูล|ตัวชี้วัด)? ?[\d.]*", re.IGNORECASE)
+_TIMES: Final = re.compile(r"(?:พัน|หมื่น|แสน|ล้าน)+|million|thousand", re.IGNORECASE)
+_PERCENT: Final = re.compile(r"ร้อยละ(?! ?\d)|(?<!\d)(?<!\d )%|เปอร์เซ็นต์|percent", re.IGNORECASE)
+_RATIO: Final = re.compile(r"อัตรา|สัดส่วน|ดัชนี|ต่อหัว|growth|share|per capita", re.IGNORECASE)
+_LONGEST: Final = 500
+PERCENT: Final = "ร้อยละ"
+ALWAYS: Final = "p"
+"""The mark that needs no note to mean provisional."""
+ESTIMATE: Final = "e"
+_ESTIMATED: Final = frozenset({ESTIMATE, "estimate", "ประมาณการ", "คาดการณ์"})
+
+
+@dataclass(frozen=True, slots=True)
+class Title:
+    """What stands above a table or a group of its rows."""
+
+    measure: str | None = None
+    unit: str | None = None
+    period: Period = NO_PERIOD
+    span: str = ""
+    """The part of the year that the values cover."""
+
+    def over(self, other: Title) -> Title:
+        """Return this title, with its missing parts taken from another."""
+        dated = self if any(self.period) else other
+        return Title(self.measure or other.measure, self.unit or other.unit, dated.period, dated.span)
+
+
+def split_unit(text: str) -> tuple[str, str | None]:
+    """Return a text without the unit that it names, `(บาท)` or `หน่วย: ไร่`, and this."""
+    found = _UNIT.search(narrow(text[:_LONGEST]))
+    if found is None:
+        return text, None
+    return " ".join(f"{text[: found.start()]} {text[found.end() :]}".split()), found["called"] or found["known"]
+
+
+def shared_unit(values: Iterable[str]) -> str | None:
+    """Return the unit that is typed with each of some values, as in `6 แห่ง` or `ร้อยละ 3`."""
+    units = set()
+    for text in values:
+        if found := _WITH_UNIT.fullmatch(text):
+            units.add(found[1] or found[2])
+        elif not says_nothing(text):
+            return None
+    return units.pop() if len(units) == 1 else None
+
+
+@lru_cache(maxsize=256)
+def multiplier(unit: str | None) -> int:
+    """Return the factor that a unit includes, such as 1,000 for `พันคน`."""
+    found = _TIMES.match(unit or "")
+    return scale_of(f"({found[0]} baht)") if found else 1
+
+
+@lru_cache(maxsize=1_024)
+def own_unit(name: str, inherited: str | None) -> str | None:
+    """Return the unit of a measure in a table that states one. Percentages and ratios do not share it."""
+    if inherited and not is_percentage(inherited):
+        if is_percentage(name):
+            return PERCENT
+        if _RATIO.search(name) and multiplier(inherited) > 1:
+            return None
+    return inherited
+
+
+def is_percentage(text: str) -> bool:
+    """Return whether a name or unit says that its values are percentages."""
+    return _PERCENT.search(text) is not None
+
+
+def is_unit(text: str) -> bool:
+    """Tell whether a text is nothing but a unit."""
+    return _UNIT_ALONE.fullmatch(text) is not None
+
+
+def split_mark(text: str) -> tuple[str, str | None]:
+    """Return a year or value without the sign behind it that points to a note, and this."""
+    found = _MARK.search(text) if len(text) <= _LONGEST else None
+    if found is None:
+        return text, None
+    if (found["word"] or found["sign"]).lower() in _ESTIMATED:
+        return text[: found.start()], ESTIMATE
+    return text[: found.start()], ALWAYS if found["word"] or found["sign"].isalpha() else found["sign"]
+
+
+def provisional(notes: Iterable[str]) -> set[str | int]:
+    """Return the marks and the years that notes call provisional."""
+    found: set[str | int] = {ALWAYS, ESTIMATE}
+    for note in notes:
+        first, *marked = _IN_NOTE.split(canonical(note))
+        if re.search(_PROVISIONAL, first, re.IGNORECASE):
+            found.update(split_years(re.split("ณ |ที่มา", first)[0])[0])
+        for mark, words in zip(marked[::2], marked[1::2], strict=True):
+            if re.search(_PROVISIONAL, words, re.IGNORECASE):
+                found.add(mark)
+    return found
+
+
+def read_titles(texts: Sequence[str]) -> Title:
+    """Return what titles say; of several the measure is that of the table's own, else of the lowest."""
+    measures: list[tuple[bool, bool, int, str]] = []
+    unit, period, as_of, span = None, NO_PERIOD, NO_PERIOD, ""
+    for number, text in enumerate(canonical(text)[:_LONGEST] for text in texts):
+        rest, named = split_unit(CONTINUED.sub("", text))
+        unit = named or (text if is_unit(text) else unit)
+        if date := _AS_OF.search(text):
+            as_of = Period(split_period(date[0])[0].year)
+        if is_note([text]) or is_unit(text):
+            continue
+        called = _TABLE.match(rest)
+        rest = rest[called.end() :] if called else rest
+        base = _BASE_YEAR.findall(rest)  # It belongs to the name, and is not the year of the values.
+        stated, rest = split_period(_BASE_YEAR.sub("", _AS_OF.sub("", rest)))
+        period = combined(stated, period, is_fiscal=any(map(FISCAL.search, texts)))
+        dated, months = split_span(_AS_OF.sub("", text))
+        if months and not span:
+            span, period = months, period if period.year else split_period(dated)[0]
+        rest = _OF_AREA.sub(_without_area, _DIVIDED.sub("", rest)).strip(" :,-")
+        is_publisher = is_office(rest) and not (called or named or _DIVIDED.search(text))
+        if not _UNNAMED.fullmatch(rest) and any(map(str.isalpha, rest)) and not is_publisher and not _is_area(rest):
+            measures.append((not rest.isascii(), bool(called or named), number, " ".join([*rest.split(), *base])))
+    period = period if period.year else combined(period, as_of)
+    return Title(max(measures)[-1] if measures else None, unit, period, span)
+
+
+def _is_area(text: str) -> bool:
+    return locate(text, (PROVINCE,), ()).is_certain
+
+
+def _without_area(found: re.Match[str]) -> str:
+    return " " if found["province"] is None or is_province(found["province"]) else found[0]

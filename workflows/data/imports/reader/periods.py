@@ -1,0 +1,170 @@
+"""The period of a statistical value: a year, a quarter, a month or a day."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterable
+from enum import StrEnum
+from functools import lru_cache
+from typing import Final, NamedTuple
+
+from workflows.core.fiscal_years import FIRST_FISCAL_MONTH, calendar_year_of_month, fiscal_year_of_month
+from workflows.core.thai import MONTHS, canonical
+from workflows.imports.readers.values.dates import month_of, read_date
+from workflows.imports.readers.values.years import CALLED, read_typed_year, split_years
+
+FISCAL: Final = re.compile(r"ปีงบ|fiscal|budget.?year|\bfy", re.IGNORECASE)
+QUARTERS: Final = re.compile(r"ไตรมาส|quarter|qtr", re.IGNORECASE)
+"""The first month of a fiscal year, which is named after the year in which it ends."""
+
+_MONTH_NAME: Final = (
+    rf"{'|'.join(MONTHS)}|กรกฏาคม"
+    r"|(?<![ก-๙.])(?:(?:มี?|[พกสตธ])\.? ?ค|ก\.? ?พ|(?:เม|มิ|ก|พ)\.? ?ย)(?:\.|(?![ก-๙]))"
+    r"|(?<![a-z])(?:jan(?:uary)?|feb(?:ruary)?|mar(?:ch)?|apr(?:il)?|may|june?|july?|aug(?:ust)?"
+    r"|sep(?:t|tember)?|oct(?:ober)?|nov(?:ember)?|dec(?:ember)?)(?![a-z])\.?"
+)
+_SHORT_YEAR: Final = r"(?:[ /'-]*(?P<year>\d\d)(?!\d))?"
+_MONTH: Final = re.compile(rf"(?:(?:ประจำ)?เดือน ?)?(?P<name>{_MONTH_NAME}){_SHORT_YEAR}", re.IGNORECASE)
+_QUARTER: Final = re.compile(
+    rf"(?:ไตรมาส(?:ที่)?|quarter|(?<![a-z])q) ?(?P<number>[1-4])(?!\d| ?[-–] ?[1-4]\b){_SHORT_YEAR}(?: ?\(.{{6,}}\))?",
+    re.IGNORECASE,
+)
+_MM: Final = r"(?P<month>0?[1-9]|1[0-2])"
+_YYYY: Final = r"(?P<year>(?:19|20|25)\d\d)"
+_NUMERIC: Final = (re.compile(rf"{_YYYY}(?:[-/mM]|(?=\d\d$)){_MM}"), re.compile(rf"{_MM}[-/]{_YYYY}"))
+_REGISTRY: Final = re.compile(rf"(?P<year>[3-9]\d)(?=\d\d$){_MM}")
+_DATE: Final = re.compile(r"\d{1,4}[-/.]\d\d?[-/.]\d\d|\d\d? ?[^\d(]{3,18}\d{2,4}$|\d{8}$")
+_FILLER: Final = re.compile(rf"(?:{CALLED}|[\s/_()-])*", re.IGNORECASE)
+_SHORT_BUDDHIST_FROM: Final = 40
+_SPAN: Final = re.compile(
+    rf"(?P<open>\( ?)?(?:(?:(?:ประจำ)?เดือน ?|(?<!\d)1 )?(?P<first>{_MONTH_NAME}) ?(?:\d{{2,4}} ?)?(?:[-–]|ถึง) ?"
+    rf"(?:\d\d? |เดือน)?(?P<last>{_MONTH_NAME})(?: ?(?P<year>\d{{4}}|\d\d))?"
+    # Away from a year, a number of months can be an age.
+    r"|(?:(?<=^\()|(?<=\d{4}[ (])|(?<=\d{4} \())(?:รอบ ?)?(?:[1-9]|1[01]) ?(?:เดือน(?:แรก)?|months)(?![ก-๙])"
+    r"|^\d\d? ?เดือนแรก|\d\d? ?เดือนแรก(?=ของปี)|ครึ่งปี(?:แรก|หลัง)"
+    r"|(?:ไตรมาส(?:ที่)?|\bq) ?1 ?[-–] ?q?[23]\b)(?(open) ?\))",
+    re.IGNORECASE,
+)
+_AS_OF: Final = re.compile(r"\((?:(?:ข้อมูล ?)?ณ|as of) [^()]{1,40}\)$", re.IGNORECASE)
+
+
+class Frequency(StrEnum):
+    """The length of the periods of a series."""
+
+    YEAR = "year"
+    QUARTER = "quarter"
+    MONTH = "month"
+    DAY = "day"
+
+
+class Period(NamedTuple):
+    """A period in the common era. A part that is not stated is 0."""
+
+    year: int = 0
+    quarter: int = 0
+    month: int = 0
+    day: int = 0
+
+    @property
+    def frequency(self) -> Frequency:
+        """The length of the period."""
+        if self.month:
+            return Frequency.DAY if self.day else Frequency.MONTH
+        return Frequency.QUARTER if self.quarter else Frequency.YEAR
+
+    @property
+    def text(self) -> str:
+        """`2022`, `2022-Q4`, `2022-12` or `2022-12-31`, with `unknown` in place of a missing year."""
+        parts = [f"Q{self.quarter}"] if self.quarter else [f"{part:02}" for part in (self.month, self.day) if part]
+        return "-".join([str(self.year or "unknown"), *parts])
+
+    def reporting_year(self, *, is_fiscal: bool) -> int:
+        """Return the calendar or fiscal year that contains the period."""
+        return fiscal_year_of_month(self.year, self.month) if is_fiscal and self.year > 0 else self.year
+
+
+NO_PERIOD: Final = Period()
+
+
+@lru_cache(maxsize=4_096)
+def combined(*parts: Period, is_fiscal: bool = False) -> Period:
+    """Join a year and a month or quarter from different cells. Earlier parts take precedence."""
+    finest = next((one for one in parts if one.month), None) or next((one for one in parts if one.quarter), NO_PERIOD)
+    year = next((one.year for one in parts if one.year), 0)
+    if finest.year or not year:
+        return finest
+    return finest._replace(year=calendar_year_of_month(year, finest.month) if is_fiscal else year)
+
+
+@lru_cache(maxsize=4_096)
+def split_period(text: str, *, month_first: bool = False) -> tuple[Period, str]:
+    """Return the one period that a text names, and its other words. A range of months stays among the words."""
+    text = canonical(text)
+    if _DATE.match(text) and (day := read_date(text, month_first=month_first)):
+        return Period(day.year, 0, day.month, day.day), ""
+    if (date := _AS_OF.search(text)) and (dated := split_years(text[: date.start()]))[0]:
+        return Period(0 if dated[0][1:] else dated[0][0]), f"{dated[1]} {date[0]}".strip()
+    for pattern in _NUMERIC:
+        if found := pattern.fullmatch(text):
+            return Period(_year(found["year"]), month=int(found["month"])), ""
+    quarters = {Period(_year(one["year"]), int(one["number"])) for one in _QUARTER.finditer(text)}
+    parts = quarters or {
+        Period(_year(one["year"]), month=month_of(one["name"].replace("ฏ", "ฎ")) or 0) for one in _MONTH.finditer(text)
+    }
+    part = NO_PERIOD
+    if len(parts) == 1:
+        part, text = min(parts), (_QUARTER if quarters else _MONTH).sub(" ", text)
+    years, rest = split_years(text)
+    period = combined(part, Period(years[0] if len(years) == 1 else 0), is_fiscal=bool(FISCAL.search(text)))
+    return period, "" if any(period) and _FILLER.fullmatch(rest) else rest
+
+
+@lru_cache(maxsize=4_096)
+def split_span(text: str) -> tuple[str, str]:
+    """Return a text without the part of a year that it names, such as `(ม.ค.-มิ.ย.)`, and that part.
+
+    Twelve months are no part of a year, and neither are the months that explain a quarter.
+    """
+    found = _SPAN.search(text)
+    if found is None or (found["first"] and _QUARTER.search(text)):
+        return text, ""
+    rest, span = f"{text[: found.start()].strip()} {text[found.end() :].strip()}".strip(), found[0]
+    if found["year"] and not split_years(rest)[0]:
+        rest = f"{rest} {_year(found['year'])}".strip()
+    if found["first"]:
+        is_whole = (month_of(found["last"]) or 0) % len(MONTHS) + 1 == month_of(found["first"])
+        span = "" if is_whole else re.sub(r" ?\d+ ?", "", span)  # All years share the name.
+    return rest, span
+
+
+def period_in_column(text: str, heading: str, *, month_first: bool = False) -> tuple[Period, str]:
+    """Read a cell of a period column, where `3` is a month or quarter and `6512` is December 2565."""
+    if found := _REGISTRY.fullmatch(text):
+        return Period(_year(f"25{found['year']}"), month=int(found["month"])), ""
+    if QUARTERS.search(heading) and re.fullmatch(r"[1-4](?:/\d+)?", text):
+        return split_period(f"Q{text}")
+    if re.fullmatch(_MM, text) and not QUARTERS.search(heading):
+        return Period(month=int(text)), ""
+    return split_period(text, month_first=month_first)
+
+
+def periods_of_dates(periods: Iterable[Period]) -> dict[Period, Period]:
+    """Map dates to the years or months that they represent, unless a month has several dates."""
+    days = {one for one in periods if one.day}
+    in_year = {(one.month, one.day) for one in days}
+    if len(in_year) == 1 and (len(days) > 1 or in_year <= {(1, 1), (12, 31)}):
+        return {one: Period(one.year) for one in days}
+    months = {one: one._replace(day=0) for one in days}
+    return months if len(set(months.values())) == len(days) else {}
+
+
+def runs_from_october(periods: Collection[Period]) -> bool:
+    """Return whether the months of one year are listed from October into January, as in a fiscal year."""
+    months = list(dict.fromkeys(one.month for one in periods if one.month))
+    return months[:4] == [FIRST_FISCAL_MONTH, 11, 12, 1]
+
+
+def _year(digits: str | None) -> int:
+    if digits and int(digits) < _SHORT_BUDDHIST_FROM:  # Jan-22
+        return 2000 + int(digits)
+    return read_typed_year(digits or "") or 0

@@ -1,0 +1,299 @@
+"""Reads a file of indicators as series of values.
+
+Finds the indicator tables of a sheet.
+
+Reduces series to what a plan stores: yearly values of its own area.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import dataclass, replace
+from decimal import Decimal
+from itertools import pairwise, takewhile
+from typing import Final
+
+from workflows.core.fiscal_years import to_buddhist_year
+from workflows.core.thai import tidy
+from workflows.data.imports.reader.checks import check_values, is_additive
+from workflows.data.imports.reader.context import FileContext
+from workflows.data.imports.reader.headings import FIELDS, LABELS, MEASURE, PART, field_of, is_enough
+from workflows.data.imports.reader.locations import locate
+from workflows.data.imports.reader.measures import split_unit
+from workflows.data.imports.reader.periods import Frequency, Period, split_period
+from workflows.data.imports.reader.rows import SheetReader
+from workflows.data.imports.reader.series import Figure, IndicatorLine, Run, build_series, group_duplicates
+from workflows.data.imports.reader.short_regions import with_full_regions
+from workflows.imports.readers.columns import Said
+from workflows.imports.readers.figures import TABLE_TITLE, figures_kind, read_figures
+from workflows.imports.readers.findings import Code, Finding
+from workflows.imports.readers.formats.format_detection import open_file
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, Choices, Origin
+from workflows.imports.readers.interpretation.interpreter import Interpreter
+from workflows.imports.readers.interpretation.model import Interpretation, RowRole
+from workflows.imports.readers.non_data_rows import is_note
+from workflows.imports.readers.pipeline.driver import Reading, interpret
+from workflows.imports.readers.pipeline.layouts import with_said
+from workflows.imports.readers.pipeline.validation import NONE
+from workflows.imports.readers.sheets import Opened, Row, Sheet, Value, shown
+from workflows.imports.readers.tables import OF_YEAR, Table, guessed_tables, table_below
+from workflows.imports.readers.values.amounts import says_nothing
+from workflows.imports.readers.values.areas import PROVINCE, full_name
+
+SUM, MEAN, LAST, SKIP = "sum", "mean", "last", "skip"
+_IN_A_YEAR: Final = {Frequency.QUARTER: 4, Frequency.MONTH: 12, Frequency.DAY: 365}
+_MEAN_DIGITS: Final = 4
+
+_BY_HEADINGS: Final = figures_kind(field_of, is_enough, LABELS, FIELDS, MEASURE)
+_MOST_TITLES: Final = 5  # rows
+_SAMPLE: Final = 20  # rows
+
+
+def own_lines(lines: Sequence[IndicatorLine], file: FileContext, findings: list[Finding]) -> list[IndicatorLine]:
+    """Leave out the series of other areas. One finding replaces those of their rows."""
+    others = [line for line in lines if file.is_elsewhere(line.location)]
+    if not others:
+        return list(lines)
+    placed = (line for line in lines if line.area or line.location.within or not line.is_total)  # not mixed totals
+    own = [line for line in placed if not file.is_elsewhere(line.location)]
+    rows = {one.at for line in lines for one in line.figures.values()}
+    rows -= {one.at for line in own for one in line.figures.values()}
+    file.interpreter.roles.update(dict.fromkeys(rows, RowRole.REJECTED))
+    findings[:] = [one for one in findings if one.at not in rows]
+    findings.append(Finding(code=Code.OTHER_AREAS, text=str(len({line.area or line.place for line in others}))))
+    provinces = {line.location.province for line in others}
+    if not own and len(provinces) == 1 and (province := provinces.pop()):
+        findings.append(Finding(code=Code.OTHER_PROVINCE, text=full_name(province)))
+    return own
+
+
+def yearly_lines(
+    lines: Sequence[IndicatorLine], interpreter: Interpreter, findings: list[Finding]
+) -> list[IndicatorLine]:
+    """Turn shorter periods into years as the user chooses. A yearly value that the file states takes precedence."""
+    result = [line for line in lines if line.frequency is Frequency.YEAR]
+    yearly = {(line.measure, line.unit, line.location): line for line in reversed(result)}
+    incomplete: set[int] = set()
+    for line in (one for one in lines if one.frequency is not Frequency.YEAR):
+        key = (line.measure, line.unit, line.location)
+        stated = yearly[key].values if key in yearly else {}
+        years: defaultdict[int, list[Figure]] = defaultdict(list)
+        for figure in (one for one in line.in_order() if one.value is not None):
+            year = figure.period.reporting_year(is_fiscal=line.is_fiscal)
+            if stated.get(year) is None:
+                years[year].append(figure)
+            else:
+                findings.append(Finding(code=Code.YEARLY_TOTAL_USED))
+        if not years or (method := _method(line, interpreter)) == SKIP:
+            continue
+        for year, figures in years.items():
+            if method != LAST and len(figures) < _IN_A_YEAR[line.frequency]:
+                incomplete.add(year)
+                continue
+            if key not in yearly:
+                yearly[key] = replace(line, frequency=Frequency.YEAR, figures={})
+                result.append(yearly[key])
+            yearly[key].figures[Period(year)] = _of_year(year, figures, method)
+    if named := ", ".join(str(to_buddhist_year(year)) for year in sorted(incomplete) if year):
+        findings.append(Finding(code=Code.INCOMPLETE_YEAR, text=named))
+    return result
+
+
+def _method(line: IndicatorLine, interpreter: Interpreter) -> str:
+    """Ask once for all amounts and once for all rates, because rates must not be added."""
+    subject, method = ("amounts", SUM) if is_additive(line) else ("rates", MEAN)
+    is_once_a_year = len({period[1:] for period in line.figures}) == 1
+    proposal = Choice(
+        aspect=Aspect.YEARLY_VALUE,
+        subject=subject,
+        value=LAST if is_once_a_year else method,
+        origin=Origin.ASSUMED,
+        source=CellRef(line.at.sheet, line.at.row),
+        options=(SUM, MEAN, LAST, SKIP),
+    )
+    name = line.name or line.measure
+    return interpreter.ask(proposal, "yearly_value" if name else "yearly_value_unnamed", measure=name or "").value
+
+
+def _of_year(year: int, figures: Sequence[Figure], method: str) -> Figure:
+    used = figures[-1:] if method == LAST else figures
+    value = sum((one.value for one in used if one.value), Decimal(0))
+    value = Decimal(f"{value / len(used):.{_MEAN_DIGITS}f}") if method == MEAN else value
+    return used[0]._replace(period=Period(year), value=value, is_provisional=any(one.is_provisional for one in used))
+
+
+@dataclass(frozen=True, slots=True)
+class IndicatorList:
+    """The series of a file, what is odd about them, and how the file was read."""
+
+    lines: Sequence[IndicatorLine]
+    findings: Sequence[Finding]
+    interpretation: Interpretation
+
+
+def read_indicators(
+    content: bytes | Opened,
+    *,
+    province: str,
+    members: Collection[str] = (),
+    said: Said | None = None,
+    choices: Choices | None = None,
+    for_plan: bool = False,
+) -> IndicatorList:
+    """Read indicators, wherever a file has its measures, areas and periods: in rows, columns, titles or sheet names.
+
+    With `for_plan`, the result holds only yearly values of the importing unit. The other arguments are those of
+    `read_projects`.
+
+    Raises:
+        FileUnreadable: The file has no such table; `reason` says why.
+    """
+
+    def read(opened: Opened, interpreter: Interpreter) -> Reading[IndicatorLine]:
+        opened = replace(opened, sheets=list(map(with_full_regions, opened.sheets)))
+        file = FileContext(province, tuple(sorted(members or [province])), interpreter)
+
+        def read_sheet(sheet: Sheet, tables: list[Table], findings: list[Finding]) -> Iterator[Run]:
+            is_only_table = len(tables) == sum(bool(one.rows) for one in opened.sheets) == 1
+            return SheetReader(sheet, file, findings, is_only_table=is_only_table).runs(tables)
+
+        runs, findings = read_figures(opened, interpreter, TABLES, read_sheet, kind="indicators")
+        lines = build_series(file.with_default_area(runs), findings)
+        findings += check_values(lines, interpreter)
+        if for_plan:
+            lines = yearly_lines(own_lines(lines, file, findings), interpreter, findings)
+        lines = _named(lines, interpreter, findings, is_required=for_plan)
+        return Reading(lines, group_duplicates(findings))
+
+    source = open_file(content) if isinstance(content, bytes) else content
+    found = interpret(source, with_said(source, TABLES, said, choices), read, keeps_status=True)
+    return IndicatorList(found.lines, found.findings, found.interpretation)
+
+
+def _named(
+    lines: list[IndicatorLine], interpreter: Interpreter, findings: list[Finding], *, is_required: bool
+) -> list[IndicatorLine]:
+    """Let the user name the measure of each sheet that does not name it."""
+    names = {}
+    for sheet, at in {line.at.sheet: line.at for line in reversed(lines) if line.measure is None}.items():
+        source = CellRef(sheet, at.row, 0)
+        proposal = Choice(
+            aspect=Aspect.CONTEXT, subject=MEASURE, sheet=sheet, value="", origin=Origin.ASSUMED, source=source
+        )
+        name = (interpreter.ask(proposal, "measure_unstated") if is_required else interpreter.decide(proposal)).value
+        if name and name != NONE:
+            names[sheet] = name
+        else:
+            findings.append(Finding(code=Code.MISSING, at=at, field=MEASURE))
+    return [
+        line if line.measure else replace(line, measure=names.get(line.at.sheet), name=names.get(line.at.sheet))
+        for line in lines
+    ]
+
+
+def _detect(sheet: Sheet) -> list[Table]:
+    tables = _BY_HEADINGS.detect(sheet)
+    if not tables:
+        return list(filter(_is_statistical, map(_with_whole_header, guessed_tables(sheet, field_of))))
+    starts = _further_label_columns([one for one in tables if one.header_rows == tables[0].header_rows])
+    starts = starts or _repeated_headings(tables[0])
+    if not starts:
+        return _with_titles(sheet, tables)
+    found = []
+    for start, stop in pairwise([0, *starts, max(len(row.values) for row in sheet.rows)]):
+        rows = (Row(row.number, [*[None] * start, *row.values[start:stop]]) for row in sheet.rows)
+        side = replace(sheet, rows=[row for row in rows if any(value is not None for value in row.values)])
+        found += [
+            replace(one, sheet=sheet, span=range(start, stop)) for one in _with_titles(side, _BY_HEADINGS.detect(side))
+        ]
+    return found
+
+
+def _with_whole_header(table: Table) -> Table:
+    """Extend a guessed header row to the rows above and below it that share its heading of the labels."""
+    rows = {row.number: row.values for row in table.sheet.rows}
+    first, last = table.header_rows[0], table.header_rows[-1]
+
+    def is_header(number: int) -> bool:
+        cells = [value for value in rows.get(number, ()) if value is not None]
+        return len(cells) > 1 and all(map(_is_text, cells)) and not TABLE_TITLE.match(shown(cells[0]))
+
+    while rows[first][0] is None and is_header(first - 1):
+        first -= 1
+    while is_header(last + 1) and rows[last + 1][0] is None:
+        last += 1
+    return table_below(table.sheet, field_of, range(first, last + 1))
+
+
+def _further_label_columns(tables: Sequence[Table]) -> list[int]:
+    """Return where further tables begin beside the first: at labels after which the years start again."""
+    years = {one.at: one.field for table in tables for one in table.columns if (one.field or "").startswith(OF_YEAR)}
+    rows = tables[0].rows[:_SAMPLE]
+    starts = []
+    for before, after in pairwise(sorted(years)):
+        if years[after] == years[min(years)]:
+            between = range(before + 1, after)
+            starts += [
+                at
+                for at in between
+                if sum(at < len(row.values) and _is_text(row.values[at]) for row in rows) * 3 >= len(rows) > 0
+            ][:1]
+    return starts
+
+
+def _repeated_headings(table: Table) -> list[int]:
+    """Return where the headings start again, as they do when a long list is printed in two halves."""
+    columns = [one for one in table.columns if one.heading]
+    pairs = [(one.heading, after.heading) for one, after in pairwise(columns)]
+    if not pairs or len(set(pairs[0])) == 1 or not any(one.field in LABELS for one in columns[:2]):
+        return []
+    return [columns[index].at for index, pair in enumerate(pairs) if index and pair == pairs[0]]
+
+
+def _is_text(value: Value) -> bool:
+    return isinstance(value, str) and sum(map(str.isalpha, value)) > 1 and not says_nothing(value)
+
+
+def _with_titles(sheet: Sheet, tables: list[Table]) -> list[Table]:
+    """Give further tables their titles of several cells, such as a province on the left and a unit on the right."""
+    indexes = {row.number: index for index, row in enumerate(sheet.rows)}
+    for number in range(1, len(tables)):
+        before, table = tables[number - 1], tables[number]
+        first, end = indexes[before.header_rows[-1]] + 1, indexes[table.header_rows[0]]
+        rows = [*takewhile(_is_title, reversed(sheet.rows[max(first, end - _MOST_TITLES) : end]))][::-1]
+        titles = [
+            (CellRef(sheet.name, row.number, at), tidy(shown(value)))
+            for row in rows
+            for at, value in enumerate(row.values)
+            if value is not None
+        ]
+        if len(titles) > len(rows):
+            tables[number - 1] = replace(before, rows=[row for row in before.rows if row not in rows])
+            repeated = [*table.repeated_rows, *(row.number for row in rows)]
+            tables[number] = replace(
+                table, titles=titles, above=[text for _cell, text in titles], repeated_rows=repeated
+            )
+    return tables
+
+
+def _is_title(row: Row) -> bool:
+    first, *others = texts = [tidy(shown(value)) for value in row.values if value is not None]
+    return not is_note(texts) and bool(TABLE_TITLE.match(first) or all(split_unit(text)[1] for text in others))
+
+
+def _is_statistical(table: Table) -> bool:
+    """Return whether a table with unknown headings has periods, areas or sexes across it, or areas down it."""
+    texts = [column.heading for column in table.columns]
+    if any(text[:1].isdigit() and not any(split_period(text)[0]) for text in texts):
+        return False  # The first row holds values.
+    if sum(any(period) and not rest for period, rest in map(split_period, texts)) > 1:
+        return True
+    if sum(bool(PART.fullmatch(text)) or locate(text, (PROVINCE,), ()).is_certain for text in texts) > 1:
+        return True
+    rows = table.rows[:_SAMPLE]
+    names = {text for row in rows for value in row.values if (text := shown(value))[:1].isalpha()}
+    return 2 * sum(locate(name, (PROVINCE,), ()).is_certain for name in names) > max(len(rows), 2)
+
+
+TABLES: Final = replace(_BY_HEADINGS, detect=_detect)

@@ -1,0 +1,152 @@
+"""Finds the area of each row, where the hierarchy is given by several columns or by the order of the rows."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from functools import cached_property
+from typing import Final, NamedTuple
+
+from workflows.core.thai import canonical
+from workflows.data.imports.reader.headings import AREA_CODE, LOCAL, PART, REGION
+from workflows.data.imports.reader.layout import Layout
+from workflows.data.imports.reader.locations import ABOVE_PROVINCE, Level, Location, locate, locate_region, of_code
+from workflows.imports.readers.figures import OF_DISTRICT, OF_PROVINCE, OF_TAMBON, PLACE
+from workflows.imports.readers.non_data_rows import TOTAL
+from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, TAMBON
+
+_WHOLE: Final = re.compile(r"(?:ค่า)?เฉลี่ย(?P<of>.*)|ภาพรวม.*|(?:ทั้ง|ทุก)(?:จังหวัด|อำเภอ|ตำบล|ภาค).*|จังหวัด|(?i:all|average)")
+_ELSEWHERE: Final = re.compile("ประเทศ|ภาค|กลุ่มจังหวัด")
+_OF_ALL: Final = re.compile("สิ้น|หมด|ทุก|ยอด|grand", re.IGNORECASE)
+_RANK: Final = {level: rank for rank, level in enumerate((*Level, None))}
+
+
+class RowArea(NamedTuple):
+    """The area of a row."""
+
+    location: Location
+    is_total: bool = False
+    part: str = ""
+    """A part of the area above it, such as `ในเขตเทศบาล`."""
+
+
+class RowAreas:
+    """Follows the rows of a table from top to bottom."""
+
+    def __init__(self, layout: Layout, whole: Location, provinces: tuple[str, ...]) -> None:
+        self.layout, self.whole = layout, whole
+        self._provinces = (whole.province,) if whole.province else provinces
+        self._all_provinces = self._provinces
+        self._district = whole.district  # whose tambons follow
+        self._block: Location | None = None  # named by a heading row
+        self._last = whole
+        self._parent = whole.area  # of the local governments that follow
+
+    def find(self, text: str, field: str = PLACE) -> Location:
+        """Return the area that a cell names at this point of the table."""
+        if field == REGION:
+            return locate_region(text)
+        levels: tuple[int, ...] = (DISTRICT, PROVINCE)
+        if field in (OF_PROVINCE, AREA_CODE):
+            levels = (PROVINCE,)
+        elif field == OF_TAMBON or (self._district and self.layout.has_tambons and field == PLACE):
+            levels = (TAMBON, *levels)
+        elif field == PLACE:
+            levels = (*levels, TAMBON) if self.whole.province else (PROVINCE, DISTRICT, TAMBON)
+        if field == LOCAL and text.isdecimal():
+            return Location(place=text)
+        return locate(text, levels, self._provinces, self._district)
+
+    def begin_block(self, location: Location) -> None:
+        """Apply a heading row to the rows below it."""
+        self._enter(location)
+        if location.level is Level.DISTRICT:
+            self._district = location.area
+        else:
+            self._block = location
+
+    def of_row(self, labels: Mapping[int, str]) -> RowArea | None:
+        """Return the area of a row, or None if its area columns are empty."""
+        if not self.layout.areas:
+            return RowArea(self._last)
+        found: Location | None = None
+        before, part = ("", ""), ""
+        for at in (at for at in self.layout.areas if at in labels):
+            text, field = canonical(labels[at]), self.layout.labels[at]
+            named = self.find(text, field)
+            is_translation = field in (before[1], PLACE) and text.isascii() != before[0].isascii()
+            is_repeat = at in self.layout.translations and (part or (found and (found.is_certain or not named.area)))
+            if is_repeat or (found and (is_translation or field == AREA_CODE) and not named.is_certain):
+                continue
+            if not named.is_certain:  # One tambon is called รวมไทยพัฒนา.
+                if TOTAL.fullmatch(text) or _WHOLE.fullmatch(text):
+                    return self.of_total(text, field, found)._replace(part=part)
+                if (PART.fullmatch(text) and "อื่น" not in text) or (not named.level and text in self.layout.nested):
+                    part = f"{part} {text}".strip()
+                    continue
+            if found and _is_no_smaller(named, found):
+                if named.area == found.area is not None or field == before[1] or field not in (OF_DISTRICT, OF_TAMBON):
+                    continue  # a translation, or the region that follows from the province
+                named = found._replace(place=f"{found.place} {text}") if found.place else Location(place=text)
+            found, before = self._placed(named, field, found), (text, field)
+        if part and not found:
+            found = of_code(self._last.within) if "เขต" in part and self._last.within else self._last
+        return RowArea(found, part=part) if found else None
+
+    def of_total(self, text: str, field: str = PLACE, beside: Location | None = None) -> RowArea:
+        """Return the area of a total: the one that it names, the one beside it, or that of the rows above it."""
+        total = TOTAL.fullmatch(text)
+        words = total or _WHOLE.fullmatch(text)
+        name = ((words["of"] if words else None) or "").strip().removeprefix("ทั้ง")
+        named = locate(name, (DISTRICT, PROVINCE), self._provinces)
+        district, block = self._district, self._block
+        self._district = self.whole.district
+        if named.is_certain:
+            found = named
+        elif beside and not (_OF_ALL.search(text) and beside.level in ABOVE_PROVINCE):
+            found = of_code(beside.province) if "จังหวัด" in text and beside.province else beside
+        elif _ELSEWHERE.search(text):
+            found = next((one for one in (block, self.whole) if one and one.level in ABOVE_PROVINCE), Location())
+        elif "จังหวัด" in text and (province := (block or self.whole).province):
+            found = of_code(province)
+        elif text == "จังหวัด" and len(self._provinces) == 1:  # compared with ประเทศ
+            found = of_code(self._provinces[0])
+        elif district and field not in (OF_DISTRICT, OF_PROVINCE) and not _OF_ALL.search(text):
+            found = of_code(district)
+        elif block and (block.province or (self._has_subtotals and not _OF_ALL.search(text))):
+            found = block
+        else:
+            found = self.whole
+        self._last = found if any(found) else Location(place=text)
+        return RowArea(self._last, total is not None)
+
+    @cached_property
+    def _has_subtotals(self) -> bool:
+        return self.layout.cells.count_totals(self.layout.areas) > 1
+
+    def _placed(self, named: Location, field: str, beside: Location | None) -> Location:
+        """Give an area without a code its level and the area around it, and apply it to the rows below."""
+        if named.level is None and field in (REGION, LOCAL):
+            named = named._replace(level=Level.REGION if field == REGION else Level.LOCAL_GOVERNMENT)
+        if named.area is None and named.within is None and named.level is not Level.REGION:
+            around = self._parent if named.level else (self._block or self.whole).area
+            named = named._replace(within=None if field == OF_PROVINCE else beside.area if beside else around)
+        self._enter(named)
+        if named.area is None and field == OF_PROVINCE:
+            self._provinces = ()
+        if named.area is None and field == OF_DISTRICT:
+            self._district = None
+        return named
+
+    def _enter(self, location: Location) -> None:
+        self._last, self._parent = location, location.area or self._parent
+        if location.level is Level.PROVINCE and location.area:
+            self._provinces, self._district = (location.area,), None
+        elif location.level in ABOVE_PROVINCE:
+            self._provinces, self._district = self._all_provinces, None
+        elif location.level is Level.DISTRICT and self.layout.has_tambons:
+            self._district = location.area
+
+
+def _is_no_smaller(area: Location, other: Location) -> bool:
+    return other.is_certain and other.level not in ABOVE_PROVINCE and _RANK[area.level] <= _RANK[other.level]

@@ -1,0 +1,399 @@
+"""Reads the values of one sheet. Each gets its measure, unit, area and period from its row, its column or a title."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import replace
+from decimal import Context, Decimal
+from typing import Final, NamedTuple
+
+from workflows.core.thai import canonical
+from workflows.data.imports.reader.context import UNSTATED, FileContext, SheetContext
+from workflows.data.imports.reader.headings import (
+    DIMENSION,
+    GRAND_TOTAL,
+    LOCAL,
+    MEASURE,
+    MONTH,
+    OF_PROJECTS,
+    PART,
+    SOURCE,
+    STATUS,
+    UNIT,
+    Figures,
+)
+from workflows.data.imports.reader.labels import Labels, join_wrapped
+from workflows.data.imports.reader.layout import Layout
+from workflows.data.imports.reader.locations import Level, Location, in_title, locate
+from workflows.data.imports.reader.measures import (
+    CONTINUED,
+    ESTIMATE,
+    Title,
+    multiplier,
+    own_unit,
+    provisional,
+    read_titles,
+    shared_unit,
+    split_mark,
+    split_unit,
+)
+from workflows.data.imports.reader.periods import NO_PERIOD, Period, combined, split_period, split_span
+from workflows.data.imports.reader.row_areas import RowArea, RowAreas
+from workflows.data.imports.reader.series import Figure, Run, Subject
+from workflows.imports.readers.figures import NUMBER, YEAR, Cells, Rows, unused_row
+from workflows.imports.readers.findings import Code, Finding
+from workflows.imports.readers.interpretation.model import RowRole
+from workflows.imports.readers.non_data_rows import TOTAL, is_note
+from workflows.imports.readers.sheets import Sheet, letters
+from workflows.imports.readers.tables import Table
+from workflows.imports.readers.values.amounts import read_number, says_nothing
+from workflows.imports.readers.values.areas import DISTRICT, PROVINCE
+from workflows.imports.readers.values.scales import in_unit
+
+_AS_SHOWN: Final = Context(prec=15)
+"""The digits that Excel keeps: those behind them are the noise of its arithmetic."""
+_WHOLE_YEAR: Final = re.compile(r"(?:ทั้ง|ตลอด|ราย)ปี|(?:ค่า)?เฉลี่ย.*|annual|average", re.IGNORECASE)
+_BARE_MARK: Final = re.compile(r"\d/|\**")
+_OF_COLUMN, _OF_AREA, _OF_YEAR = "column", "area_part", "year_part"
+"""The names of dimensions that have no heading."""
+_Dated = tuple[Sequence[int], Figures, Period, str, object]  # columns, heading, period, span and the key of their run
+
+
+class _Row(NamedTuple):
+    """What the labels of a row say."""
+
+    words: tuple[tuple[str | None, str], ...]
+    """The parts of the measure's full name, each with its dimension if it has one."""
+    unit: str | None
+    location: Location
+    is_total: bool
+    source: str | None
+    span: str
+
+
+class SheetReader:
+    """Reads the tables of one sheet from top to bottom."""
+
+    def __init__(self, sheet: Sheet, file: FileContext, findings: list[Finding], *, is_only_table: bool) -> None:
+        self._sheet, self._file, self._findings = sheet, file, findings
+        self._context = SheetContext(sheet, file, is_only_table=is_only_table)
+        self._roles = file.interpreter.roles
+        self._rows = Rows(sheet, findings, file.interpreter)
+        self._of_sheet = self._title = self._group = read_titles([sheet.name or ""])
+        self._labels = Labels(self._rows)
+        self._parent = ""  # the last measure, of which rows such as ชาย are parts
+        self._outer = ""  # the last label that is not nested
+        self._year = 0  # of the last row, for the months below it
+        self._row_area: Location | None = None  # named in the column of the measures
+        self._period: Period | None = None
+        self._season, self._span = NO_PERIOD, ""
+        self._dated: dict[object, list[_Dated]] = {}  # of the last row, which most rows repeat
+        self._marks: set[str | int] = set()
+
+    def runs(self, tables: Sequence[Table]) -> Iterator[Run]:
+        """Yield the values of each row."""
+        read = []
+        for table in (one for one in tables if not one.of_field(OF_PROJECTS)):
+            layout = Layout(table, self._file.provinces, self._file.interpreter)
+            if layout.figures:
+                read.append(
+                    (
+                        table,
+                        layout,
+                        self._rows.of(table, {*layout.figures, *layout.labels}, layout.counts, self._names_area),
+                    )
+                )
+        notes = [*self._rows.notes, *(text for table in tables for text in table.above if is_note([text]))]
+        self._file.notes += notes
+        self._marks = provisional(notes)
+        self._title = self._of_sheet = self._of_sheet.over(Title(unit=read_titles(notes).unit))
+        self._group = Title()
+        titles = {text for table in tables for text in table.above}
+        self._file.titles += titles
+        areas = None
+        for table, layout, rows in read:
+            areas = self._begin(table, layout, areas)
+            self._findings += layout.findings
+            for cells in join_wrapped(rows, layout, self._file.interpreter):
+                role = self._file.interpreter.chosen_role(cells.at)
+                if role is RowRole.HEADING:
+                    self._is_heading(replace(cells, texts=dict([min(cells.texts.items())])), areas, titles)
+                if role is RowRole.HEADING or (role is None and self._is_heading(cells, areas, titles)):
+                    self._roles[cells.at] = RowRole.HEADING
+                else:
+                    yield from self._of_row(cells, table, areas, role)
+
+    def _names_area(self, text: str) -> bool:
+        return locate(text, (DISTRICT, PROVINCE), self._file.provinces).is_certain
+
+    def _begin(self, table: Table, layout: Layout, before: RowAreas | None) -> RowAreas:
+        """Read the titles of a table. Without a measure of its own, it continues the printed page before it."""
+        title = read_titles(table.above)
+        known = self._title if before else self._context.first_title(table, self._of_sheet)
+        continues = title.measure in (None, known.measure)
+        if not continues:
+            known, self._group, self._labels, self._parent = self._of_sheet, Title(), Labels(self._rows), ""
+        elif self._group.measure == known.measure or any(title.period):
+            self._group = Title()
+        title = self._context.with_sheet_period(title.over(known), self._of_sheet.period, is_fiscal=layout.is_fiscal)
+        self._title, self._period, self._dated = title, None, {}
+        self._season, self._span = _season(title.period, layout), _span(title, layout)
+        stated = self._context.stated_area(table, continues=continues)
+        self._file.last_table = (title, stated)
+        whole = self._context.whole(layout, stated)
+        if before and continues and before.whole == whole:
+            before.layout = layout
+            return before
+        return RowAreas(layout, whole, self._file.provinces)
+
+    def _is_heading(self, cells: Cells, areas: RowAreas, titles: Collection[str]) -> bool:
+        """Apply a row that only names the area, period, measure or unit of those below. Return whether it is one."""
+        layout = areas.layout
+        texts = {at: text for at, text in cells.texts.items() if layout.labels.get(at) != NUMBER} or cells.texts
+        at, text = next(iter(texts.items()))
+        # A further label to the right of the values may be a translation.
+        others = (other for other, said in texts.items() if other != at and (said != text or text[0].isdigit()))
+        if any(other in layout.figures or other < max(layout.figures) for other in others):
+            return at in layout.figures and _repeats_years(texts, layout)
+        title = read_titles([text])
+        name = CONTINUED.sub("", text)
+        named = locate(name, (DISTRICT, PROVINCE), self._file.provinces) if at not in layout.areas else areas.find(name)
+        is_area = named.is_certain and not text.isdecimal()
+        names_group = title.measure or (title.period.year and layout.labels and not layout.has_years)
+        if at in layout.figures and not (is_area or title.unit or (names_group and len(cells.texts) == 1)):
+            return False
+        if is_area:
+            is_district_row = named.level is Level.DISTRICT and not layout.has_tambons and at in layout.areas
+            if is_district_row or named.level in (Level.TAMBON, Level.LOCAL_GOVERNMENT):
+                return name != text
+            areas.begin_block(named)
+            return True
+        if (
+            (mentioned := in_title(text, self._file.provinces))
+            and mentioned.level is Level.PROVINCE
+            and text not in titles
+        ):
+            areas.begin_block(mentioned)
+        self._begin_group(title, cells, at, layout, is_title=text in titles)
+        return True
+
+    def _begin_group(self, title: Title, cells: Cells, at: int, layout: Layout, *, is_title: bool) -> None:
+        """Apply the measure, unit or period of a heading row to the rows below it."""
+        text = CONTINUED.sub("", cells.texts[at])
+        title = replace(title, measure=None) if title.measure == "จำนวน" else title  # counts above percentages
+        has_sublabels = at + 1 in layout.sublabels and not is_title and not any(title.period)
+        if title.measure and (has_sublabels or (layout.labels.get(at) == MEASURE and not is_title)):
+            self._labels.begin_group(at, text, layout)
+            self._parent = text
+            if has_sublabels:
+                return
+        if title.period.year and layout.labels.get(at) == YEAR and at + 1 in layout.sublabels:
+            self._labels.begin_group(at, text, layout)
+        self._year = 0 if title.period.year else self._year
+        self._group = title.over(Title(period=self._group.period) if title.measure else self._group)
+        if title.measure and not is_title:
+            if layout.of(MEASURE):
+                self._findings.append(unused_row(cells.at, [text]))
+            elif not title.unit and at in layout.areas:
+                self._findings.append(unused_row(cells.at, [text], Code.HEADING_GUESSED))
+
+    def _of_row(self, cells: Cells, table: Table, areas: RowAreas, role: RowRole | None) -> Iterator[Run]:
+        layout = areas.layout
+        labels = self._labels.of_row(cells, layout)
+        total = next((text for at in layout.of(NUMBER) if TOTAL.fullmatch(text := cells.texts.get(at, ""))), "")
+        if total and not layout.areas:  # merged over the labels
+            labels |= dict.fromkeys(layout.of(MEASURE, DIMENSION), "") | dict.fromkeys(
+                layout.of(MEASURE, DIMENSION)[:1], total
+            )
+        area = areas.of_total(total) if total and layout.areas else areas.of_row(labels)
+        if role is RowRole.TOTAL and (area is None or area.location.level is None):
+            area = areas.of_total("รวม")
+        when = self._row_period(cells, labels, layout)
+        if area is None or when is None or not (labels or total or not layout.labels):
+            is_total = any(map(TOTAL.fullmatch, labels.values()))
+            self._roles[cells.at] = RowRole.TOTAL if is_total else RowRole.REJECTED
+            self._findings.append(unused_row(cells.at, cells.texts.values()))
+            return
+        of_row, is_year_total, row_mark = when
+        row = self._row(labels, layout, area._replace(is_total=area.is_total or is_year_total))
+        row = row._replace(is_total=role is RowRole.TOTAL) if role else row
+        where = row.location
+        if not where.is_certain and where != UNSTATED and (where.place or where.guessed_from) and not area.is_total:
+            code = Code.AREA_GUESSED if where.area else Code.UNKNOWN_AREA
+            self._findings.append(
+                Finding(code=code, at=cells.at, field="area", text=where.guessed_from or where.place or "")
+            )
+        self._roles[cells.at] = RowRole.TOTAL if row.is_total else RowRole.DATA
+        yield from self._runs(cells, table, layout, row, (of_row, row_mark))
+
+    def _runs(
+        self, cells: Cells, table: Table, layout: Layout, row: _Row, when: tuple[Period, str | None]
+    ) -> Iterator[Run]:
+        of_row, row_mark = when
+        typed = (cells.texts[at] for at in layout.figures if at in cells.texts)
+        typed_unit = None if row.unit or self._title.unit else shared_unit(typed)
+        runs: dict[object, Run] = {}
+        when_key = (of_row, self._group.period, row.span)
+        if when_key not in self._dated:
+            self._dated = {when_key: list(self._dated_columns(table, layout, of_row, row.span))}
+        for group, column, period, span, key in self._dated[when_key]:
+            if key not in runs:
+                subject = self._subject(row, column, layout, span)
+                runs[key] = Run(subject._replace(unit=subject.unit or typed_unit) if typed_unit else subject, [])
+            subject, figures = runs[key]
+            filled = [at for at in group if not _BARE_MARK.fullmatch(cells.texts.get(at, ""))] if group[1:] else group
+            for at in filled or group[:1]:
+                value, mark = self._value(cells, at, period, subject.unit)
+                marks = (period.year, mark, row_mark, column.mark)
+                is_provisional = not self._marks.isdisjoint(marks)
+                text = cells.texts.get(at, "") if value is None else ""
+                figures.append(Figure(cells.at, at, period, value, is_provisional, ESTIMATE in marks, row.source, text))
+        yield from runs.values()
+
+    def _dated_columns(self, table: Table, layout: Layout, of_row: Period, row_span: str) -> Iterator[_Dated]:
+        for group in layout.groups:
+            column = layout.figures[group[0]]
+            own = (column.period, of_row) if group[0] in layout.year_columns else (of_row, column.period)
+            period = combined(*own, self._group.period, self._season, is_fiscal=layout.is_fiscal)
+            if not period.year:
+                self._period = self._period or self._context.period(table, self._title.period)
+                period = combined(period, self._period, is_fiscal=layout.is_fiscal)
+            span = "" if period.month or period.quarter else column.span or row_span or self._span
+            yield group, column, period, span, (column.measure, column.unit, column.location, column.is_total, span)
+
+    def _row_period(
+        self, cells: Cells, labels: Mapping[int, str], layout: Layout
+    ) -> tuple[Period, bool, str | None] | None:
+        """Return the period of a row, whether it is the total of a year, and its mark. None means it is unreadable."""
+        parts, is_total = [], False
+        mark = next((split_mark(labels[at])[1] for at in layout.of(STATUS) if at in labels), None)
+        for at, known in layout.periods.items():
+            text = canonical(labels.get(at, ""))
+            period, rest, own_mark = known.get(text) or (*split_period(text), None)
+            is_whole = bool(TOTAL.fullmatch(rest) or _WHOLE_YEAR.fullmatch(rest))
+            needs_year = layout.labels[at] == YEAR and at not in layout.sublabels
+            if not any(period) and (needs_year or (text and not is_whole)):
+                return None
+            if any(map(str.isalpha, rest)) and not is_whole:
+                self._findings.append(replace(unused_row(cells.at, [rest], Code.BESIDE_YEAR), column=letters(at)))
+            parts.append(period)
+            is_total, mark = is_total or is_whole, mark or own_mark
+        if not parts:
+            return NO_PERIOD, False, mark
+        self._year = next((one.year for one in parts if one.year and not any(one[1:])), self._year)
+        period = combined(*parts, Period(self._year), is_fiscal=layout.is_fiscal)
+        return None if layout.has_dated_rows and not period.year else (period, is_total, mark)
+
+    def _row(self, labels: Mapping[int, str], layout: Layout, area: RowArea) -> _Row:
+        words: list[tuple[str | None, str]] = []
+        location = area.location
+        unit = stated_unit = next((labels[at] for at in layout.of(UNIT) if at in labels), None)
+        for at, text in labels.items():
+            field = layout.labels[at]
+            if field not in (MEASURE, DIMENSION, LOCAL) or at in layout.areas or not text:
+                continue
+            name = text
+            if layout.nested and canonical(text) not in layout.nested:
+                self._outer = text
+            if field == MEASURE and not layout.areas:
+                name = self._without_area(text, layout)
+                location = self._row_area or location
+            if field == MEASURE and not _is_part(name):
+                self._parent = name
+            if field == LOCAL and locate(text, (PROVINCE,), ()).level is Level.LOCAL_GOVERNMENT:
+                location = location._replace(level=Level.LOCAL_GOVERNMENT) if location.area else location
+            name, named_unit = (name, None) if stated_unit else split_unit(name)
+            unit = named_unit or unit
+            if name:
+                words.append((None if field == MEASURE and not _is_part(name) else layout.names[at], name))
+        words += [(_OF_AREA, area.part)] if area.part else []
+        is_total = area.is_total or any(
+            (TOTAL if dimension else GRAND_TOTAL).fullmatch(text) for dimension, text in words
+        )
+        source = next((labels[at] for at in layout.of(SOURCE) if at in labels), None)
+        span = "".join(split_span(labels.get(at, ""))[1] for at in layout.periods)
+        return _Row(tuple(words), unit, location, is_total, source, span)
+
+    def _without_area(self, text: str, layout: Layout) -> str:
+        """Note the area that a cell among the measures names. If it names only an area, return the measure above."""
+        named = locate(text, (PROVINCE,), self._file.provinces)
+        if named.is_certain and named.level is not Level.LOCAL_GOVERNMENT and not text.isdecimal():
+            self._row_area = named
+            return "" if text == self._outer else self._parent
+        if not _is_part(text) and canonical(text) not in layout.nested:
+            mentioned = in_title(text, self._file.provinces) if "จังหวัด" in text else None
+            is_elsewhere = mentioned and self._file.is_elsewhere(mentioned)
+            self._row_area = mentioned if is_elsewhere else layout.compared.get(canonical(text))
+        return text
+
+    def _subject(self, row: _Row, column: Figures, layout: Layout, span: str) -> Subject:
+        of_column = ((None, column.measure.removesuffix(column.part).strip()), (_OF_COLUMN, column.part))
+        words = [*row.words, *(one for one in of_column if one[1])]
+        name = " ".join(text for dimension, text in words if dimension is None)
+        above = "" if name else self._group.measure or self._title.measure or ""
+        words += [(_OF_YEAR, span)] if span else []
+        # Plans match indicators by name, so a label names its series with or without a classifying title.
+        is_named = any(dimension in layout.classes and not _is_part(text) for dimension, text in row.words)
+        start = "" if is_named else above
+        texts = (text for dimension, text in words if dimension != _OF_YEAR or text not in start)
+        measure = " ".join([start, *texts]).strip()
+        headings = (self._group.measure, self._title.measure, self._of_sheet.measure, self._outer)
+        return Subject(
+            measure=measure or None,
+            name=_without_repeat(name, of_column[0][1], layout) or above or None,
+            dimensions=tuple((dimension, text) for dimension, text in words if dimension),
+            unit=column.unit
+            or own_unit(column.measure, row.unit or own_unit(name, self._group.unit or self._title.unit)),
+            location=column.location or row.location,
+            sections=("" if name else self._parent, *(text or "" for text in headings)),
+            is_total=row.is_total or column.is_total or bool(column.part and TOTAL.fullmatch(column.part)),
+            is_fiscal=layout.is_fiscal,
+            source=row.source,
+        )
+
+    def _value(self, cells: Cells, at: int, period: Period, unit: str | None) -> tuple[Decimal | None, str | None]:
+        """Return the number of a cell and its mark. The unit of its series may follow the number, but no other."""
+        value, mark = in_unit(cells.values.get(at), multiplier(unit)), None
+        if type(value) is int:
+            return Decimal(value), None
+        number = read_number(value)
+        if number is None and isinstance(value, str):
+            value, mark = split_mark(value.strip())
+            number = read_number(value.removesuffix(unit or "").removeprefix("ร้อยละ"))
+        if number is None and not says_nothing(cells.values.get(at)):
+            field = f"values.{period.text}"
+            self._findings.append(Finding(code=Code.UNREADABLE, at=cells.at, field=field, text=cells.texts[at]))
+        return number and _AS_SHOWN.plus(number), mark
+
+
+def _without_repeat(name: str, heading: str, layout: Layout) -> str:
+    """Remove a column's heading from the end of a name that begins with it, unless it tells columns apart."""
+    is_repeat = heading and name.startswith(heading) and all(one.measure == heading for one in layout.figures.values())
+    return name.removesuffix(f" {heading}") if is_repeat else name
+
+
+def _season(stated: Period, layout: Layout) -> Period:
+    """Return the month or quarter of a title if the table compares it across years, and is not just dated by it."""
+    years = {one.period.year for one in layout.figures.values()}
+    is_compared = not stated.year or years == {stated.year - 1, stated.year}
+    return stated._replace(year=0) if is_compared and not stated.day and not layout.of(MONTH) else NO_PERIOD
+
+
+def _span(title: Title, layout: Layout) -> str:
+    """Return the part of a year in a title, if the table has only that year and the one that it is compared with."""
+    years = (0, title.period.year - 1, title.period.year)
+    fits = all(one.period.year in years and not one.span for one in layout.figures.values())
+    return title.span if fits and not layout.has_dated_rows else ""
+
+
+def _repeats_years(texts: Mapping[int, str], layout: Layout) -> bool:
+    """Return whether a row gives the years of the header again, as `(2022)` below `2565`."""
+    return all(
+        at in layout.figures and split_period(text)[0].year == layout.figures[at].period.year > 0
+        for at, text in texts.items()
+    )
+
+
+def _is_part(text: str) -> bool:
+    return PART.fullmatch(text) is not None

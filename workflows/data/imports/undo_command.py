@@ -1,0 +1,68 @@
+"""Undoes an import into a data catalogue. Its values stay in the history, because plans can cite them."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, ClassVar
+
+from sqlalchemy import select
+from typing_extensions import override
+
+from workflows.data import decisions
+from workflows.data.models import Measure, Series, Value
+from workflows.data.permissions import access_of
+from workflows.data.versions import Version, lock_catalogue
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.undo import UNDO_REASON, DataRecord, Dependency, NothingToUndo
+from workflows.organization.approvals.differences import Difference
+from workflows.organization.approvals.differences import Value as Cell
+from workflows.organization.approvals.undo import UndoImport, record_of
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+
+@dataclass(frozen=True, slots=True)
+class UndoDataImport(UndoImport):
+    """Restore the values that were current before the import. Later revisions stay."""
+
+    kind: ClassVar[str] = "undo_data_import"
+    imports: ClassVar[tuple[ImportKind, ...]] = (ImportKind.DATA,)
+
+    @override
+    def authorize(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        lock_catalogue(uow.session, stored.scope)
+        access = access_of(uow.session, uow.actor, uow.now)
+        if not access.may_manage(stored.scope):
+            series = select(Value.series_id).where(Value.batch_id.in_(record_of(stored, DataRecord).batches))
+            for measure in uow.session.scalars(select(Measure).join(Series).where(Series.id.in_(series)).distinct()):
+                access.require_edit(measure)
+
+    @override
+    def dependencies(self, _uow: UnitOfWork, stored: StoredImport, /) -> Sequence[Dependency]:
+        if not record_of(stored, DataRecord).batches:
+            raise NothingToUndo
+        return ()
+
+    @override
+    def written_items(self, _uow: UnitOfWork, stored: StoredImport, /) -> dict[str, str]:
+        return {name: name for name, _count in record_of(stored, DataRecord).measures}
+
+    @override
+    def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
+        changes = decisions.undo_changes(uow.session, record_of(self.stored(uow), DataRecord).batches)
+        changes.sort(key=lambda change: change[1].number is None)  # restored numbers come first
+        return [
+            Difference((Cell("data_cell", f"{before.series_id}:{before.period}"),), _shown(before), _shown(after))
+            for before, after in changes
+        ]
+
+    @override
+    def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        batches = record_of(stored, DataRecord).batches
+        decisions.undo(uow.session, batches, actor=uow.actor, now=uow.now, note=UNDO_REASON)
+
+
+def _shown(version: Version) -> tuple[Cell]:
+    return (Cell("data_number", version.number) if version.number else Cell("data_missing", version.missing or ""),)

@@ -1,0 +1,62 @@
+"""Carries what the owner has answered in a preview over to the next version of the table."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import asdict, dataclass, field, replace
+from typing import Final
+
+from workflows.data.subscriptions.queries import TableStatus
+from workflows.imports.layouts import header_layouts
+from workflows.imports.models import ImportState
+from workflows.imports.readers.interpretation.choices import Aspect, split_key
+from workflows.imports.readers.tables import OF_YEAR
+from workflows.imports.store import Parsed, choices_of, options_of
+
+_ONE_VERSION_ONLY: Final = frozenset(
+    {Aspect.RANGE, Aspect.ROW, Aspect.CELL, Aspect.OTHER_TABLE, Aspect.MISMATCH, Aspect.PERIOD}
+)
+"""Rows move between versions, and a remembered period would store this year's numbers under last year."""
+
+
+@dataclass(frozen=True, slots=True)
+class Answers:
+    """How a table was read last time."""
+
+    choices: dict[str, str] = field(default_factory=dict)
+    options: dict[str, str] = field(default_factory=dict)
+    """The source, measure and unit that the owner has entered."""
+    headings: list[str] = field(default_factory=list)
+    """The choices apply only while these columns stay in place."""
+    default_measure: str = ""
+    """The first title, so that renaming a dataset does not start another measure."""
+    published_unit: str = ""
+    rejected: int = 0
+    """The number of unreadable cells that the owner has been shown."""
+
+    def to_json(self) -> str:
+        """Return the text to store."""
+        return json.dumps(asdict(self), ensure_ascii=False)
+
+
+def answers_of(status: TableStatus) -> Answers:
+    """Return the stored answers, updated from the table's import. Undoing the import discards them."""
+    answers, stored = Answers(**json.loads(status.table.answers)), status.stored
+    if stored is None:
+        return answers
+    if stored.state == ImportState.UNDONE:
+        return replace(answers, choices={}, options={})
+    choices = {
+        key: value
+        for key, value in choices_of(stored).items()
+        if split_key(key)[0] not in _ONE_VERSION_ONLY and not value.startswith(OF_YEAR)
+    }
+    given, defaults = options_of(stored), {"source": "", "measure": "", "unit": answers.published_unit}
+    options = {name: given[name] for name, default in defaults.items() if given.get(name, default) != default}
+    return replace(answers, choices=choices, options=options)
+
+
+def headings_of(parsed: Parsed) -> list[str]:
+    """Identify each column by its letters and the hash of its heading."""
+    layouts = header_layouts(parsed.source, parsed.interpretation).values() if parsed.source else ()
+    return [f"{letters}:{heading[:16]}" for layout in layouts for letters, heading in layout.headings.items()]

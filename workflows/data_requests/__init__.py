@@ -1,1 +1,0 @@
-"""Asks offices for values, in a plan's data request or when a value expires."""

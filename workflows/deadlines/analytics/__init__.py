@@ -1,0 +1,57 @@
+"""Where time goes in a process, measured from its history.
+
+Call `refresh`, then query. See docs/deadlines/analytics.md.
+"""
+
+from __future__ import annotations
+
+from workflows.deadlines.analytics.cases import escalation_cases, path_cases, step_cases
+from workflows.deadlines.analytics.errors import UnknownFilter
+from workflows.deadlines.analytics.escalations import escalation_levels
+from workflows.deadlines.analytics.exports import event_log
+from workflows.deadlines.analytics.facts import ACTION_DAYS
+from workflows.deadlines.analytics.paths import common_paths
+from workflows.deadlines.analytics.refreshing import PAGE_BATCHES, Refresher, refresh
+from workflows.deadlines.analytics.results import (
+    CasePage,
+    CaseRow,
+    EscalationStats,
+    FilterChoices,
+    PathStats,
+    Spread,
+    StepKind,
+    StepReport,
+    StepStats,
+    Subset,
+)
+from workflows.deadlines.analytics.selection import Selection, filter_choices, visible_processes
+from workflows.deadlines.analytics.steps import observed_durations, step_report
+
+__all__ = [
+    "ACTION_DAYS",
+    "PAGE_BATCHES",
+    "CasePage",
+    "CaseRow",
+    "EscalationStats",
+    "FilterChoices",
+    "PathStats",
+    "Refresher",
+    "Selection",
+    "Spread",
+    "StepKind",
+    "StepReport",
+    "StepStats",
+    "Subset",
+    "UnknownFilter",
+    "common_paths",
+    "escalation_cases",
+    "escalation_levels",
+    "event_log",
+    "filter_choices",
+    "observed_durations",
+    "path_cases",
+    "refresh",
+    "step_cases",
+    "step_report",
+    "visible_processes",
+]

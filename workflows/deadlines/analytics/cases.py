@@ -1,0 +1,156 @@
+"""Lists the cases behind each figure, one page at a time."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any, Final
+
+from sqlalchemy import ColumnElement, Row, Select, func, select
+
+from engine import read_variables
+from workflows.deadlines.analytics.models import CaseFact, EscalationFact, StepFact
+from workflows.deadlines.analytics.owners import area_of, task_unit
+from workflows.deadlines.analytics.results import MEASURED_STATES, CasePage, CaseRow, StepKind, Subset
+from workflows.deadlines.analytics.selection import Scope, Selection
+from workflows.deadlines.analytics.sources import INSTANCES, TASKS
+from workflows.deadlines.analytics.working_days import WorkingDays
+from workflows.plans.access.visibility import Sight
+from workflows.plans.models import Document
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+_LARGEST_PAGE: Final = 500
+_MEASURED: Final = StepFact.state.in_(MEASURED_STATES)
+_SUBSETS: Final[dict[Subset, ColumnElement[bool]]] = {
+    **{state: StepFact.state == state for state in (*MEASURED_STATES, Subset.CANCELLED, Subset.PAPER)},
+    Subset.MEASURED: _MEASURED,
+    Subset.RETURNS: StepFact.is_return.is_(True),
+    Subset.REWORK: _MEASURED & StepFact.is_rework,
+}
+_SLOWEST_FIRST: Final = (
+    StepFact.ended_at.is_not(None),
+    StepFact.total_days.desc().nulls_last(),
+    StepFact.started_at,
+    StepFact.instance_id,
+    StepFact.number,
+)
+
+
+def step_cases(
+    read: UnitOfWork,
+    selection: Selection,
+    process_id: str,
+    element_id: str,
+    subset: Subset = Subset.MEASURED,
+    *,
+    offset: int = 0,
+    limit: int = 50,
+) -> CasePage:
+    """List executions of a step: the open ones from the oldest, then the others from the slowest."""
+    scope = Scope(read, selection)
+    if not (process_id + element_id).isprintable():
+        return CasePage((), 0)
+    wanted = select(StepFact.__table__).where(
+        StepFact.process_id == process_id, StepFact.element_id == element_id, _SUBSETS[subset], scope.includes(StepFact)
+    )
+    return _step_page(read, scope, wanted, offset, limit)
+
+
+def escalation_cases(
+    read: UnitOfWork, selection: Selection, level: int, *, acted: bool = False, offset: int = 0, limit: int = 50
+) -> CasePage:
+    """List a task for each time that a level fired, or with `acted` for each time that action followed."""
+    scope = Scope(read, selection)
+    if abs(level) >= 2**31:
+        return CasePage((), 0)
+    wanted = select(StepFact.__table__).where(
+        EscalationFact.instance_id == StepFact.instance_id,
+        EscalationFact.number == StepFact.number,
+        EscalationFact.level == level,
+        scope.includes(EscalationFact),
+    )
+    return _step_page(read, scope, wanted.where(EscalationFact.acted) if acted else wanted, offset, limit)
+
+
+def path_cases(read: UnitOfWork, selection: Selection, key: str = "", *, offset: int = 0, limit: int = 50) -> CasePage:
+    """List the instances that took a path, or all selected instances, newest first."""
+    wanted = select(CaseFact.__table__).where(Scope(read, selection).own_cases).order_by(CaseFact.instance_id.desc())
+    if not key.isprintable():
+        return CasePage((), 0)
+    rows, total = _page(read, wanted.where(CaseFact.path_key == key) if key else wanted, offset, limit)
+    days = WorkingDays(read.session)
+    cases = (
+        CaseRow(
+            **_identity(row, case),
+            started_at=case.started_at,
+            ended_at=case.ended_at,
+            total_days=days.between(case.unit, case.started_at, case.ended_at or read.now),
+        )
+        for row, case in rows
+    )
+    return CasePage(tuple(cases), total)
+
+
+def _step_page(read: UnitOfWork, scope: Scope, wanted: Select[Any], offset: int, limit: int) -> CasePage:
+    rows, count = _page(read, wanted.order_by(*_SLOWEST_FIRST), offset, limit)
+    days, cases = WorkingDays(read.session), []
+    offices = _offices(read, scope.sight, {row.task_id for row, _case in rows} - {None})
+    for row, case in rows:
+        total, waiting = row.total_days, row.waiting_days
+        if row.state in (Subset.OPEN, Subset.TIMED_OUT):
+            total, waiting = days.of_step(row.area, row.started_at, row.claimed_at, row.ended_at or read.now)
+        was_worked_on = (
+            total is not None and row.kind == StepKind.TASK and (row.claimed_at or row.state == Subset.COMPLETED)
+        )
+        cases.append(
+            CaseRow(
+                **_identity(row, case),
+                started_at=row.started_at,
+                ended_at=row.ended_at,
+                total_days=total,
+                waiting_days=waiting,
+                working_days=total - waiting if was_worked_on else None,
+                element_id=row.element_id,
+                name=scope.name(row.process_id, row.element_id),
+                task_id=None if row.task_id is None else str(row.task_id),
+                office=offices.get(row.task_id, ""),
+                is_return=row.is_return,
+                is_rework=row.is_rework,
+            )
+        )
+    return CasePage(tuple(cases), count)
+
+
+def _offices(read: UnitOfWork, sight: Sight, task_ids: set[int]) -> dict[int, str]:
+    """Return the agency of each task that has one. An agency is not told how long another one took."""
+    tasks = read.session.execute(select(TASKS.c.id, TASKS.c.candidate_groups).where(TASKS.c.id.in_(task_ids)))
+    units = {key: task_unit(read_variables(groups or "[]")) for key, groups in tasks}
+    return {key: unit for key, unit in units.items() if area_of(unit) != unit and (sight.upward or unit == sight.seat)}
+
+
+def _page(
+    read: UnitOfWork, wanted: Select[Any], offset: int, limit: int
+) -> tuple[list[tuple[Row[Any], Row[Any]]], int]:
+    """Return a page of rows, each with the row of its instance, and the number of rows on all pages."""
+    session, instance = read.session, INSTANCES.c
+    total = session.execute(select(func.count()).select_from(wanted.order_by(None).subquery())).scalar_one()
+    rows = session.execute(wanted.offset(max(0, min(offset, total))).limit(max(0, min(limit, _LARGEST_PAGE)))).all()
+    found = session.execute(
+        select(CaseFact.unit, CaseFact.cycle_id, Document.plan_key)
+        .add_columns(instance.id, instance.business_key, instance.started_at, instance.ended_at)
+        .join_from(CaseFact, INSTANCES, instance.id == CaseFact.instance_id)
+        .outerjoin(Document, (Document.cycle_id == CaseFact.cycle_id) & (Document.unit == CaseFact.unit))
+        .where(CaseFact.instance_id.in_({row.instance_id for row in rows}))
+    )
+    cases = {case.id: case for case in found}
+    return [(row, cases[row.instance_id]) for row in rows], total
+
+
+def _identity(row: Row[Any], case: Row[Any]) -> dict[str, Any]:
+    return {
+        "instance_id": str(case.id),
+        "process_id": row.process_id,
+        "version": row.version,
+        "state": Subset(row.state),
+        **{name: getattr(case, name) for name in ("unit", "cycle_id", "plan_key", "business_key")},
+    }

@@ -1,0 +1,26 @@
+"""How often each escalation level fired, and how often somebody then acted."""
+
+from __future__ import annotations
+
+from collections import Counter
+from typing import TYPE_CHECKING
+
+from sqlalchemy import func, select
+
+from workflows.deadlines.analytics.models import EscalationFact
+from workflows.deadlines.analytics.results import EscalationStats
+from workflows.deadlines.analytics.selection import Scope, Selection
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+
+def escalation_levels(read: UnitOfWork, selection: Selection) -> list[EscalationStats]:
+    """Return the levels that have fired for the selected tasks, earliest first."""
+    groups = (EscalationFact.level, EscalationFact.acted)
+    wanted = select(*groups, func.count()).where(Scope(read, selection).includes(EscalationFact)).group_by(*groups)
+    counts = Counter({(level, acted): count for level, acted, count in read.session.execute(wanted)})
+    return [
+        EscalationStats(level, fired=counts[level, True] + counts[level, False], acted=counts[level, True])
+        for level in sorted({level for level, _acted in counts})
+    ]

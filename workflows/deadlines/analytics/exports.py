@@ -1,0 +1,131 @@
+"""Streams an event log as XES (IEEE 1849) or CSV. It contains no people, business keys, task names or variables."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Callable, Iterable, Iterator
+from functools import cache
+from itertools import chain, groupby
+from typing import TYPE_CHECKING, Any, Final, NamedTuple
+
+from lxml import etree
+from sqlalchemy import Row, or_, select
+
+from engine import InvalidArgument
+from workflows.core.calendar import BANGKOK
+from workflows.core.spreadsheets import csv_lines
+from workflows.deadlines.analytics.models import StepFact
+from workflows.deadlines.analytics.results import StepKind, Subset
+from workflows.deadlines.analytics.selection import Scope, Selection
+from workflows.plans.models import Cycle
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+_XES_HEADER: Final = """\
+<?xml version="1.0" encoding="UTF-8"?>
+<log xmlns="http://www.xes-standard.org/" xes.version="1849.2016" xes.features="">
+<extension name="Concept" prefix="concept" uri="http://www.xes-standard.org/concept.xesext"/>
+<extension name="Time" prefix="time" uri="http://www.xes-standard.org/time.xesext"/>
+<extension name="Lifecycle" prefix="lifecycle" uri="http://www.xes-standard.org/lifecycle.xesext"/>
+<global scope="trace"><string key="concept:name" value=""/></global>
+<global scope="event">
+  <string key="concept:name" value=""/>
+  <string key="lifecycle:transition" value="complete"/>
+  <date key="time:timestamp" value="1970-01-01T00:00:00.000+00:00"/>
+</global>
+<classifier name="Activity" keys="concept:name"/>
+<classifier name="Activity and transition" keys="concept:name lifecycle:transition"/>
+<string key="lifecycle:model" value="standard"/>
+"""
+_XES_KEYS: Final = {
+    "activity": "concept:name",
+    "timestamp": "time:timestamp",
+    "lifecycle": "lifecycle:transition",
+    "activity_instance": "concept:instance",
+}
+_XES_TYPES: Final = {"timestamp": "date", "version": "int", "from_paper": "boolean", "rework": "boolean"}
+
+
+class _Event(NamedTuple):
+    case_id: str
+    activity: str
+    timestamp: str
+    lifecycle: str
+    activity_instance: str
+    process_id: str
+    version: str
+    element_id: str
+    kind: str
+    cycle: str
+    region: str
+    unit: str
+    from_paper: str
+    rework: str
+
+
+def event_log(
+    read: UnitOfWork, selection: Selection, file_format: str, *, translate: Callable[[str], str] = str
+) -> Iterator[str]:
+    """Check the selection, and return the log in pieces. Keep the unit of work open while you read them.
+
+    `translate` turns the name of a step into the name of its activity.
+
+    Raises:
+        InvalidArgument: The format is neither `xes` nor `csv`.
+    """
+    if file_format not in ("xes", "csv"):
+        raise InvalidArgument(f"There is no format {file_format!r}. Use xes or csv.")
+    traces = _traces(read, Scope(read, selection), selection.version, cache(translate))
+    return _xes(traces) if file_format == "xes" else csv_lines(chain([_Event._fields], chain.from_iterable(traces)))
+
+
+def _traces(
+    read: UnitOfWork, scope: Scope, version: int | None, translate: Callable[[str], str]
+) -> Iterator[list[_Event]]:
+    tree = scope.tree.c
+    wanted = (
+        select(StepFact.__table__, tree.top_id, tree.unit, tree.region, Cycle.code.label("cycle"))
+        .join_from(scope.tree, StepFact, StepFact.instance_id == tree.instance_id)
+        .outerjoin(Cycle, Cycle.id == tree.cycle_id)
+        .order_by(tree.top_id, StepFact.started_at, StepFact.task_id.nulls_first(), tree.instance_id, StepFact.number)
+    )
+    if version is not None:
+        wanted = wanted.where(or_(StepFact.version == version, tree.instance_id != tree.top_id))
+    with read.session.connection().execute(wanted.execution_options(yield_per=1_000)) as rows:
+        for _case, steps in groupby(rows, lambda row: row.top_id):
+            events = (
+                event for row in steps for event in _events(row, translate(scope.name(row.process_id, row.element_id)))
+            )
+            yield sorted(events, key=lambda event: event.timestamp)
+
+
+def _events(row: Row[Any], name: str) -> Iterator[_Event]:
+    started = row.claimed_at if row.kind == StepKind.TASK else row.started_at
+    cancelled = "ate_abort" if started else "withdraw"
+    moments: dict[str, dt.datetime | None] = {
+        "schedule": row.started_at,
+        "start": started,
+        cancelled if row.state in (Subset.CANCELLED, Subset.TIMED_OUT) else "complete": row.ended_at,
+    }
+    step = (
+        f"{row.instance_id}-{row.number}", row.process_id, str(row.version), row.element_id, row.kind, row.cycle or "",
+        row.region, row.unit, str(row.state == Subset.PAPER).lower(), str(row.is_rework).lower(),
+    )  # fmt: skip
+    for transition, at in moments.items():
+        if at is not None:
+            timestamp = at.astimezone(BANGKOK).isoformat(timespec="milliseconds")
+            yield _Event(str(row.top_id), name, timestamp, transition, *step)
+
+
+def _xes(traces: Iterable[list[_Event]]) -> Iterator[str]:
+    yield _XES_HEADER
+    for events in traces:
+        yield f'<trace>\n<string key="concept:name" value="{events[0].case_id}"/>\n'
+        for event in events:
+            element = etree.Element("event")
+            for name, value in zip(_Event._fields[1:], event[1:], strict=True):
+                etree.SubElement(element, _XES_TYPES.get(name, "string"), key=_XES_KEYS.get(name, name), value=value)
+            yield etree.tostring(element, encoding="unicode") + "\n"
+        yield "</trace>\n"
+    yield "</log>\n"

@@ -1,0 +1,148 @@
+"""Keeps the analytics tables up to date without adding any work to the completion of a task.
+
+An instance is derived again when its history has grown, an escalation has fired, or a holiday within its dates has
+changed. History from earlier releases, or from an engine without the domain, simply has no rows yet.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterator
+from contextlib import suppress
+from itertools import islice
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import func, or_, select, text, update
+from sqlalchemy.orm import Session
+
+from engine import DatabaseUnavailable
+from workflows.core.calendar.models import CalendarRevision, Holiday
+from workflows.deadlines.analytics.facts import derive
+from workflows.deadlines.analytics.models import CaseFact, EscalationFact, StepFact
+from workflows.deadlines.analytics.sources import INSTANCES, LEVEL_FIRED
+from workflows.deadlines.due_dates.models import Clock, ClockEvent
+
+if TYPE_CHECKING:
+    from engine import ProcessEngine
+
+PAGE_BATCHES: Final = 10
+"""How many batches a page or one round of the worker may derive."""
+_BATCH_INSTANCES: Final = 200
+_BATCH_ENTRIES: Final = 5_000  # keeps SQLite's write lock short
+_EVERY: Final = dt.timedelta(minutes=2)
+_OUTDATED: Final = -1
+_ONE_AT_A_TIME: Final = text("SELECT pg_advisory_xact_lock(5170044)")
+_REVISION: Final = select(func.coalesce(func.max(CalendarRevision.id), 0))
+_I: Final = INSTANCES.c
+
+
+def refresh(engine: ProcessEngine, *, batches: int | None = None) -> bool:
+    """Derive what has changed, in one transaction for each batch, and tell whether everything is now up to date.
+
+    Call it outside any unit of work. If nothing has changed, it only reads.
+    """
+    with engine.reading() as read:
+        older = select(CaseFact.instance_id).where(CaseFact.calendar_revision < _REVISION.scalar_subquery())
+        calendar_changed = read.session.scalar(older.limit(1)) is not None
+        outdated = {} if calendar_changed else _outdated(read.session, batches)
+    if calendar_changed:
+        with engine.unit_of_work() as uow:
+            _follow_calendar(uow.session, _lock(uow.session))
+            outdated = _outdated(uow.session, batches)
+    remaining = _in_batches(outdated)
+    for batch in islice(remaining, batches):
+        with engine.unit_of_work() as uow:
+            revision = _lock(uow.session)
+            if ids := list(_outdated(uow.session, among=batch)):  # Another refresh may have derived them meanwhile.
+                derive(uow, {*ids, *_outdated_callers(uow.session, ids)}, revision)
+    if next(remaining, None) is not None:
+        return False
+    if sum(outdated.values()) >= PAGE_BATCHES * _BATCH_ENTRIES:
+        _update_statistics(engine)
+    return True
+
+
+class Refresher:
+    """Lets the worker refresh the tables every two minutes, and in every round while a backlog remains."""
+
+    def __init__(self, engine: ProcessEngine) -> None:
+        self._engine = engine
+        self._finished: dt.datetime | None = None
+
+    def __call__(self, now: dt.datetime) -> None:
+        """Refresh the tables if it is time to."""
+        if self._finished is not None and self._finished <= now < self._finished + _EVERY:
+            return
+        self._finished = now  # A refresh that fails is not repeated in every round.
+        with suppress(DatabaseUnavailable):  # The worker reports outages itself.
+            if not refresh(self._engine, batches=PAGE_BATCHES):
+                self._finished = None
+
+
+def _lock(session: Session) -> int:
+    """Wait for other refreshes, and return the calendar's revision. SQLite has only one writer anyway."""
+    if session.connection().dialect.name == "postgresql":
+        session.execute(_ONE_AT_A_TIME)
+    return int(session.execute(_REVISION).scalar_one())
+
+
+def _update_statistics(engine: ProcessEngine) -> None:
+    """After a large backlog, PostgreSQL would plan for empty tables until its next automatic analysis."""
+    with engine.unit_of_work() as uow:
+        if uow.session.connection().dialect.name == "postgresql":
+            uow.session.execute(text("ANALYZE analytics_case, analytics_step, analytics_escalation"))
+
+
+def _follow_calendar(session: Session, revision: int) -> None:
+    known = CaseFact.calendar_revision
+    changed = select(Holiday.id).where(
+        or_(Holiday.added_in > known, Holiday.withdrawn_in > known),
+        Holiday.date.between(CaseFact.first_day, CaseFact.last_day),
+    )
+    older = update(CaseFact).where(known < revision)
+    session.connection().execute(older.where(changed.exists()).values(history_count=_OUTDATED))
+    session.connection().execute(older.values(calendar_revision=revision))
+
+
+def _outdated(session: Session, batches: int | None = None, *, among: list[int] | None = None) -> dict[int, int]:
+    """Return the length of the history of each instance to derive. There is one more than fit into the batches."""
+    limit = None if batches is None else batches * _BATCH_INSTANCES + 1
+    instances = select(_I.id, _I.history_count).limit(limit)
+    if among is not None:
+        instances = instances.where(_I.id.in_(among))
+    with_cases = instances.outerjoin(CaseFact, CaseFact.instance_id == _I.id).order_by(_I.id)
+    changed = session.execute(with_cases.where(CaseFact.history_count.is_distinct_from(_I.history_count))).all()
+    derived = select(EscalationFact.event_id).where(
+        EscalationFact.instance_id == Clock.instance_id, EscalationFact.event_id == ClockEvent.id
+    )
+    new_events = select(func.count()).where(
+        ClockEvent.clock_id == Clock.id,
+        LEVEL_FIRED,
+        ~derived.correlate(Clock, ClockEvent).exists(),
+    )
+    escalated = select(Clock.instance_id).where(
+        Clock.ended_at.is_(None), Clock.climbed.is_not(None), new_events.scalar_subquery() > 0
+    )
+    notified = session.execute(instances.where(_I.id.in_(escalated))).all()
+    return {row.id: row.history_count for row in (*changed, *notified)}
+
+
+def _outdated_callers(session: Session, ids: list[int]) -> list[int]:
+    """Find the callers whose rows miss the start or the end of a call, neither of which changes their own history."""
+    known = select(StepFact.child_id).where(
+        StepFact.child_id == _I.id, StepFact.ended_at.is_not_distinct_from(_I.ended_at)
+    )
+    return list(session.scalars(select(_I.parent_id).where(_I.id.in_(ids), _I.parent_id.is_not(None), ~known.exists())))
+
+
+def _in_batches(outdated: dict[int, int]) -> Iterator[list[int]]:
+    batch: list[int] = []
+    entries = 0
+    for instance_id in sorted(outdated):
+        batch.append(instance_id)
+        entries += outdated[instance_id]
+        if entries >= _BATCH_ENTRIES or len(batch) == _BATCH_INSTANCES:
+            yield batch
+            batch, entries = [], 0
+    if batch:
+        yield batch

@@ -1,0 +1,154 @@
+"""Turns a reader's filters and visibility into the SQL conditions that every analytics query uses."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from sqlalchemy import CTE, ColumnElement, and_, false, literal, or_, select, true
+
+from engine import ProcessNotFound
+from workflows.deadlines.analytics.diagrams import Diagrams
+from workflows.deadlines.analytics.errors import UnknownFilter
+from workflows.deadlines.analytics.models import CaseFact, EscalationFact, StepFact
+from workflows.deadlines.analytics.owners import area_of
+from workflows.deadlines.analytics.results import FilterChoices
+from workflows.deadlines.overview.visibility import extent_of
+from workflows.organization.geography import regions
+from workflows.plans.access.visibility import Sight
+from workflows.plans.models import Cycle, CycleUnit
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+
+@dataclass(frozen=True, slots=True)
+class Selection:
+    """A process, what the reader may see, and optional filters. `cycle`, `region` and `unit` are codes."""
+
+    process_id: str
+    sight: Sight
+    version: int | None = None
+    cycle: str = ""
+    region: str = ""
+    unit: str = ""
+
+
+def visible_cases(read: UnitOfWork, sight: Sight) -> ColumnElement[bool]:
+    """Return the condition on `CaseFact`: the plans that a reader may see, and other work within their own area."""
+    if sight.is_national:
+        return true()
+    if not sight.home:
+        return false()
+    its_plan = (CycleUnit.cycle_id == CaseFact.cycle_id, CycleUnit.unit == CaseFact.unit)
+    plans = select(literal(1)).where(*its_plan, sight.of_units()).correlate(CaseFact).exists()
+    if not sight.upward:  # An agency does not see the other business of its province.
+        return plans
+    places = extent_of(read.session, Sight(sight.home, upward=False), read.now).places
+    return or_(plans, CaseFact.cycle_id.is_(None) & CaseFact.unit.in_([place.code for place in places]))
+
+
+def visible_processes(read: UnitOfWork, sight: Sight) -> list[str]:
+    """Return the IDs of the processes with history that a reader may see."""
+    return sorted(read.session.scalars(select(CaseFact.process_id).where(visible_cases(read, sight)).distinct()))
+
+
+class Scope:
+    """A checked selection.
+
+    Raises:
+        ProcessNotFound: The process is not deployed.
+        UnknownFilter: A filter names something that does not exist.
+    """
+
+    def __init__(self, read: UnitOfWork, selection: Selection) -> None:
+        self.diagrams, self.sight = Diagrams(read), selection.sight
+        self._read, self._selection = read, selection
+        if not selection.process_id.isprintable() or not self.diagrams.versions(selection.process_id):
+            message = f"There is no process {selection.process_id!r}. Use the ID of a deployed process."
+            raise ProcessNotFound(message, process_id=selection.process_id)
+        self._allowed = and_(visible_cases(read, selection.sight), *self._filters())
+        self._own = CaseFact.process_id == selection.process_id
+        self.tree = self._tree()
+        """The selected instances and those that they called, each with the `top_id` of its outermost caller."""
+
+    @property
+    def own_cases(self) -> ColumnElement[bool]:
+        """The condition on `CaseFact` for the instances of the process itself."""
+        version = self._selection.version
+        return and_(self._own, self._allowed, true() if version is None else CaseFact.version == version)
+
+    def processes(self) -> list[str]:
+        """Return the processes that the selected instances belong to."""
+        return list(self._read.session.scalars(select(self.tree.c.process_id).distinct()))
+
+    def includes(self, table: type[StepFact | EscalationFact]) -> ColumnElement[bool]:
+        """Return the condition for the selected rows of a table."""
+        # Adding zero makes SQLite scan the covering index, instead of fetching rows by instance and sorting them.
+        instance, ids = table.instance_id + 0, select(self.tree.c.instance_id)
+        if self._selection.version is None:
+            return instance.in_(ids)
+        called = select(literal(1)).where(CaseFact.instance_id == table.instance_id, ~self._own)
+        return instance.in_(ids) & or_(table.version == self._selection.version, called.exists())
+
+    def name(self, process_id: str, element_id: str) -> str:
+        """Return the name of a step, in the selected version if there is one."""
+        version = self._selection.version if process_id == self._selection.process_id else None
+        return self.diagrams.name(process_id, element_id, version)
+
+    def _tree(self) -> CTE:
+        top = select(CaseFact.instance_id, CaseFact.instance_id.label("top_id")).where(self._own)
+        calls = top.cte("calls", recursive=True)
+        called = select(CaseFact.instance_id, calls.c.top_id).where(
+            CaseFact.parent_id == calls.c.instance_id, ~self._own
+        )
+        if (version := self._selection.version) is not None:
+            in_version = select(literal(1)).where(
+                StepFact.child_id == CaseFact.instance_id, StepFact.version == version
+            )
+            called = called.where(or_(calls.c.instance_id != calls.c.top_id, in_version.exists()))
+        calls = calls.union_all(called)
+        return (
+            select(calls, CaseFact.process_id, CaseFact.cycle_id, CaseFact.region, CaseFact.unit)
+            .where(CaseFact.instance_id == calls.c.instance_id, self._allowed)
+            .cte("selected")
+        )
+
+    def _filters(self) -> list[ColumnElement[bool]]:
+        wanted, found = self._selection, []
+        versions = self.diagrams.versions(wanted.process_id)
+        if wanted.version is not None and wanted.version not in versions:
+            raise _unknown("version", wanted.version, f"The latest version is {max(versions)}.")
+        if wanted.cycle:
+            cycles = {row.code: row.id for row in self._read.session.execute(select(Cycle.code, Cycle.id))}
+            if wanted.cycle not in cycles:
+                raise _unknown("cycle", wanted.cycle, f"Existing cycles: {', '.join(sorted(cycles)) or 'none'}.")
+            found.append(CaseFact.cycle_id == cycles[wanted.cycle])
+        if wanted.region:
+            if wanted.region not in regions():
+                raise _unknown("region", wanted.region, f"Use one of {', '.join(regions())}.")
+            found.append(CaseFact.region == wanted.region)
+        if wanted.unit:
+            if area_of(wanted.unit) != wanted.unit:
+                raise _unknown("unit", wanted.unit, "Use the code of a province or cluster, such as TH-52.")
+            found.append(CaseFact.unit == wanted.unit)
+        return found
+
+
+def _unknown(name: str, value: object, remedy: str) -> UnknownFilter:
+    return UnknownFilter(f"There is no {name} {value!r}. {remedy}", field=name)
+
+
+def filter_choices(read: UnitOfWork, selection: Selection) -> FilterChoices:
+    """Return the values that a reader can filter by, whichever filters are set now."""
+    scope = Scope(read, Selection(selection.process_id, selection.sight))
+    rows = read.session.execute(select(scope.tree.c.cycle_id, scope.tree.c.region, scope.tree.c.unit).distinct()).all()
+    cycles = select(Cycle.code, Cycle.name).where(Cycle.id.in_({row.cycle_id for row in rows} - {None}))
+    return FilterChoices(
+        versions=tuple(scope.diagrams.versions(selection.process_id)),
+        cycles=tuple(
+            (code, name) for code, name in read.session.execute(cycles.order_by(Cycle.fiscal_year.desc(), Cycle.id))
+        ),
+        regions=tuple(sorted({row.region for row in rows} - {""})),
+        units=tuple(sorted({row.unit for row in rows})),
+    )

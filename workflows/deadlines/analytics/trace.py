@@ -1,0 +1,328 @@
+"""Follows the history of one instance to find its executions of steps, its returns, its rework and its path."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections import Counter, defaultdict, deque
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, field
+from typing import Final
+
+from engine import Element, ElementKind, read_variables
+from workflows.deadlines.analytics.diagrams import Diagrams
+from workflows.deadlines.analytics.results import StepKind, Subset
+from workflows.deadlines.analytics.sources import ACTIONS, MIGRATIONS, WAIT_ENDINGS, Entry, Source
+from workflows.organization.bodies import Outcome
+from workflows.plans.rules.steps import CLOSING
+
+_ENDED: Final = {"completed": Subset.COMPLETED, "cancelled": Subset.CANCELLED}
+_CONSEQUENCES: Final = ("element_entered", "element_cancelled", "variables_changed")
+
+
+def state_of(stored: str) -> Subset:
+    """Return whether a task or an instance is open, completed or cancelled."""
+    return _ENDED.get(stored, Subset.OPEN)
+
+
+@dataclass(slots=True, eq=False)
+class Execution:
+    """One execution of a step."""
+
+    kind: StepKind
+    element_id: str
+    version: int
+    started_at: dt.datetime
+    ended_at: dt.datetime | None = None
+    state: Subset = Subset.OPEN
+    claimed_at: dt.datetime | None = None
+    task_id: int | None = None
+    child_id: int | None = None
+    groups: Sequence[str] = ()
+    part: str = ""
+    is_job: bool = False
+    closed_itself: bool = False
+    timed_out: bool = False
+    is_return: bool = False
+    is_rework: bool = False
+    actions: list[dt.datetime] = field(default_factory=list)
+
+
+class Trace:
+    """What an instance did: its `executions` in order of their start, and its path of `steps` and `flows`."""
+
+    def __init__(self, source: Source, diagrams: Diagrams) -> None:
+        self.steps: list[str] = []
+        self.flows: set[str] = set()
+        self._source, self._diagrams = source, diagrams
+        earlier = (entry.details["from"] for entry in source.history if entry.kind in MIGRATIONS)
+        self._version = int(next(earlier, source.instance.version))
+        self._diagram = diagrams.get(source.instance.process_id, self._version)
+        self._tasks, self._calls = self._read_tasks(), self._read_calls()
+        self._waits: list[Execution] = []
+        self._waiting: defaultdict[str, deque[Execution]] = defaultdict(deque)
+        self._entries: Counter[str] = Counter()
+        self._arrivals: Counter[str] = Counter()
+        self._arriving: set[str] = set()
+        self._listed: set[tuple[str, int]] = set()
+        self._completed: defaultdict[str, dict[int, set[tuple[str, int]]]] = defaultdict(dict)
+        self._call_rounds: dict[str, int] = {}
+        self._repairs = {entry.at for entry in source.history if entry.kind == "instance_repaired"}
+        self._returned_by = ""  # the step whose outcome was `return`, until the instance has gone back
+        self._last: Execution | None = None
+        self._has_new_work = False  # whether a task, call or branch has started since a wait last ended
+        self._corrections: set[str] = set()
+        self._timed_out: set[tuple[str, dt.datetime]] = set()
+        self._timeout: dt.datetime | None = None  # set while the entries follow from a timeout
+        self._flows_before_signal: set[str] | None = None
+        for entry in _without_undone(_without_reopened_calls(source)):
+            self._follow(entry)
+        self._mark_repeated_calls()
+        self._complete_collections()
+        executions = [*self._tasks.values(), *self._calls.values(), *self._real_waits()]
+        self.executions = sorted(executions, key=lambda one: one.started_at)
+
+    def _read_tasks(self) -> dict[str, Execution]:
+        return {
+            str(row.id): Execution(
+                StepKind.TASK, row.element_id, row.version, row.created_at, row.ended_at, state_of(row.state),
+                row.claimed_at, task_id=row.id, groups=read_variables(row.candidate_groups or "[]"), part=row.part,
+            )
+            for row in self._source.tasks
+        }  # fmt: skip
+
+    def _read_calls(self) -> dict[str, Execution]:
+        return {
+            str(row.id): Execution(
+                StepKind.CALL, row.parent_element_id or "", self._version, row.started_at, row.ended_at,
+                state_of(row.state), child_id=row.id,
+            )
+            for row in self._source.children
+        }  # fmt: skip
+
+    def _mark_repeated_calls(self) -> None:
+        """Mark the calls that followed a completed one. Items of a list must also belong to a later round."""
+        first: dict[str, tuple[dt.datetime, int]] = {}
+        for name, call in self._calls.items():
+            key = call.element_id
+            this = self._call_rounds.get(name, self._round(key))
+            if key in first and first[key][0] <= call.started_at:
+                is_item = self._diagram.is_per_item(key)
+                call.is_rework = self._is_later_round(key, this, first[key][1]) if is_item else self._can_repeat(key)
+            call.is_rework |= key in self._corrections
+            if call.state is Subset.COMPLETED and call.ended_at:
+                first.setdefault(key, (call.ended_at, this))
+
+    def _complete_collections(self) -> None:
+        """The last reply cancels the task that closes a collection. Leaving those out would measure only late ones."""
+        instance = self._source.instance
+        undone = (entry.at for entry in self._source.history if entry.kind == "task_reopened")
+        interruptions = {instance.ended_at, *self._repairs, *undone}
+        for task in self._tasks.values():
+            is_closing = (instance.process_id, task.element_id) in CLOSING
+            if is_closing and task.state is Subset.CANCELLED and task.ended_at not in interruptions:
+                task.state, task.closed_itself = Subset.COMPLETED, True
+
+    def _note_cause(self, entry: Entry) -> None:
+        """Remember whether the next entries follow from a signal or a timeout."""
+        if entry.kind not in ("element_entered", "element_cancelled"):
+            self._flows_before_signal = set(self.flows) if entry.kind == "signal_received" else None
+        if entry.kind not in _CONSEQUENCES:
+            closes = entry.kind == "task_completed" and (self._source.instance.process_id, entry.element_id) in CLOSING
+            self._timeout = entry.at if closes or entry.kind == "timer_fired" else None
+
+    def _follow(self, entry: Entry) -> None:
+        self._note_cause(entry)
+        if entry.kind == "element_entered":
+            for flow in entry.details.get("flows", ()):
+                self._take(flow, entry.at)
+            if element := self._diagram.process.elements.get(entry.element_id):
+                self._enter(element, entry.at)
+        elif task := self._tasks.get(entry.details.get("task", "")):
+            self._follow_task(task, entry)
+        elif entry.kind in WAIT_ENDINGS:
+            self._last = self._end_wait(entry.element_id, entry.at, Subset.COMPLETED)
+        elif entry.kind == "element_cancelled":
+            self._cancel(entry)
+        elif entry.kind == "child_completed":
+            child = entry.details.get("child", "")
+            self._last, self._call_rounds[child] = self._calls.get(child), self._round(entry.element_id)
+        elif entry.kind in MIGRATIONS:
+            self._migrate(entry)
+
+    def _cancel(self, entry: Entry) -> None:
+        wait = self._end_wait(entry.element_id, entry.at, Subset.CANCELLED)
+        if entry.at == self._timeout:
+            self._timed_out.add((entry.element_id, entry.at))
+            for step in [wait] if wait else self._calls.values():
+                if step.element_id == entry.element_id and step.started_at <= entry.at <= (step.ended_at or entry.at):
+                    step.timed_out = True
+
+    def _take(self, flow_id: str, at: dt.datetime) -> None:
+        if (flow := self._diagram.process.flows.get(flow_id)) is None:
+            return
+        self.flows.add(flow_id)
+        self._arrivals[flow.target] += 1
+        self._arriving.add(flow.target)
+        # Conditional events and event-based gateways have no history entry for their end.
+        if flow.source in self._diagram.waits and not (self._last and self._last.element_id == flow.source):
+            self._last = self._end_wait(flow.source, at, Subset.COMPLETED)
+        if self._last is not None and self._diagram.sends_back(self._last.element_id, flow):
+            self._last.is_return |= not self._returned_by  # Resubmitting returned work is no second return.
+            self._returned_by = ""
+        if self._last and self._last.is_return and len(self._diagram.process.elements[flow.source].outgoing) > 1:
+            self._corrections |= self._diagram.corrections(flow, self._entries)
+
+    def _enter(self, element: Element, at: dt.datetime) -> None:
+        key, process = element.id, self._diagram.process
+        self._entries[key] += 1
+        is_arrival = key in self._arriving
+        self._arriving.discard(key)
+        if is_arrival and (element.multi_instance or element.standard_loop):
+            return  # Each repetition has an entry of its own.
+        if element.kind in (ElementKind.PARALLEL_GATEWAY, ElementKind.INCLUSIVE_GATEWAY, ElementKind.COMPLEX_GATEWAY):
+            self._has_new_work |= len(element.outgoing) > 1
+            # The history omits the flows of the branches that reached a join early.
+            for flow in element.incoming:
+                before = process.elements[process.flows[flow].source]
+                is_only_way = len(before.outgoing) == 1 and before.id in self._entries
+                if is_only_way or element.kind is ElementKind.PARALLEL_GATEWAY:
+                    self.flows.add(flow)
+        waits = key in self._diagram.waits
+        if waits and self._resume(key, at):
+            return
+        if waits or element.work:
+            self._waits.append(Execution(StepKind.WAIT, key, self._version, at, is_job=not waits))
+            self._waiting[key].append(self._waits[-1])
+            if self._last is not None and self._last.element_id == key:
+                self._last = None
+        if waits or element.kind in (ElementKind.USER_TASK, ElementKind.CALL_ACTIVITY):
+            self._has_new_work |= not waits
+            visit = (key, self._round(key))
+            if visit not in self._listed or not (waits or self._diagram.is_per_item(key)):
+                self._listed.add(visit)
+                self.steps.append(key)
+
+    def _resume(self, element_id: str, at: dt.datetime) -> bool:
+        """Continue a wait that a loop led straight back to, such as the wait for one national body after another."""
+        wait = self._last
+        if not wait or (wait.element_id, wait.ended_at) != (element_id, at) or self._has_new_work:
+            return False
+        if self._diagram.is_per_item(element_id) or not self._diagram.is_in_loop(element_id):
+            return False
+        wait.ended_at, wait.state, wait.is_return = None, Subset.OPEN, False
+        self._waiting[element_id].append(wait)
+        if self._flows_before_signal is not None:  # Signals are broadcast, and often concern other plans.
+            self.flows = self._flows_before_signal
+        self._flows_before_signal = self._last = None
+        return True
+
+    def _follow_task(self, task: Execution, entry: Entry) -> None:
+        completed = self._completed[task.element_id]
+        if entry.kind == "task_created":
+            key, this = entry.element_id, self._round(entry.element_id)
+            task.is_rework = self._can_repeat(key) and any(
+                self._is_later_round(key, this, number) or self._item(task) in items
+                for number, items in completed.items()
+            )
+            task.is_rework |= key in self._corrections
+            if self._returned_by == key:
+                self._returned_by = ""
+        elif entry.kind == "task_completed":
+            completed.setdefault(self._round(entry.element_id), set()).add(self._item(task))
+            if entry.details.get("outcome", entry.details.get("variables", {}).get("outcome")) == Outcome.RETURN:
+                task.is_return, self._returned_by = True, entry.element_id
+            self._last = task
+        elif entry.kind == "task_cancelled":
+            task.timed_out = (entry.element_id, entry.at) in self._timed_out
+        elif entry.kind in ACTIONS:
+            if entry.kind != "task_due_changed":
+                task.claimed_at = min(entry.at, task.claimed_at or entry.at)
+            if entry.by_person:
+                task.actions.append(entry.at)
+
+    def _round(self, element_id: str) -> int:
+        """Count how often the instance has reached the outermost multi-instance activity around an element."""
+        return self._arrivals[self._multi_instance(element_id)]
+
+    def _multi_instance(self, element_id: str) -> str:
+        found = [one.id for one in self._diagram.enclosing(element_id) if one.multi_instance]
+        return found[-1] if found else ""
+
+    def _is_later_round(self, element_id: str, this: int, other: int) -> bool:
+        return other < this and self._can_repeat(self._multi_instance(element_id))
+
+    def _can_repeat(self, element_id: str) -> bool:
+        """Only a loop or a repair leads back to finished work. An event or a second branch brings new work."""
+        return bool(self._repairs) or self._diagram.is_in_loop(element_id)
+
+    def _item(self, task: Execution) -> tuple[str, int]:
+        """Identify a task's item within a round. Parallel items have a state part each, and the others are counted."""
+        around = self._diagram.enclosing(task.element_id)
+        in_turn = (
+            one for one in around if one.triggered_by_event or (one.multi_instance and one.multi_instance.sequential)
+        )
+        return task.part, sum(self._entries[one.id] for one in in_turn)
+
+    def _end_wait(self, element_id: str, at: dt.datetime, state: Subset) -> Execution | None:
+        if not self._waiting[element_id]:
+            return None
+        wait = self._waiting[element_id].popleft()
+        wait.ended_at, wait.state = at, state
+        self._has_new_work = False
+        return wait
+
+    def _migrate(self, entry: Entry) -> None:
+        self._version = int(entry.details["to"])
+        self._diagram = self._diagrams.get(self._source.instance.process_id, self._version)
+        renamed = entry.details.get("renamed", {})
+        self._waiting.clear()
+        for wait in self._waits:
+            if wait.ended_at is None:
+                wait.element_id, wait.version = renamed.get(wait.element_id, wait.element_id), self._version
+                self._waiting[wait.element_id].append(wait)
+        for call in self._calls.values():
+            if call.ended_at is None or call.ended_at > entry.at:
+                call.version = self._version
+
+    def _real_waits(self) -> list[Execution]:
+        """Return the waits without the service tasks that ran at once, which the history enters and never ends."""
+        jobs, found = Counter(row.element_id for row in self._source.open_jobs), []
+        for wait in reversed(self._waits):
+            if wait.ended_at is None and wait.is_job:
+                if not jobs[wait.element_id]:
+                    continue
+                jobs[wait.element_id] -= 1
+            if wait.ended_at is None and self._source.instance.ended_at is not None:
+                wait.ended_at, wait.state = self._source.instance.ended_at, Subset.CANCELLED
+            found.append(wait)
+        return found[::-1]
+
+
+def _without_reopened_calls(source: Source) -> Iterator[Entry]:
+    """Skip what followed the end of a called instance whose last task was later reopened."""
+    reopened = {str(row.id) for row in source.children if state_of(row.state) is not Subset.COMPLETED}
+    last_end = {entry.details.get("child"): entry for entry in source.history if entry.kind == "child_completed"}
+    undone_at = None
+    for entry in source.history:
+        if entry.kind == "child_completed":
+            child = entry.details.get("child")
+            undone_at = entry.at if child in reopened or last_end[child] is not entry else None
+        elif entry.kind in ("task_completed", *WAIT_ENDINGS, *MIGRATIONS):
+            undone_at = None
+        if entry.at != undone_at:
+            yield entry
+
+
+def _without_undone(history: Iterable[Entry]) -> list[Entry]:
+    """Remove each completion that was undone, together with the steps that it caused."""
+    kept: list[Entry] = []
+    completions: dict[str | None, int] = {}
+    for entry in history:
+        task = entry.details.get("task")
+        if entry.kind == "task_completed":
+            completions[task] = len(kept)
+        elif entry.kind == "task_reopened" and task in completions:
+            start = completions.pop(task)
+            kept[start:] = [one for one in kept[start:] if one.kind in (*ACTIONS, *MIGRATIONS)]
+        kept.append(entry)
+    return kept

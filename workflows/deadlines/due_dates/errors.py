@@ -1,0 +1,23 @@
+"""What the room of clocks refuses, and why."""
+
+from __future__ import annotations
+
+from workflows.core.errors import DomainError
+
+
+class UnitRefused(DomainError):
+    """Expected a period in working or calendar days, but it is in neither."""
+
+    code = "unit_refused"
+
+
+class LadderRefused(DomainError):
+    """Expected a ladder that can be climbed, but it cannot; the facts say why."""
+
+    code = "ladder_refused"
+
+
+class OrderRefused(DomainError):
+    """Expected an order that a clock can follow, but it cannot; the facts say why."""
+
+    code = "clock_order_refused"

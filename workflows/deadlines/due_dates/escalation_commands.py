@@ -1,0 +1,106 @@
+"""Commands that change escalation policies. They need approval if somebody loses a reminder."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, ClassVar
+
+from typing_extensions import override
+
+from workflows.deadlines.due_dates.escalation_policy import Ladder, Rung, written
+from workflows.deadlines.due_dates.escalation_policy_changes import (
+    assign_ladder,
+    check_rungs,
+    removes_reminders,
+    replaced_by,
+    save_ladder,
+)
+from workflows.deadlines.due_dates.escalation_policy_lookup import Use, read_ladders
+from workflows.organization.approvals.commands import ChangeCommand
+from workflows.organization.approvals.differences import Difference, Value
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+
+@dataclass(frozen=True, slots=True)
+class SavePolicy(ChangeCommand[int]):
+    """Save a new version of an escalation policy. The result is its number."""
+
+    kind: ClassVar[str] = "save_policy"
+    covers: ClassVar[tuple[str, ...]] = ("reminders",)
+
+    name: str
+    title: str
+    levels: tuple[Rung, ...]
+    reason: str
+
+    @override
+    def check(self, uow: UnitOfWork) -> None:
+        ChangeCommand.check(self, uow)
+        check_rungs(self.levels)
+
+    @override
+    def actions(self, uow: UnitOfWork) -> Sequence[str]:
+        before = read_ladders(uow.session).ladders.get(self.name)
+        return self.covers if removes_reminders(before, Ladder(self.name, self.title, self.levels)) else ()
+
+    @override
+    def differences(self, uow: UnitOfWork) -> Sequence[Difference]:
+        before = read_ladders(uow.session).ladders.get(self.name)
+        title = Difference((Value("policy_field", "title"),), _title(before), (Value("policy", self.title.strip()),))
+        levels = _level_rows((), before.rungs if before else (), self.levels)
+        return [row for row in (title, *levels) if row.before != row.after]
+
+    @override
+    def apply(self, uow: UnitOfWork) -> int:
+        return save_ladder(
+            uow.session, self.name, self.title, self.levels, actor=uow.actor, reason=self.reason, now=uow.now
+        )
+
+
+@dataclass(frozen=True, slots=True)
+class AssignPolicy(ChangeCommand[None]):
+    """Assign a policy to a process, step or role. An empty `name` removes the assignment."""
+
+    kind: ClassVar[str] = "assign_policy"
+    covers: ClassVar[tuple[str, ...]] = ("reminders",)
+
+    use: Use
+    name: str
+    reason: str
+
+    @override
+    def actions(self, uow: UnitOfWork) -> Sequence[str]:
+        pairs = replaced_by(uow.session, self.use, self.name)
+        return self.covers if any(removes_reminders(*pair) for pair in pairs) else ()
+
+    @override
+    def differences(self, uow: UnitOfWork) -> Sequence[Difference]:
+        book, use = read_ladders(uow.session), self.use
+        step = "/".join(filter(None, (use.process_id, use.element_id)))
+        before, after = (_title(book.ladders.get(name)) for name in (book.uses.get(use, ""), self.name))
+        rows = [Difference((Value("process_step", step), Value("role", use.role)), before, after)]
+        for old, new in replaced_by(uow.session, use, self.name):
+            rows += _level_rows(_title(old), old.rungs, new.rungs)
+        return rows
+
+    @override
+    def apply(self, uow: UnitOfWork) -> None:
+        assign_ladder(uow.session, self.use, self.name, actor=uow.actor, reason=self.reason, now=uow.now)
+
+
+def _title(policy: Ladder | None) -> tuple[Value, ...]:
+    return () if policy is None else (Value("policy", policy.title),)
+
+
+def _level_rows(prefix: tuple[Value, ...], before: Sequence[Rung], after: Sequence[Rung]) -> Iterator[Difference]:
+    """Yield one row for each day on which the levels differ in any field."""
+    for days in sorted({level.days for level in (*before, *after)}):
+        old, new = (
+            tuple(Value("level", written([level])) for level in levels if level.days == days)
+            for levels in (before, after)
+        )
+        if old != new:
+            yield Difference((*prefix, Value("level_day", str(days))), old, new)

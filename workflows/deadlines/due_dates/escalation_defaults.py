@@ -1,0 +1,43 @@
+"""The ladders as shipped, and for whom they are; administrators change both on a page."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Final
+
+from workflows.deadlines.due_dates.escalation_policy import ROLE, Ladder, Rung
+from workflows.notifications.kinds import Audience
+from workflows.organization.assignees import COMMITTEE_MEETING, PARTNER_COMMITMENT, PARTNERSHIP, SUPPORT_OFFER
+
+DEFAULT: Final = "default"
+INVITED: Final = "invited"
+LOCAL: Final = "local"
+
+_REMINDERS: Final = (
+    Rung(days=-5, tells=(Audience.OWNER,)),
+    Rung(days=-1, tells=(Audience.OWNER, Audience.GROUP)),
+    Rung(days=0, tells=(Audience.OWNER,)),
+)
+_UP_TO_GOVERNOR: Final = (
+    *_REMINDERS,
+    Rung(days=1, tells=(Audience.OWNER, Audience.SUPERIOR)),
+    Rung(days=3, tells=(f"{ROLE}governor",)),
+)
+LADDERS: Final[Mapping[str, Ladder]] = {
+    ladder.name: ladder
+    for ladder in (
+        Ladder(
+            DEFAULT,
+            "การแจ้งเตือนมาตรฐาน",
+            (*_UP_TO_GOVERNOR, Rung(days=5, tells=(f"{ROLE}cluster_head", f"{ROLE}nesdc"))),
+        ),
+        Ladder(LOCAL, "การแจ้งเตือนภายในจังหวัด", _UP_TO_GOVERNOR),
+        # Nobody commands those who are invited: who is late with an opinion is reminded, and that is all.
+        Ladder(INVITED, "ผู้ได้รับเชิญให้ความเห็น", (*_REMINDERS, Rung(days=1, tells=(Audience.OWNER,)))),
+    )
+}
+FOR_ROLES: Final[Mapping[str, str]] = {"civil_society": INVITED, "business": INVITED}
+FOR_STEPS: Final[Mapping[tuple[str, str], str]] = {
+    **{(process, ""): LOCAL for process in (COMMITTEE_MEETING, PARTNERSHIP, PARTNER_COMMITMENT, SUPPORT_OFFER)},
+    (COMMITTEE_MEETING, "sign_minutes"): INVITED,  # the chair's superior is a national office
+}

@@ -1,0 +1,1 @@
+"""These modules change, import and export holidays."""

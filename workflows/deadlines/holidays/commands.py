@@ -1,0 +1,139 @@
+"""The command that changes holidays and working hours. It needs approval if it concerns several provinces."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, ClassVar
+
+from sqlalchemy.orm import Session
+from typing_extensions import override
+
+from engine import SYSTEM, Actor
+from workflows.core.calendar import read_calendar
+from workflows.core.calendar.commands import Change, announced_until_now, awaited_among
+from workflows.core.calendar.models import WorkingHours
+from workflows.core.calendar.queries import HeldHoliday, get_holiday, holidays_of, hours_of, revisions
+from workflows.core.calendar.shipped_holidays import SeedHoliday
+from workflows.core.calendar.working_hours import Hours
+from workflows.deadlines.holidays.stored_imports import close_import
+from workflows.deadlines.recalculation import announce
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.store import find_import, require_ready
+from workflows.organization.approvals.commands import ChangeCommand, require_valid
+from workflows.organization.approvals.differences import Difference, Value, day, text
+from workflows.organization.approvals.lifecycle import RequestOutdated
+from workflows.organization.geography import NATION, clusters, province_of, provinces, regions
+from workflows.organization.models import Unit
+from workflows.organization.safeguards.two_person_rule import guard
+from workflows.organization.structure.calendar_areas import areas_of
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+
+@dataclass(frozen=True, slots=True)
+class ChangeCalendar(ChangeCommand[int]):
+    """Change the calendar and start moving due dates. The result is the new revision."""
+
+    kind: ClassVar[str] = "calendar"
+    covers: ClassVar[tuple[str, ...]] = ("days_off",)
+
+    change: Change
+    reason: str
+    seen: int | None = None  # the revision for which the requester previewed the moved due dates
+    import_id: int | None = None  # the stored import that the holidays come from
+    import_revision: int = 0
+
+    @override
+    def check(self, uow: UnitOfWork) -> None:
+        ChangeCommand.check(self, uow)
+        if self.seen not in {None, newest_revision(uow.session)}:
+            raise RequestOutdated
+        self._import(uow)
+
+    @override
+    def validate(self, uow: UnitOfWork) -> None:
+        areas, hours = {NATION, *regions(), *clusters(), *provinces()}, self.change.hours
+        require_valid(
+            area=all(one.area in areas for one in self.change.add)
+            and all(one.area in areas or uow.session.get(Unit, one.area) for one in hours),
+            closes=all(one.opens < one.closes for one in hours),
+        )
+
+    @override
+    def actions(self, uow: UnitOfWork) -> Sequence[str]:
+        return self.covers if _spans_provinces(uow.session, self.change) else ()
+
+    @override
+    def differences(self, uow: UnitOfWork) -> Sequence[Difference]:
+        session, change = uow.session, self.change
+        rows = [Difference((day(one.date), Value("area", one.area)), (), _holiday(one)) for one in change.add]
+        for number in sorted({*change.withdraw, *awaited_among(session, change.add)}):
+            gone = get_holiday(session, number)
+            rows.append(Difference((day(gone.date), Value("area", gone.area)), _holiday(gone), ()))
+        for hours in change.hours:
+            areas = tuple(dict.fromkeys((*areas_of(session, hours.area), hours.area)))
+            before = read_calendar(session, areas).hours_on(hours.valid_from)
+            rows.append(Difference(_hours_item(hours), _hours(before), _hours(hours)))
+        withdrawn = (one for one in hours_of(session) if one.id in change.withdraw_hours)
+        rows += [Difference(_hours_item(one), _hours(one), ()) for one in withdrawn]
+        if change.announced_until is not None:
+            item = (Value("calendar_field", "announced_until"),)
+            rows.append(Difference(item, (day(announced_until_now(session)),), (day(change.announced_until),)))
+        return rows
+
+    @override
+    def apply(self, uow: UnitOfWork) -> int:
+        stored = self._import(uow)
+        revision = announce(uow, self.change, note=self.reason).revision_id
+        if stored is not None:
+            close_import(stored, self.change.add, revision, uow.now)
+        return revision
+
+    def _import(self, uow: UnitOfWork) -> StoredImport | None:
+        if self.import_id is None:
+            return None
+        stored = find_import(uow.session, ImportKind.HOLIDAYS, "", self.import_id, lock=True)
+        if stored is None:
+            raise RequestOutdated
+        require_ready(stored, self.import_revision)
+        return stored
+
+
+def newest_revision(session: Session) -> int:
+    """Return the number of the calendar's newest revision."""
+    return next((revision.id for revision in revisions(session, limit=1)), 0)
+
+
+def guard_calendar(session: Session, change: Change, actor: str) -> None:
+    """Refuse a direct write to the calendar that needs approval."""
+    if actor != SYSTEM.id and _spans_provinces(session, change):
+        guard(session, Actor(actor), "days_off")
+
+
+def _spans_provinces(session: Session, change: Change) -> bool:
+    """Count provinces that already have the same day off, or their own hours, so that splitting a change is no use."""
+    if change.announced_until is not None or change.withdraw_hours:
+        return True
+    days: list[SeedHoliday | HeldHoliday] = [*change.add, *(get_holiday(session, one) for one in change.withdraw)]
+    changed = {province_of(one.area) for one in days} | {province_of(one.area) for one in change.hours}
+    dates = {one.date for one in days}
+    others = [one.area for one in holidays_of(session, min(dates), max(dates)) if one.date in dates] if dates else []
+    others += [one.area for one in hours_of(session)] if change.hours else []
+    return None in changed or len(changed | (set(map(province_of, others)) - {None})) > 1
+
+
+def _holiday(one: SeedHoliday | HeldHoliday) -> tuple[Value, ...]:
+    values = [text(one.name), Value("holiday_kind", one.kind), text(one.source or "")]
+    for field, date in (("announced_on", one.announced_on), ("until", one.until)):
+        values += [Value("calendar_field", field), day(date)] if date else []
+    return tuple(values)
+
+
+def _hours_item(one: Hours | WorkingHours) -> tuple[Value, ...]:
+    return Value("calendar_field", "hours"), Value("hours_area", one.area), day(one.valid_from)
+
+
+def _hours(one: Hours | WorkingHours) -> tuple[Value, ...]:
+    return Value("text", f"{one.opens:%H:%M}–{one.closes:%H:%M}"), Value("due_time", f"{one.due_at:%H:%M}")

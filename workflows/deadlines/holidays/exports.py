@@ -1,0 +1,50 @@
+"""Writes days off as files for other programs: CSV that spreadsheets open as it stands, and iCalendar."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Sequence
+from typing import Final
+
+from workflows.core import spreadsheets
+from workflows.core.calendar.queries import HeldHoliday
+from workflows.core.calendar.shipped_holidays import Kind
+from workflows.deadlines.holidays.icalendar import ANNOUNCED_ON, AREA, KIND
+
+HEADS: Final = ("date", "name", "kind", "area", "source", "announced_on")
+
+
+def as_csv(holidays: Sequence[HeldHoliday]) -> bytes:
+    """Return a CSV file in UTF-8 with its mark, which `read_lines` takes back as it stands."""
+    rows = [(day.date, day.name, day.kind, day.area, day.source, day.announced_on) for day in _announced(holidays)]
+    return spreadsheets.as_csv(spreadsheets.Sheet("holidays", HEADS, rows))
+
+
+def as_icalendar(holidays: Sequence[HeldHoliday], *, name: str, now: dt.datetime) -> bytes:
+    """Return an iCalendar file with an all-day entry for each day off (RFC 5545)."""
+    from icalendar import Calendar, Event
+
+    calendar = Calendar()
+    calendar.add("prodid", "-//saanphaen//holidays//TH")
+    calendar.add("version", "2.0")
+    calendar.add("x-wr-calname", name)
+    for holiday in _announced(holidays):
+        event = Event()
+        event.add("uid", f"holiday-{holiday.id}@saanphaen")
+        event.add("dtstamp", now)
+        event.add("dtstart", holiday.date)
+        event.add("dtend", holiday.date + dt.timedelta(days=1))
+        event.add("summary", holiday.name)
+        event.add("transp", "TRANSPARENT")
+        if holiday.source:
+            event.add("description", holiday.source)
+        event.add(AREA, holiday.area)
+        event.add(KIND, str(holiday.kind))
+        if holiday.announced_on:
+            event.add(ANNOUNCED_ON, holiday.announced_on.isoformat())
+        calendar.add_component(event)
+    return bytes(calendar.to_ical())
+
+
+def _announced(holidays: Sequence[HeldHoliday]) -> list[HeldHoliday]:
+    return [holiday for holiday in holidays if holiday.kind is not Kind.AWAITED]

@@ -1,0 +1,231 @@
+"""Reads days off from files of other programs: tables of office tools and iCalendar, in all their encodings.
+
+Notes are no lines. Each line comes back with what it says, or with why it cannot be used.
+
+What the sheets of a workbook show as text, so that it can be mended on a page before it is read.
+"""
+
+from __future__ import annotations
+
+import csv
+import datetime as dt
+import io
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from functools import partial
+from itertools import islice
+from typing import Final
+
+from workflows.core.calendar.shipped_holidays import NATION, is_worked
+from workflows.core.thai import canonical, tidy
+from workflows.deadlines.holidays.icalendar import read_entries, unfolded
+from workflows.deadlines.holidays.reader.context import Context
+from workflows.deadlines.holidays.reader.headings import FIELDS, field_of, headed_tables, tables_of
+from workflows.deadlines.holidays.reader.lines import AreaOf, ReadLine, Trouble, kind_named
+from workflows.deadlines.holidays.reader.rows import HolidayReader
+from workflows.imports.readers.cells.preparation import prepare
+from workflows.imports.readers.errors import FileUnreadable, Reason
+from workflows.imports.readers.findings import Finding
+from workflows.imports.readers.formats.delimited_text import read_text
+from workflows.imports.readers.formats.format_detection import open_file, text_of
+from workflows.imports.readers.formats.html_tables import is_web_page
+from workflows.imports.readers.interpretation.choices import Choices
+from workflows.imports.readers.interpretation.interpreter import Interpreter
+from workflows.imports.readers.interpretation.model import Interpretation
+from workflows.imports.readers.merged_cells import filled_down
+from workflows.imports.readers.pipeline.driver import Reading, interpret
+from workflows.imports.readers.pipeline.layouts import TableKind, sheet_tables
+from workflows.imports.readers.pipeline.row_roles import RowTally, check_grand_totals
+from workflows.imports.readers.sheets import Opened, Row, Sheet, shown
+from workflows.imports.readers.values.dates import month_of
+from workflows.imports.readers.values.holiday_dates import read_days
+
+_SHEET: Final = re.compile(r"^=== (.+) ===[ \t]*\r?\n", re.MULTILINE)
+"""Stands above the lines of each sheet, unless the only sheet has a default name."""
+_DEFAULT_NAME: Final = re.compile(r"(?:sheet|table|แผ่น(?:งาน)?|ชีต) ?\d?|", re.IGNORECASE)
+_IN_NUMBERS: Final = re.compile(r"(?<!\d)(?:\d{1,2}[/.-]\d{1,2}[/.-]\d{2,4}|4\d{4}$)")
+_AFTER_DAY: Final = re.compile(r"(?<!\d)\d{1,2}\s*([ก-๙][ก-๙.]*)")
+_WIDEST_GAP: Final = 1_000  # empty rows that are written, so that lines are counted as in Excel
+
+__all__ = ["HolidayList", "ReadLine", "Trouble", "decode", "open_holidays", "read_holidays", "read_lines"]
+
+MOST_LINES: Final = 5_000
+_ENTRY_HEADINGS: Final = ("iCalendar entry", "Date", "End", "Name", "Status", "Kind", "Area", "Source", "Announced on")
+_KIND: Final = TableKind(
+    field_of=field_of,
+    is_enough=lambda fields: {"date", "name"} <= set(fields) or "sentence" in fields,
+    detect=tables_of,
+    fields=FIELDS,
+    required="date",
+)
+
+
+@dataclass(frozen=True, slots=True)
+class HolidayList:
+    """The days of a file, and how it was read."""
+
+    lines: Sequence[ReadLine]
+    findings: Sequence[Finding]
+    interpretation: Interpretation
+
+
+def decode(content: bytes) -> str:
+    """Return the text of a file; that of a workbook, or of a table of the web, is what its sheets show, as CSV.
+
+    Raises:
+        FileUnreadable: It is neither text nor a workbook.
+    """
+    text = text_of(unfolded(content))
+    return text_of_workbook(content) if text is None or is_web_page(text) else text
+
+
+def open_holidays(content: bytes | str) -> Opened:
+    """Return the sheets of a file or of typed text. An iCalendar file becomes one sheet with a row for each entry.
+
+    Raises:
+        FileUnreadable: It cannot be opened.
+    """
+    if isinstance(content, bytes):
+        text = text_of(unfolded(content))
+        return open_file(content) if text is None or is_web_page(text) else open_holidays(text)
+    if content.lstrip().upper().startswith("BEGIN:VCALENDAR"):
+        return Opened([Sheet(name=None, rows=list(_entry_rows(content)))])
+    return Opened([replace(read_text(part)[0], name=name or None) for name, part in sheets_of_text(content)])
+
+
+def read_holidays(
+    content: bytes | Opened, *, area_of: AreaOf, area: str | None = None, choices: Choices | None = None
+) -> HolidayList:
+    """Read a list of holidays.
+
+    Args:
+        content: A spreadsheet, a text or an iCalendar file.
+        area_of: Finds the area that a word names.
+        area: The area that the user selected for rows that name none. A title can narrow down the whole nation.
+        choices: The user's corrections to the interpretation.
+
+    Raises:
+        FileUnreadable: It is not such a list, or it has too many days.
+    """
+    opened = open_holidays(content) if isinstance(content, bytes) else content
+    if not any(sheet.rows for sheet in opened.sheets):
+        raise FileUnreadable("Expected days off, but the file is empty.", reason=Reason.EMPTY)
+    reading = interpret(opened, choices, partial(_read, area_of=area_of, area=area))
+    return HolidayList(reading.lines, reading.findings, reading.interpretation)
+
+
+def read_lines(text: str, *, area_of: AreaOf, area: str = NATION) -> list[ReadLine]:
+    """Return the days that `read_holidays` proposes for a text."""
+    return list(read_holidays(open_holidays(text), area_of=area_of, area=area).lines)
+
+
+def _entry_rows(text: str) -> Iterator[Row]:
+    yield Row(1, _ENTRY_HEADINGS)
+    for number, entry in enumerate(islice(read_entries(text), MOST_LINES + 1), 2):
+        flags = {Trouble.CANCELLED: entry.cancelled, Trouble.WORKED: entry.worked, Trouble.SOME_HOURS: entry.short}
+        status = next((str(trouble) for trouble, is_set in flags.items() if is_set), None)
+        kind = kind_named(entry.own.get("kind", ""))
+        own = map(entry.own.get, ("area", "source", "announced_on"))
+        yield Row(
+            number, [entry.number, entry.first, entry.last, entry.name, status, str(kind) if kind else None, *own]
+        )
+
+
+def _read(opened: Opened, interpreter: Interpreter, *, area_of: AreaOf, area: str | None) -> Reading[ReadLine]:
+    findings: list[Finding] = []
+    dated = {sheet.name for sheet in dated_sheets(opened.sheets)}
+
+    def lines() -> Iterator[ReadLine]:
+        tallies = [RowTally(sheet, interpreter) for sheet in opened.sheets]
+        for sheet, tally in zip(opened.sheets, tallies, strict=True):
+            kind = _KIND if sheet.name in dated else replace(_KIND, detect=lambda _sheet: [])
+            tables = sheet_tables(sheet, interpreter, kind)
+            for table in tables:
+                reader = HolidayReader(table, tally, Context(table, interpreter, area_of, area))
+                yield from (
+                    replace(line, sheet=sheet.name or "") if len(dated) > 1 else line for line in reader.lines()
+                )
+                findings.extend(reader.findings)
+            tally.check(tables, "วัน|รายการ|days")
+        check_grand_totals(interpreter, tallies)
+
+    return Reading(_with_repeats_marked(lines()), findings)
+
+
+def _with_repeats_marked(found: Iterator[ReadLine]) -> list[ReadLine]:
+    lines: list[ReadLine] = []
+    seen: set[tuple[dt.date, str, str]] = set()
+    for line in found:
+        if len(lines) >= MOST_LINES:
+            raise FileUnreadable(
+                f"Expected at most {MOST_LINES} days off, but there are more.", reason=Reason.TOO_LARGE, most=MOST_LINES
+            )
+        holiday = line.holiday
+        if holiday is None or line.trouble:
+            lines.append(line)
+            continue
+        key = (holiday.date, holiday.area, holiday.name)
+        trouble = Trouble.REPEATED if key in seen else Trouble.WORKED if is_worked(holiday.name) else None
+        seen.add(key)
+        lines.append(replace(line, trouble=trouble))
+    return lines
+
+
+def text_of_workbook(content: bytes) -> str:
+    """Return the sheets of a workbook as CSV, dates as 2027-04-13; those without a date only where none has one.
+
+    Hidden and struck-out cells are left out.
+
+    Raises:
+        FileUnreadable: It is no workbook, broken, locked by a password, or too large.
+    """
+    opened, _skipped = prepare(open_file(content), Interpreter())
+    dated = dated_sheets(opened.sheets)
+    written = io.StringIO()
+    table = csv.writer(written, lineterminator="\n")
+    for sheet in dated:
+        if len(dated) > 1 or not _DEFAULT_NAME.fullmatch(sheet.name or ""):
+            written.write(f"=== {sheet.name} ===\n")
+        table.writerows(_rows(sheet))
+    return written.getvalue()
+
+
+def dated_sheets(sheets: Sequence[Sheet]) -> list[Sheet]:
+    """Return the sheets that seem to list days, or all non-empty sheets if none does."""
+    filled = [sheet for sheet in sheets if sheet.rows]
+    return [
+        sheet
+        for sheet in filled
+        if any(_may_be_dated(shown(value)) for row in sheet.rows for value in row.values) or headed_tables(sheet)
+    ] or filled
+
+
+def sheets_of_text(text: str) -> Iterator[tuple[str, str]]:
+    """Yield the name and the text of each sheet; what is no workbook is one without a name."""
+    heads = list(_SHEET.finditer(text))
+    if not heads or text[: heads[0].start()].strip():
+        yield "", text
+        return
+    ends = [head.start() for head in heads[1:]] + [len(text)]
+    for head, end in zip(heads, ends, strict=True):
+        yield head[1], text[head.end() : end]
+
+
+def _may_be_dated(cell: str) -> bool:
+    """Tell whether a cell names a day, also in a sentence or in a way that is not understood: its sheet is shown."""
+    text = canonical(cell)
+    return bool(read_days(text)) or _IN_NUMBERS.search(text) is not None or any(map(month_of, _AFTER_DAY.findall(text)))
+
+
+def _rows(sheet: Sheet) -> list[list[str]]:
+    """Return the rows as texts, what is merged in each of them."""
+    merged = filled_down(sheet)
+    rows: list[list[str]] = []
+    before = 0
+    for row in sheet.rows:
+        rows += [[]] * min(row.number - before - 1, _WIDEST_GAP)
+        values = (value or merged.get((row.number, at)) for at, value in enumerate(row.values))
+        rows.append(["" if at in sheet.hidden_columns else tidy(shown(value)) for at, value in enumerate(values)])
+        before = row.number
+    return rows

@@ -1,0 +1,1 @@
+"""These modules find and read the holiday tables of a spreadsheet."""

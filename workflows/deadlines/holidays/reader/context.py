@@ -1,0 +1,179 @@
+"""The year, month and area that titles, sheet names and group headings state for the holidays below them."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import replace
+from functools import cached_property, partial
+from itertools import pairwise
+from typing import Final
+
+from workflows.core.calendar.shipped_holidays import NATION
+from workflows.core.fiscal_years import calendar_year_of_month
+from workflows.core.thai import MONTHS, canonical
+from workflows.deadlines.holidays.reader.lines import AreaOf
+from workflows.imports.readers.context import Title, titles_of
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, Origin
+from workflows.imports.readers.interpretation.interpreter import Interpreter
+from workflows.imports.readers.sheets import shown
+from workflows.imports.readers.tables import Table
+from workflows.imports.readers.values.dates import month_of, read_cell
+from workflows.imports.readers.values.holiday_dates import (
+    has_days,
+    is_day_only,
+    names_day,
+    with_year,
+)
+from workflows.imports.readers.values.years import read_typed_year, split_years
+
+_TITLE: Final = re.compile("วันหยุด|^ประกาศ|ปฏิทิน|holiday|calendar", re.IGNORECASE)
+_FISCAL: Final = re.compile(r"ปีงบ|\bfy|fiscal", re.IGNORECASE)
+_ISSUED: Final = re.compile(r"(?:ณ|เมื่อ|ลง) ?วันที่.*|ที่ ?\d+/\d{4}")
+_AREA: Final = re.compile(r"(?=(?:จังหวัด|จ\.) ?([ก-๎]{3,20})|(ภาค[ก-๎]{3,20}))")
+_LIMITED: Final = re.compile("ยกเว้น ?(?:จังหวัด|ภาค)|ชายแดน|ตอนบน|ตอนล่าง")  # It is not exactly the area that it names.
+_WORDS: Final = re.compile(r"ประจำ|เดือน|[\s\d()_,:-]+")
+_MONTH_AND_DAY: Final = re.compile(r"([A-Za-z]+,? )?([A-Za-z]+)\.? (\d\d?(?: ?[-–] ?\d\d?)?)(?:st|nd|rd|th)?")
+_PERIOD: Final = re.compile(r"(\d{4})(?:-(0[1-9]|1[0-2]))?")
+
+
+def is_title(text: str) -> bool:
+    """Tell whether a text above the first holiday of a list without headings is a title."""
+    text = _ISSUED.sub("", canonical(text))
+    return is_period(text) or bool((_TITLE.search(text) or text.startswith("จังหวัด")) and not names_day(text))
+
+
+def is_period(text: str) -> bool:
+    """Tell whether a text is only a year, a month, or both."""
+    years, rest = split_years(text)
+    rest = rest.removeprefix("ประจำ").removeprefix("เดือน").strip()
+    if not rest:
+        return len(years) == 1 and not has_days(text)
+    return " " not in rest and month_of(rest) is not None
+
+
+def _months(text: str) -> list[int]:
+    return [month for word in _WORDS.split(text) if word and (month := month_of(word))]
+
+
+def _years(text: str) -> list[int]:
+    told = read_cell(text) if _months(text) else None  # เม.ย. 70
+    return [told.first.year] if told else split_years(text)[0]
+
+
+class Context:
+    """The context of one table. A choice is only made, and a question only asked, when a row needs it."""
+
+    def __init__(self, table: Table, interpreter: Interpreter, area_of: AreaOf, area: str | None) -> None:
+        self._table, self._interpreter, self._area_of, self._given_area = table, interpreter, area_of, area
+        self._titles = [Title(_ISSUED.sub("", canonical(text)), source) for text, source in titles_of(table)]
+        self._is_fiscal = next((bool(_FISCAL.search(text)) for text, _source in self._titles if _years(text)), False)
+        self._year: int | None = None
+        self._month: int | None = None
+        self._area: str | None = None
+        self._previous: tuple[int, int] | None = None  # the year and month of the last completed date
+        self._january: int | None = None  # the year of a January that follows December
+
+    def is_heading(self, text: str) -> bool:
+        """Tell whether a text alone in its row states the period or the area of the rows below it."""
+        text = _ISSUED.sub("", canonical(text))
+        is_stated = is_title(text) and not text.startswith("วันหยุดชดเชย") and (_years(text) or self._areas(text))
+        return bool(is_period(text) or self._area_of(text) or is_stated)
+
+    def enter(self, heading: str) -> None:
+        """Apply a group heading to the rows that follow."""
+        heading = _ISSUED.sub("", canonical(heading))
+        if len(years := _years(heading)) == 1:
+            self._year, self._is_fiscal = years[0], _FISCAL.search(heading) is not None
+        if not _months(heading) or years:
+            self._previous = self._january = None
+        self._month = next(iter(_months(heading)), self._month)
+        self._area = next(iter(self._areas(heading)), self._area)
+
+    def area(self, named: str) -> str | None:
+        """Return the area of a row, or None if it names an unknown one."""
+        return self._area_of(named) if named else self._area or self._table_area
+
+    def dated(self, row: int, text: str, month: str = "", year: str = "") -> str:
+        """Complete a date with the cells for its month and year, or else from the context."""
+        self._year = read_typed_year(year) or next(iter(_years(month)), self._year)
+        self._is_fiscal &= not year
+        if month:
+            number = int(month) if month.isdecimal() and len(month) <= len("12") else next(iter(_months(month)), 0)
+            if not 0 < number <= len(MONTHS):
+                return text
+            self._month = number
+        if (english := _MONTH_AND_DAY.fullmatch(text)) and month_of(english[2]):
+            text = english.expand(r"\1\3 \2")
+        if is_day_only(text) and (known := self._month or self._period[1]):
+            text = f"{text} {MONTHS[known - 1]}"
+        return with_year(text, partial(self._year_of, row))
+
+    def _year_of(self, row: int, month: int) -> int | None:
+        year = self._year or self._period[0]
+        if year is None or self._is_fiscal:
+            return year and calendar_year_of_month(year, month)
+        if month != 1:
+            self._january = None
+        elif self._previous == (year, len(MONTHS)):  # Either the next year begins, or the list starts again.
+            sheet, options = self._table.sheet.name, (str(year + 1), str(year))
+            proposal = Choice(
+                aspect=Aspect.PERIOD,
+                subject=str(row),
+                sheet=sheet,
+                value=options[0],
+                origin=Origin.ASSUMED,
+                source=CellRef(sheet, row),
+                options=options,
+            )
+            self._january = read_typed_year(self._interpreter.ask(proposal, "holiday_january", row=str(row)).value[:4])
+        self._previous = (year, month)
+        return self._january or year
+
+    @cached_property
+    def _period(self) -> tuple[int | None, int | None]:
+        years = {year: source for text, source in self._titles for year in _years(text)}
+        months = {month for text, _source in self._titles for month in _months(text)}
+        suffix = f"-{min(months):02}" if len(months) == 1 else ""
+        proposal = Choice(
+            aspect=Aspect.PERIOD,
+            sheet=self._table.sheet.name,
+            value=f"{next(iter(years))}{suffix}" if years else "",
+            origin=Origin.FILE if years else Origin.ASSUMED,
+            source=next(iter(years.values()), None),
+        )
+        # Among complete dates, one without a year is a typing error that its own row reports.
+        texts = [_ISSUED.sub("", " ".join(map(shown, row.values))) for row in self._table.rows]
+        has_dates = any(
+            has_days(f"{text} {below}" if is_period(below) else text) for text, below in pairwise([*texts, ""])
+        )
+        is_clear = len(years) == 1 or (has_dates and not years)
+        choice = self._interpreter.decide(proposal) if is_clear else self._interpreter.ask(proposal, "holiday_year")
+        found = _PERIOD.fullmatch(choice.value)
+        month = found[2] if found and found[2] else suffix[1:]
+        return read_typed_year(found[1]) if found else None, int(month) if month else None
+
+    @cached_property
+    def _table_area(self) -> str | None:
+        stated = {area: source for text, source in self._titles for area in self._areas(text)}
+        given = [self._given_area] if self._given_area and self._given_area != NATION else []
+        areas = list(dict.fromkeys([*given, *stated]))
+        is_limited = not given and any(_LIMITED.search(text) for text, _source in self._titles)
+        proposal = Choice(
+            aspect=Aspect.AREA,
+            sheet=self._table.sheet.name,
+            value=next(iter(areas), NATION),
+            origin=Origin.FILE if stated else Origin.USER if given else Origin.ASSUMED,
+            source=next(iter(stated.values()), None),
+        )
+        if is_limited or len(areas) > 1:
+            doubtful = replace(proposal, value=NATION) if is_limited else replace(proposal, options=areas)
+            return self._area_of(self._interpreter.ask(doubtful, "holiday_area").value)
+        return self._area_of(self._interpreter.decide(proposal).value)
+
+    def _areas(self, text: str) -> list[str]:
+        """Return the areas that a title names. Thai has no space after a name, so the longest known prefix counts."""
+        found = [self._area_of(word) for word in (split_years(text)[1], *text.split()) if word]
+        for name in map("".join, _AREA.findall(text)):
+            prefixes = (self._area_of(name[:end]) for end in range(len(name), 2, -1))
+            found.append(next(filter(None, prefixes), None))
+        return list(dict.fromkeys(filter(None, found)))

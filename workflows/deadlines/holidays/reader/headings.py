@@ -1,0 +1,182 @@
+"""Finds the holiday tables of a sheet: by their headings, as the sentences of an announcement, or by their cells."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from itertools import pairwise, starmap
+from typing import Final
+
+from workflows.core.thai import MONTHS, tidy
+from workflows.deadlines.holidays.reader.context import is_title
+from workflows.deadlines.holidays.reader.lines import days_of, kind_named
+from workflows.imports.readers.cells.ticks import are_marks
+from workflows.imports.readers.interpretation.choices import CellRef
+from workflows.imports.readers.sheets import Row, Sheet, shown
+from workflows.imports.readers.tables import Column, Table, find_tables, plain_heading
+from workflows.imports.readers.values.holiday_dates import (
+    is_day_only,
+    read_date,
+    read_days,
+    split_sentence,
+    with_year,
+)
+from workflows.imports.readers.values.weekdays import WEEKDAY
+from workflows.imports.readers.values.years import read_typed_year
+
+_LISTS_DAYS: Final = re.compile(r"[^\d\s]\s\d{1,2}$")
+_NUMBER_OF_NAME: Final = re.compile(r"(?:(?<!วัน)ที่|ร\.|[a-zA-Z])\s\d{1,2}$")  # "รัชกาลที่ 5", "Day 2"
+_LEAP_YEAR: Final = 2028
+_HEADS: Final[Mapping[str, tuple[str, ...]]] = {
+    "date": (
+        "date",
+        "วันที่",
+        "วันเดือนปี",
+        "วันเดือน",
+        "startdate",
+        "start",
+        "เริ่ม",
+        "วันที่เริ่ม",
+        "วันที่เริ่มต้น",
+        "ตั้งแต่วันที่",
+        "ตรงกับวันที่",
+        "วดป",
+    ),
+    "end": ("enddate", "end", "ถึงวันที่", "วันที่สิ้นสุด"),
+    "start_time": ("starttime", "เวลาเริ่ม", "เวลาเริ่มต้น"),
+    "end_time": ("endtime", "เวลาสิ้นสุด"),
+    "name": (
+        "name",
+        "ชื่อ",
+        "ชื่อวันหยุด",
+        "วันหยุด",
+        "วันหยุดราชการ",
+        "ชื่อวันหยุดราชการ",
+        "รายการ",
+        "subject",
+        "summary",
+        "title",
+        "holiday",
+        "holidaydescriptionthai",
+        "holidayname",
+        "เรื่อง",
+        "หัวเรื่อง",
+        "วันสำคัญ",
+        "เนื่องใน",
+        "รายละเอียด",
+    ),
+    "kind": ("kind", "type", "ประเภท", "ชนิด"),
+    "area": ("area", "พื้นที่", "จังหวัด", "ภาค"),
+    "source": ("source", "ที่มา", "มติ", "มติคณะรัฐมนตรี", "มติครม", "อ้างอิง"),
+    "remark": ("หมายเหตุ", "remark", "remarks", "note"),
+    "announced_on": ("announcedon", "announced", "วันที่ประกาศ", "ประกาศเมื่อ"),
+    "weekday": ("วัน", "ตรงกับวัน", "weekday", "day", "dayofweek"),
+    "month": ("เดือน", "month"),
+    "year": ("ปี", "พศ", "ปีพศ", "year"),
+    "status": ("สถานะ", "status"),
+    "number": ("ลำดับ", "ลำดับที่", "ที่", "no"),
+    "entry": ("icalendarentry",),
+}
+_WEEKDAYS: Final = re.compile(rf"\(?{WEEKDAY}(?: ?(?:[-–,]|ถึง|และ|to|and)? ?{WEEKDAY}){{0,6}}\)?")
+_KNOWN: Final = {word: name for name, words in _HEADS.items() for word in words}
+FIELDS: Final = (*_HEADS, "kind_tick", "sentence")
+
+
+def field_of(heading: str) -> str | None:
+    """Return what a column holds by its plain heading."""
+    return _KNOWN.get(heading)
+
+
+def headed_tables(sheet: Sheet) -> list[Table]:
+    """Return the tables whose headings name a date and a holiday."""
+    return find_tables(sheet, field_of, lambda fields: "name" in fields and not {"date", "weekday"}.isdisjoint(fields))
+
+
+def tables_of(sheet: Sheet) -> list[Table]:
+    """Return the holiday tables of a sheet."""
+    found = headed_tables(sheet)
+    if found or not sheet.rows:
+        return [*map(with_inferred_columns, found)]
+    rows = [texts_of(sheet, row) for row in sheet.rows]
+    first = next((index for index, texts in enumerate(rows) if len(texts) != 1 or not is_title(texts[0])), 0)
+    titles = [(CellRef(sheet.name, row.number), rows[index][0]) for index, row in enumerate(sheet.rows[:first])]
+    sentences = (split_sentence(_dated(sentence_of(texts))) for texts in rows[first:])
+    is_text = not any(map(_has_date_cell, rows)) and any(sentences)
+    columns = [Column(0, "", "sentence")] if is_text else _guessed(replace(sheet, rows=sheet.rows[first:]))
+    return [Table(sheet=sheet, columns=columns, rows=sheet.rows[first:], titles=titles)]
+
+
+def with_inferred_columns(table: Table) -> Table:
+    """Find the tick columns. Of several columns for one field, keep the one whose heading fits best."""
+    rank = {word: index for index, word in enumerate(_KNOWN)}
+    columns, taken = [], set[str | None]()
+    for column in sorted(table.columns, key=lambda one: rank.get(plain_heading(one.heading), len(rank))):
+        texts = [text for row in table.rows if column.at < len(row.values) and (text := shown(row.values[column.at]))]
+        field = column.field
+        if field == "weekday" and "date" not in taken:
+            field = "date"
+        if column.levels and kind_named(column.levels[-1]) and are_marks(texts):
+            field = "kind_tick"
+        elif column.is_hidden or field in taken:
+            field = None
+        taken.add(field)
+        columns.append(replace(column, field=field))
+    return replace(table, columns=sorted(columns, key=lambda one: one.at))
+
+
+def texts_of(sheet: Sheet, row: Row) -> list[str]:
+    """Return the visible texts of a row."""
+    return [text for at, one in enumerate(row.values) if at not in sheet.hidden_columns and (text := tidy(shown(one)))]
+
+
+def sentence_of(texts: Sequence[str]) -> str:
+    """Restore a line of text that was split into cells."""
+    return (
+        f"{texts[0]} {', '.join(texts[1:])}"
+        if texts[1:] and re.fullmatch(r"\(?\d+[.)]", texts[0])
+        else ", ".join(texts)
+    )
+
+
+def _dated(text: str) -> str:
+    """Supply any year, so that a date without one is recognised."""
+    return with_year(text, lambda _month: _LEAP_YEAR)
+
+
+def _has_date_cell(cells: Sequence[str]) -> bool:
+    """Tell whether a date has a cell of its own; the commas of `งานประจำปี 12, 14 พฤษภาคม` make no cells."""
+    if any(starmap(_is_day_and_month, pairwise(cells))):
+        return True
+    if len(cells) <= 1 or (_LISTS_DAYS.search(cells[0]) and not _NUMBER_OF_NAME.search(cells[0])):
+        return False
+    return any(days_of(text) and not (split_sentence(text) or ("", ""))[1] for text in map(_dated, cells))
+
+
+def _is_day_and_month(day: str, month: str) -> bool:
+    return month in MONTHS and is_day_only(day)
+
+
+def _guessed(sheet: Sheet) -> list[Column]:
+    """Take the column that holds most dates, and the other one that holds most names."""
+    dates, names, weekdays = Counter[int](), Counter[int](), Counter[int]()
+    months, years = Counter[int](), Counter[int]()
+    for row in sheet.rows:
+        for at, (left, text) in enumerate(pairwise(["", *(tidy(shown(one)) for one in row.values)])):
+            if at in sheet.hidden_columns:
+                continue
+            if _is_day_and_month(left, text) and not any(read_days(_dated(shown(one))) for one in row.values):
+                dates[at - 1] += 1
+                months[at] += 1
+            elif left in MONTHS and read_typed_year(text):
+                years[at] += 1
+            elif read_days(_dated(text)) or read_date(text, month_first=True):
+                dates[at] += 1
+            elif any(map(str.isalpha, text)):
+                (weekdays if _WEEKDAYS.fullmatch(text) else names)[at] += 1
+    fields = {max(sorted(dates), key=dates.__getitem__, default=0): "date"}
+    for field, found in (("month", months), ("year", years), ("name", names), ("weekday", weekdays)):
+        if free := sorted(found.keys() - fields.keys()):
+            fields[max(free, key=found.__getitem__)] = field
+    return [Column(at, "", field) for at, field in sorted(fields.items())]

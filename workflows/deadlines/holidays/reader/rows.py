@@ -1,0 +1,187 @@
+"""Reads the rows of one holiday table."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from typing import Final
+
+from workflows.core.spreadsheets import unescape
+from workflows.core.thai import tidy
+from workflows.deadlines.holidays.reader.context import Context
+from workflows.deadlines.holidays.reader.headings import sentence_of, texts_of
+from workflows.deadlines.holidays.reader.lines import ReadLine, Trouble, lines_of_row
+from workflows.imports.readers.cells.ditto import Dittos, is_ditto
+from workflows.imports.readers.cells.ticks import several_answers, ticked
+from workflows.imports.readers.findings import Code, Finding, Place
+from workflows.imports.readers.hidden_data import columns_left_out, row_findings
+from workflows.imports.readers.interpretation.model import RowRole
+from workflows.imports.readers.merged_cells import filled_down
+from workflows.imports.readers.non_data_rows import is_note, is_signature
+from workflows.imports.readers.pasted import counts
+from workflows.imports.readers.pipeline.row_roles import RowTally
+from workflows.imports.readers.sheets import Row, shown
+from workflows.imports.readers.tables import Table
+from workflows.imports.readers.values.converted_dates import with_restored_dates
+from workflows.imports.readers.values.date_order import Pattern, month_first_columns
+from workflows.imports.readers.values.holiday_dates import (
+    names_day,
+    split_sentence,
+)
+
+_DATES: Final = ("date", "end", "announced_on")
+_TOTAL: Final = re.compile(r"(?:รวม|ทั้งสิ้น|ทั้งหมด|total)", re.IGNORECASE)
+_REST_OF_NAME: Final = re.compile(r"และ|\(|พระบาท|สมเด็จ|มหา|บรม|พระบรม|พระวชิร")
+
+
+@dataclass(slots=True)
+class _Record:
+    row: Row
+    text: str
+    cells: dict[str, str]
+    area: str | None
+
+
+class HolidayReader:
+    """Reads one table. `findings` is complete once `lines` has returned."""
+
+    def __init__(self, table: Table, tally: RowTally, context: Context) -> None:
+        if not table.of_field("entry"):
+            dates = [at for field in _DATES for at in table.of_field(field)]
+            table = with_restored_dates(table, dates, tally.interpreter, Pattern.SORTED)
+        self._table, self._sheet, self._tally, self._context = table, table.sheet, tally, context
+        visible = [one for one in table.columns if not one.is_hidden]
+        self._columns = {one.field: one.at for one in reversed(visible) if one.field and one.field != "kind_tick"}
+        self._ticks = {(one.levels or [""])[-1]: one.at for one in visible if one.field == "kind_tick"}
+        self._merged, self._dittos = filled_down(table.sheet), Dittos()
+        self._records: list[_Record] = []
+        self.findings = [*columns_left_out(table)[1], *row_findings(table)]
+
+    def lines(self) -> Iterator[ReadLine]:
+        """Yield a line for each day, and one for each row that gives none."""
+        add = self._add_sentence if "sentence" in self._columns else self._add_row
+        for row, texts in self._data_rows():
+            add(row, texts)
+        month_first = self._month_first()
+        for record in self._records:
+            entry = record.cells.get("entry", "")
+            number = int(entry[:9]) if entry.isdecimal() else record.row.number
+            lines = list(lines_of_row(number, record.text, record.cells, record.area, month_first))
+            if lines[0].holiday and lines[0].trouble is not Trouble.CANCELLED:
+                self._tally.count(record.row, len(lines))
+            else:
+                self._tally.reject(record.row, len(lines))
+            yield from (replace(line, at=Place(self._sheet.name, record.row.number)) for line in lines)
+
+    def _month_first(self) -> set[str]:
+        dates = {at: field for field, at in self._columns.items() if field in _DATES}
+        weekdays = {record.row.number: record.cells.get("weekday", "") for record in self._records}
+        rows = replace(self._table, rows=[record.row for record in self._records])
+        found = month_first_columns(
+            rows, sorted(dates), self._tally.interpreter, Pattern.SORTED, {self._columns.get("date"): weekdays}
+        )
+        return {dates[at] for at in found}
+
+    def _data_rows(self) -> Iterator[tuple[Row, list[str]]]:
+        is_signed = False
+        for row in self._table.rows:
+            texts = texts_of(self._sheet, row)
+            is_dated = any(map(names_day, texts))
+            is_signed = not is_dated and is_signature(texts, is_signed=is_signed)
+            if "entry" in self._columns or (is_dated and self._cell(row, "date") and self._cell(row, "name")):
+                role = RowRole.DATA
+            elif (
+                not texts
+                or is_signed
+                or self._is_note(texts)
+                or (texts == [self._cell(row, "number")] and counts(texts[0]))
+            ):
+                role = RowRole.NOTE
+            elif not is_dated and _TOTAL.match(texts[0]):
+                role = RowRole.TOTAL
+            else:
+                is_alone = len(texts) == 1 and not self._ends_sentence(texts[0])
+                role = RowRole.HEADING if is_alone and self._context.is_heading(texts[0]) else RowRole.DATA
+            role = self._tally.assign(row, role)
+            if role is RowRole.HEADING:
+                self._context.enter(" ".join(texts))
+            elif role is RowRole.DATA:
+                yield row, texts
+
+    def _is_note(self, texts: Sequence[str]) -> bool:
+        if "sentence" not in self._columns:
+            return is_note(texts)
+        sentence = sentence_of(texts)
+        return is_note([sentence]) and not (split_sentence(sentence) or ("", ""))[1]
+
+    def _cell(self, row: Row, field: str) -> str:
+        return self._own(row, self._columns[field]) if field in self._columns else ""
+
+    @staticmethod
+    def _own(row: Row, at: int) -> str:
+        return tidy(shown(row.values[at])) if at < len(row.values) else ""
+
+    def _value(self, row: Row, at: int) -> str:
+        value = self._dittos.resolve(at, self._own(row, at) or tidy(shown(self._merged.get((row.number, at)))))
+        return "" if is_ditto(value) else shown(value)
+
+    def _add_row(self, row: Row, texts: Sequence[str]) -> None:
+        last = self._records[-1] if self._records else None
+        is_unnumbered = bool(last and last.cells.get("number") and not self._cell(row, "number"))
+        values = {at: self._value(row, at) for at in (*self._columns.values(), *self._ticks.values())}
+        cells = {field: unescape(values[at]) for field, at in self._columns.items()}
+        is_rest = texts == [cells.get("name")] and (
+            _REST_OF_NAME.match(texts[0]) or (is_unnumbered and not cells.get("date"))
+        )
+        if last and is_rest and self._join(row, last):
+            last.cells["name"] = f"{last.cells['name']} {cells['name']}"
+            last.text = f"{last.text} {cells['name']}"
+            return
+        if last and is_unnumbered and cells.get("date") and not cells.get("name") and self._join(row, last):
+            cells = {**last.cells, "end": "", "weekday": "", **{field: text for field, text in cells.items() if text}}
+        for field in ("date", "end"):
+            date = _with_words_above(cells.get(field, ""), last.cells.get(field, "") if last else "")
+            cells[field] = self._context.dated(row.number, date, cells.get("month", ""), cells.get("year", ""))
+        if kinds := ticked({heading: values[at] for heading, at in self._ticks.items()}):
+            cells["kind"] = ", ".join(kinds)
+        if len(kinds) > 1:
+            self.findings.append(several_answers(Place(self._sheet.name, row.number), "kind", kinds))
+        visible = sorted({*range(len(row.values)), *filter(values.get, values)}.difference(self._sheet.hidden_columns))
+        text = (
+            cells.get("name", "")
+            if "entry" in cells
+            else ",".join(values.get(at) or self._value(row, at) for at in visible)
+        )
+        self._records.append(_Record(row, text, cells, self._context.area(cells.get("area", ""))))
+
+    def _join(self, row: Row, last: _Record) -> bool:
+        if not self._tally.may_join(row, self._columns.get("number")):
+            return False
+        at, other = (Place(self._sheet.name, one.number) for one in (row, last.row))
+        self.findings.append(Finding(code=Code.JOINED, at=at, other=other, kind="record"))
+        return True
+
+    def _ends_sentence(self, text: str) -> bool:
+        """Tell whether a line completes the previous one, which the page broke before the end of its date."""
+        if "sentence" not in self._columns or not self._records or split_sentence(self._records[-1].text):
+            return False
+        own, whole = split_sentence(text), split_sentence(f"{self._records[-1].text} {text}")
+        return bool(whole and whole[1]) and not (own and own[1])
+
+    def _add_sentence(self, row: Row, texts: Sequence[str]) -> None:
+        text = sentence_of(texts)
+        if self._ends_sentence(text):
+            last = self._records.pop()
+            row, text = last.row, f"{last.text} {text}"
+        parts = split_sentence(self._context.dated(row.number, text) if names_day(text) else text)
+        cells = {"date": parts[0], "name": parts[1]} if parts else {}
+        self._records.append(_Record(row, text, cells, self._context.area("")))
+
+
+def _with_words_above(date: str, above: str) -> str:
+    """Resolve the ditto marks for the month and year in a date such as `13 " "`."""
+    words, earlier = date.split(), above.split()
+    if len(words) != len(earlier):
+        return date
+    return " ".join(other if is_ditto(word) else word for word, other in zip(words, earlier, strict=True))

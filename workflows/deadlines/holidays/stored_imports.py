@@ -1,0 +1,55 @@
+"""Reads a file of holidays for an import, and records its outcome. Pages and commands share this module."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Callable, Sequence
+
+from typing_extensions import override
+
+from workflows.core.calendar.shipped_holidays import SeedHoliday
+from workflows.deadlines.holidays.imports import HolidayList, read_holidays
+from workflows.imports.codec import build, dump, parse
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.readers.interpretation.choices import Choices
+from workflows.imports.readers.sheets import Opened
+from workflows.imports.reading import TableReader
+from workflows.imports.store import Parsed, mark_applied
+from workflows.imports.undo import HolidayRecord
+
+
+class HolidayReader(TableReader):
+    """Reads holidays. `area` applies to rows that name none, and `text` is the file as the user can edit it."""
+
+    kinds = (ImportKind.HOLIDAYS.value,)
+
+    def __init__(self, area_of: Callable[[str], str | None], area: str, text: str = "") -> None:
+        self.area_of, self.area = area_of, area
+        self.options = {"area": area, "text": text}
+
+    @override
+    def read(self, opened: Opened, _kind: str, choices: Choices, /) -> Parsed:
+        source = self.mask(opened, choices)
+        listed = read_holidays(source, area_of=self.area_of, area=self.area, choices=choices)
+        content = dump({"lines": listed.lines, "findings": listed.findings})
+        return Parsed(content, listed.interpretation, source, rows=len(listed.lines))
+
+
+def load_holidays(content: str) -> HolidayList:
+    """Return the list in the content of an import."""
+    return build(parse(content) | {"interpretation": {}}, HolidayList)
+
+
+def close_import(stored: StoredImport, added: Sequence[SeedHoliday], revision: int, now: dt.datetime) -> None:
+    """Record that an import has added holidays in a revision of the calendar."""
+    listed = load_holidays(stored.content).lines
+    keys = [holiday_key(one.holiday.date, one.holiday.area) for one in listed if one.holiday]
+    lines = [one for one in listed if one.trouble and one.holiday not in added]
+    outcome = {"added": len(added), "revision": revision}
+    mark_applied(stored, outcome=outcome, rejected=dump({"lines": lines, "findings": []}), now=now, item_keys=keys)
+    stored.options, stored.undo = "{}", dump(HolidayRecord(revision))
+
+
+def holiday_key(day: dt.date, area: str) -> str:
+    """Return the key by which two imports list the same holiday."""
+    return f"{day} {area}"

@@ -1,0 +1,124 @@
+"""Undoes an import of holidays with a new revision of the calendar, which also recalculates open due dates."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass, fields
+from functools import partial
+from typing import TYPE_CHECKING, ClassVar, Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+from typing_extensions import override
+
+from workflows.core.calendar import read_calendar
+from workflows.core.calendar.commands import Change, announced_until_now
+from workflows.core.calendar.drafts import Draft
+from workflows.core.calendar.models import CalendarRevision, Holiday
+from workflows.core.calendar.shipped_holidays import Kind, SeedHoliday
+from workflows.deadlines.due_dates.models import Clock, ClockEvent
+from workflows.deadlines.due_dates.states import ClockEventKind, ClockState
+from workflows.deadlines.holidays.commands import ChangeCalendar
+from workflows.deadlines.holidays.stored_imports import holiday_key
+from workflows.deadlines.recalculation.affected_due_dates import Closing, Counter
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.undo import (
+    UNDO_REASON,
+    Dependency,
+    HolidayRecord,
+    NothingToUndo,
+    Use,
+)
+from workflows.organization.approvals.commands import ChangeCommand
+from workflows.organization.approvals.differences import Difference
+from workflows.organization.approvals.undo import UndoImport, record_of
+from workflows.organization.structure.calendar_areas import areas_of
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+_BATCH: Final = 5_000
+
+
+@dataclass(frozen=True, slots=True)
+class UndoHolidayImport(UndoImport):
+    """Withdraw the imported holidays, and restore the entries that they replaced."""
+
+    kind: ClassVar[str] = "undo_holiday_import"
+    imports: ClassVar[tuple[ImportKind, ...]] = (ImportKind.HOLIDAYS,)
+    covers: ClassVar[tuple[str, ...]] = ChangeCalendar.covers
+
+    @override
+    def authorize(self, uow: UnitOfWork, _stored: StoredImport, /) -> None:
+        ChangeCommand.check(self, uow)
+
+    @override
+    def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
+        stored = self.stored(uow)
+        return self.covers if _revision(uow.session, stored).request_id else _opposite(uow.session, stored).actions(uow)
+
+    @override
+    def dependencies(self, uow: UnitOfWork, stored: StoredImport, /) -> Iterable[Dependency]:
+        revision, change = _revision(uow.session, stored), _opposite(uow.session, stored).change
+        in_force = select(Holiday.added_in).filter_by(withdrawn_in=None).correlate(None)
+        corrected = select(Holiday.name).where(Holiday.added_in == revision.id, Holiday.withdrawn_in.in_(in_force))
+        edited = [Dependency(Use.EDITED, name) for name in uow.session.scalars(corrected.order_by(Holiday.date))]
+        if not (edited or change.withdraw or change.add or change.announced_until):
+            raise NothingToUndo
+        return [*edited, *_deadlines(uow, change, since=revision.at)]
+
+    @override
+    def written_items(self, uow: UnitOfWork, stored: StoredImport, /) -> dict[str, str]:
+        added = select(Holiday).filter_by(added_in=_revision(uow.session, stored).id, withdrawn_in=None)
+        return {holiday_key(one.date, one.area): one.name for one in uow.session.scalars(added)}
+
+    @override
+    def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
+        return _opposite(uow.session, self.stored(uow)).differences(uow)
+
+    @override
+    def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        _opposite(uow.session, stored).apply(uow)
+
+
+def _revision(session: Session, stored: StoredImport) -> CalendarRevision:
+    return session.get_one(CalendarRevision, record_of(stored, HolidayRecord).revision)
+
+
+def _opposite(session: Session, stored: StoredImport) -> ChangeCalendar:
+    revision = _revision(session, stored)
+    added = select(Holiday.id).filter_by(added_in=revision.id, withdrawn_in=None).order_by(Holiday.id)
+    columns = select(*(getattr(Holiday, one.name) for one in fields(SeedHoliday)))
+    replaced = session.execute(columns.filter_by(withdrawn_in=revision.id).order_by(Holiday.id))
+    earlier = select(CalendarRevision.announced_until).where(CalendarRevision.id < revision.id)
+    until = session.scalar(earlier.order_by(CalendarRevision.id.desc()).limit(1))
+    change = Change(
+        add=[SeedHoliday(**one._asdict() | {"kind": Kind(one.kind)}) for one in replaced],
+        withdraw=session.scalars(added).all(),
+        announced_until=until if until != revision.announced_until == announced_until_now(session) else None,
+    )
+    return ChangeCalendar(change, f"{UNDO_REASON} {stored.name}")
+
+
+def _deadlines(uow: UnitOfWork, change: Change, *, since: dt.datetime) -> Iterator[Dependency]:
+    """Yield the deadlines that the holidays moved, if somebody has used the extra time or was reminded of them."""
+    session, closing = uow.session, Closing((), uow.now)
+    calendars = partial(read_calendar, session), Draft(session, change).calendar_of
+    counters = [Counter(session, areas_of, calendar, closing) for calendar in calendars]
+    was_open = (Clock.state == ClockState.RUNNING) | (
+        Clock.state.in_((ClockState.MET, ClockState.MISSED)) & (Clock.ended_at >= since)
+    )
+    events = select(ClockEvent.id).where(ClockEvent.clock_id == Clock.id, ClockEvent.at >= since)
+    escalated = events.where(ClockEvent.kind == ClockEventKind.RUNG).exists().label("escalated")
+    counted = select(Clock.__table__, escalated).where(Clock.period.is_not(None), was_open).order_by(Clock.id)
+    after = 0
+    while clocks := session.execute(counted.where(Clock.id > after).limit(_BATCH)).all():
+        after = clocks[-1].id
+        present, undone = ({one.clock_id: one.due for one in counter.moved(clocks)} for counter in counters)
+        for clock in clocks:
+            due = undone.get(clock.id, clock.due)
+            has_passed = due < (clock.ended_at or uow.now)
+            if due != present.get(clock.id, clock.due) and (has_passed or (clock.escalated and not clock.ended_at)):
+                name = f"{clock.name} ({clock.business_key or clock.unit})"
+                yield Dependency(Use.DEADLINE_PASSED if has_passed else Use.ESCALATED, name)

@@ -1,0 +1,165 @@
+"""The calendar, cycle dates and variables with which one schedule is calculated."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Callable, Collection, Mapping
+from contextlib import suppress
+from functools import partial
+from itertools import takewhile
+from typing import Any, Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+from typing_extensions import override
+
+import engine
+from engine import Expression, Variables
+from workflows.core.calendar import BANGKOK, DueDates, UnitCalendar, day_of, moment_of, read_calendar
+from workflows.core.calendar.errors import PeriodTooLong
+from workflows.deadlines.impact.results import NotCalculable, Reason
+from workflows.deadlines.impact.statutory import expected_results
+from workflows.organization.geography import areas_or_nation, cluster_of
+from workflows.organization.structure.calendar_areas import areas_of
+from workflows.plans.models import Cycle, CycleDue
+from workflows.plans.rules.steps import steps_of
+from workflows.plans.schedule.cycles import USUAL_NOTICE_DAYS, plan_key
+from workflows.plans.schedule.due_dates import CycleDueDates
+from workflows.plans.states import CycleKind
+from workflows.processes.cycle_dates import CYCLE_DUE
+
+CycleDays = Mapping[str, tuple[dt.date, bool]]
+"""The date of each calendar step, and whether an order has changed it."""
+
+UNKNOWN: Final = object()
+"""The value of an expression that cannot be evaluated in advance."""
+_NOON: Final = dt.time(12)
+
+
+class CycleCalendars:
+    """The dates of some cycles, read with one query."""
+
+    def __init__(self, session: Session, cycle_ids: Collection[int]) -> None:
+        self._days: dict[tuple[int, str], dict[str, tuple[dt.date, bool]]] = {}
+        for row in session.scalars(select(CycleDue).where(CycleDue.cycle_id.in_(cycle_ids))):
+            self._days.setdefault((row.cycle_id, row.unit), {})[row.step] = day_of(row.due), row.due != row.original_due
+
+    def of(self, cycle_id: int, unit: str) -> CycleDays:
+        """Return the dates that apply to a unit."""
+        return self._days.get((cycle_id, ""), {}) | self._days.get((cycle_id, unit), {})
+
+
+class _CachedDueDates(DueDates):
+    """Counts each period from each day once, because many tasks of a schedule share their due date."""
+
+    def __init__(self) -> None:
+        super().__init__(areas_of)
+        self._known: dict[tuple[str, dt.datetime, str], dt.datetime] = {}
+
+    @override
+    def resolve(self, session: Session, value: object, *, now: dt.datetime, variables: Variables) -> dt.datetime:
+        if not isinstance(value, str):
+            return super().resolve(session, value, now=now, variables=variables)
+        key = (value, now, str(variables.get("unit") or ""))
+        if key not in self._known:
+            self._known[key] = super().resolve(session, value, now=now, variables=variables)
+        return self._known[key]
+
+
+class _GivenDates(CycleDueDates):
+    """The due date rules of real tasks, applied to cycle dates that are already in memory."""
+
+    def __init__(self, days: CycleDays) -> None:
+        super().__init__(_CachedDueDates())
+        self._days = days
+
+    @override
+    def _calendar_day(self, session: Session, step: str, variables: Variables) -> tuple[dt.date, bool] | None:
+        return self._days.get(step)
+
+    @override
+    def _return_day(self, session: Session, plan_key: str) -> None:
+        return None
+
+
+class Context:
+    """Evaluates expressions and due dates for one unit in one cycle."""
+
+    def __init__(
+        self, session: Session, unit: str, start: dt.date, days: CycleDays, cycle: Cycle | None, *, by_letter: bool
+    ) -> None:
+        self.unit, self.start = unit, start
+        self.calendar = read_calendar(session, areas_of(session, unit))
+        self.days_off = self.calendar.days_off
+        self.notice_days = cycle.notice_days if cycle else USUAL_NOTICE_DAYS
+        self.expected = expected_results(by_letter=by_letter)
+        self.depends_on_unit = False
+        """Whether a choice or duration has read the unit, so that the dates do not apply to other units."""
+        self._of_unit = {"unit", "plan_key", "cluster_key"}
+        self._session, self._due_dates = session, _GivenDates(days)
+        working = UnitCalendar(areas_or_nation)
+        self._functions: dict[str, Callable[..., Any]] = {
+            engine.ADD_WORKING_DAYS: partial(working.add, session),
+            engine.WORKING_DAYS_BETWEEN: partial(working.between, session),
+        }
+        assumed = CycleKind.ACTION_PLAN if "ranking" in days else CycleKind.NEW_PLAN
+        code, kind = (cycle.code, cycle.kind) if cycle else ("", str(assumed))
+        self.variables: dict[str, object] = {"unit": unit}
+        if days:
+            self.variables |= {"cycle": code, "kind": kind, "plan_key": plan_key(code, unit)}
+            self.variables["cluster_key"] = plan_key(code, cluster_of(unit) or unit)
+        self.deadlines = {step: day for step in days if (day := self.due(CYCLE_DUE + step, start, self.variables))}
+        stages = (step.code for step in steps_of(kind) if days and step.code != "cluster_inputs")
+        self.done_earlier = frozenset(takewhile(lambda stage: stage not in days, stages))
+        """The stages that an office finished before it started a cycle halfway."""
+
+    def slack(self, day: dt.date, limit: dt.date) -> int:
+        """Return the working days from a day to a limit. A later day gives a negative number, even on a weekend."""
+        days = self.days_off.between(day, limit)
+        return min(days, -1) if day > limit else days
+
+    def track(self, expression: Expression, target: str = "") -> None:
+        """Note whether an expression carries the unit into the variable `target`, or else into the schedule."""
+        if expression.is_feel and any(name in expression.text for name in self._of_unit):
+            if target:
+                self._of_unit.add(target)
+            else:
+                self.depends_on_unit = True
+
+    def value(self, expression: Expression, variables: Variables, day: dt.date) -> object:
+        """Evaluate an expression on a day. As in the engine, a missing variable is null."""
+        if not expression.is_feel:
+            return expression.text
+        with suppress(engine.FeelError):
+            return engine.compile_expression(expression.text).evaluate(
+                variables, now=moment_of(day, _NOON), zone=BANGKOK, functions=self._functions, names_are_variables=True
+            )
+        return None
+
+    def constant(self, expression: Expression, variables: Variables) -> object:
+        """Evaluate an expression that needs neither the clock nor an unknown variable, or return `UNKNOWN`."""
+        names = _names(expression)
+        if names is None or not names <= variables.keys():
+            return UNKNOWN
+        return self.value(expression, variables, self.start)
+
+    def due(self, value: object, day: dt.date, variables: Variables) -> dt.date | None:
+        """Return the due date of a task that opens on a day, or None if the value is no due date."""
+        try:
+            now = moment_of(day, _NOON)
+            return day_of(self._due_dates.resolve(self._session, value, now=now, variables=variables))
+        except (ValueError, OverflowError) as error:
+            if isinstance(error.__cause__ or error, PeriodTooLong | OverflowError):
+                raise NotCalculable(Reason.TOO_LARGE) from error
+            return None
+
+
+def _names(expression: Expression) -> frozenset[str] | None:
+    """Return the variables that an expression reads, or None if it is invalid or reads the clock."""
+    if not expression.is_feel:
+        return frozenset()
+    try:
+        compiled = engine.compile_expression(expression.text)
+    except engine.FeelError:
+        return None
+    return None if compiled.may_read & {"now", "today"} else compiled.names | compiled.like_functions

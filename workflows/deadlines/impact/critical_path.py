@@ -1,0 +1,104 @@
+"""The forward and backward passes of the critical path method, on calendar dates."""
+
+from __future__ import annotations
+
+import datetime as dt
+from bisect import bisect_left
+from collections.abc import Mapping, Sequence
+from typing import Final, NamedTuple
+
+from workflows.deadlines.impact.context import Context
+from workflows.deadlines.impact.nodes import Node
+from workflows.deadlines.impact.results import NotCalculable, Reason, Source
+
+HORIZON: Final = dt.timedelta(days=30 * 366)
+
+Observed = Mapping[tuple[str, str], int]
+"""The working days that tasks took, by process and element."""
+
+
+class Limit(NamedTuple):
+    """The last day on which a node may end, and the date of the cycle's calendar that requires it."""
+
+    day: dt.date
+    deadline: dt.date
+    step: str
+
+
+class Timing:
+    """The day on which each node starts and ends."""
+
+    def __init__(
+        self, nodes: Sequence[Node], context: Context, targets: Mapping[str, dt.date], observed: Observed
+    ) -> None:
+        """Run the forward pass. `targets` names the calendar steps whose tasks are planned before their due date."""
+        self.nodes, self.context, self.targets, self.observed = nodes, context, targets, observed
+        self.start: dict[Node, dt.date] = {}
+        self.end: dict[Node, dt.date] = {}
+        self.awaited: dict[Node, list[Node]] = {}
+        for node in nodes:
+            racing = [one for one in node.racing if self.undated_step(one) is None]
+            first = min((self.end[one] for one in racing), default=None)
+            self.awaited[node] = [one for one in racing if self.end[one] == first] or list(node.after)
+            start = self.start[node] = max((self.end[one] for one in self.awaited[node]), default=context.start)
+            self.end[node] = self._earliest_end(node, start)
+            if node.is_fixed and self.source(node) is not Source.OBSERVED:
+                self.end[node] = max(self.end[node], targets.get(node.cycle_step) or node.due(context.start) or start)
+            if self.end[node] - context.start > HORIZON:
+                raise NotCalculable(Reason.TOO_LARGE, node.name)
+
+    def source(self, node: Node) -> Source | None:
+        """Return what decides the duration of a node."""
+        return Source.OBSERVED if node.is_task and node.key in self.observed else node.source
+
+    def undated_step(self, node: Node) -> Node | None:
+        """Return the last step of the branch that ends at a node, if nothing says when that step ends."""
+        while node.source is None and len(node.after) == 1:
+            node = next(iter(node.after))
+        return node if self.source(node) is Source.UNKNOWN else None
+
+    def limits(self, milestones: Mapping[str, dt.date], task_dates: Mapping[str, dt.date]) -> dict[Node, Limit]:
+        """Run the backward pass from the deadlines of milestones and from the cycle dates of single tasks."""
+        required: dict[Node, list[Limit]] = {node: [] for node in self.nodes}
+        for node in reversed(self.nodes):
+            for step, dates in ((node.milestone, milestones), (node.cycle_step, task_dates)):
+                if step in dates:
+                    required[node].append(Limit(dates[step], dates[step], step))
+            if required[node]:
+                limit = min(required[node])
+                limit = limit._replace(day=self._latest_start(node, limit.day))
+                for previous in self.awaited[node]:
+                    required[previous].append(limit)
+        found = {}
+        for node in self.nodes:
+            if limits := [limit for one in (node, *node.cancelled_by) for limit in required[one]]:
+                limit = min(limits)
+                found[node] = (
+                    limit._replace(day=self.context.days_off.last_working(limit.day)) if node.is_task else limit
+                )
+        return found
+
+    def _earliest_end(self, node: Node, start: dt.date) -> dt.date:
+        """Return the end of the time that a node needs. A fixed date is a deadline, and reserves no time."""
+        source, days_off = self.source(node), self.context.days_off
+        if source is Source.OBSERVED:
+            return days_off.next_working(days_off.shift(start, self.observed[node.key]))
+        if source is Source.FIXED_DATE:
+            return start if start == node.due(self.context.start) else days_off.next_working(start)
+        return start if node.is_fixed else max(start, node.due(start) or start)
+
+    def _latest_start(self, node: Node, end: dt.date) -> dt.date:
+        """Invert `_earliest_end` by search, so that both passes follow the same rules for any kind of due date."""
+
+        def fits(days: int) -> bool:
+            return self._earliest_end(node, end - dt.timedelta(days)) <= end
+
+        if fits(0):
+            return end
+        days = 8
+        while days < HORIZON.days and not fits(days):
+            days *= 2
+        start = end - dt.timedelta(bisect_left(range(days), 1, key=fits))
+        if self.context.start - start > HORIZON:
+            raise NotCalculable(Reason.TOO_LARGE, node.name)
+        return start

@@ -1,0 +1,50 @@
+"""Finds the diagrams that a schedule consists of."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from contextlib import suppress
+
+from engine import Element, Process, ProcessDefinition, ProcessNotFound, UnitOfWork
+from workflows.processes.deploy_rules.exemptions import shipped_ways
+
+
+def shipped(process_id: str) -> Process | None:
+    """Return a process as this release ships it."""
+    ways = shipped_ways(process_id)
+    return ways.process if ways else None
+
+
+def definitions(read: UnitOfWork, process_id: str | None = None) -> Iterator[ProcessDefinition]:
+    """Yield all versions of one process, or the version in force of every process."""
+    after = None
+    while page := read.deployments.find(process_id=process_id, latest_only=process_id is None, after=after):
+        yield from page
+        after = page[-1].id
+
+
+class Library:
+    """The versions in force, except where `replaced` gives another diagram."""
+
+    def __init__(self, read: UnitOfWork, replaced: Mapping[str, Process | None] | None = None) -> None:
+        self._read = read
+        self._known = dict(replaced or {})
+
+    def get(self, process_id: str) -> Process | None:
+        """Return a process. A shipped one counts even before the first cycle deploys it."""
+        if process_id not in self._known:
+            found = None
+            with suppress(ProcessNotFound):
+                found = self._read.deployments.process(self._read.deployments.latest(process_id).id)
+            self._known[process_id] = found or shipped(process_id)
+        return self._known[process_id]
+
+    def called(self, element: Element, process_id: str) -> Process | None:
+        """Return the process that a call activity starts, which may be bound to an older version."""
+        call = element.call
+        if call is None or call.binding not in {"version", "versionTag"}:
+            return self.get(process_id)
+        for one in definitions(self._read, process_id):
+            if one.version == call.version if call.binding == "version" else one.version_tag == call.version_tag:
+                return self._read.deployments.process(one.id)
+        return self.get(process_id)

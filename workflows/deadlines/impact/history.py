@@ -1,0 +1,50 @@
+"""Selects the observed durations that a schedule uses."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Collection
+from typing import Final
+
+from engine import UnitOfWork
+from workflows.deadlines.analytics import Spread, observed_durations
+from workflows.deadlines.impact.critical_path import Observed
+from workflows.deadlines.impact.nodes import Node
+from workflows.deadlines.impact.results import Basis
+from workflows.plans.access.visibility import Sight
+
+MIN_CASES: Final = 3
+"""A task that was completed fewer times keeps its due date."""
+
+
+class History:
+    """The history that a user may see. It reads each process once."""
+
+    def __init__(self, read: UnitOfWork, sight: Sight | None, min_cases: int = MIN_CASES) -> None:
+        self._read, self._sight, self._min_cases = read, sight, min_cases
+        self._processes: set[str] = set()
+        self._spreads: dict[tuple[str, str], Spread] = {}
+
+    def durations(self, nodes: Collection[Node], basis: Basis) -> Observed:
+        """Return the working days of those tasks that have enough history."""
+        if basis is Basis.DUE or self._sight is None:
+            return {}
+        if missing := {node.process_id for node in nodes} - self._processes:
+            self._spreads |= observed_durations(self._read, missing, self._sight, min_completed=self._min_cases)
+            self._processes |= missing
+        found = {}
+        for node in nodes:
+            spread = self._spreads.get(node.key, Spread())
+            days = spread.median if basis is Basis.MEDIAN else spread.p90
+            if node.is_task and days is not None:
+                found[node.key] = math.ceil(days)
+        return found
+
+    def median(self, key: tuple[str, str]) -> tuple[int | None, int]:
+        """Return the median that `durations` used for a task, and the number of cases behind it."""
+        spread = self._spreads.get(key, Spread())
+        return None if spread.median is None else math.ceil(spread.median), spread.count
+
+    def fewest_cases(self, observed: Observed) -> int:
+        """Return the smallest number of cases behind any of these durations."""
+        return min((self._spreads[key].count for key in observed), default=0)

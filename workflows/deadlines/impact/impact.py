@@ -1,0 +1,282 @@
+"""Compares the schedule of a draft with that of the versions in force.
+
+Turns the dates of a network's nodes into steps, milestones and critical paths.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
+from contextlib import suppress
+
+from sqlalchemy import select
+
+from engine import Bundle, Process, UnitOfWork, walk_from
+from workflows.core.calendar import day_of, read_calendar
+from workflows.core.form_values import day
+from workflows.core.process_ids import ORDER
+from workflows.deadlines.impact.context import Context, CycleCalendars
+from workflows.deadlines.impact.critical_path import Timing
+from workflows.deadlines.impact.diagrams import Library, definitions, shipped
+from workflows.deadlines.impact.expected_path import Diagram
+from workflows.deadlines.impact.history import History
+from workflows.deadlines.impact.network import Network
+from workflows.deadlines.impact.nodes import Node, messages_of
+from workflows.deadlines.impact.results import (
+    Basis,
+    Comparison,
+    CriticalPath,
+    DraftImpact,
+    Milestone,
+    MilestoneChange,
+    NotCalculable,
+    ProcessImpact,
+    Reason,
+    Schedule,
+    Source,
+    StepDates,
+)
+from workflows.deadlines.impact.statutory import CLUSTER, CLUSTER_INPUT, CYCLE, NATIONAL, PROVINCE
+from workflows.organization.assignees import ACTION_CYCLE, ACTION_PLAN
+from workflows.organization.geography import NATION, provinces
+from workflows.organization.structure.calendar_areas import areas_of
+from workflows.organization.structure.installation_scope import served
+from workflows.plans.access.visibility import Sight
+from workflows.plans.models import Cycle
+from workflows.plans.rules.plan_types import in_family
+from workflows.plans.schedule.cycles import USUAL_NOTICE_DAYS
+from workflows.plans.schedule.local_calendar import proposed_calendar
+from workflows.plans.states import CycleKind, CycleState
+from workflows.processes.calendar_steps import CALENDAR_NAMES
+
+
+def draft_impact(read: UnitOfWork, draft_id: int, sight: Sight | None = None) -> DraftImpact:
+    """Return what a draft does to the dates of every process that uses it, or why that cannot be calculated.
+
+    Observed durations come from the plans within `sight`. Without it, only due dates are used.
+
+    Raises:
+        DraftNotFound: The draft does not exist.
+    """
+    read.drafts.get(draft_id)
+    return bundles_impact(read, read.drafts.bundles(draft_id), sight)
+
+
+def bundles_impact(read: UnitOfWork, bundles: Iterable[Bundle], sight: Sight | None = None) -> DraftImpact:
+    """Return `draft_impact` for processes that are already parsed, such as an earlier version."""
+    drafted = {bundle.process.id: bundle.process for bundle in bundles}
+    if not drafted:
+        return DraftImpact(reason=Reason.NO_PROCESS)
+    try:
+        for process in drafted.values():
+            Diagram(process).check()
+        return _Calculation(read, drafted, sight).impact()
+    except NotCalculable as error:
+        return DraftImpact(reason=error.reason, reason_element=error.element)
+
+
+class _Calculation:
+    def __init__(self, read: UnitOfWork, drafted: Mapping[str, Process], sight: Sight | None) -> None:
+        self._read, self._drafted = read, drafted
+        self._before, self._after = Library(read), Library(read, drafted)
+        self._history = History(read, sight)
+        self._unit = served(read.session)
+        newest = select(Cycle).where(Cycle.state == CycleState.ISSUED).order_by(Cycle.id.desc()).limit(1)
+        self._kind = CycleKind.ACTION_PLAN if drafted.keys() & {ACTION_PLAN, ACTION_CYCLE} else CycleKind.NEW_PLAN
+        self._cycle = read.session.scalar(newest.where(in_family(self._kind)))
+        self._own = sorted({*drafted, *(one.key for one in definitions(read))} - set(ORDER))
+
+    def impact(self) -> DraftImpact:
+        plans = [PROVINCE] if self._unit in provinces() else [PROVINCE, CLUSTER]
+        found = []
+        covered: set[str] = set()
+        for root in [*plans, *self._own]:
+            if used := self._drafted.keys() & self._used([root, *self._partners(root, self._after)]):
+                found.append(self._compare(root))
+                covered |= used
+        found += [self._compare(root) for root in self._drafted if root not in covered]
+        in_cycle = any(one.process_id in ORDER for one in found)
+        return DraftImpact(tuple(found), self._cycle.name if self._cycle and in_cycle else "")
+
+    def _used(self, roots: Collection[str]) -> set[str]:
+        """Return some processes and all that they call, directly or indirectly."""
+
+        def called(key: str) -> list[str]:
+            process = self._after.get(key)
+            elements = process.elements.values() if process else ()
+            return [one.call.process_id.text.strip('" ') for one in elements if one.call]
+
+        return set(walk_from(roots, called))
+
+    def _partners(self, root: str, library: Library) -> list[str]:
+        """Return the other processes for whose messages a process waits."""
+
+        def names(key: str, side: int) -> set[str]:
+            process = library.get(key)
+            return {messages_of(one)[side] for one in process.elements.values()} - {""} if process else set()
+
+        def senders(key: str) -> list[str]:
+            awaited = names(key, 1)
+            return [other for other in self._own if awaited and awaited & names(other, 0)]
+
+        inside = self._used([root])
+        own = [key for key in walk_from(sorted(inside), senders) if key not in inside]
+        return [NATIONAL, *own] if root in {PROVINCE, CLUSTER, ACTION_PLAN} else own
+
+    def _context(self, root: str) -> Context:
+        session, start, cycle = self._read.session, day_of(self._read.now), self._cycle
+        if root not in ORDER:
+            return Context(session, self._unit, start, {}, None, by_letter=False)
+        if cycle is None:
+            days_off = read_calendar(session, areas_of(session, self._unit)).days_off
+            rows = proposed_calendar(
+                self._unit, self._kind, "", today=start, days_off=days_off, notice_days=USUAL_NOTICE_DAYS
+            )
+            days = {str(row["step"]): (day(row, "due") or start, False) for row in rows}
+        else:
+            days = dict(CycleCalendars(session, [cycle.id]).of(cycle.id, self._unit))
+            start = min([cycle.circular_date or day_of(cycle.opened_at), *(date for date, _ordered in days.values())])
+        return Context(session, self._unit, start, days, cycle, by_letter=self._unit != NATION)
+
+    def _network(self, root: str, library: Library, context: Context) -> tuple[list[Node], Node]:
+        network, process = Network(library, context), library.get(root)
+        if process is None:
+            raise NotCalculable(Reason.NO_PROCESS)
+        if root == CLUSTER and (province := library.get(PROVINCE)):
+            network.add(province)
+            network.keep_senders(CLUSTER_INPUT)
+        last = network.add(process)
+        for partner in filter(None, map(library.get, self._partners(root, library))):
+            network.add(partner)
+        return network.connected(), last
+
+    def _targets(self, root: str, context: Context) -> dict[str, dt.date]:
+        """Return the cycle dates that leave too little time for the shipped steps after them, moved earlier.
+
+        Only the shipped process moves dates. Otherwise, any added step would silently shorten the work before it.
+        """
+        if root not in {PROVINCE, CLUSTER, CYCLE, ACTION_PLAN, ACTION_CYCLE}:
+            return {}
+        nodes, _last = self._network(root, Library(self._read, {key: shipped(key) for key in ORDER}), context)
+        targets: dict[str, dt.date] = {}
+        for node, limit in Timing(nodes, context, {}, {}).limits(context.deadlines, {}).items():
+            if node.cycle_step and limit.day < targets.get(node.cycle_step, context.deadlines[node.cycle_step]):
+                targets[node.cycle_step] = limit.day
+        return targets
+
+    def _compare(self, root: str) -> ProcessImpact:
+        context = self._context(root)
+        targets = self._targets(root, context)
+        new, new_end = self._network(root, self._after, context)
+        old: Sequence[Node] = ()
+        old_end: Node | None = None
+        with suppress(NotCalculable):
+            old, old_end = self._network(root, self._before, context)
+        comparisons = []
+        for basis in Basis:
+            observed = self._history.durations([*old, *new], basis)
+            if basis is not Basis.DUE and not observed:
+                continue
+            before = None
+            with suppress(NotCalculable):
+                before = schedule_of(Timing(old, context, targets, observed), old_end) if old_end else None
+            unchanged = {key: days for key, days in observed.items() if self._keeps_due_date(*key)}
+            after = schedule_of(Timing(new, context, targets, unchanged), new_end)
+            cases = self._history.fewest_cases(observed)
+            comparisons.append(Comparison(basis, before, after, _changes(before, after), cases))
+        process = self._after.get(root)
+        name = process.name if process and process.name else root
+        provisional = context.calendar.not_announced(context.start, max(one.after.end for one in comparisons))
+        calls_draft = any(key != root and key in self._drafted for key in self._used([root]))
+        return ProcessImpact(root, name, context.unit, context.start, tuple(comparisons), provisional, calls_draft)
+
+    def _keeps_due_date(self, process_id: str, element_id: str) -> bool:
+        """Return whether a task's history still applies. It says nothing about a due date that the draft changes."""
+        rules = set()
+        for process in (self._before.get(process_id), self._after.get(process_id)):
+            element = process.elements.get(element_id) if process else None
+            rule = element.user_task.due_date if element and element.user_task else None
+            rules.add(rule.text.strip('" ') if rule else "")
+        return len(rules) == 1
+
+
+def _changes(before: Schedule | None, after: Schedule) -> tuple[MilestoneChange, ...]:
+    old = {one.code: one for one in before.milestones} if before else {}
+    new = {one.code: one for one in after.milestones}
+    either = filter(None, map((old | new).get, CALENDAR_NAMES))
+    return tuple(
+        MilestoneChange(one.code, one.name, one.deadline, old.get(one.code), new.get(one.code)) for one in either
+    )
+
+
+def schedule_of(timing: Timing, last: Node) -> Schedule:
+    """Return the schedule of the process that ends at the node `last`."""
+    steps, context = dict(_steps(timing)), timing.context
+    return Schedule(
+        steps=tuple(sorted(steps.values(), key=lambda step: (step.start, step.end))),
+        milestones=tuple(_milestones(timing, steps)),
+        end=timing.end[last],
+        days=context.days_off.between(context.start, timing.end[last]),
+        path=_critical_path(timing, last, steps),
+    )
+
+
+def _steps(timing: Timing) -> Iterator[tuple[Node, StepDates]]:
+    context, between = timing.context, timing.context.days_off.between
+    limits = timing.limits(context.deadlines, {} if timing.observed else context.deadlines)
+    open_until = {
+        timing.undated_step(branch): timing.end[node]
+        for node in timing.nodes
+        for branch in node.after
+        if branch not in timing.awaited[node]
+    }
+    for node in timing.nodes:
+        source, start = timing.source(node), timing.start[node]
+        end = open_until.get(node, timing.end[node.ends_with or node])
+        end = min([end, *(timing.end[one] for one in node.cancelled_by)])
+        if source is None or end < start or (source is Source.TIMER and end < timing.end[node]):
+            continue
+        latest = limits[node].day if node in limits else None
+        due, slack = node.due(start) if node.is_task else None, between(end, latest) if latest else None
+        yield node, StepDates(*node.key, node.name, source, start, end, between(start, end), due, latest, slack)
+
+
+def _milestones(timing: Timing, steps: Mapping[Node, StepDates]) -> Iterator[Milestone]:
+    context = timing.context
+    missed = {node for node in timing.nodes if timing.end[node] > context.deadlines.get(node.milestone, dt.date.max)}
+    for code, name in CALENDAR_NAMES.items():
+        nodes = [node for node in timing.nodes if node.milestone == code]
+        if not nodes or code not in context.deadlines:
+            continue
+        last, deadline = max(nodes, key=timing.end.__getitem__), context.deadlines[code]
+        earliest, at_risk = timing.end[last], False
+        if last not in missed:  # The time for which the milestone's own task waits for its date is free for other work.
+            prompt = Timing(timing.nodes, context, {**timing.targets, code: dt.date.min}, timing.observed)
+            earliest = max(prompt.end[node] for node in nodes)
+            at_risk = any(node in missed for node in walk_from(nodes, timing.awaited.__getitem__))
+        slack, path = context.slack(earliest, deadline), _critical_path(timing, last, steps)
+        if code in timing.targets and not timing.observed:  # The shipped steps after it need the remaining days.
+            slack = min(slack, max(0, context.slack(earliest, timing.targets[code])))
+        yield Milestone(code, name, deadline, timing.end[last], earliest, slack, path, at_risk)
+
+
+def _critical_path(timing: Timing, last: Node, steps: Mapping[Node, StepDates]) -> CriticalPath:
+    chain = [last]
+    while awaited := timing.awaited[chain[-1]]:
+        # Of two branches that end on the same day, the one with more steps explains more.
+        day = timing.start[chain[-1]]
+        tied = [node for node in awaited if timing.end[node] == day]
+        chain.append(tied[0] if len(tied) == 1 else max(tied, key=lambda node: len(list(node.ancestors()))))
+    chain.reverse()
+    drawn = dict.fromkeys(chain)
+    for node in chain:  # A notice period has no flows, so the diagram shows those between invitation and meeting.
+        if any(one.source is Source.NOTICE for one in node.after):
+            between = next(iter(node.after))
+            while between not in drawn and between.after:
+                drawn[between], between = None, next(iter(between.after))
+    flows = ((node.process_id, flow) for node in drawn for one, flow in node.after.items() if flow and one in drawn)
+    return CriticalPath(
+        steps=tuple(steps[node] for node in chain if node in steps),
+        elements=tuple(dict.fromkeys(node.key for node in drawn if node.element)),
+        flows=tuple(dict.fromkeys(flows)),
+    )

@@ -1,0 +1,222 @@
+"""Unfolds diagrams into one precedence network without loops: subprocesses, calls and messages become plain edges."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
+from decimal import Decimal
+from graphlib import TopologicalSorter
+from typing import Final
+
+from engine import Element, ElementKind, EventKind, Expression, Process, SequenceFlow, Variables
+from workflows.core.process_ids import ORDER
+from workflows.deadlines.impact import statutory
+from workflows.deadlines.impact.context import UNKNOWN, Context
+from workflows.deadlines.impact.diagrams import Library
+from workflows.deadlines.impact.expected_path import Diagram, results_of
+from workflows.deadlines.impact.nodes import Node, messages_of, set_duration
+from workflows.deadlines.impact.results import NotCalculable, Reason, Source
+
+MAX_NODES: Final = 5_000
+MAX_DEPTH: Final = 40
+
+Position = Sequence[tuple[Process, str]]
+"""Where an instance waits: the enclosing subprocesses and call activities, outermost first, and then the element."""
+
+
+@dataclass(frozen=True, slots=True)
+class _Scope:
+    """A process or subprocess that is being unfolded."""
+
+    diagram: Diagram
+    id: str
+    variables: Variables
+    position: Position = ()
+    outer: tuple[tuple[str, str], ...] = ()
+
+
+class Network:
+    """Collects the nodes of one or more processes."""
+
+    def __init__(self, library: Library, context: Context) -> None:
+        self._library, self._context = library, context
+        self._nodes: list[Node] = []
+        self._listeners: list[tuple[str, _Scope]] = []
+
+    def add(self, process: Process, position: Position = ()) -> Node:
+        """Add a process from its start or from a position, and return the node at which it ends."""
+        scope = _Scope(Diagram(process), process.id, self._context.variables, position)
+        return self._unfold(scope, self._node(scope, None, {}))
+
+    def keep_senders(self, message: str) -> None:
+        """Drop everything added so far that does not lead to sending a message."""
+        needed = {one for node in self._nodes if node.sends == message for one in node.ancestors()}
+        self._nodes = [node for node in self._nodes if node in needed]
+        for node in self._nodes:
+            node.milestone, node.cancelled_by = "", []
+
+    def connected(self) -> list[Node]:
+        """Connect receivers to their senders, and return all nodes so that each follows its predecessors."""
+        for message, scope in self._listeners:
+            if any(node.sends == message for node in self._nodes):
+                self._unfold(scope, self._node(scope, None, {}))
+        for receiver in (node for node in self._nodes if node.receives):
+            for sender in self._nodes:
+                if sender.sends == receiver.receives and receiver not in sender.ancestors():
+                    receiver.after[sender], receiver.source = "", None
+        return list(TopologicalSorter({node: node.after for node in self._nodes}).static_order())
+
+    def _node(self, scope: _Scope, element: Element | None, after: dict[Node, str]) -> Node:
+        if len(self._nodes) >= MAX_NODES or len(scope.outer) > MAX_DEPTH:
+            raise NotCalculable(Reason.TOO_LARGE)
+        self._nodes.append(Node(scope.diagram.process.id, element, after))
+        return self._nodes[-1]
+
+    def _unfold(self, scope: _Scope, entry: Node) -> Node:
+        """Add the expected path through a scope, and return the node at which the scope ends."""
+        diagram, first = scope.diagram, len(self._nodes)
+        owner = diagram.process.elements.get(scope.id)
+        one_by_one = owner is not None and owner.ad_hoc is not None and owner.ad_hoc.sequential
+        arriving: dict[str, dict[Node, str]] = {}
+        choices: dict[str, set[str]] = {}  # the flows of open choices without which an element is not reached
+        ends: dict[Node, str] = {}
+        terminating: list[Node] = []
+        last = entry
+        for element, variables, flows in self._path(scope):
+            position = scope.position if scope.position and scope.position[0][1] == element.id else ()
+            after = arriving.get(element.id, {}) | ({last: ""} if one_by_one else {})
+            last = self._element(replace(scope, variables=variables, position=position), element, after or {entry: ""})
+            for flow in flows:
+                arriving.setdefault(flow.target, {})[last] = flow.id
+                chosen = {flow.id} if len(flows) > 1 and diagram.is_choice(element) else set()
+                chosen |= choices.get(element.id, set())
+                choices[flow.target] = choices.get(flow.target, chosen) & chosen
+            if not flows:
+                ends[last] = ""
+            if element.event_kind is EventKind.TERMINATE and not choices.get(element.id):
+                terminating.append(last)
+        for handler in (one for one in diagram.children(scope.id) if one.triggered_by_event):
+            for start in diagram.children(handler.id):
+                if start.kind is ElementKind.START_EVENT and (message := messages_of(start)[1]):
+                    self._listeners.append((message, replace(scope, id=handler.id, position=())))
+        return self._race(self._node(scope, None, ends or {entry: ""}), terminating, first)
+
+    def _path(self, scope: _Scope) -> list[tuple[Element, Variables, list[SequenceFlow]]]:
+        """Return a scope's expected elements in order, each with its known variables and forward flows."""
+        diagram = scope.diagram
+        starts = [scope.position[0][1]] if scope.position else diagram.starts(scope.id)
+        seen: dict[str, tuple[Element, Variables, list[SequenceFlow]]] = {}
+        finished: dict[str, None] = {}
+        stack: list[tuple[str, Variables | None]] = [(key, scope.variables) for key in starts]
+        while stack:  # depth first; an entry without variables marks the way back out of an element
+            key, variables = stack.pop()
+            if variables is None:
+                finished[key] = None
+            elif key not in seen:
+                element = diagram.process.elements[key]
+                known = self._assign(variables, results_of(element), diagram.ambiguous)
+                flows = self._followed(replace(scope, variables=known), element)
+                flows = [
+                    one for one in flows if one.target in finished or (one.target not in seen and one.target != key)
+                ]
+                seen[key] = (element, variables, flows)
+                stack += [(key, None), *((flow.target, known) for flow in flows)]
+        return [seen[key] for key in reversed(finished)]
+
+    def _followed(self, scope: _Scope, element: Element) -> list[SequenceFlow]:
+        flows = scope.diagram.followed(element, lambda condition: self._constant(scope, condition))
+        elements = scope.diagram.process.elements
+        return [flow for flow in flows if messages_of(elements[flow.target])[1] not in statutory.EXCEPTIONAL_MESSAGES]
+
+    def _element(self, scope: _Scope, element: Element, after: dict[Node, str]) -> Node:
+        """Add an element with its repetitions and timeouts, and return its last node."""
+        first = len(self._nodes)
+        entry = last = self._node(scope, element, after)
+        for item in self._items(scope, element):
+            last = self._once(replace(scope, variables={**scope.variables, **item}), element, last)
+        if element.kind is ElementKind.EVENT_BASED_GATEWAY:
+            return last
+        gateways = [one.element for one in after if one.element and one.element.kind is ElementKind.EVENT_BASED_GATEWAY]
+        timers = [timer for host in (element, *gateways) for timer in scope.diagram.timeouts(host)]
+        if not timers:
+            return last
+        racing = [last, *(self._once(replace(scope, position=()), timer, entry) for timer in timers)]
+        return self._race(self._node(scope, None, dict.fromkeys(racing, "")), racing, first)
+
+    def _race(self, end: Node, racing: list[Node], first: int) -> Node:
+        """Let the first of `racing` end a part of the network, and cancel the nodes from index `first` on."""
+        end.racing = racing
+        for node in self._nodes[first:-1] if racing else ():
+            node.cancelled_by.append(end)
+        return end
+
+    def _items(self, scope: _Scope, element: Element) -> list[Variables]:
+        """Return the variables of each consecutive pass. Parallel instances, or an unknown number, count as one."""
+        many = element.multi_instance
+        size = (many.input_collection or many.cardinality) if many else None
+        if many is None or size is None or scope.position:
+            return [{}]
+        value = self._constant(scope, size)
+        items: list[Variables] = [{}]
+        if isinstance(value, list):
+            items = [{many.input_element or "": item} for item in value]
+        elif isinstance(value, int | Decimal) or (isinstance(value, str) and value.isdecimal()):
+            items *= int(max(Decimal(0), min(Decimal(value), Decimal(MAX_NODES))))
+        return items if many.sequential else items[:1]
+
+    def _once(self, scope: _Scope, element: Element, previous: Node) -> Node:
+        if inner := self._inner(scope, element):
+            return self._unfold(inner, previous)
+        node = self._node(scope, element, {previous: ""})
+        node.sends, node.receives = messages_of(element)
+        node.milestone, node.is_open = statutory.milestone_of(node.process_id, element), bool(scope.position)
+        set_duration(node, element, scope.variables, self._context)
+        return self._with_notice(scope, node) if node.source and statutory.is_meeting(element) else node
+
+    def _with_notice(self, scope: _Scope, meeting: Node) -> Node:
+        """Return the node at which a meeting ends. Its task opens at once, but cannot end within the notice period."""
+        work = ((node, statutory.work_of(node.element)) for node in meeting.ancestors() if node.element)
+        invitation = next((node for node, kind in work if kind == statutory.SENDS_INVITATION), None)
+        if invitation is None:
+            return meeting
+        period = dt.timedelta(self._context.notice_days)
+        notice = self._node(scope, meeting.element, {invitation: ""})
+        notice.source = Source.NOTICE
+        notice.due = lambda start: self._context.days_off.next_working(start + period)
+        meeting.ends_with = self._node(scope, None, {meeting: "", notice: ""})
+        return meeting.ends_with
+
+    def _inner(self, scope: _Scope, element: Element) -> _Scope | None:
+        """Return the scope that a subprocess or call activity opens."""
+        diagram, key, position = scope.diagram, element.id, scope.position[1:]
+        here = (diagram.process.id, element.id)
+        if element.call:
+            name = self._constant(scope, element.call.process_id)
+            if name is UNKNOWN and not position:
+                return None
+            called = position[0][0] if position else self._library.called(element, str(name))
+            if called is None or here in scope.outer:
+                raise NotCalculable(Reason.UNKNOWN_CALL, element.name or element.id)
+            diagram, key = Diagram(called), called.id
+        elif not diagram.children(element.id):
+            return None
+        variables = self._assign(scope.variables, {one.target: one.source for one in element.inputs}, diagram.ambiguous)
+        return _Scope(diagram, key, variables, position, (*scope.outer, here))
+
+    def _constant(self, scope: _Scope, expression: Expression) -> object:
+        self._context.track(expression)
+        expected = self._context.expected if scope.diagram.process.id in ORDER else {}
+        return self._context.constant(expression, {**scope.variables, **expected})
+
+    def _assign(self, variables: Variables, sources: Mapping[str, Expression], ambiguous: set[str]) -> Variables:
+        """Return the known variables after some assignments. A null is a placeholder that a later step fills."""
+        known = dict(variables)
+        for name, source in sources.items():
+            value = UNKNOWN if name in ambiguous or "." in name else self._context.constant(source, known)
+            if value is UNKNOWN or value is None:
+                known.pop(name.partition(".")[0], None)
+            else:
+                known[name] = value
+                self._context.track(source, name)
+        return known

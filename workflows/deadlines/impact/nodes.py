@@ -1,0 +1,107 @@
+"""The nodes of a precedence network, and how long each one takes."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass, field
+from functools import cache
+from typing import Final
+
+from engine import Element, ElementKind, Expression, Variables, walk_from
+from workflows.deadlines.impact.context import Context
+from workflows.deadlines.impact.results import Source
+from workflows.deadlines.impact.statutory import AWAITS_RESULT, READS_CUT_OFF, work_of
+from workflows.processes.cycle_dates import CYCLE_DUE, read_cycle_date
+
+_MUCH_LATER: Final = dt.timedelta(days=400)
+_THROWING: Final = frozenset({ElementKind.SEND_TASK, ElementKind.INTERMEDIATE_THROW_EVENT, ElementKind.END_EVENT})
+
+
+@dataclass(eq=False, slots=True)
+class Node:
+    """One pass through an element. It starts when all nodes in `after` have ended, or the first of `racing`."""
+
+    process_id: str
+    element: Element | None = None
+    after: dict[Node, str] = field(default_factory=dict, repr=False)  # each with the ID of its sequence flow, if any
+    racing: list[Node] = field(default_factory=list, repr=False)
+    cancelled_by: list[Node] = field(default_factory=list, repr=False)
+    ends_with: Node | None = field(default=None, repr=False)  # a later node until which the task stays open
+    source: Source | None = None  # None for what takes no time and is not listed
+    due: Callable[[dt.date], dt.date | None] = lambda _start: None
+    is_fixed: bool = False  # `due` does not depend on the start
+    cycle_step: str = ""  # the step of the cycle's calendar on whose date it is due
+    milestone: str = ""
+    sends: str = ""
+    receives: str = ""
+    is_open: bool = False
+
+    @property
+    def key(self) -> tuple[str, str]:
+        """The IDs of the process and the element."""
+        return self.process_id, self.element.id if self.element else ""
+
+    @property
+    def name(self) -> str:
+        """The element's name, or else its ID."""
+        return (self.element.name or self.element.id) if self.element else ""
+
+    @property
+    def is_task(self) -> bool:
+        """Whether a person completes it."""
+        is_work = self.source not in {None, Source.NOTICE}
+        return is_work and self.element is not None and self.element.kind is ElementKind.USER_TASK
+
+    def ancestors(self) -> Iterator[Node]:
+        """Yield the node and everything that it waits for, nearest first."""
+        return walk_from([self], lambda node: node.after)
+
+
+def messages_of(element: Element) -> tuple[str, str]:
+    """Return the names of the message that an element sends and of the one that it receives; either may be empty."""
+    message = element.message or next((event.message for event in element.events if event.message), None)
+    name = message.name.text if message else ""
+    return (name, "") if element.kind in _THROWING else ("", name)
+
+
+def set_duration(node: Node, element: Element, variables: Variables, context: Context) -> None:
+    """Give a node the due date or timer of its element."""
+    if element.properties.get("saanphaen:stage") in context.done_earlier or element.kind is ElementKind.START_EVENT:
+        return
+    rule = next((event.timer.value for event in element.events if event.timer), None)
+    if element.kind is ElementKind.USER_TASK:
+        node.source = Source.UNKNOWN
+        rule = element.user_task.due_date if element.user_task else None
+        if rule is None and node.key == AWAITS_RESULT and not node.is_open:
+            rule = Expression(f"{CYCLE_DUE}notification", is_feel=False)
+    elif work_of(element) == READS_CUT_OFF:
+        rule = Expression(f"{CYCLE_DUE}cluster_inputs", is_feel=False)
+    elif rule or node.receives or element.call:
+        node.source = Source.UNKNOWN
+    if rule is not None:
+        _apply_rule(node, element, rule, variables, context)
+
+
+def _apply_rule(node: Node, element: Element, rule: Expression, variables: Variables, context: Context) -> None:
+    for given in element.inputs:
+        context.track(given.source, given.target)
+    context.track(rule)
+
+    @cache
+    def due(start: dt.date) -> dt.date | None:
+        scope = dict(variables)
+        for mapping in element.inputs:
+            scope[mapping.target] = context.value(mapping.source, scope, start)
+        return context.due(context.value(rule, scope, start), start, {**context.variables, **scope})
+
+    if due(context.start) is None:
+        return
+    node.due, node.is_fixed = due, due(context.start) == due(context.start + _MUCH_LATER)
+    if not node.is_task:
+        node.source = Source.TIMER
+        return
+    node.source = Source.FIXED_DATE if node.is_fixed else Source.PERIOD
+    named = read_cycle_date(context.value(rule, variables, context.start))
+    if named and named.distance is None and named.step in context.deadlines:
+        node.cycle_step = named.step

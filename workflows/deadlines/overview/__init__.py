@@ -1,0 +1,54 @@
+"""Who is late, why, and what will be late: boards over all due dates that run, as far as somebody sees.
+
+`extent_of(session, sight, at)` says how far; `deadline_board`, `worklist`, `due_days`, `on_time_rates` and
+`sums_by_cause` read, `forecast_steps` and `forecast_plan` look ahead; `remind` and `record_cause` write, in the
+transaction of whoever asks.
+"""
+
+from __future__ import annotations
+
+from workflows.deadlines.overview.board import Cell, DeadlineBoard, Lateness, Row, deadline_board
+from workflows.deadlines.overview.board_stages import COLUMNS
+from workflows.deadlines.overview.delay_causes import Cause, CauseSum, record_cause, sums_by_cause
+from workflows.deadlines.overview.forecast_dates import Outlook
+from workflows.deadlines.overview.forecasts import forecast_plan, forecast_steps
+from workflows.deadlines.overview.manual_reminders import remind
+from workflows.deadlines.overview.month import DueDay, DueStep, due_days, month_after, steps_due
+from workflows.deadlines.overview.on_time_rates import Rate, UnitRates, months_until, on_time_rates
+from workflows.deadlines.overview.visibility import Extent, Place, extent_of, home_of
+from workflows.deadlines.overview.worklist import Wish, WorkItem, WorkPage, find_item, worklist
+
+__all__ = [
+    "COLUMNS",
+    "Cause",
+    "CauseSum",
+    "Cell",
+    "DeadlineBoard",
+    "DueDay",
+    "DueStep",
+    "Extent",
+    "Lateness",
+    "Outlook",
+    "Place",
+    "Rate",
+    "Row",
+    "UnitRates",
+    "Wish",
+    "WorkItem",
+    "WorkPage",
+    "deadline_board",
+    "due_days",
+    "extent_of",
+    "find_item",
+    "forecast_plan",
+    "forecast_steps",
+    "home_of",
+    "month_after",
+    "months_until",
+    "on_time_rates",
+    "record_cause",
+    "remind",
+    "steps_due",
+    "sums_by_cause",
+    "worklist",
+]

@@ -1,0 +1,34 @@
+"""The columns of the deadline board: the stages of a plan's path, and one for all other work."""
+
+from __future__ import annotations
+
+from functools import cache
+from typing import Final
+
+from workflows.plans.rules.steps import BOARD_STAGES, Stage, shown_in
+from workflows.processes.definitions import stages
+
+OTHER: Final = "other"
+_REVIEW: Final = frozenset({"screening", "regional_review", "policy_committee", "cabinet"})
+"""What the nation does with a plan stands in the one column in which the plan's unit waits for it."""
+_OF_ACTION_PLANS: Final = {"proposals": "data_returns", "ranking": "draft"}
+
+COLUMNS: Final = (*BOARD_STAGES, Stage(OTHER, "งานอื่น", ""))
+_KNOWN: Final = frozenset(stage.code for stage in BOARD_STAGES)
+
+
+def column_of(process_id: str, element_id: str) -> str:
+    """Return the column of an element; one of a diagram that nobody shipped is other work."""
+    return _columns().get((process_id, element_id), OTHER)
+
+
+def elements_of(column: str) -> list[tuple[str, str]]:
+    """Return the elements of a column, by process and element; of other work those that are known to be elsewhere."""
+    return sorted(element for element, found in _columns().items() if (found == column) is (column != OTHER))
+
+
+@cache
+def _columns() -> dict[tuple[str, str], str]:
+    found = {key: "review" if stage in _REVIEW else shown_in(stage, key[1]) for key, stage in stages().items()}
+    found = {key: _OF_ACTION_PLANS.get(stage, stage) for key, stage in found.items()}
+    return {element: stage for element, stage in found.items() if stage in _KNOWN}

@@ -1,0 +1,29 @@
+"""What the deadline room refuses, and why."""
+
+from __future__ import annotations
+
+from workflows.core.errors import DomainError
+
+
+class DeadlineNotFound(DomainError):
+    """Expected a due date that runs and that one may see, but there is none."""
+
+    code = "deadline_not_found"
+
+
+class AlreadyReminded(DomainError):
+    """Expected a due date of which nobody was reminded today, but somebody was."""
+
+    code = "already_reminded"
+
+
+class NobodyToRemind(DomainError):
+    """Expected an owner, but the position is held by nobody and none is above it."""
+
+    code = "nobody_to_remind"
+
+
+class CauseRefused(DomainError):
+    """Expected a late step and one of the known causes, with a note where it is another one."""
+
+    code = "cause_refused"

@@ -1,0 +1,102 @@
+"""On-time rates: of the due dates of a month, how many were met, by unit; and the days of one month with theirs."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from sqlalchemy import ColumnElement, Integer, bindparam, case, func, literal, or_, select
+from sqlalchemy.orm import Session
+
+from workflows.core.calendar import BANGKOK
+from workflows.deadlines.due_dates.models import CAME_LATE, RUNNING, Clock
+from workflows.deadlines.due_dates.states import ClockState
+from workflows.deadlines.overview.visibility import Extent, Place, home_of
+from workflows.plans.queries.provenance import tasks_before_adoption
+
+MONTHS: Final = 12
+_C: Final = Clock.__table__.c
+_COUNTS: Final = or_(_C.state.in_((ClockState.MET, ClockState.MISSED)), RUNNING)
+
+
+@dataclass(frozen=True, slots=True)
+class Rate:
+    """Of the due dates that came, those that were met."""
+
+    due: int
+    met: int
+
+    @property
+    def percent(self) -> int:
+        """The share of those met, rounded down, so that 100 means all of them."""
+        return self.met * 100 // self.due if self.due else 0
+
+    def __add__(self, other: Rate) -> Rate:
+        return Rate(self.due + other.due, self.met + other.met)
+
+
+NOTHING: Final = Rate(0, 0)
+
+
+@dataclass(frozen=True, slots=True)
+class UnitRates:
+    """One unit, month by month; a month in which nothing was due is missing."""
+
+    place: Place
+    months: Mapping[dt.date, Rate]
+
+    @property
+    def whole(self) -> Rate:
+        """The rate over all months."""
+        return sum(self.months.values(), NOTHING)
+
+
+def months_until(now: dt.datetime, count: int = MONTHS) -> tuple[dt.date, ...]:
+    """Return the first days of the latest months in Thailand, the present one last."""
+    today = now.astimezone(BANGKOK).date()
+    last = today.year * 12 + today.month - 1
+    return tuple(dt.date(index // 12, index % 12 + 1, 1) for index in range(last - count + 1, last + 1))
+
+
+def on_time_rates(
+    session: Session, extent: Extent, months: Sequence[dt.date], *, now: dt.datetime
+) -> tuple[UnitRates, ...]:
+    """Return the rates of an extent for months in a row.
+
+    A due date belongs to the month in which it fell, as it stands now: extended ones to the later month. One that has
+    passed while its step is open was not met; one that has not come yet, stands still or was cancelled, counts nowhere;
+    nor does one that had passed before its task came, nor work done before adoption.
+    """
+    begins = [_begin(month) for month in months]
+    came = ~CAME_LATE & _COUNTS
+    if earlier := tasks_before_adoption(session):
+        came &= _C.task_id.not_in(earlier)
+    bucket = _bucket(begins[1:])
+    wanted = (
+        select(_C.unit, bucket, func.count(), func.sum(case((_C.state == ClockState.MET, 1), else_=0)))
+        .where(_C.due >= begins[0], _C.due < bindparam("now", type_=_C.due.type), came, extent.counts(session, _C.unit))
+        .group_by(_C.unit, bucket)
+    )
+    sums: dict[str, dict[dt.date, Rate]] = {}
+    for unit, place, due, met in session.connection().execute(wanted, {"now": now}):
+        of_unit = sums.setdefault(home_of(unit), {})
+        of_unit[months[place]] = of_unit.get(months[place], NOTHING) + Rate(due, met)
+    return tuple(UnitRates(place, sums[place.code]) for place in extent.places if place.code in sums)
+
+
+def count_came_late(session: Session, extent: Extent, months: Sequence[dt.date], *, now: dt.datetime) -> int:
+    """Count the due dates of these months that no rate has because they had passed before their tasks came."""
+    fell = (_C.due >= _begin(months[0]), _C.due < now)
+    return session.scalar(select(func.count()).where(*fell, CAME_LATE, _COUNTS, extent.counts(session, _C.unit))) or 0
+
+
+def _bucket(ends: Sequence[dt.datetime]) -> ColumnElement[int]:
+    """Return the number of the month that a due date falls into."""
+    steps = [(_C.due < end, literal(number, Integer)) for number, end in enumerate(ends)]
+    return case(*steps, else_=literal(len(ends), Integer)).label("month") if steps else literal(0, Integer)
+
+
+def _begin(month: dt.date) -> dt.datetime:
+    return dt.datetime(month.year, month.month, 1, tzinfo=BANGKOK).astimezone(dt.UTC)

@@ -1,0 +1,122 @@
+"""How far somebody sees: the units whose due dates stand on their boards, in the order of the country."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection, Iterator
+from dataclasses import dataclass, replace
+from functools import lru_cache
+from typing import Any, Final
+
+from sqlalchemy import ColumnElement, select, true
+from sqlalchemy.orm import Session
+
+from workflows.deadlines.due_dates.models import RUNNING, Clock
+from workflows.organization.geography import NATION, province_of
+from workflows.organization.models import Unit
+from workflows.organization.roles import IN_PROVINCES, UnitKind
+from workflows.organization.structure.installation_scope import served_units
+from workflows.organization.structure.region_tree import GroupedUnit, grouping_at
+from workflows.plans.access.visibility import Sight
+
+_OUTSIDE: Final = ""  # of what lies in no region or cluster
+
+
+@dataclass(frozen=True, slots=True)
+class Place:
+    """A unit with a row of its own: the nation, a region, a cluster, a province; agencies count to their province."""
+
+    code: str
+    name_th: str
+    name_en: str
+    kind: UnitKind
+    region: str
+    cluster: str
+
+
+@dataclass(frozen=True, slots=True)
+class Extent:
+    """Places in the order of the country; `units` are the codes whose work counts to them, None for all there are."""
+
+    places: tuple[Place, ...]
+    units: frozenset[str] | None
+    is_cut: bool = False
+
+    def counts(self, session: Session, column: Any) -> ColumnElement[bool]:
+        """Return the condition that a column names a unit whose work counts to one of the places."""
+        if self.is_cut:
+            codes = {place.code for place in self.places}
+            units = frozenset(codes | _inside(session, codes))
+        elif self.units is None:
+            return true()
+        else:
+            units = self.units
+        condition: ColumnElement[bool] = column.in_(sorted(units))
+        return condition
+
+    def cut(self, *, region: str = "", cluster: str = "", unit: str = "") -> Extent:
+        """Return the part of it in a region, cluster or single place; what is empty cuts nothing."""
+        if not (region or cluster or unit):
+            return self
+        places = tuple(
+            place
+            for place in self.places
+            if (not region or place.region == region)
+            and (not cluster or place.cluster == cluster)
+            and (not unit or place.code == unit)
+        )
+        return replace(self, places=places, is_cut=True)
+
+
+@lru_cache(maxsize=10_000)
+def home_of(unit: str) -> str:
+    """Return the place to which a unit's work counts: the province of an agency, else the unit itself."""
+    return province_of(unit) or unit
+
+
+def extent_of(session: Session, sight: Sight, at: dt.datetime) -> Extent:
+    """Return what somebody sees at a moment: the nation all, others their unit and what is in it.
+
+    A province sees its cluster too, to which it contributes. Unlike the plans of a cycle, which keep the grouping of
+    their year, running work stands where its unit belongs today.
+    """
+    country = tuple(_country(session, at))
+    if (served := served_units(session, at)) is not None:
+        # Work that was opened before the scope changed stays on the board until it is done.
+        working = session.scalars(select(Clock.unit).where(RUNNING).distinct())
+        shown = served | {home_of(unit) for unit in working}
+        country = tuple(place for place in country if place.code in shown)
+    elif sight.is_national:
+        return Extent(country, None)
+    seen = tuple(place for place in country if sight.is_national or _is_seen(place, sight, country))
+    codes = {place.code for place in seen}
+    return Extent(seen, frozenset(codes | _inside(session, codes)))
+
+
+def _country(session: Session, at: dt.datetime) -> Iterator[Place]:
+    nation = session.get(Unit, NATION)
+    if nation is not None:
+        yield _place(nation, _OUTSIDE, _OUTSIDE)
+    for region in grouping_at(session, at):
+        yield _place(region.unit, region.unit.code, _OUTSIDE)
+        for cluster in region.clusters:
+            for unit in (cluster.unit, *cluster.provinces):
+                yield _place(unit, region.unit.code, cluster.unit.code)
+
+
+def _place(unit: GroupedUnit | Unit, region: str, cluster: str) -> Place:
+    return Place(unit.code, unit.name_th, unit.name_en, UnitKind(unit.kind), region, cluster)
+
+
+def _is_seen(place: Place, sight: Sight, country: Collection[Place]) -> bool:
+    if not sight.home:
+        return False
+    if sight.home in (place.code, place.region, place.cluster):
+        return True
+    own = next((other for other in country if other.code == sight.home), None)
+    return sight.upward and own is not None and own.kind is UnitKind.PROVINCE and place.code == own.cluster
+
+
+def _inside(session: Session, provinces: Collection[str]) -> set[str]:
+    """Return the agencies, local governments and partners in these provinces."""
+    return set(session.scalars(select(Unit.code).where(Unit.parent.in_(provinces), Unit.kind.in_(IN_PROVINCES))))

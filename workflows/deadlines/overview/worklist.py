@@ -1,0 +1,179 @@
+"""The work behind the board: due dates that run, the longest overdue first, with owner, cause and last reminder."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass
+from typing import Any, Final
+
+from sqlalchemy import ColumnElement, Row, Select, TextClause, func, not_, select, tuple_
+from sqlalchemy.orm import Session
+
+from workflows.core.calendar import day_of, end_of
+from workflows.deadlines.due_dates.models import RUNNING, Clock, ClockEvent
+from workflows.deadlines.due_dates.states import ClockEventKind
+from workflows.deadlines.overview.board import DUE_SOON, DaysOffOf, Lateness, standing
+from workflows.deadlines.overview.board_stages import OTHER, column_of, elements_of
+from workflows.deadlines.overview.models import CAUSE, DelayCause
+from workflows.deadlines.overview.visibility import Extent, home_of
+from workflows.organization.geography import NATION
+
+PAGE: Final = 25
+MOST_PAGES: Final = 400
+MOST_EXPORTED: Final = 5_000
+
+_C: Final = Clock.__table__.c
+_D: Final = DelayCause.__table__.c
+_E: Final = ClockEvent.__table__.c
+
+
+@dataclass(frozen=True, slots=True)
+class Wish:
+    """What is asked for: a column of the board, how pressing (None is everything that is open), and for which cause.
+
+    An empty cause is what nobody has given one for, None asks for none.
+    """
+
+    column: str = ""
+    lateness: Lateness | None = Lateness.LATE
+    cause: str | None = None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class WorkItem:
+    """One step whose due date runs."""
+
+    clock_id: int
+    task_id: str
+    instance_id: str
+    business_key: str
+    process_id: str
+    element_id: str
+    name: str
+    unit: str
+    home: str
+    """The place on the board to which the unit's work counts."""
+    column: str
+    assignee: str | None
+    groups: tuple[str, ...]
+    users: tuple[str, ...]
+    started_at: dt.datetime
+    due: dt.datetime
+    lateness: Lateness
+    working_days: int
+    """Late by, or left."""
+    cause: str
+    cause_note: str
+    reminded_at: dt.datetime | None
+
+
+@dataclass(frozen=True, slots=True)
+class WorkPage:
+    """One page of the list; `more` tells whether another follows."""
+
+    items: tuple[WorkItem, ...]
+    page: int
+    more: bool
+
+
+def worklist(
+    session: Session,
+    extent: Extent,
+    wish: Wish,
+    *,
+    now: dt.datetime,
+    days_off_of: DaysOffOf,
+    page: int = 1,
+    size: int = PAGE,
+    skip: int = 0,
+) -> WorkPage:
+    """Return a page of the open steps of an extent, the earliest due date first. Page 1 starts after `skip` steps."""
+    page = max(1, min(page, MOST_PAGES))
+    conditions: list[ColumnElement[bool] | TextClause] = [
+        RUNNING,
+        extent.counts(session, _C.unit),
+        *_of_column(wish.column),
+    ]
+    conditions += _pressing(wish.lateness, now, days_off_of)
+    if wish.cause is not None:
+        conditions.append(CAUSE.in_([wish.cause]))
+    wanted = _rows(*conditions).order_by(_C.due, _C.id).offset(skip + (page - 1) * size).limit(size + 1)
+    found = session.connection().execute(wanted).all()
+    reminded = reminded_at(session, [row.id for row in found[:size]])
+    items = tuple(_item(row, reminded.get(row.id), now, days_off_of) for row in found[:size])
+    return WorkPage(items, page, more=len(found) > size)
+
+
+def find_item(
+    session: Session, extent: Extent, clock_id: int, *, now: dt.datetime, days_off_of: DaysOffOf
+) -> WorkItem | None:
+    """Return one open step of an extent; None where it is not open, or lies outside of it."""
+    row = session.connection().execute(_rows(RUNNING, _C.id == clock_id, extent.counts(session, _C.unit))).first()
+    if row is None:
+        return None
+    return _item(row, reminded_at(session, [clock_id]).get(clock_id), now, days_off_of)
+
+
+def reminded_at(session: Session, clocks: Collection[int]) -> Mapping[int, dt.datetime]:
+    """Return when somebody last reminded of these due dates; those of which nobody did are missing."""
+    if not clocks:
+        return {}
+    told = (
+        select(_E.clock_id, func.max(_E.at))
+        .where(_E.clock_id.in_(clocks), _E.kind == ClockEventKind.REMINDED)
+        .group_by(_E.clock_id)
+    )
+    return {row[0]: row[1] for row in session.connection().execute(told)}
+
+
+def _rows(*conditions: ColumnElement[bool] | TextClause) -> Select[Any]:
+    return (
+        select(Clock.__table__, CAUSE.label("cause"), _D.note)
+        .select_from(Clock.__table__.outerjoin(DelayCause.__table__, _D.clock_id == _C.id))
+        .where(*conditions)
+    )
+
+
+def _of_column(column: str) -> list[ColumnElement[bool]]:
+    if not column:
+        return []
+    inside = tuple_(_C.process_id, _C.element_id).in_(elements_of(column))
+    return [not_(inside) if column == OTHER else inside]
+
+
+def _pressing(lateness: Lateness | None, now: dt.datetime, days_off_of: DaysOffOf) -> list[ColumnElement[bool]]:
+    if lateness is None:
+        return []
+    if lateness is Lateness.LATE:
+        return [_C.due < now]
+    soon = end_of(days_off_of(NATION).shift(day_of(now), DUE_SOON))
+    if lateness is Lateness.SOON:
+        return [_C.due >= now, _C.due <= soon]
+    return [_C.due > soon]
+
+
+def _item(row: Row[Any], reminded: dt.datetime | None, now: dt.datetime, days_off_of: DaysOffOf) -> WorkItem:
+    lateness, days = standing(row.due, row.started_at, now, days_off_of(row.unit))
+    return WorkItem(
+        clock_id=row.id,
+        task_id=str(row.task_id),
+        instance_id=str(row.instance_id),
+        business_key=row.business_key or "",
+        process_id=row.process_id,
+        element_id=row.element_id,
+        name=row.name,
+        unit=row.unit,
+        home=home_of(row.unit),
+        column=column_of(row.process_id, row.element_id),
+        assignee=row.assignee,
+        groups=tuple(filter(None, row.groups.split(","))),
+        users=tuple(filter(None, row.users.split(","))),
+        started_at=row.started_at,
+        due=row.due,
+        lateness=lateness,
+        working_days=days,
+        cause=row.cause,
+        cause_note=row.note or "",
+        reminded_at=reminded,
+    )

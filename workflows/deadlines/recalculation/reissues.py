@@ -1,0 +1,27 @@
+"""Updates the clocks and notifies the owners of tasks when an order gives a calendar step a new date."""
+
+from __future__ import annotations
+
+import datetime as dt
+
+from sqlalchemy.orm import Session
+
+from workflows.deadlines.due_dates import OrganizationPositions, keep_counts
+from workflows.deadlines.recalculation.notifications import tell_reissued
+from workflows.plans.schedule.rescheduling import ReissuedDate
+
+
+def follow_reissued_date(session: Session, reissued: ReissuedDate, now: dt.datetime) -> None:
+    """Record how the due dates are now counted, and notify the owners of the tasks that moved."""
+    order = reissued.order
+    # This includes the tasks whose date stays, because it now comes from the order.
+    keep_counts(session, ((task.task_id, task.distance, reissued.day) for task in reissued.following))
+    tell_reissued(
+        session,
+        {task.task_id: task.due for task in reissued.moved},
+        order.new_due,
+        key=f"reissue:{order.id}",
+        reason=f"{order.reason} ({order.order_ref})",
+        positions=OrganizationPositions(),
+        now=now,
+    )

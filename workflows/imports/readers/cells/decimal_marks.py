@@ -1,0 +1,194 @@
+"""Decides from a sheet's own numbers whether 2,525 has a decimal comma or a thousands separator."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field
+from enum import Enum, auto
+from typing import Final
+
+from workflows.imports.readers.formats.formatting import STATUS_MARK
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, Origin
+from workflows.imports.readers.interpretation.interpreter import Interpreter
+from workflows.imports.readers.sheets import Sheet, Value, letters, shown
+
+POINT: Final = "point"
+COMMA: Final = "comma"
+
+
+class _Form(Enum):
+    """What the way a number is written says about the decimal mark."""
+
+    PROVES_COMMA = auto()  # 0,525 and 1.250,50
+    SUGGESTS_COMMA = auto()  # 4,25, which can also be a typing error
+    POINT = auto()  # 4.25 and 1,250,000
+    SUGGESTS_POINT = auto()  # 250,000, and a number that is not stored as text
+    UNCLEAR_COMMA = auto()  # 2,525
+    UNCLEAR_POINT = auto()  # 2.525
+
+
+_FORMS: Final = re.compile(
+    r"(?P<PROVES_COMMA>[0๐],\d+|\d{1,3}(?:[.\s]\d{3})+,\d\d?)"
+    r"|(?P<SUGGESTS_POINT>\d{1,3},[0๐]{3})"
+    r"|(?P<UNCLEAR_COMMA>\d{1,3},\d{3})"
+    r"|(?P<UNCLEAR_POINT>(?![0๐])\d{1,3}\.\d{3})"
+    r"|(?P<SUGGESTS_COMMA>\d+,\d+|\d{1,3}(?:[.\s]\d{3})+,\d+|\d{1,3}(?:\.\d{3}){2,})"
+    r"|(?P<POINT>\d+\.\d+|\d{1,3}(?:[,\s]\d{3})+\.\d+|\d{1,3}(?:,\d{3}){2,})"
+)
+_NUMBER: Final = re.compile(
+    r"\s*+[-−+(฿]? ?(?P<digits>\d++(?>(?:[.,\s]\d++(?!/))*))(?P<dash>[.,]-)?"
+    rf"\s*+(?:[%)]|{STATUS_MARK}|ลบ\.|(?:พัน|หมื่น|แสน|ล้าน)*(?:บาท)?)\s*"
+)
+_POSSIBLE_COMMA: Final = re.compile(r",(?<=\d,)(?:(?<=\D[0๐],)|(?!\d{3}(?!\d)))\d|\.\d{3}[.,]\d")
+_YEARS: Final = re.compile(r"2[05]\d\d(?:,(?:2[05]\d\d))*")
+_REFERENCES: Final = re.compile(r"[1-9]\d?(?:[.,][1-9]\d?)*")
+_FIGURE_HEADING: Final = re.compile(
+    r"2[05]\d\d|๒๕\d\d|บาท|งบ|ร้อยละ|%|ค่า|อัตรา|จำนวน|รวม|value|rate|budget", re.IGNORECASE
+)
+_SMALL_FIGURES: Final = re.compile(r"(?:งบ|วงเงิน).{0,60}ล้าน|ร้อยละ|%", re.DOTALL)
+_SWAPPED: Final = str.maketrans(",.", ".,")
+_ENOUGH: Final = 2  # A single cell can be a typing error.
+_UNCLEAR_PER_CLEAR: Final = 3
+
+
+@dataclass(slots=True)
+class _Column:
+    """The numbers in one column."""
+
+    headings: list[str] = field(default_factory=list)
+    written: list[tuple[int, _Form, re.Match[str]]] = field(default_factory=list)
+    forms: Counter[_Form] = field(default_factory=Counter)
+    has_figures: bool = False
+    """It holds more than references, such as item 1.2 or villages 3,4."""
+
+    @property
+    def heading(self) -> str:
+        return " ".join(self.headings[-3:])
+
+    def add(self, row: int, value: Value) -> None:
+        text = shown(value)
+        number = _NUMBER.fullmatch(text)
+        if number is None or _YEARS.fullmatch(text):
+            if not self.forms:
+                self.headings.append(text)
+        elif not isinstance(value, str):
+            self.forms[_Form.SUGGESTS_POINT] += 1
+        elif found := _FORMS.fullmatch(number["digits"]):
+            form = _Form[str(found.lastgroup)]
+            self.forms[form] += 1
+            self.written.append((row, form, number))
+            self.has_figures = self.has_figures or not _REFERENCES.fullmatch(text.strip())
+
+
+def with_decimal_points(sheet: Sheet, all_text: str, interpreter: Interpreter) -> dict[tuple[int, int], Value]:
+    """Return the cells that use a decimal comma, rewritten with a decimal point, by row and column."""
+    is_chosen = any(key.startswith(Aspect.DECIMAL_MARK) for key in interpreter.given)
+    if not (is_chosen or sheet.delimiter == ";" or _POSSIBLE_COMMA.search(all_text)):
+        return {}
+    columns = _figure_columns(sheet)
+    return {
+        (row, at): _swapped(number)
+        for at, mark in _marks(sheet, columns, interpreter).items()
+        if mark == COMMA
+        for row, form, number in columns[at].written
+        if form is not _Form.POINT
+    }
+
+
+def _figure_columns(sheet: Sheet) -> dict[int, _Column]:
+    columns: dict[int, _Column] = defaultdict(_Column)
+    for row in sheet.rows:
+        for at, value in enumerate(row.values):
+            if value is not None and at not in sheet.hidden_columns:
+                columns[at].add(row.number, value)
+    return {
+        at: column
+        for at, column in sorted(columns.items())
+        if column.written and (column.has_figures or _FIGURE_HEADING.search(column.heading))
+    }
+
+
+def _marks(sheet: Sheet, columns: Mapping[int, _Column], interpreter: Interpreter) -> dict[int, str]:
+    """Decide once for the sheet, or for each column if the columns contradict each other."""
+    own = {at: _own_mark(column.forms) for at, column in columns.items()}
+    is_mixed = {POINT, COMMA} <= set(own.values())
+    if is_mixed or any(key.startswith(f"{Aspect.DECIMAL_MARK}:") for key in interpreter.given):
+        marks = {}
+        for at, column in columns.items():
+            mark, is_sure = _verdict(column.forms if is_mixed else _total(columns.values()))
+            is_sure = is_sure and not (is_mixed and own[at] is None and _unclear(column.forms))
+            marks[at] = _decide(sheet, {at: column}, letters(at), (mark, is_sure), interpreter)
+        return marks
+    if not columns:
+        return {}
+    forms = _total(columns.values())
+    verdict = _verdict(forms)
+    # Programs separate by semicolons where the comma is the decimal mark.
+    has_no_evidence = forms[_Form.UNCLEAR_COMMA] and not (_commas(forms) or forms[_Form.POINT])
+    if has_no_evidence and sheet.delimiter == ";" and any(_SMALL_FIGURES.search(c.heading) for c in columns.values()):
+        verdict = COMMA, False
+    return dict.fromkeys(columns, _decide(sheet, columns, "", verdict, interpreter))
+
+
+def _total(columns: Iterable[_Column]) -> Counter[_Form]:
+    return sum((column.forms for column in columns), Counter())
+
+
+def _commas(forms: Counter[_Form]) -> int:
+    return forms[_Form.PROVES_COMMA] + forms[_Form.SUGGESTS_COMMA]
+
+
+def _unclear(forms: Counter[_Form]) -> int:
+    return forms[_Form.UNCLEAR_COMMA] + forms[_Form.UNCLEAR_POINT]
+
+
+def _own_mark(forms: Counter[_Form]) -> str | None:
+    """Return the mark that a column shows without help from other columns."""
+    mark, is_sure = _verdict(forms)
+    evidence = forms[_Form.POINT] if mark == POINT else forms[_Form.PROVES_COMMA] or _commas(forms) >= _ENOUGH
+    return mark if is_sure and evidence else None
+
+
+def _verdict(forms: Counter[_Form]) -> tuple[str, bool]:
+    """Return the more likely mark, and whether it is certain enough not to ask."""
+    commas, points = _commas(forms), forms[_Form.POINT] + forms[_Form.SUGGESTS_POINT]
+    if forms[_Form.PROVES_COMMA] and not forms[_Form.POINT]:
+        return COMMA, points <= _ENOUGH * commas
+    if points >= _ENOUGH * commas:  # The few cells with a comma are reported as unreadable.
+        return POINT, True
+    if commas <= points or commas * _UNCLEAR_PER_CLEAR < forms[_Form.UNCLEAR_COMMA]:
+        return POINT, not _unclear(forms)
+    if points:
+        return COMMA, not (_unclear(forms) or forms[_Form.SUGGESTS_POINT])
+    return COMMA, commas >= _ENOUGH or not _unclear(forms)
+
+
+def _decide(
+    sheet: Sheet, columns: Mapping[int, _Column], subject: str, verdict: tuple[str, bool], interpreter: Interpreter
+) -> str:
+    mark, is_sure = verdict
+    evidence = (_Form.POINT,) if mark == POINT else (_Form.PROVES_COMMA, _Form.SUGGESTS_COMMA)
+    wanted = evidence if is_sure else (_Form.UNCLEAR_COMMA, _Form.UNCLEAR_POINT, _Form.SUGGESTS_POINT)
+    _, row, at, text = min(
+        (form not in wanted, row, at, number.string)
+        for at, column in columns.items()
+        for row, form, number in column.written
+    )
+    proposal = Choice(
+        aspect=Aspect.DECIMAL_MARK,
+        value=mark,
+        sheet=sheet.name,
+        subject=subject,
+        origin=Origin.FILE if is_sure else Origin.ASSUMED,
+        source=CellRef(sheet.name, row, at),
+        options=(POINT, COMMA),
+    )
+    choice = interpreter.decide(proposal) if is_sure else interpreter.ask(proposal, "decimal_mark", text=text.strip())
+    return choice.value
+
+
+def _swapped(number: re.Match[str]) -> str:
+    text, end = number.string, max(number.end("digits"), number.end("dash"))
+    return text[: number.start("digits")] + number["digits"].translate(_SWAPPED) + text[end:]

@@ -1,0 +1,53 @@
+"""Ditto marks: a cell that holds nothing else repeats the value above it."""
+
+from __future__ import annotations
+
+import re
+from typing import Final
+
+from workflows.imports.readers.non_data_rows import TOTAL
+from workflows.imports.readers.sheets import Row, Sheet, Value, shown
+
+_SIGN: Final = r"""(?:["“”„‟″〃＂]|['‘’′`,] ?['‘’′`,])"""
+_MARK: Final = re.compile(rf"[-–—_.\s]*+(?:{_SIGN}[-–—_.\s]*+){{1,4}}|\s*(?:- ?do ?-|do\.|ditto)\s*", re.IGNORECASE)
+_WORDS: Final = re.compile(
+    r"[-–(\s]*+(?:เช่นเดียวกัน|(?:เช่นเดียวกับ|เหมือน(?:กับ)?|ตาม)(?:ข้าง|ด้าน)(?:บน|ต้น)|(?:same )?as above)[-–).\s]*",
+    re.IGNORECASE,
+)
+
+
+def is_ditto(value: Value, *, words: bool = True) -> bool:
+    """Tell whether a cell is a ditto mark. Pass `words=False` for free text, where "as above" is a statement."""
+    return isinstance(value, str) and bool(_MARK.fullmatch(value) or (words and _WORDS.fullmatch(value)))
+
+
+def has_dittos(sheet: Sheet) -> bool:
+    """Tell whether a sheet has any ditto mark."""
+    return any(map(is_ditto, {value for row in sheet.rows for value in row.values if isinstance(value, str)}))
+
+
+class Dittos:
+    """Resolves the ditto marks of one table. It must see the rows from top to bottom."""
+
+    def __init__(self) -> None:
+        self._above: dict[int, Value] = {}
+
+    def resolve_row(self, row: Row) -> Row:
+        """Resolve the marks of any row. Totals and one-cell headings are left alone, so that no mark repeats them."""
+        texts = [text for value in row.values if (text := shown(value).strip())]
+        if not any(map(is_ditto, texts)) and (len(texts) <= 1 or TOTAL.match(texts[0])):
+            return row
+        return Row(row.number, [self.resolve(at, value) for at, value in enumerate(row.values)])
+
+    def resolve(self, column: int, value: Value, *, words: bool = True) -> Value:
+        """Return a cell's value, or the last value above it for a ditto mark. A mark with nothing above it stays."""
+        if is_ditto(value, words=words):
+            return self._above.get(column, value)
+        if value is not None and not (isinstance(value, str) and not value.strip()):
+            self._above[column] = value
+        return value
+
+
+def without_stray_quote(name: str) -> str:
+    """Remove an unpaired quotation mark from either end of a name."""
+    return name.strip('" ') if name.count('"') == 1 else name

@@ -1,0 +1,62 @@
+"""Copies of a sheet with some cells changed or some rows removed."""
+
+from __future__ import annotations
+
+from bisect import bisect_left
+from collections import defaultdict
+from collections.abc import Collection, Mapping
+from dataclasses import replace
+from itertools import pairwise
+
+from workflows.imports.readers.cells.ditto import is_ditto
+from workflows.imports.readers.sheets import Row, Sheet, Value, shown
+
+Cell = tuple[int, int]
+"""A row's number and a column."""
+
+
+def values_at(sheet: Sheet, cells: Collection[Cell]) -> dict[Cell, Value]:
+    """Return the values of those cells that have one."""
+    rows = {row.number: row.values for row in sheet.rows} if cells else {}
+    return {(row, at): rows[row][at] for row, at in cells if at < len(rows.get(row, ())) and rows[row][at] is not None}
+
+
+def with_values(sheet: Sheet, changes: Mapping[Cell, Value]) -> Sheet:
+    """Return a sheet with new values in some cells. Rows that become empty are removed."""
+    if not changes:
+        return sheet
+    by_row: dict[int, dict[int, Value]] = defaultdict(dict)
+    for (number, at), value in changes.items():
+        by_row[number][at] = value
+    rows = []
+    for row in sheet.rows:
+        if row.number not in by_row:
+            rows.append(row)
+            continue
+        values = dict(enumerate(row.values)) | by_row[row.number]
+        if any(shown(value).strip() for value in values.values()):
+            rows.append(Row(row.number, [values.get(at) for at in range(max(values) + 1)]))
+    return replace(sheet, rows=rows)
+
+
+def without_rows(sheet: Sheet, removed: Collection[int]) -> Sheet:
+    """Return a sheet without some rows. Merged cells and ditto marks below them keep the values that they repeat."""
+    if not removed:
+        return sheet
+    rows = [row for row in sheet.rows if row.number not in removed]
+    numbers = [row.number for row in rows]
+    moved: dict[Cell, Value] = {}
+    for above, row in pairwise(sheet.rows):
+        if above.number in removed:
+            for at, (source, value) in enumerate(zip(above.values, row.values, strict=False)):
+                if source is not None and is_ditto(value, words=False):
+                    moved[row.number, at] = moved.get((above.number, at), source)
+    merged = []
+    first_cells = values_at(sheet, [(area.first_row, area.first_column) for area in sheet.merged])
+    for area in sheet.merged:
+        if area.first_row not in removed:
+            merged.append(area)
+        elif (index := bisect_left(numbers, area.first_row)) < len(numbers) and numbers[index] <= area.last_row:
+            merged.append(replace(area, first_row=numbers[index]))
+            moved[numbers[index], area.first_column] = first_cells.get((area.first_row, area.first_column))
+    return with_values(replace(sheet, rows=rows, merged=merged), moved)

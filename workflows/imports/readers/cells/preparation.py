@@ -1,0 +1,210 @@
+"""The first step of reading any list: applies everything that can be decided from the cells alone.
+
+Footnote marks that are typed as characters: 7.5¹, 7.5 1/ and 7.5*.
+
+Struck-out rows and cells: they are skipped unless the user chooses otherwise, and always reported.
+"""
+
+from __future__ import annotations
+
+import re
+import unicodedata
+from collections import Counter, defaultdict
+from collections.abc import Collection, Mapping
+from dataclasses import replace
+from typing import Final
+
+from workflows.imports.readers.cells.decimal_marks import with_decimal_points
+from workflows.imports.readers.cells.editing import Cell, values_at, with_values, without_rows
+from workflows.imports.readers.findings import Code, Finding, Place
+from workflows.imports.readers.formats.formatting import CONTEXT, STATUS_MARK, is_exponent
+from workflows.imports.readers.formats.quoting import without_text_prefix
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, chosen
+from workflows.imports.readers.interpretation.interpreter import Interpreter
+from workflows.imports.readers.interpretation.model import RowRole
+from workflows.imports.readers.merged_cells import covered
+from workflows.imports.readers.sheets import MarkKind, Opened, Row, Sheet, Value, letters, listed, shown
+from workflows.imports.readers.values.scales import with_scale
+
+SKIP: Final = "skip"
+READ: Final = "read"
+SKIP_ROW: Final = "skip_row"
+_MIN_NAME: Final = 7  # characters; shorter texts are titles, units or remarks
+
+POSSIBLE_MARK: Final = re.compile(r"[⁰¹²³⁴-⁹ᵃᵇᶜᵈᵉᵖʳ/*†‡\]](?<!\D/)(?!(?<=/)\d)| [pe]\b")
+"""A quick test that finds every mark, but not the slashes of dates."""
+_RAISED: Final = re.compile("⁽?(⁻?[⁰¹²³⁴-⁹ᵃᵇᶜᵈᵉᵖʳ]++)(?>(?:,[⁰¹²³⁴-⁹]++)*)(?:⁾|[/)ᐟ](?=\\s|$))?")
+_AFTER_NUMBER: Final = re.compile(
+    r"((?:\s*+[-−(]?\d[\d,./-]*+[%)]?(?: ?(?:ล้าน)?บาท)?)|.{1,40}\b2[05]\d\d)"
+    r"(?>(?: *+(?:\*++|[†‡]|\[\d\d?\])| ++(?:\d\d?/,?|[pe]))+)\s*"
+)
+_STATUS: Final = re.compile(rf"\d *+{STATUS_MARK}\s*$")
+_AFTER_WORD: Final = re.compile(r"(?:(?<=[ก-๏)])|(?<=[^\s/]) )\d/(?=\s*+(?:$|\())")
+
+
+def prepare(opened: Opened, interpreter: Interpreter, *, keeps_status: bool = False) -> tuple[Opened, list[Finding]]:
+    """Return the sheets as readers should see them, and findings about what was skipped.
+
+    With `keeps_status`, figures keep the footnote marks that can mean "provisional", such as the asterisk of 7.5*.
+    """
+    findings: list[Finding] = []
+    sheets = []
+    for original in opened.sheets:
+        sheet = _with_formatting(original, interpreter, findings)
+        # One search through all text is much faster than one for each cell, and most sheets need nothing more.
+        text = "\n".join(["", *(value for row in sheet.rows for value in row.values if isinstance(value, str)), ""])
+        if POSSIBLE_MARK.search(text) or "\n'" in text or '\n="' in text:
+            sheet = with_values(sheet, _without_typed_marks(sheet, keeps_status=keeps_status))
+        sheets.append(with_values(sheet, with_decimal_points(sheet, text, interpreter)))
+        if len(sheet.rows) < len(original.rows):
+            removed = {row.number for row in original.rows} - {row.number for row in sheet.rows}
+            marked_rows = {mark.row for mark in sheet.marks}
+            for number in sorted(removed):
+                interpreter.roles[Place(sheet.name, number)] = (
+                    RowRole.REJECTED if number in marked_rows else RowRole.NOTE
+                )
+    return replace(opened, sheets=sheets), findings
+
+
+def prepare_exported(sheet: Sheet, findings: list[Finding]) -> Sheet:
+    """Prepare a sheet that Saanphaen exported. No cell is skipped, because an empty cell would erase a stored value."""
+    return _with_formatting(sheet, Interpreter({Aspect.STRUCK_OUT: READ, Aspect.HIDDEN_TEXT: READ}), findings)
+
+
+def _with_formatting(sheet: Sheet, interpreter: Interpreter, findings: list[Finding]) -> Sheet:
+    sheet = _without_invisible(with_values(sheet, _scaled(sheet)), interpreter, findings)
+    return without_struck(sheet, interpreter, findings)
+
+
+def _scaled(sheet: Sheet) -> dict[Cell, Value]:
+    scales = {(scale.row, scale.column): scale for scale in sheet.scales}
+    values = values_at(sheet, scales)
+    return {cell: with_scale(value, scales[cell]) for cell, value in values.items() if isinstance(value, int | float)}
+
+
+def _without_invisible(sheet: Sheet, interpreter: Interpreter, findings: list[Finding]) -> Sheet:
+    """Empty the cells that nobody sees. A copy of a merged cell's own value underneath it is not worth a finding."""
+    copies, leftovers = covered(sheet)
+    cells = sorted({*marked(sheet, MarkKind.INVISIBLE), *leftovers}.difference(copies))
+    if cells and interpreter.decide(skip_proposal(Aspect.HIDDEN_TEXT, sheet, cells[0])).value == READ:
+        cells = []
+    if skipped := sorted({*cells, *marked(sheet, MarkKind.INVISIBLE_PART)}):
+        names = listed([f"{letters(at)}{row}" for row, at in skipped])
+        findings.append(Finding(code=Code.HIDDEN_TEXT, at=Place(sheet.name, skipped[0][0]), text=names))
+    return with_values(sheet, dict.fromkeys([*copies, *cells]))
+
+
+def _without_typed_marks(sheet: Sheet, *, keeps_status: bool) -> dict[Cell, Value]:
+    return {
+        (row.number, at): bare
+        for row in sheet.rows
+        for at, value in enumerate(row.values)
+        if isinstance(value, str)
+        and (bare := without_footnotes(without_text_prefix(value), keeps_status=keeps_status)) != value
+    }
+
+
+def without_footnotes(text: str, *, keeps_status: bool = False) -> str:
+    """Return a text without its footnote marks. A mark at the start stays, because that text is the footnote."""
+    if not POSSIBLE_MARK.search(text):
+        return text
+
+    def replace(found: re.Match[str]) -> str:
+        before = text[max(found.start() - CONTEXT, 0) : found.start()]
+        digits = unicodedata.normalize("NFKC", found[1]).replace("−", "-")
+        if not before.strip() or is_exponent(before, digits) or text.startswith("⁄", found.end()):
+            return found[0]
+        return ")" if found[0].endswith(")") and has_bracket else ""
+
+    has_bracket = "(" in text
+    bare = _RAISED.sub(replace, text)
+    if keeps_status and _STATUS.search(bare):
+        return bare
+    number = _AFTER_NUMBER.fullmatch(bare)
+    return number[1] if number else _AFTER_WORD.sub("", bare)
+
+
+def marked(sheet: Sheet, kind: MarkKind) -> list[Cell]:
+    """Return the non-empty cells with a kind of mark, except in hidden columns."""
+    cells = [
+        (one.row, one.column) for one in sheet.marks if one.kind == kind and one.column not in sheet.hidden_columns
+    ]
+    return sorted(values_at(sheet, cells))
+
+
+def skip_proposal(aspect: Aspect, sheet: Sheet, source: Cell) -> Choice:
+    """Return the proposal to skip a kind of cell."""
+    return Choice(
+        aspect=aspect, value=SKIP, sheet=sheet.name, source=CellRef(sheet.name, *source), options=(SKIP, READ)
+    )
+
+
+def without_struck(sheet: Sheet, interpreter: Interpreter, findings: list[Finding]) -> Sheet:
+    """Apply the choice about struck-out text, and add one finding for each row that has any."""
+
+    def report(row: int, columns: Collection[int], kind: str) -> None:
+        cells = ", ".join(f"{letters(at)}{row}" for at in columns)
+        findings.append(Finding(code=Code.STRUCK_OUT, at=Place(sheet.name, row), kind=kind, text=cells))
+
+    for number, columns in _by_row(marked(sheet, MarkKind.STRUCK_PART)).items():
+        report(number, columns, "part")
+    cells = marked(sheet, MarkKind.STRUCK)
+    if not cells:
+        return sheet
+    struck = _by_row(cells)
+    actions = _actions(
+        sheet, struck, interpreter, interpreter.decide(skip_proposal(Aspect.STRUCK_OUT, sheet, cells[0]))
+    )
+    for number, action in actions.items():
+        report(number, struck[number], action)
+    sheet = without_rows(sheet, {number for number, action in actions.items() if action == SKIP_ROW})
+    return with_values(sheet, {cell: None for cell in cells if actions[cell[0]] == SKIP})
+
+
+def _by_row(cells: Collection[Cell]) -> dict[int, list[int]]:
+    found = defaultdict(list)
+    for row, at in cells:
+        found[row].append(at)
+    return found
+
+
+def _actions(sheet: Sheet, struck: Mapping[int, list[int]], interpreter: Interpreter, choice: Choice) -> dict[int, str]:
+    """Return for each row whether to skip all of it, to skip its struck-out cells, or to read it."""
+    intact = Counter(
+        at
+        for row in sheet.rows
+        for at, value in enumerate(row.values)
+        if value and at not in struck.get(row.number, ())
+    )
+    actions = {}
+    for row in (row for row in sheet.rows if row.number in struck):
+        columns = {at for at in struck[row.number] if intact[at]}  # A column that is struck out cancels no row.
+        filled = {at for at, value in enumerate(row.values) if shown(value).strip(" -") and intact[at]}
+        filled.difference_update(sheet.hidden_columns)
+        names = _names(row, filled)
+        struck_names = [at for at in names if at in columns]
+        if chosen(interpreter.given, Aspect.ROW, str(row.number), sheet.name) not in (None, RowRole.REJECTED):
+            actions[row.number] = READ if struck_names or filled <= columns else choice.value
+        elif filled <= columns or (struck_names and 2 * len(columns & filled) > len(filled)):
+            actions[row.number] = READ if choice.value == READ else SKIP_ROW
+        elif struck_names:
+            at = struck_names[0]
+            proposal = replace(
+                skip_proposal(Aspect.STRUCK_OUT, sheet, (row.number, at)),
+                subject=letters(at),
+                value=SKIP_ROW if at == names[0] else SKIP,
+                options=(SKIP_ROW, SKIP, READ),
+            )
+            actions[row.number] = interpreter.ask(proposal, "struck_name").value
+        else:
+            actions[row.number] = choice.value
+    return actions
+
+
+def _names(row: Row, filled: Collection[int]) -> list[int]:
+    """Return the columns that may say what a row is about: that of its first text, then that of its longest."""
+    lengths = {at: len(text) for at in sorted(filled) if any(map(str.isalpha, text := shown(row.values[at])))}
+    if not lengths:
+        return []
+    longest = max(lengths, key=lengths.__getitem__)
+    return [next((at for at, length in lengths.items() if length >= _MIN_NAME), longest), longest]

@@ -1,0 +1,65 @@
+"""Applies the meanings that a user has given the columns of a table."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Final
+
+from workflows.core.fiscal_years import to_buddhist_year
+from workflows.imports.readers.tables import OF_YEAR, Column, Table, plain_heading
+from workflows.imports.readers.values.amounts import named_scale
+from workflows.imports.readers.values.years import split_years
+
+Said = Mapping[str, str]
+"""The field of a column, by its key."""
+
+IGNORE: Final = "ignore"
+NOT_READ: Final = "remark"
+_REPEATABLE: Final = (NOT_READ, "dimension", "value", "text", "rating", "contact", "other", "tree_code", "tree_level")
+_LONGEST_KEY: Final = 200
+
+
+def keyed(table: Table) -> dict[str, Column]:
+    """Return the columns that people see, by what they are known by in any file: the heading, however it is spaced."""
+    headed = {column.at: column for column in table.columns}
+    seen: Counter[str] = Counter()
+    found = {}
+    for at in table.positions():
+        column = headed.get(at, Column(at, "", None))
+        key = plain_heading(column.heading)[:_LONGEST_KEY] or f"#{at}"
+        seen[key] += 1
+        found[key if seen[key] == 1 else f"{key}/{seen[key]}"] = column
+    return found
+
+
+def with_meanings(table: Table, meanings: Mapping[int, str], ignored: str | None) -> Table:
+    """Return a table with the chosen fields.
+
+    A column that was detected as the same field is then ignored, if it was the only one.
+    """
+    columns = {column.at: column for column in table.columns}
+    for at, field in meanings.items():
+        detected = table.of_field(field)
+        if at not in detected and not _is_repeatable(field) and len(detected) == 1:
+            columns |= {one: replace(columns[one], field=ignored) for one in detected if one not in meanings}
+        column = replace(columns.get(at, Column(at, "", None)), is_chosen=True)
+        columns[at] = replace(column, field=ignored) if field == IGNORE else _with_field(column, field)
+    return replace(table, columns=[columns[at] for at in sorted(columns)])
+
+
+def _is_repeatable(field: str) -> bool:
+    return field in _REPEATABLE or field.endswith("_tick")
+
+
+def _with_field(column: Column, field: str) -> Column:
+    """A column of figures keeps only its unit and the headings above its year."""
+    if field == column.field or _is_repeatable(field):
+        return replace(column, field=field, levels=column.levels or (column.heading,))
+    if not field.startswith(OF_YEAR) and field != "total":
+        return replace(column, field=field, levels=(field,))
+    called = field if field == "total" else str(to_buddhist_year(int(field.removeprefix(OF_YEAR))))
+    above = [level for level in column.levels[:-1] if not split_years(level)[0]]
+    heading = column.heading if named_scale(column.heading) else called
+    return replace(column, field=field, heading=heading, levels=(*above, called))

@@ -1,0 +1,50 @@
+"""What a sheet's name or a table's title states for all of its rows, such as their office or their date."""
+
+from __future__ import annotations
+
+from typing import Final, NamedTuple
+
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, Origin
+from workflows.imports.readers.interpretation.interpreter import Interpreter
+from workflows.imports.readers.tables import Table
+
+NO_CONTEXT: Final = "none"
+
+
+class Title(NamedTuple):
+    """A text and the place that it came from."""
+
+    text: str
+    source: CellRef
+
+
+def titles_of(table: Table) -> list[Title]:
+    """Return the texts above a table, nearest first, and then the name of its sheet."""
+    sheet = table.sheet
+    titles = [Title(text, cell) for cell, text in reversed(table.titles)]
+    return [*titles, Title(sheet.name, CellRef(sheet.name))] if sheet.name else titles
+
+
+def ask_context(interpreter: Interpreter, table: Table, field: str, guess: str, reason: str) -> str:
+    """Return the value of a field that the sheet's name may give. It is a question until the user has chosen."""
+    sheet = table.sheet.name
+    proposal = Choice(
+        aspect=Aspect.CONTEXT, subject=field, sheet=sheet, value=guess, origin=Origin.ASSUMED, source=CellRef(sheet),
+        options=(guess, NO_CONTEXT),
+    )  # fmt: skip
+    value = interpreter.ask(proposal, reason).value
+    return "" if value == NO_CONTEXT else value
+
+
+def decide_context(interpreter: Interpreter, table: Table, field: str, stated: Title | None) -> str:
+    """Return the value of a field that has no column: what the user typed, what a title states, or nothing."""
+    proposal = Choice(
+        aspect=Aspect.CONTEXT,
+        subject=field,
+        sheet=table.sheet.name,
+        value=stated.text if stated else NO_CONTEXT,
+        origin=Origin.FILE if stated else Origin.ASSUMED,
+        source=stated.source if stated else None,
+    )
+    value = interpreter.decide(proposal).value
+    return "" if value == NO_CONTEXT else value

@@ -1,0 +1,88 @@
+"""What the room of lists refuses, and why."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from enum import StrEnum
+
+from workflows.core.errors import DomainError
+from workflows.imports.readers.findings import Finding
+from workflows.imports.readers.interpretation.model import Interpretation
+from workflows.imports.readers.sheets import LARGEST, MOST_COLUMNS, MOST_ROWS
+
+
+class Reason(StrEnum):
+    """Why a file cannot be read as a list; stable, for programs and for the words that people read."""
+
+    EMPTY = "empty"
+    OLD_FORMAT = "old_format"  # a spreadsheet or document of a kind that is no longer read, such as .doc
+    ENCRYPTED = "encrypted"
+    NOT_A_LIST = "not_a_list"  # a PDF, a letter, a picture: `kind` among the facts says which
+    NOT_A_DOCUMENT = "not_a_document"  # the same where a text was asked for
+    BROKEN = "broken"
+    GARBLED = "garbled"  # its Thai letters were lost when it was saved
+    TOO_LARGE = "too_large"
+    NO_DATA = "no_data"  # a budget file has no line of the `unit`, only of those in `text`
+    AMBIGUOUS_UNIT = "ambiguous_unit"  # the name `text` fits the `unit` and another one
+    SPENDING_REPORT = "spending_report"  # the Comptroller General's report was given to another reader
+    INVALID_SPENDING = "invalid_spending"  # that report cannot be used; `problem` and `text` say why
+    NO_TABLE = "no_table"  # it is a spreadsheet, but nothing in it is the list that was asked for
+
+
+class FileUnreadable(DomainError):
+    """Expected a list, but the file cannot be read as one; nothing has changed."""
+
+    code = "list_unreadable"
+    causes: Sequence[Finding] = ()
+    """What the file holds that was not read, and may be the list."""
+    interpretation: Interpretation | None = None
+    """For `no_table`: the guessed tables, which a user can correct."""
+
+    def __init__(self, message: str | None = None, *, reason: Reason, **facts: object) -> None:
+        super().__init__(message, reason=reason, **facts)
+        self.reason = reason
+
+
+def old_format(kind: str) -> FileUnreadable:
+    """Return the refusal of a `spreadsheet` or `document` that has to be saved anew."""
+    return FileUnreadable(
+        f"Expected a list in a form of today, but the file is a {kind} of an older one.",
+        reason=Reason.OLD_FORMAT,
+        kind=kind,
+    )
+
+
+def too_large() -> FileUnreadable:
+    """Return the refusal of what is larger than any list."""
+    return FileUnreadable(
+        f"Expected a list of at most {MOST_ROWS} rows, {MOST_COLUMNS} columns and {LARGEST // 1_000_000} MB,"
+        " but it is larger.",
+        reason=Reason.TOO_LARGE,
+        rows=MOST_ROWS,
+        columns=MOST_COLUMNS,
+        megabytes=LARGEST // 1_000_000,
+    )
+
+
+def encrypted() -> FileUnreadable:
+    """Return the refusal of a file that has a password."""
+    return FileUnreadable("Expected a workbook without a password, but it has one.", reason=Reason.ENCRYPTED)
+
+
+def not_a_list(kind: str) -> FileUnreadable:
+    """Return the refusal of a `pdf`, `document`, `picture`, `archive` or `slides`."""
+    return FileUnreadable(
+        f"Expected a list, but the file is of another kind: {kind}.", reason=Reason.NOT_A_LIST, kind=kind
+    )
+
+
+def no_table(kind: str, causes: Sequence[Finding], **facts: object) -> FileUnreadable:
+    """Return the refusal of a spreadsheet without any `people`, `projects`, `indicators` or `opinions`."""
+    error = FileUnreadable(
+        f"Expected a list of {kind} below its headings, but there is none in the file.",
+        reason=Reason.NO_TABLE,
+        kind=kind,
+        **facts,
+    )
+    error.causes = causes
+    return error

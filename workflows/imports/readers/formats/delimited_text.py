@@ -1,0 +1,50 @@
+"""Tables as text: CSV with commas, semicolons, tabs or bars, and what is pasted from Excel."""
+
+from __future__ import annotations
+
+import re
+from typing import Final
+
+from workflows.imports.readers.errors import FileUnreadable, Reason, too_large
+from workflows.imports.readers.formats.collector import Collector
+from workflows.imports.readers.formats.quoting import Splitter, find_delimiter
+from workflows.imports.readers.sheets import MOST_ROWS, Row, Sheet
+
+_SAID: Final = re.compile(r"\s*\"?sep=([,;\t|])\"?(?:\r\n?|\n|$)", re.IGNORECASE)
+_ONE_CELL: Final = 131_072
+# Excel also saves empty cells that are only formatted, so a short list can be as large as a whole sheet.
+_EXCEL_ROWS: Final = 1_048_576
+_EXCEL_COLUMNS: Final = 16_384
+_BLOCK: Final = 200_000
+
+
+def read_text(text: str) -> tuple[Sheet, str]:
+    """Return the table of a text and its delimiter; rows are counted by record, the first being 1.
+
+    Raises:
+        FileUnreadable: It is no table, or too large.
+    """
+    said = _SAID.match(text)  # by a line for Excel alone, which Excel does not show
+    text = text[said.end() :] if said else text
+    delimiter = said[1] if said else find_delimiter(text)
+    if _exceeds_a_sheet(text, delimiter):
+        raise too_large()
+    rows: list[Row] = []
+    collector = Collector()
+    for number, record in enumerate(Splitter(text, delimiter).records(), 1):
+        if not any(record):
+            continue
+        if max(map(len, record)) > _ONE_CELL:
+            raise FileUnreadable(
+                f"Expected lines of a table, but a cell has more than {_ONE_CELL} characters.", reason=Reason.BROKEN
+            )
+        collector.row(number, [cell or None for cell in record], rows)
+    return Sheet(name=None, rows=rows, delimiter=delimiter), delimiter
+
+
+def _exceeds_a_sheet(text: str, delimiter: str) -> bool:
+    """Detect far too many lines or cells in a line before the text is split, which takes much more memory."""
+    if max(text.count("\n"), text.count("\r")) > _EXCEL_ROWS + MOST_ROWS:
+        return True
+    blocks = (text[at : at + _BLOCK] for at in range(0, len(text) - _BLOCK, _BLOCK))
+    return any("\n" not in one and "\r" not in one and one.count(delimiter) > _EXCEL_COLUMNS for one in blocks)

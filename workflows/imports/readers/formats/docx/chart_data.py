@@ -1,0 +1,58 @@
+"""Turns the values that Word caches in a chart into a table."""
+
+from __future__ import annotations
+
+import datetime as dt
+import re
+from decimal import Decimal
+from typing import Final
+
+from workflows.core.numbers import format_trimmed
+from workflows.core.richtext.blocks import MAX_CELLS, MAX_COLUMNS, MAX_ROWS, Block, BlockKind
+from workflows.core.richtext.grid import table_of
+from workflows.core.thai import tidy
+from workflows.imports.readers.formats.docx.elements import NONE, Element
+
+FROM_CHART: Final = "chart"
+"""The provisional ID of such a table, which may have the caption of a figure."""
+_NUMBER: Final = re.compile(r"-?\d{1,20}(?:\.\d+)?(?:[Ee][-+]?\d{1,2})?")
+_DAY_ZERO: Final = dt.date(1899, 12, 30)
+
+
+def chart_table(chart: Element) -> Block | None:
+    """Return a row for each category and a column for each series; None without data or past a table's limits."""
+    series = list(chart.within(("ser",)))
+    if len(series) >= MAX_COLUMNS:
+        return None
+    rows: dict[tuple[int, str], dict[int, str]] = {}
+    categories: dict[int, str] = {}
+    for column, one in enumerate(series):
+        categories = _points(one["cat"] or one["xVal"]) or categories
+        for index, value in _points(one["val"] or one["yVal"], separator=",").items():
+            rows.setdefault((index, categories.get(index, str(index + 1))), {})[column] = value
+    if not 0 < len(rows) < min(MAX_ROWS, MAX_CELLS // (len(series) + 1)):
+        return None
+    header = ["", *(tidy(" ".join(name.text for name in one["tx"].within(("v",)))) for one in series)]
+    body = ([key[1], *(rows[key].get(column, "") for column in range(len(series)))] for key in sorted(rows))
+    caption = tidy(" ".join(title.words() for title in chart.within(("title",))))  # axis titles hold the units
+    return Block(id=FROM_CHART, kind=BlockKind.TABLE, caption=caption, table=table_of([header, *body], header_rows=1))
+
+
+def _number_text(value: float, *, is_percent: bool, grouped: bool) -> str:
+    """Round a number as Word does, so that the error of its binary form does not show."""
+    if is_percent:
+        return format_trimmed(Decimal(f"{value * 100:.12g}"), grouped=False) + "%"
+    return format_trimmed(Decimal(f"{value:.15g}"), grouped=grouped)
+
+
+def _points(data: Element, separator: str = "") -> dict[int, str]:
+    code = re.sub(r'"[^"]*"|\\.', "", next(data.within(("formatCode",)), NONE).text)
+    found: dict[int, str] = {}
+    for point in data.within(("pt",)):
+        index, text = point.number("idx") or 0, point["v"].text
+        if "yy" in code and re.fullmatch(r"\d{5,6}", text):
+            text = str(_DAY_ZERO + dt.timedelta(days=int(text)))
+        elif (code or separator) and _NUMBER.fullmatch(text):
+            text = _number_text(float(text), is_percent="%" in code, grouped=bool(separator))
+        found[index] = tidy(f"{text} {found.get(index, '')}")  # categories may have several levels
+    return found

@@ -1,0 +1,144 @@
+"""A part of a document of Word as a tree of its elements, counted while it is parsed."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+from typing import Final
+
+from workflows.core.files.active_content import Attributes
+from workflows.imports.readers.formats.docx.passages import MOST_CELLS, MOST_PARAGRAPHS, too_long
+from workflows.imports.readers.formats.zip_archives import LocalNames, Package, local
+
+_MOST_ELEMENTS: Final = 1_500_000
+_MOST_WITH_EMPTY: Final = 250_000
+"""Paragraphs, also those that say nothing and those in cells."""
+_DEEPEST: Final = 120
+_LONGEST_NUMBER: Final = 6
+_OFF: Final = frozenset({"0", "false", "off"})
+_WITH_TEXT: Final = frozenset({"t", "instrText", "v", "formatCode"})
+_LOOKS: Final = frozenset({
+    "lang", "color", "spacing", "shd", "tcW", "vAlign", "top", "bottom", "left", "right",
+    "proofErr", "noProof", "lsdException",
+})  # fmt: skip
+"""Most elements of a document are these, and nothing asks for them."""
+_SHARED: Final = frozenset({"rFonts", "ind", "cs"})
+"""These repeat throughout a document, so equal ones are kept once."""
+
+
+class Element:
+    """An element by its name without namespace."""
+
+    __slots__ = ("_said", "name", "parts", "text")
+
+    def __init__(self, name: str, said: Attributes) -> None:
+        self.name, self._said, self.text = name, said, ""
+        self.parts: list[Element] = []
+
+    def __bool__(self) -> bool:
+        return self is not NONE
+
+    def __getitem__(self, name: str) -> Element:
+        """Return the first part of a name; where there is none, an element that is false and has nothing."""
+        for part in self.parts:
+            if part.name == name:
+                return part
+        return NONE
+
+    def said(self, name: str = "val") -> str:
+        """Return an attribute; empty where it lacks."""
+        return local(self._said, name) or ""
+
+    def number(self, name: str = "val") -> int | None:
+        """Return an attribute that is a whole number."""
+        said = self.said(name)
+        return int(said) if said.isdecimal() and len(said) <= _LONGEST_NUMBER else None
+
+    @property
+    def is_on(self) -> bool:
+        """Whether it is there as a switch, and not turned off."""
+        return bool(self) and self.said() not in _OFF
+
+    def within(self, names: Collection[str]) -> Iterator[Element]:
+        """Yield the outermost elements of some names below it; what is there a second time for old programs, once."""
+        for part in self.shown():
+            if part.name in names:
+                yield part
+            elif part.parts:
+                yield from part.within(names)
+
+    def shown(self) -> list[Element]:
+        """Return its parts; of alternatives the first."""
+        return self.parts[:1] if self.name == "AlternateContent" else self.parts
+
+    def words(self) -> str:
+        """Return all text below it, without its looks."""
+        return "".join(one.text for one in self.within(("t",)))
+
+
+NONE: Final = Element("", {})
+
+
+def cells_of(row: Element) -> Iterator[Element]:
+    """Yield the cells of a row. A cell that only shows the prompt of a content control is empty."""
+    for part in row.within(("tc", "sdt")):
+        for cell in [part] if part.name == "tc" else cells_of(part):
+            if part["sdtPr"]["showingPlcHdr"].is_on:
+                cell.parts = [cell["tcPr"]]
+            yield cell
+
+
+def tree_of(package: Package, part: str | None) -> Element:
+    """Return the outermost element of a part, which may lack.
+
+    Raises:
+        FileUnreadable: It is broken or too large.
+    """
+    if part is None or part not in package:
+        return NONE
+    builder = _Builder()
+    package.parse(part, builder.start, builder.end, builder.text)
+    return builder.open[0].parts[0] if builder.open[0].parts else NONE
+
+
+class _Builder:
+    def __init__(self) -> None:
+        self.open = [Element("", {})]
+        self._names = LocalNames()
+        self._shared: dict[object, Element] = {}
+        self._texts: list[str] = []
+        self._elements = self._with_empty = self._paragraphs = self._cells = self._tables = 0
+        self._has_text = False
+
+    def start(self, full_name: str, said: Attributes) -> None:
+        element = Element(self._names[full_name], said)
+        if element.name in _SHARED:
+            key = (element.name, *said.items())
+            self._elements += key not in self._shared
+            self.open[-1].parts.append(self._shared.setdefault(key, Element(element.name, said)))
+        elif element.name not in _LOOKS:
+            self.open[-1].parts.append(element)
+            self._elements += 1
+        self._tables += element.name == "tbl"
+        self.open.append(element)
+        if self._elements > _MOST_ELEMENTS or len(self.open) > _DEEPEST:
+            raise too_long()
+
+    def text(self, text: str) -> None:
+        if self.open[-1].name in _WITH_TEXT:
+            self._texts.append(text)
+
+    def end(self, _name: str) -> None:
+        element = self.open.pop()
+        if self._texts:
+            element.text, self._texts, self._has_text = "".join(self._texts), [], True
+        elif element.name in {"p", "tr", "tc", "tbl"}:
+            self._count(element.name)
+
+    def _count(self, name: str) -> None:
+        self._paragraphs += name == "tr" or (name == "p" and self._has_text and not self._tables)
+        self._with_empty += name == "p"
+        self._cells += name == "tc"
+        self._tables -= name == "tbl"
+        self._has_text = False
+        if self._paragraphs > MOST_PARAGRAPHS or self._cells > MOST_CELLS or self._with_empty > _MOST_WITH_EMPTY:
+            raise too_long()

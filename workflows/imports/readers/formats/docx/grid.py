@@ -1,0 +1,139 @@
+"""Puts the cells of a table into their columns, each merged cell once."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from itertools import accumulate
+from typing import Final
+
+from workflows.core.richtext.blocks import Block, BlockKind, Cell, Column, Run, Table
+from workflows.core.richtext.grid import cell_of, fitted
+from workflows.core.richtext.numbering import list_labels
+from workflows.imports.readers.formats.docx.passages import MOST_CELLS, NOTHING, Passage, Shape, too_long
+from workflows.imports.readers.sheets import MOST_COLUMNS
+
+NARROWEST_COLUMN: Final = 170
+"""In twentieths of a point (3 mm). Word adds a narrower column wherever the borders of two rows do not line up."""
+_MOST_HEADER_ROWS: Final = 4
+_TWIPS_PER_PIXEL: Final = 15
+_BETWEEN_NUMBERS: Final = re.compile(r"(?<=\d)\n(?=\d)")
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class WordCell:
+    """A cell as Word has it."""
+
+    text: str
+    blocks: Sequence[Block]
+    span: int
+    goes_on_down: bool  # it belongs to the one above
+    goes_on_across: bool
+
+
+@dataclass(slots=True)
+class _Area:
+    row: int
+    column: int
+    end: int
+    text: str
+    blocks: list[Block]
+    height: int = 1
+
+
+class Grid:
+    """A table, row by row."""
+
+    def __init__(self, widths: Sequence[int]) -> None:
+        self.width, self._widths = 0, widths
+        self._rows: list[list[str]] = []
+        self._areas: list[_Area] = []
+        self._above: dict[int, _Area] = {}
+        self._filled: list[int] = []  # the indexes of the rows with text
+        self._marked = 0  # rows from the top that are repeated on each page
+        self._merged = 1  # rows from the top that merged cells hold together
+
+    def add(self, cells: Sequence[WordCell], *, before: int, is_header: bool) -> None:
+        """Add a row that begins some columns in."""
+        if before + sum(cell.span for cell in cells) > MOST_COLUMNS:
+            raise too_long()
+        row, index, areas, left = [""] * before, len(self._rows), dict[int, _Area](), None
+        for cell in cells:
+            column, text = len(row), cell.text
+            area = left if cell.goes_on_across else self._above.get(column) if cell.goes_on_down else None
+            if area is None:
+                self._areas.append(area := _Area(index, column, column, text, list(cell.blocks)))
+            elif text and text == area.text:
+                text = ""
+            else:
+                area.blocks += cell.blocks
+            area.height, area.end = index - area.row + 1, max(area.end, column + cell.span)
+            areas[column] = left = area
+            row += [text, *[""] * (cell.span - 1)]
+        self.width, self._above = max(self.width, len(row)), areas
+        self._rows.append(row)
+        if any(row):
+            self._marked += is_header and self._marked == len(self._filled)
+            self._merged += self._merged == len(self._filled) and any(cell.goes_on_down for cell in cells)
+            self._filled.append(index)
+
+    def passage(self, *, is_exact: bool) -> Passage:
+        """Return the table. With `is_exact`, its columns are not tidied and its header rows are not guessed."""
+        if self.width * len(self._rows) > MOST_CELLS:
+            raise too_long()
+        if not any(is_exact or area.blocks for area in self._areas):
+            return NOTHING
+        rows = [[*self._rows[at], *[""] * (self.width - len(self._rows[at]))] for at in self._filled]
+        guessed = self._merged if self._merged <= _MOST_HEADER_ROWS else 1
+        headers = self._marked if 0 < self._marked < len(rows) else max(0, min(guessed, len(rows) - 1))
+        top = (block for area in self._areas if not area.row for block in area.blocks)
+        has_header = self._marked or (not is_exact and all(block.kind is BlockKind.PARAGRAPH for block in top))
+        table = self._table(self._filled[headers - 1] + 1 if headers and has_header else 0, is_exact=is_exact)
+        form = Block(kind=BlockKind.TABLE, table=table)
+        return Passage(shape=Shape.TABLE, cells=rows, lines=list(map(line_of, rows)), header_rows=headers, form=form)
+
+    def _table(self, header_rows: int, *, is_exact: bool) -> Table:
+        slivers = {at for at, width in enumerate(self._widths) if 0 < width < NARROWEST_COLUMN}
+        starts = {
+            next((at for at in range(one.column, one.end) if at not in slivers), one.column) for one in self._areas
+        }
+        number = [0, *accumulate(int(is_exact or at in starts) for at in range(self.width))]
+        widths = [0] * number[-1]
+        for at, width in enumerate(self._widths[: self.width]):
+            widths[max(0, number[at + 1] - 1)] += width
+        columns = [Column(id=f"c{at}", width=min(one // _TWIPS_PER_PIXEL, 9999)) for at, one in enumerate(widths, 1)]
+        cells = {
+            (one.row, number[one.column]): cell_of(
+                one.blocks, rowspan=one.height, colspan=number[one.end] - number[one.column]
+            )
+            for one in self._areas
+        }
+        return fitted([f"r{at + 1}" for at in range(len(self._rows))], columns, cells, header_rows)
+
+
+def one_line(cell: str) -> str:
+    """Return the text of a cell on one line, in which two numbers do not look like one."""
+    return _BETWEEN_NUMBERS.sub("; ", cell).replace("\n", " ")
+
+
+def line_of(row: Sequence[str]) -> str:
+    """Return a row as a line of text."""
+    return " | ".join(one_line(text).replace(" |", "|").replace("| ", "|") or "-" for text in row)
+
+
+def as_paragraphs(block: Block) -> Iterator[Block]:
+    """Yield a paragraph for each row of a table that a chapter cannot hold, followed by the row's images."""
+    if block.caption:
+        yield Block(runs=(Run(text=block.caption),))
+    for row in block.table.rows if block.table else ():
+        if any(inner.runs for cell in row.cells for inner in cell.blocks):
+            yield Block(runs=tuple(run for cell in row.cells for run in (Run(text=" | "), *_runs(cell)))[1:])
+        yield from (inner for cell in row.cells for inner in cell.blocks if inner.image)
+
+
+def _runs(cell: Cell) -> list[Run]:
+    runs: list[Run] = []
+    for block, label in zip(cell.blocks, list_labels(cell.blocks), strict=True):
+        runs += [Run(text="; "), *[Run(text=f"{label} ")] * bool(label), *block.runs] if block.runs else []
+    return runs[1:] or [Run(text="-")]

@@ -1,0 +1,50 @@
+"""Reads what the text of a document refers to: link targets, notes, comments and page headers."""
+
+from __future__ import annotations
+
+import posixpath
+import re
+from collections.abc import Iterator
+from typing import Final
+
+from workflows.imports.readers.formats.docx.elements import tree_of
+from workflows.imports.readers.formats.docx.passages import Odd, Piece, flat_text
+from workflows.imports.readers.formats.docx.runs import Aside, Gathered, Runs, joined
+from workflows.imports.readers.formats.docx.styles import Styles
+from workflows.imports.readers.formats.xlsx import related_parts
+from workflows.imports.readers.formats.zip_archives import Package
+
+_PAGE_WORDS: Final = re.compile(r"หน้า(?:ที่)?|จาก|page|\b(?:of|[ivx]+|[ก-ฮ])\b", re.IGNORECASE)
+
+
+def links_of(package: Package, part: str) -> dict[str, str]:
+    """Return the link targets of a part by their IDs."""
+    folder, file = posixpath.split(part)
+    related = tree_of(package, posixpath.join(folder, "_rels", f"{file}.rels")).parts
+    return {one.said("Id"): one.said("Target") for one in related if one.said("Type").endswith("/hyperlink")}
+
+
+def asides_of(package: Package, main: str, styles: Styles) -> Iterator[tuple[tuple[str, str], Aside]]:
+    """Yield notes and comments as plain text, by the name and ID of the element that refers to them."""
+    parts = dict(related_parts(package, main, optional=True).values())
+    for name in ("footnote", "endnote", "comment"):
+        part = parts.get(f"{name}s")
+        links = links_of(package, part) if part else {}
+        for one in tree_of(package, part).parts:
+            runs, gathered = Runs(styles, {}, links), Gathered()
+            for paragraph in one.within(("p",)):
+                runs.gather(paragraph, {}, gathered)
+                gathered.pieces.append(Piece(" "))
+            text = flat_text(joined(gathered.pieces))
+            targets = dict.fromkeys(piece.link for piece in gathered.pieces)
+            text += "".join(f" ({link})" for link in targets if link.rstrip("/") not in text)
+            odd = gathered.odd + [(Odd.PICTURE, "")] * bool(gathered.drawings)
+            yield (f"{name}Reference", one.said("id")), (text, odd)
+
+
+def page_headers(package: Package, main: str) -> str:
+    """Return the texts of the headers and footers that have more than a page number."""
+    related = related_parts(package, main, optional=True).values()
+    parts = sorted({name for kind, name in related if kind in {"header", "footer"}}, reverse=True)
+    texts = dict.fromkeys(one.words() for part in parts for one in tree_of(package, part).within(("p",)))
+    return " · ".join(text for text in texts if any(map(str.isalpha, _PAGE_WORDS.sub("", text))))

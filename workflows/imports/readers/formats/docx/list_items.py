@@ -1,0 +1,37 @@
+"""Makes imported list items show the labels that Word showed, and count on when people add an item."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from workflows.core.richtext.blocks import Block, BlockKind
+from workflows.core.richtext.numbering import format_number, list_items
+
+Labelled = tuple[Block, str]
+"""A block with its label in Word. Each numbered item still has its number in `start`."""
+
+
+def counted(labelled: Sequence[Labelled]) -> list[Block]:
+    """Return the blocks of a chapter or cell, with a start value only where counting would give another number."""
+    blocks = [block for block, _label in labelled]
+    if all(block.kind is not BlockKind.NUMBERED for block in blocks):
+        return blocks
+    wanted, unaided = list_items(blocks), list_items(replace(block, start=None) for block in blocks)
+    previous: tuple[int, ...] = ()
+    for index, (block, label) in enumerate(labelled):
+        if not wanted[index].numbers:
+            continue
+        number, restarts = wanted[index].numbers[-1], unaided[index].numbers[-1] == 1
+        follows = previous[block.level : block.level + 1] == (number - 1,)
+        own, pattern = f"%{block.level + 1}", block.pattern
+        if wanted[index].label != label:  # its upper levels are headings, or are outside this chapter
+            pattern = own.join(label.rsplit(format_number(number, block.number_format), 1))
+        blocks[index] = replace(
+            block,
+            start=None if follows or (restarts and number == 1) else number,
+            continues=follows and restarts,
+            pattern="" if pattern == f"{own}." else pattern,
+        )
+        previous = wanted[index].numbers
+    return blocks

@@ -1,0 +1,119 @@
+"""Reads each table of a Word document as a sheet, with the titles above it and the totals and notes below it."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import replace
+from itertools import takewhile
+from typing import Final
+
+from workflows.imports.readers.errors import not_a_list
+from workflows.imports.readers.formats.collector import Collector
+from workflows.imports.readers.formats.docx.body import open_body
+from workflows.imports.readers.formats.docx.table_cells import Blocks, TableCell, WordTable
+from workflows.imports.readers.formats.formatting import Formatting
+from workflows.imports.readers.formats.zip_archives import Package
+from workflows.imports.readers.non_data_rows import TOTAL, is_note
+from workflows.imports.readers.sheets import Area, Opened, Row, Sheet, Value
+
+_MAX_TITLES: Final = 8
+_RECENT_ROWS: Final = 10
+_LONGEST_TITLE: Final = 250
+"""A longer paragraph is prose, which ends the titles above a table."""
+_PAGE_NUMBER: Final = re.compile(r"[-–— ]*\d{1,4}[-–— ]*")
+_RUNNING_NUMBER: Final = re.compile(r"\(?\d{1,3}(?:\.\d{1,2})*[.)]?")
+_AMOUNT: Final = re.compile(r"(?!\d{4}$)\d[\d,.-]*(?:บาท)?")  # but not a year
+
+
+def read_docx_tables(package: Package, main: str) -> Opened:
+    """Return the tables of a document. A table that continues the one before it is on the same sheet.
+
+    Raises:
+        FileUnreadable: The document has no table, or is damaged or too large.
+    """
+    body, styles, numbering = open_body(package, main)
+    tables, collector = _with_context(Blocks(styles, numbering).read(body)), Collector()
+    if not tables:
+        raise not_a_list("document")
+    return Opened([_sheet(f"Table {number}", rows, collector) for number, rows in enumerate(tables, 1)])
+
+
+def _with_context(blocks: Iterable[TableCell | WordTable]) -> list[WordTable]:
+    sheets: list[WordTable] = []
+    between: WordTable = []
+    previous: WordTable = []  # the rows of the latest sheet, without its paragraphs
+    for block in blocks:
+        if isinstance(block, TableCell):
+            between += [] if _PAGE_NUMBER.fullmatch(block.text) else [[block]]
+            continue
+        if sheets:
+            notes = list(takewhile(_is_footer, between))
+            sheets[-1] += notes
+            between = between[len(notes) :]
+        titles = list(takewhile(lambda row: len(row[0].text) <= _LONGEST_TITLE, reversed(between[-_MAX_TITLES:])))
+        if not (sheets and len(titles) == len(between) and _continues(previous, block, has_titles=bool(titles))):
+            sheets.append([])
+            previous = []
+        sheets[-1] += [*reversed(titles), *block]
+        previous += block
+        between = []
+    if sheets:
+        sheets[-1] += takewhile(_is_footer, between)
+    return sheets
+
+
+def _is_footer(row: Sequence[TableCell]) -> bool:
+    text = row[0].text
+    return is_note([text]) or TOTAL.match(text) is not None or text.endswith(("บาทถ้วน)", "สตางค์)"))
+
+
+def _continues(previous: WordTable, table: WordTable, *, has_titles: bool) -> bool:
+    """Tell whether a table repeats the header row of the previous one, or has its columns and no header of its own."""
+    header, first = (
+        _texts(next((row for row in one if len(row) > 1), one[0])) for one in (previous[:_MAX_TITLES], table)
+    )
+    recent = [_texts(row) for row in previous[-_RECENT_ROWS:]]
+    amounts = {column for row in recent for column in _amount_columns(row)}
+    is_numbered = bool(_RUNNING_NUMBER.fullmatch(first.get(0, "")))
+    if previous[0][-1].end != table[0][-1].end:
+        # A page can have more or fewer columns at its right edge.
+        return not has_titles and is_numbered and bool(amounts) and _amount_columns(first) == amounts
+    if _texts(previous[0]) == _texts(table[0]) or (len(table[0]) > 1 and (header == first or is_numbered)):
+        return True
+    if has_titles:
+        return False
+    if header == first or is_numbered or len(first) == 1 or _amount_columns(first):
+        return True
+    # The rest of a row from the previous page has empty cells, and no words below the amounts.
+    return not all(first.values()) and not any(first.get(column, "")[:1].isalpha() for column in amounts)
+
+
+def _texts(row: Sequence[TableCell]) -> dict[int, str]:
+    return {cell.first: "".join(cell.text.split()) for cell in row}
+
+
+def _amount_columns(row: Mapping[int, str]) -> set[int]:
+    return {column for column, text in row.items() if column and _AMOUNT.fullmatch(text)}
+
+
+def _sheet(name: str, table: WordTable, collector: Collector) -> Sheet:
+    formatting = Formatting()
+    rows: list[Row] = []
+    merged: dict[tuple[int, int], Area] = {}
+    above: dict[int, Area] = {}
+    for number, cells in enumerate(table, 1):
+        values: list[Value] = [None] * cells[-1].end
+        areas = {}
+        for cell in cells:
+            if cell.continues_above and cell.first in above:
+                area = replace(above[cell.first], last_row=number)
+            else:
+                area = Area(number, cell.first, number, cell.end - 1)
+                values[cell.first] = formatting.text(number, cell.first, cell.runs).strip() or None
+            areas[cell.first] = area
+            if (area.first_row, area.first_column) != (area.last_row, area.last_column):
+                merged[area.first_row, area.first_column] = area
+        above = areas
+        collector.row(number, values, rows)
+    return Sheet(name=name, rows=rows, merged=list(merged.values()), marks=formatting.marks)

@@ -1,0 +1,172 @@
+"""Opens a file of any kind that people bring as sheets of cells, by its content, whatever its name says.
+
+The text of a file, whatever program wrote it: UTF-8, UTF-16, Thai Windows (874, TIS-620).
+"""
+
+from __future__ import annotations
+
+import codecs
+import os
+import re
+from pathlib import Path
+from typing import IO, Final
+
+from workflows.imports.readers.errors import FileUnreadable, Reason, encrypted, not_a_list, old_format, too_large
+from workflows.imports.readers.formats.delimited_text import read_text
+from workflows.imports.readers.formats.docx.table_sheets import read_docx_tables
+from workflows.imports.readers.formats.html_tables import is_web_page, read_web_page
+from workflows.imports.readers.formats.ods import read_document
+from workflows.imports.readers.formats.xls import read_xls
+from workflows.imports.readers.formats.xlsx import read_workbook, related_parts
+from workflows.imports.readers.formats.zip_archives import Package
+from workflows.imports.readers.sheets import LARGEST, Opened
+
+_MARKS: Final = ((codecs.BOM_UTF8, "utf-8-sig"), (codecs.BOM_UTF16_LE, "utf-16"), (codecs.BOM_UTF16_BE, "utf-16"))
+_BINARY: Final = re.compile(r"[\x00-\x08\x0e-\x1f]")
+_STRAY: Final = 0.01
+"""Of a text may be signs that no text has: some databases fill their columns with them."""
+_LOOKED_AT: Final = 4_096  # bytes in which UTF-16 without a mark is known by its high halves
+_MOSTLY: Final = 0.6
+_WINDOWS: Final = bytes(range(256)).decode("cp874", "surrogateescape")
+_TO_BYTES: Final = {
+    **{ord(char): number for number, char in enumerate(_WINDOWS)},
+    **{number: number for number in range(0x80, 0xA0)},  # what Windows makes of bytes that no letter has
+}
+_UTF8_AS_THAI: Final = re.compile("เ[ธน][\u20ac\x80-\x9f\u2018-\u2026\xa0ก-ฟ]")
+"""What a Thai letter in UTF-8 looks like when it is read as Thai Windows."""
+_A_FEW: Final = 10
+_GARBLED: Final = 0.3  # of a text; in sound Thai, such as เธอ, it is a hundredth
+
+_ARCHIVE: Final = b"PK\x03\x04"
+_OLD_OFFICE: Final = b"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1"
+_OLDEST_SHEETS: Final = (b"\x09\x08", b"\x09\x04", b"\x09\x02", b"\x09\x00")
+_OTHERS: Final = (
+    (b"%PDF", "pdf"),
+    (b"{\\rtf", "document"),
+    *((sign, "picture") for sign in (b"\x89PNG", b"\xff\xd8\xff", b"GIF8", b"BM")),
+    *((sign, "archive") for sign in (b"Rar!", b"7z\xbc\xaf", b"\x1f\x8b")),
+)
+_XML_OF_2003: Final = b"urn:schemas-microsoft-com:office:spreadsheet"
+
+
+def load_file(source: Path | IO[bytes]) -> bytes:
+    """Return the content of a file or an upload. The size is checked first; a pipe is read only up to the limit.
+
+    Raises:
+        FileUnreadable: The file is too large.
+    """
+    if isinstance(source, Path):
+        with source.open("rb") as stream:
+            return load_file(stream)
+    if source.seekable():
+        if source.seek(0, os.SEEK_END) > LARGEST:
+            raise too_large()
+        source.seek(0)
+    content = source.read(LARGEST + 1)
+    if len(content) > LARGEST:
+        raise too_large()
+    return content
+
+
+def open_file(content: bytes) -> Opened:
+    """Return what a file holds.
+
+    Raises:
+        FileUnreadable: It is none that can be read; `reason` says why, `kind` among the facts what it is.
+    """
+    text = text_of(content)
+    if text is None:
+        return read_xls(content) if is_xls(content) else _of_package(Package(content))
+    return Opened(read_web_page(text) if is_web_page(text) else [read_text(text)[0]])
+
+
+def text_of(content: bytes) -> str | None:
+    """Return the text of a file, None of a workbook.
+
+    Raises:
+        FileUnreadable: It is neither.
+    """
+    if not content.strip():
+        raise FileUnreadable("Expected a list, but the file is empty.", reason=Reason.EMPTY)
+    if len(content) > LARGEST:
+        raise too_large()
+    if content.startswith(_ARCHIVE):
+        return None
+    _refuse_others(content)
+    return None if is_xls(content) else decode(content)
+
+
+def is_xls(content: bytes) -> bool:
+    """Tell whether a file that `text_of` accepts is a binary Excel workbook."""
+    return content.startswith((_OLD_OFFICE, *_OLDEST_SHEETS))
+
+
+def _of_package(package: Package) -> Opened:
+    if "content.xml" in package:
+        return read_document(package)
+    main = dict(related_parts(package, "").values()).get("officeDocument", "")
+    return read_docx_tables(package, main) if main.startswith("word/") else read_workbook(package)
+
+
+def _refuse_others(content: bytes) -> None:
+    """Refuse what is known to be something else by how it begins."""
+    if content.startswith(_OLD_OFFICE):
+        if "EncryptedPackage".encode("utf-16-le") in content:
+            raise encrypted()
+        # Either kind can embed the other, and the outer one is listed first.
+        if "WordDocument".encode("utf-16-le") in content.partition("Workbook\0".encode("utf-16-le"))[0]:
+            raise old_format("document")
+    start = content.removeprefix(b"\xef\xbb\xbf").lstrip()[:2_000]
+    if start.startswith(b"MIME-Version:") or _XML_OF_2003 in start:
+        raise old_format("spreadsheet")
+    kind = next((kind for sign, kind in _OTHERS if start.startswith(sign)), None)
+    if kind is not None:
+        raise not_a_list(kind)
+
+
+def decode(content: bytes) -> str:
+    """Return the text of a file.
+
+    Raises:
+        FileUnreadable: It is no text, or its letters are garbled.
+    """
+    for encoding in _candidates(content):
+        try:
+            text = content.decode(encoding)
+        except UnicodeDecodeError:
+            continue
+        allowed = int(_STRAY * len(text))
+        text, removed = _BINARY.subn("", text, count=allowed + 1)
+        if removed <= allowed:
+            return _ungarbled(text)
+    raise FileUnreadable(
+        "Expected a text file in UTF-8, UTF-16 or Windows-874, but it is none of them.", reason=Reason.NOT_A_LIST
+    )
+
+
+def _candidates(content: bytes) -> tuple[str, ...]:
+    for mark, encoding in _MARKS:
+        if content.startswith(mark):
+            return (encoding,)
+    start = content[:_LOOKED_AT]
+    for halves, encoding in ((start[1::2], "utf-16-le"), (start[::2], "utf-16-be")):
+        if halves and (halves.count(0) + halves.count(0x0E)) > _MOSTLY * len(halves):
+            return (encoding,)
+    return ("utf-8", "cp874")
+
+
+def _ungarbled(text: str) -> str:
+    """Mend a text whose UTF-8 was once taken for Thai Windows and saved so, as Excel does without asking.
+
+    Raises:
+        FileUnreadable: Letters were lost on that way.
+    """
+    found = len(_UTF8_AS_THAI.findall(text))
+    if found < _A_FEW or found * 3 < _GARBLED * len(text):
+        return text
+    try:
+        return text.translate(_TO_BYTES).encode("latin-1").decode("utf-8")
+    except UnicodeError as error:
+        raise FileUnreadable(
+            "Expected Thai text, but its letters were garbled when the file was saved.", reason=Reason.GARBLED
+        ) from error

@@ -1,0 +1,153 @@
+"""Turns formatted text and numbers into the values that a person sees. Every file format uses it."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+from dataclasses import dataclass
+from itertools import groupby
+from typing import Final
+
+from workflows.imports.readers.errors import too_large
+from workflows.imports.readers.formats.format_codes import NumberFormat
+from workflows.imports.readers.formats.number_formats import as_shown
+from workflows.imports.readers.sheets import MOST_COLUMNS, MOST_ROWS, Mark, MarkKind, Scale, Value, rescaled
+
+_SUPERSCRIPT: Final = str.maketrans("0123456789-", "⁰¹²³⁴⁵⁶⁷⁸⁹⁻")
+_FOOTNOTE: Final = re.compile(r"(?:[(\[/]?(?:\d{1,2}+|[a-zก-ฮ](?![a-zก-๙])|[*†‡]++)[)\]/.]?[, ]*+){1,4}", re.IGNORECASE)
+STATUS_MARK: Final = r"(?:\*++|\d/|[pe])"
+"""After a figure or a year, these footnote marks can say that a statistic is provisional."""
+_FIGURE: Final = re.compile(r"^-?\d[\d,.]*+ ?$|(?<![\d/-])2[05]\d\d ?$")
+_EXPONENT: Final = re.compile(r"-?\d{1,2}")
+_LENGTH_UNIT: Final = re.compile(r"(?:(?<![a-z])(?:[kcm]?m|ft)|(?<![ก-๏])[กซม]?ม\.?|เมตร)$", re.IGNORECASE)
+_POWER_OF_TEN: Final = re.compile(r"[x×*(] ?10$")
+CONTEXT: Final = 8  # characters before a superscript that tell what it means
+_MAX_RECORDS: Final = MOST_ROWS * MOST_COLUMNS // 4
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Font:
+    """The formatting that changes what text means. Subscripts do not: PM2.5 is the same either way."""
+
+    is_struck: bool = False
+    is_superscript: bool = False
+    is_invisible: bool = False
+
+
+PLAIN: Final = Font()
+WHITE: Final = "#ffffff"
+"""The background of a cell without a fill."""
+Run = tuple[str, Font]
+
+
+def is_exponent(before: str, raised: str) -> bool:
+    """Tell whether superscript digits belong to the text before them, as in m² and ×10⁶."""
+    before = before[-CONTEXT:]
+    if raised in ("2", "3") and _LENGTH_UNIT.search(before):
+        return True
+    return bool(_EXPONENT.fullmatch(raised) and (raised[0] == "-" or _POWER_OF_TEN.search(before)))
+
+
+def visible_text(runs: Iterable[Run]) -> tuple[str, list[MarkKind]]:
+    """Return a cell's text without its invisible parts, struck-out parts and footnote marks, and what was found.
+
+    A cell that is invisible or struck out as a whole keeps its text, because the user can choose to read it.
+    """
+    kept, kinds = list(runs), list[MarkKind]()
+    if all(font is PLAIN for _text, font in kept):
+        return "".join([text for text, _font in kept]), []
+    for attribute, whole, part in (
+        ("is_invisible", MarkKind.INVISIBLE, MarkKind.INVISIBLE_PART),
+        ("is_struck", MarkKind.STRUCK, MarkKind.STRUCK_PART),
+    ):
+        found = {getattr(font, attribute) for text, font in kept if text.strip()}
+        if found == {True}:
+            kinds.append(whole)
+        elif True in found:
+            kinds.append(part)
+            kept = [(text, font) for text, font in kept if not (getattr(font, attribute) and text.strip())]
+    groups = [
+        ("".join(text for text, _font in group), is_raised)
+        for is_raised, group in groupby(kept, lambda run: run[1].is_superscript)
+    ]
+    pieces: list[str] = []
+    for text, is_raised in groups:
+        before = pieces[-1] if pieces else ""
+        if not is_raised or len(groups) == 1:
+            pieces.append(text)
+        elif not pieces and not text.strip().isdecimal() and not _FIGURE.match(groups[1][0].strip()):
+            pieces.append(f"{text.strip()} ")  # The cell is the footnote itself.
+        elif len(pieces) == len(groups) - 1 and _FIGURE.search(before) and re.fullmatch(STATUS_MARK, text.strip()):
+            pieces.append(f" {text.strip()}")
+        else:
+            pieces.append(_superscript(before, text))
+        if text.strip() and not pieces[-1].strip() and MarkKind.FOOTNOTE not in kinds:
+            kinds.append(MarkKind.FOOTNOTE)
+    text = "".join(pieces)
+    return text.strip() if kinds else text, kinds
+
+
+def _superscript(before: str, text: str) -> str:
+    mark = text.strip()
+    if is_exponent(before, mark):
+        return text.translate(_SUPERSCRIPT)
+    if mark == "o":  # typed as a degree sign
+        return text.replace("o", "°")
+    if not _FOOTNOTE.fullmatch(mark):
+        return f" {text}" if mark[:1].isdigit() else text
+    return " " if text != mark else ""
+
+
+class Formatting:
+    """Gives the values of one sheet's cells, and collects `Sheet.marks` and `Sheet.scales` on the way."""
+
+    def __init__(self, *, since_1904: bool = False) -> None:
+        self.marks: list[Mark] = []
+        self.scales: list[Scale] = []
+        self._since_1904 = since_1904
+
+    def text(self, row: int, column: int, runs: Iterable[Run]) -> str:
+        """Return the value of a text cell."""
+        text, kinds = visible_text(runs)
+        for kind in kinds:
+            self._mark(row, column, kind)
+        return text
+
+    def number(self, row: int, column: int, number: float, code: NumberFormat, font: Font = PLAIN) -> Value:
+        """Return the value of a numeric cell. It keeps the decimals that the format rounds away."""
+        section = code.section_for(number)
+        if font is not PLAIN:
+            self.font(row, column, font)
+        if section.literal == "" and number:
+            self._mark(row, column, MarkKind.INVISIBLE)
+        elif section.literal and (number or any(map(str.isalpha, section.literal))):
+            return section.literal
+        if section.mask and (masked := _masked(number, section.mask)):
+            return masked
+        if section.divisor > 1 or section.unit > 1:
+            is_printed = section.unit > 1
+            self.scales.append(Scale(row, column, section.unit if is_printed else section.divisor, is_printed))
+            number = rescaled(number, 1, section.divisor)
+        return as_shown(number, section.shows, since_1904=self._since_1904)
+
+    def font(self, row: int, column: int, font: Font) -> None:
+        """Record the font of a non-empty cell that is neither text nor a number."""
+        if font.is_invisible:
+            self._mark(row, column, MarkKind.INVISIBLE)
+        if font.is_struck:
+            self._mark(row, column, MarkKind.STRUCK)
+
+    def _mark(self, row: int, column: int, kind: MarkKind) -> None:
+        if len(self.marks) >= _MAX_RECORDS:
+            raise too_large()
+        self.marks.append(Mark(row, column, kind))
+
+
+def _masked(number: float, mask: str) -> str | None:
+    """Return a whole number with the leading zeros and separators of a mask, if they change how it looks."""
+    width = mask.count("0") + mask.count("#")
+    if not 0 <= number < 10**width or number != int(number):
+        return None
+    digits = iter(str(int(number)).zfill(width))
+    text = "".join(next(digits) if sign in "0#" else sign for sign in mask)
+    return None if text == str(int(number)) else text

@@ -1,0 +1,344 @@
+"""Tables of web pages, which many systems of offices save with the name .xls.
+
+The part of CSS that hides, strikes out or raises the text of a web page.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass, field, replace
+from functools import lru_cache
+from typing import Final
+
+from workflows.imports.readers.formats.collector import Collector
+from workflows.imports.readers.formats.formatting import PLAIN, WHITE, Font, Formatting, Run
+from workflows.imports.readers.sheets import MOST_COLUMNS, MOST_ROWS, Area, Row, Sheet, Value
+
+_COMMENT: Final = re.compile(r"/\*.*?(?:\*/|\Z)|<!--|-->|@(?:charset|import)[^;]*;?", re.DOTALL)
+_BRACE: Final = re.compile(r"([{}])")
+_SELECTOR: Final = re.compile(r"(?>(?:(?:html|body|table|tbody|tr|td)[\s>]++)*)(\w*+(?:[.#][\w-]++)?)")
+_ZERO: Final = re.compile(r"0+(?:\.0+)?(?:px|pt|em|rem|%|in|cm)?")
+_WHITES: Final = ("white", "#fff", "ffffff", "rgb(255,255,255)")
+_DEFAULTS: Final[Mapping[str, Mapping[str, str]]] = {
+    **{tag: {"text-decoration": "line-through"} for tag in ("s", "strike", "del")},
+    "sup": {"vertical-align": "super"},
+    # Exports use these classes without including the style sheet that defines them.
+    **{name: {"display": "none"} for name in (".sr-only", ".visually-hidden", ".sortkey", ".msocomanch", ".msocomtxt")},
+}
+_ATTRIBUTES: Final = {
+    "color": "color",
+    "bgcolor": "background",
+    "background": "background",
+    "height": "height",
+    "width": "width",
+}
+_ALIASES: Final = {
+    "background-color": "background",
+    "background-image": "background",
+    "text-decoration-line": "text-decoration",
+}
+_USED: Final = frozenset(
+    {*_ALIASES, *_ALIASES.values(), *_ATTRIBUTES.values()}
+    | {"display", "visibility", "mso-hide", "opacity", "font-size", "vertical-align", "text-line-through"}
+)
+
+_SIGNS: Final = re.compile(r"<(?:html|body|table)\b", re.IGNORECASE)
+_LOOKED_AT: Final = 10_000
+_CHUNK: Final = 1_000_000
+_SHEET_NAME: Final = re.compile(r"<x:Name>([^<]{1,31})</x:Name>", re.IGNORECASE)
+_BLOCKS: Final = frozenset({"p", "div", "h1", "h2", "h3", "h4", "h5", "h6", "li", "caption", "br", "center"})
+_UNSEEN: Final = frozenset({"script", "style", "title", "head", "template", "rt", "rp"})
+_CELLS: Final = ("td", "th")
+
+
+@dataclass(frozen=True, slots=True, kw_only=True, eq=False)
+class Look:
+    """How an element looks, including what it inherits."""
+
+    font: Font = PLAIN
+    is_collapsed: bool = False
+    """The element itself takes no space. Hidden rows and columns are not invisible text: they have their own rules."""
+    is_in_hidden: bool = False
+    is_blanked: bool = False
+    has_no_size: bool = False
+    colour: str = ""
+    background: str = WHITE
+
+
+class StyleSheet:
+    """Rules whose selectors name a tag, a class or an ID."""
+
+    def __init__(self) -> None:
+        self.knows_backgrounds = True
+        """False if a rule that is not understood might put white text on a dark background."""
+        self._rules = {selector: dict(rule) for selector, rule in _DEFAULTS.items()}
+        self._cached_look = lru_cache(maxsize=1024)(self._look)
+
+    def add(self, css: str) -> None:
+        """Add the content of a `<style>` element. Rules within `@media` are ignored."""
+        self._cached_look.cache_clear()
+        pieces = _BRACE.split(_COMMENT.sub("", css).lower())
+        selectors: list[str] = []
+        for text, brace in zip(pieces[::2], pieces[1::2], strict=False):
+            if brace == "{":
+                selectors.append(text)
+            elif selectors:
+                rule = _declarations(text)
+                for selector in selectors.pop().split(","):
+                    if not selectors and (found := _SELECTOR.fullmatch(selector.strip())):
+                        self._rules.setdefault(found[1], {}).update(rule)
+                    elif "background" in rule and ":hover" not in selector:
+                        self.knows_backgrounds = False
+
+    def look(self, tag: str, attributes: Mapping[str, str], parent: Look) -> Look:
+        """Return the look of an element."""
+        return self._cached_look(tag, tuple(attributes.items()) if attributes else (), parent)
+
+    def _look(self, tag: str, attributes: tuple[tuple[str, str], ...], parent: Look) -> Look:
+        rule = self._rule(tag, dict(attributes))
+        if not rule and not parent.is_collapsed:
+            return parent
+        is_collapsed = (
+            rule.get("display") == "none"
+            or rule.get("mso-hide") in ("all", "screen")
+            or rule.get("visibility") == "collapse"
+            or _is_zero(rule.get({"tr": "height", "col": "width"}.get(tag, "opacity")))
+        )
+        is_in_hidden = parent.is_in_hidden or (is_collapsed and tag not in ("tr", "col", "colgroup", "body", "html"))
+        is_blanked = rule["visibility"] == "hidden" if "visibility" in rule else parent.is_blanked
+        has_no_size = _is_zero(rule["font-size"]) if "font-size" in rule else parent.has_no_size
+        colour = rule.get("color", parent.colour)
+        background = rule.get("background", "none")
+        background = parent.background if background in ("none", "transparent") else background
+        blends_in = colour == "transparent" or (colour == background and self.knows_backgrounds)
+        font = Font(
+            is_struck=parent.font.is_struck
+            or "line-through" in rule.get("text-decoration", "")
+            or rule.get("text-line-through", "none") != "none",
+            is_superscript=parent.font.is_superscript or rule.get("vertical-align") == "super",
+            is_invisible=is_in_hidden or is_blanked or has_no_size or blends_in,
+        )
+        return Look(
+            font=PLAIN if font == PLAIN else font,
+            is_collapsed=is_collapsed,
+            is_in_hidden=is_in_hidden,
+            is_blanked=is_blanked,
+            has_no_size=has_no_size,
+            colour=colour,
+            background=background,
+        )
+
+    def _rule(self, tag: str, attributes: Mapping[str, str]) -> dict[str, str]:
+        rule = {name: _value(attributes[key]) for key, name in _ATTRIBUTES.items() if key in attributes}
+        if "hidden" in attributes:
+            rule["display"] = "none"
+        classes = [f".{name}" for name in attributes.get("class", "").lower().split()]
+        identifier = f"#{attributes.get('id', '').lower()}"
+        for selector in (tag, *classes, *(tag + name for name in classes), identifier, tag + identifier):
+            rule.update(self._rules.get(selector, ()))
+        return rule | _declarations(attributes.get("style", ""))
+
+
+def _declarations(text: str) -> dict[str, str]:
+    pairs = ((name.strip(), value) for name, _, value in (one.partition(":") for one in text.lower().split(";")))
+    return {_ALIASES.get(name, name): _value(value) for name, value in pairs if name in _USED}
+
+
+def _value(text: str) -> str:
+    value = "".join(text.lower().split()).removesuffix("!important")
+    return WHITE if value in _WHITES else value
+
+
+def _is_zero(value: str | None) -> bool:
+    return value is not None and _ZERO.fullmatch(value) is not None
+
+
+def is_web_page(text: str) -> bool:
+    """Tell whether a text is a page of the web."""
+    return text.lstrip().startswith("<") and _SIGNS.search(text[:_LOOKED_AT]) is not None
+
+
+def read_web_page(text: str) -> list[Sheet]:
+    """Return all tables of a page as one sheet, as Excel shows them; text between them takes rows, too.
+
+    Raises:
+        FileUnreadable: They are larger than lists are.
+    """
+    from lxml import etree
+
+    page = _Page()
+    parser = etree.HTMLParser(target=page, encoding="utf-8")  # type: ignore[call-overload]  # wants positional names
+    for at in range(0, len(text), _CHUNK):  # lxml raises our refusal only after it has parsed all that it was fed.
+        parser.feed(text[at : at + _CHUNK].encode("utf-8", "replace"))
+    parser.close()
+    name = _SHEET_NAME.search(text[:_LOOKED_AT])
+    return [
+        Sheet(
+            name=name[1] if name else None,
+            rows=page.rows,
+            merged=page.merged,
+            hidden_columns=page.hidden_columns,
+            hidden_rows=page.hidden_rows,
+            marks=page.formatting.marks,
+        )
+    ]
+
+
+@dataclass(slots=True)
+class _Table:
+    """A table that is being read, perhaps within a cell of another one."""
+
+    taken: dict[int, int] = field(default_factory=dict)  # rows that cells from above still take, by column
+    cells: dict[int, list[Run]] = field(default_factory=dict)  # of the row that is being read
+    row_spans: list[Area] = field(default_factory=list)
+    spans: list[Area] = field(default_factory=list)  # of the row group
+    pieces: list[Run] | None = None  # of the cell that is being read
+    column: int = 0
+    columns: int = 0  # that <col> has told of
+    wide: int = 1
+    high: int = 1
+    is_merged: bool = True
+    is_hidden: bool = False
+    holds_tables: bool = False
+
+    def read_span(self, attributes: Mapping[str, str]) -> None:
+        """Take the size of the current cell. A `rowspan` of 0 reaches to the end of the row group."""
+        self.wide = _span(attributes.get("colspan"), MOST_COLUMNS)
+        self.high = MOST_ROWS if attributes.get("rowspan") == "0" else _span(attributes.get("rowspan"), MOST_ROWS)
+        self.is_merged = "mso-ignore" not in attributes.get("style", "")  # Excel's way to let long text overflow
+
+
+class _Page:
+    """Gathers rows from the elements of a page."""
+
+    def __init__(self) -> None:
+        self.rows: list[Row] = []
+        self.merged: list[Area] = []
+        self.hidden_columns: set[int] = set()
+        self.hidden_rows: set[int] = set()
+        self._collector = Collector()
+        self._tables: list[_Table] = []
+        self._number = 1
+        self._between: list[Run] = []
+        self.formatting = Formatting()
+        self._styles = StyleSheet()
+        self._css: list[str] | None = None
+        self._looks = [Look()]  # of the open elements
+        self._unseen = 0
+
+    def start(self, tag: str, said: Mapping[str, str]) -> None:
+        """Begin an element."""
+        self._looks.append(self._styles.look(tag, said, self._looks[-1]))
+        if tag in _UNSEEN:
+            self._unseen += 1
+            self._css = [] if tag == "style" and said.get("media") != "print" else None
+        elif tag == "link" and said.get("rel", "").lower() == "stylesheet":
+            self._styles.knows_backgrounds = False
+        elif tag == "table":
+            self._end_of_text()
+            if self._tables:
+                self._end_of_group(self._tables[-1])
+                self._tables[-1].holds_tables = True
+            self._tables.append(_Table())
+        elif self._tables:
+            self._start_within(self._tables[-1], tag, said)
+        elif tag in _BLOCKS:
+            self._end_of_text()
+
+    def _start_within(self, table: _Table, tag: str, said: Mapping[str, str]) -> None:
+        if tag == "tr":
+            table.cells, table.row_spans, table.column, table.holds_tables = {}, [], 0, False
+            table.is_hidden = self._looks[-1].is_collapsed
+        elif tag in _CELLS:
+            table.pieces = []
+            table.wide = table.high = 1
+            if said:
+                table.read_span(said)
+        elif tag == "col":
+            wide = _span(said.get("span"), MOST_COLUMNS)
+            if self._looks[-1].is_collapsed:
+                self.hidden_columns.update(range(table.columns, table.columns + wide))
+            table.columns += wide
+        elif tag in _BLOCKS and table.pieces:
+            table.pieces.append(("\n", PLAIN))
+
+    def end(self, tag: str) -> None:
+        """End an element."""
+        table = self._tables[-1] if self._tables else None
+        look = self._looks.pop() if len(self._looks) > 1 else self._looks[0]
+        if tag in _UNSEEN:
+            self._unseen -= 1
+            self._styles.add("".join(self._css or ()))
+            self._css = None
+        elif table is None:
+            if tag in _BLOCKS:
+                self._end_of_text()
+        elif tag in _CELLS and table.pieces is not None:
+            if not look.is_collapsed or table.column in self.hidden_columns:  # Otherwise the next cell moves left.
+                self._end_of_cell(table, table.pieces)
+            table.pieces = None
+        elif tag == "tr":
+            self._end_of_row(table)
+        elif tag in ("thead", "tbody", "tfoot", "table"):
+            self._end_of_group(table)
+            if tag == "table":
+                self._tables.pop()
+
+    def data(self, piece: str) -> None:
+        """Take text; line breaks of the source are spaces."""
+        if self._css is not None:
+            self._css.append(piece)
+        if self._unseen:
+            return
+        run = piece.replace("\n", " "), self._looks[-1].font
+        if not self._tables:
+            self._between.append(run)
+        elif self._tables[-1].pieces is not None:
+            self._tables[-1].pieces.append(run)
+
+    def close(self) -> None:
+        """End the page."""
+        self._end_of_text()
+
+    def _end_of_text(self) -> None:
+        text = " ".join(self.formatting.text(self._number, 0, self._between).split())
+        self._between.clear()
+        if text:
+            self._collector.row(self._number, [text], self.rows)
+            self._number += 1
+
+    def _end_of_cell(self, table: _Table, runs: list[Run]) -> None:
+        while table.taken.get(table.column, 0) > 0:
+            table.column += 1
+        at = table.column
+        table.cells[at] = runs
+        if table.is_merged and (table.wide > 1 or table.high > 1):
+            table.row_spans.append(Area(self._number, at, self._number + table.high - 1, at + table.wide - 1))
+        for column in range(at, at + table.wide):
+            table.taken[column] = table.high  # this row is counted off at its end
+        table.column = at + table.wide
+
+    def _end_of_row(self, table: _Table) -> None:
+        table.taken = {column: rows - 1 for column, rows in table.taken.items() if rows > 1}
+        if table.holds_tables:  # The spans of a layout table must not cover the rows of the tables within it.
+            return
+        table.spans += table.row_spans
+        values: list[Value] = []
+        for at, runs in table.cells.items():
+            if text := self.formatting.text(self._number, at, runs).strip():
+                values.extend([None] * (at - len(values)))
+                values.append("\n".join(" ".join(line.split()) for line in text.split("\n")))
+        if values and table.is_hidden:
+            self.hidden_rows.add(self._number)
+        self._collector.row(self._number, values, self.rows)
+        self._number += 1
+
+    def _end_of_group(self, table: _Table) -> None:
+        """Cut off the cells that span more rows than their group has, as browsers do."""
+        self.merged += [replace(area, last_row=min(area.last_row, self._number - 1)) for area in table.spans]
+        table.spans, table.taken = [], {}
+
+
+def _span(text: str | None, most: int) -> int:
+    return min(max(int(text), 1), most) if text and text.isdecimal() and len(text) < len(str(most)) + 1 else 1

@@ -1,0 +1,375 @@
+"""Workbooks of LibreOffice (.ods): the cells of all sheets that people see.
+
+The cell, text and number styles of a LibreOffice workbook.
+"""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field, replace
+from typing import Final
+
+from workflows.core.files.active_content import Attributes
+from workflows.imports.readers.errors import FileUnreadable, Reason, not_a_list, too_large
+from workflows.imports.readers.formats.collector import Collector
+from workflows.imports.readers.formats.format_codes import (
+    GENERAL,
+    MAX_FACTOR,
+    Condition,
+    NumberFormat,
+    Section,
+    parse_condition,
+    printed_unit,
+)
+from workflows.imports.readers.formats.formatting import PLAIN, WHITE, Font, Formatting, Run
+from workflows.imports.readers.formats.number_formats import Shows, written_moment
+from workflows.imports.readers.formats.zip_archives import LocalNames, Package
+from workflows.imports.readers.sheets import MOST_COLUMNS, MOST_ROWS, Area, Opened, Row, Sheet, Value
+
+_NUMBER_STYLES: Final = frozenset({"number-style", "currency-style", "percentage-style", "text-style"})
+_PROPERTIES: Final = frozenset(
+    f"{of}-properties" for of in ("text", "table", "table-cell", "table-row", "table-column")
+)
+_MAX_PARENTS: Final = 20
+_MAX_CONDITIONS: Final = 3
+_MAX_DIGITS: Final = 20
+_MAX_TEXT: Final = 255
+PERCENT: Final = NumberFormat((Section(shows=Shows.PERCENT),))
+
+_CONTENT: Final = "content.xml"
+_STYLES: Final = "styles.xml"
+_MANIFEST: Final = "META-INF/manifest.xml"
+_OTHERS: Final = {"text": "document", "presentation": "slides", "graphics": "picture"}
+_HIDDEN: Final = ("collapse", "filter")
+_LONGEST_NUMBER: Final = 9
+_MAX_NESTING: Final = 8  # text styles within each other
+_FLOATING: Final = ("annotation", "frame", "custom-shape", "ruby-text")
+"""Comments, text boxes and phonetic guides are stored in a cell but are not its text."""
+_BREAKS: Final = {"line-break": "\n", "tab": "\t"}
+
+
+@dataclass(slots=True)
+class _NumberStyle:
+    kind: str
+    text: str = ""
+    shows_value: bool = False
+    divisor: int = 1
+    digits: int = 0
+    conditions: list[tuple[Condition | None, str]] = field(default_factory=list)
+
+    def read(self, element: str, attributes: Attributes) -> None:
+        if element in ("number", "scientific-number", "fraction", "text-content"):
+            self.shows_value = True
+            self.divisor = _whole(attributes.get("display-factor", ""), MAX_FACTOR)
+            if attributes.get("decimal-places", "0") == "0" and attributes.get("grouping") != "true":
+                self.digits = _whole(attributes.get("min-integer-digits", ""), _MAX_DIGITS)
+        elif element == "map" and len(self.conditions) < _MAX_CONDITIONS:
+            comparison = attributes.get("condition", "").removeprefix("value()").replace("!=", "<>")
+            self.conditions.append((parse_condition(f"[{comparison}]"), attributes.get("apply-style-name", "")))
+
+    def section(self, condition: Condition | None) -> Section:
+        text = self.text.strip()
+        return Section(
+            shows=Shows.PERCENT if self.kind == "percentage-style" else Shows.NUMBER,
+            condition=condition,
+            divisor=self.divisor,
+            unit=printed_unit(text, self.divisor),
+            mask="0" * self.digits if self.digits > 1 and not text.strip("- ") and self.divisor == 1 else "",
+            literal=None if self.shows_value else text,
+        )
+
+
+class Styles:
+    """Collects styles from the parser's events, and resolves them by name."""
+
+    def __init__(self) -> None:
+        self._names = LocalNames()
+        self._styles: dict[str, dict[str, str]] = {}
+        self._numbers: dict[str, _NumberStyle] = {}
+        self._style: dict[str, str] | None = None
+        self._number: _NumberStyle | None = None
+        self._fonts: dict[tuple[str, ...], Font] = {}
+        self._formats: dict[str, NumberFormat] = {}
+
+    def start(self, name: str, qualified: Attributes) -> None:
+        """Start an element."""
+        element, attributes = self._names[name], {self._names[key]: value for key, value in qualified.items()}
+        if element == "style" and attributes.get("family") != "graphic":
+            self._style = self._styles[attributes.get("name", "")] = attributes
+        elif element in _NUMBER_STYLES:
+            self._number = self._numbers[attributes.get("name", "")] = _NumberStyle(element)
+        elif self._number is not None:
+            self._number.read(element, attributes)
+        elif self._style is not None and (element in _PROPERTIES or element == "map"):
+            if "color" in attributes:
+                attributes.setdefault("use-window-font-color", "false")
+            if "text-line-through-type" in attributes:  # LibreOffice writes only this for text that came from Excel.
+                attributes.setdefault("text-line-through-style", attributes["text-line-through-type"])
+            self._style.update(attributes)
+
+    def end(self, name: str) -> None:
+        """End an element."""
+        if self._names[name] == "style" or self._names[name] in _NUMBER_STYLES:
+            self._style = self._number = None
+
+    def text(self, piece: str) -> None:
+        """Add character data."""
+        if self._number is not None:
+            self._number.text = (self._number.text + piece)[:_MAX_TEXT]
+
+    def hides(self, name: str) -> bool:
+        """Tell whether the style of a sheet, row or column hides it or gives it no size."""
+        size = self._property("row-height", name) or self._property("column-width", name)
+        return self._property("display", name) == "false" or size.lstrip("0.").isalpha()
+
+    def font(self, *names: str) -> Font:
+        """Return the font that results from a cell's style and the text styles within it, outermost first."""
+        if names not in self._fonts:
+            fill = self._property("background-color", *names).lower().replace("transparent", "") or WHITE
+            position = self._property("text-position", *names).partition("%")[0].strip("0.")
+            is_fixed = self._property("use-window-font-color", *names) != "true"
+            has_fill_colour = is_fixed and self._property("color", *names).lower() == fill
+            font = Font(
+                is_struck=self._property("text-line-through-style", *names) not in ("", "none"),
+                is_superscript=position.startswith("super") or position[:1].isdigit(),
+                is_invisible=self._property("display", *names) == "none"
+                or (has_fill_colour and not self._property("condition", *names)),
+            )
+            self._fonts[names] = PLAIN if font == PLAIN else font
+        return self._fonts[names]
+
+    def number_format(self, name: str) -> NumberFormat:
+        """Return the number format of a cell style."""
+        if name not in self._formats:
+            style = self._numbers.get(self._property("data-style-name", name))
+            self._formats[name] = GENERAL if style is None else self._format(style)
+        return self._formats[name]
+
+    def _format(self, style: _NumberStyle) -> NumberFormat:
+        sections = [self._numbers[name].section(when) for when, name in style.conditions if name in self._numbers]
+        own = style.section(None)
+        return NumberFormat((*sections, own), hides_text=style.kind == "text-style" and own.literal == "")
+
+    def _property(self, key: str, *names: str) -> str:
+        for name in reversed(names):
+            style = self._styles.get(name)
+            for _ in range(_MAX_PARENTS):
+                if style is None:
+                    break
+                if key in style:
+                    return style[key]
+                style = self._styles.get(style.get("parent-style-name", ""))
+        return ""
+
+
+def _whole(text: str, limit: int) -> int:
+    try:
+        return min(max(int(float(text)), 1), limit)
+    except (ValueError, OverflowError):
+        return 1
+
+
+def read_document(package: Package) -> Opened:
+    """Return its sheets.
+
+    Raises:
+        FileUnreadable: It is locked by a password, broken or too large.
+    """
+    _refuse_others(package)
+    styles = Styles()
+    if _STYLES in package:
+        package.parse(_STYLES, styles.start, styles.end, styles.text)
+    parser = _Parser(styles)
+    package.parse(_CONTENT, parser.start, parser.end, parser.text)
+    return Opened(parser.sheets, list(parser.hidden))
+
+
+def _refuse_others(package: Package) -> None:
+    names = LocalNames()
+
+    def start(name: str, attributes: Attributes) -> None:
+        if names[name] == "encryption-data":
+            raise FileUnreadable("Expected a workbook without a password, but it has one.", reason=Reason.ENCRYPTED)
+        said = {names[key]: value for key, value in attributes.items()}
+        if said.get("full-path") == "/" and (kind := _OTHERS.get(said.get("media-type", "").rpartition(".")[2])):
+            raise not_a_list(kind)
+
+    if _MANIFEST in package:
+        package.parse(_MANIFEST, start)
+
+
+class _Parser:
+    def __init__(self, styles: Styles) -> None:
+        self.sheets: list[Sheet] = []
+        self.hidden: dict[str, None] = {}
+        self._names, self._collector = LocalNames(), Collector()
+        self._styles = styles
+        self._begin("")
+        self._begins = {
+            "table": self._begin_table,
+            "table-column": self._begin_column,
+            "table-row": self._begin_row,
+            "table-cell": self._begin_cell,
+            "covered-table-cell": self._begin_cell,
+            "p": self._begin_paragraph,
+            "s": self._begin_spaces,
+            "span": self._begin_span,
+            **dict.fromkeys(_FLOATING, self._begin_note),
+        }
+
+    def _begin(self, name: str) -> None:
+        self._name, self._rows, self._merged = name, list[Row](), list[Area]()
+        self._hidden_columns, self._hidden_rows = set[int](), set[int]()
+        self._uncomputed: list[tuple[int, int]] = []
+        self._number, self._column = 1, 0
+        self._formatting = Formatting()
+        self._column_styles: dict[int, str] = {}
+        self._filled: list[tuple[range, Attributes, list[Run]]] = []  # the non-empty cells of the row
+        self._row: Attributes = {}
+        self._cell: Attributes = {}
+        self._style = ""
+        self._spans: list[str] = []
+        self._runs: list[Run] = []
+        self._paragraphs = 0
+        self._notes = self._depth = 0  # how deep inside remarks, and inside a paragraph
+        self._is_visible = True
+
+    def start(self, name: str, attributes: Attributes) -> None:
+        kind = self._names[name]
+        begin = self._begins.get(kind)
+        if begin is not None:
+            begin({self._names[key]: value for key, value in attributes.items()})
+        elif kind in _BREAKS:
+            self.text(_BREAKS[kind])
+        else:
+            self._styles.start(name, attributes)
+
+    def _begin_cell(self, said: Attributes) -> None:
+        self._cell, self._runs, self._paragraphs = said, [], 0
+        self._style = self._style_of(said, self._column)
+
+    def _style_of(self, said: Attributes, column: int) -> str:
+        return said.get("style-name") or self._row.get("default-cell-style-name") or self._column_styles.get(column, "")
+
+    def _begin_span(self, said: Attributes) -> None:
+        self._spans.append(said.get("style-name", ""))
+
+    def _begin_note(self, _said: Attributes) -> None:
+        self._notes += 1
+
+    def _begin_paragraph(self, _said: Attributes) -> None:
+        self._depth += 1
+        if not self._notes:
+            if self._paragraphs:
+                self.text("\n")
+            self._paragraphs += 1
+
+    def _begin_spaces(self, said: Attributes) -> None:
+        self.text(" " * min(_count(said.get("c")), MOST_COLUMNS))
+
+    def _begin_row(self, said: Attributes) -> None:
+        self._filled, self._column, self._row = [], 0, said
+
+    def _begin_column(self, said: Attributes) -> None:
+        count = _count(said.get("number-columns-repeated"))
+        columns = range(self._column, min(self._column + count, MOST_COLUMNS))
+        self._column_styles.update(dict.fromkeys(columns, said.get("default-cell-style-name", "")))
+        if self._is_hidden(said):
+            self._hidden_columns.update(columns)
+        self._column += count
+
+    def _begin_table(self, said: Attributes) -> None:
+        self._begin(said.get("name", ""))
+        self._is_visible = not self._is_hidden(said)
+
+    def _is_hidden(self, said: Attributes) -> bool:
+        return said.get("visibility") in _HIDDEN or self._styles.hides(said.get("style-name", ""))
+
+    def end(self, name: str) -> None:
+        kind = self._names[name]
+        if kind in ("table-cell", "covered-table-cell"):
+            self._end_of_cell()
+        elif kind == "span":
+            del self._spans[-1:]
+        elif kind in _FLOATING:
+            self._notes -= 1
+        elif kind == "p":
+            self._depth -= 1
+        elif kind == "table-row":
+            self._end_of_row()
+        elif kind == "table" and self._is_visible:
+            self.sheets.append(
+                Sheet(
+                    name=self._name,
+                    rows=self._rows,
+                    merged=self._merged,
+                    hidden_columns=self._hidden_columns,
+                    hidden_rows=self._hidden_rows,
+                    uncomputed=self._uncomputed,
+                    marks=self._formatting.marks,
+                    scales=self._formatting.scales,
+                )
+            )
+        else:
+            self._styles.end(name)
+
+    def text(self, piece: str) -> None:
+        if not self._depth:
+            self._styles.text(piece)
+        elif not self._notes:
+            self._runs.append((piece, self._styles.font(self._style, *self._spans[-_MAX_NESTING:])))
+
+    def _end_of_cell(self) -> None:
+        said = self._cell
+        times = _count(said.get("number-columns-repeated"))
+        has_value = said.get("value") or said.get("date-value")
+        if has_value or any(text.strip() for text, _font in self._runs):
+            self._filled.append((range(self._column, self._column + times), said, self._runs))
+        elif "formula" in said and "value-type" not in said and not self._paragraphs:
+            self._uncomputed.append((self._number, self._column))
+        if not self._is_visible and (self._filled or self._uncomputed):
+            self.hidden[self._name] = None
+        wide, high = _count(said.get("number-columns-spanned")), _count(said.get("number-rows-spanned"))
+        if wide > 1 or high > 1:
+            self._merged.append(Area(self._number, self._column, self._number + high - 1, self._column + wide - 1))
+        self._column += times
+
+    def _end_of_row(self) -> None:
+        times = _count(self._row.get("number-rows-repeated"))
+        if self._is_visible and self._filled:
+            numbers = range(self._number, self._number + min(times, MOST_ROWS + 1))
+            for number in numbers:
+                self._collector.row(number, self._values(number), self._rows)
+            if self._is_hidden(self._row):
+                self._hidden_rows.update(numbers)
+        self._number += times
+
+    def _values(self, row: int) -> list[Value]:
+        width = max(columns.stop for columns, _said, _runs in self._filled)
+        if width > MOST_COLUMNS:
+            raise too_large()
+        values = {at: self._value(row, at, said, runs) for columns, said, runs in self._filled for at in columns}
+        return [values.get(at) for at in range(width)]
+
+    def _value(self, row: int, column: int, said: Attributes, runs: list[Run]) -> Value:
+        style = self._style_of(said, column)
+        kind, code, font = said.get("value-type"), self._styles.number_format(style), self._styles.font(style)
+        if kind == "date" and (moment := written_moment(said.get("date-value", ""))):
+            self._formatting.font(row, column, font)
+            return moment
+        if kind in ("float", "currency", "percentage") and (number := _number(said.get("value", ""))) is not None:
+            code = PERCENT if kind == "percentage" and code is GENERAL else code
+            return self._formatting.number(row, column, number, code, font)
+        if code.hides_text:
+            runs = [(text, replace(font, is_invisible=True)) for text, font in runs]
+        return self._formatting.text(row, column, runs) or None
+
+
+def _number(text: str) -> float | None:
+    try:
+        return float(text)
+    except ValueError:
+        return None
+
+
+def _count(text: str | None) -> int:
+    return max(int(text), 1) if text and text.isdecimal() and len(text) <= _LONGEST_NUMBER else 1

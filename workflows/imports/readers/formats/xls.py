@@ -1,0 +1,120 @@
+"""Reads binary Excel workbooks (.xls), which xlrd parses in a child process."""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+from collections.abc import Iterator, Mapping, Sequence
+from importlib.util import find_spec
+from itertools import pairwise
+from pathlib import Path
+from typing import Any, Final
+
+import orjson
+
+from workflows.imports.readers.errors import FileUnreadable, Reason, encrypted, too_large
+from workflows.imports.readers.formats.collector import Collector
+from workflows.imports.readers.formats.format_codes import GENERAL, NumberFormat, number_format
+from workflows.imports.readers.formats.formatting import PLAIN, Font, Formatting, Run
+from workflows.imports.readers.formats.zip_archives import broken
+from workflows.imports.readers.sheets import MOST_COLUMNS, MOST_ROWS, Area, Opened, Row, Sheet, Value
+
+_CPU_SECONDS: Final = 5
+_BYTES_PER_FURTHER_SECOND: Final = 500_000
+_MEMORY: Final = 256 * 1024**2
+_MEMORY_PER_BYTE: Final = 40
+
+
+def read_xls(content: bytes) -> Opened:
+    """Return the sheets of a workbook.
+
+    Raises:
+        FileUnreadable: It is damaged, encrypted or too large.
+    """
+    book = _parse(content)
+    styles, collector = _Styles(book), Collector()
+    visible = (one for one in book["sheets"] if "rows" in one)
+    return Opened(
+        [_sheet(one, styles, Formatting(since_1904=book["since_1904"]), collector) for one in visible],
+        [one["name"] for one in book["sheets"] if one.get("has_content")],
+    )
+
+
+def _parse(content: bytes) -> Mapping[str, Any]:
+    spec = find_spec("xlrd")
+    packages = Path(spec.origin).parents[1] if spec and spec.origin else ""
+    seconds = _CPU_SECONDS + len(content) // _BYTES_PER_FURTHER_SECOND
+    limits = map(str, (seconds, _MEMORY + _MEMORY_PER_BYTE * len(content), MOST_ROWS))
+    process = subprocess.run(  # noqa: S603 (our own script; the file goes to its standard input)
+        [sys.executable, "-IS", Path(__file__).with_name("xls_process.py"), *limits, packages],
+        input=content,
+        env={},
+        capture_output=True,
+        check=False,
+    )
+    book: dict[str, Any] = {"refused": Reason.BROKEN} if process.returncode else orjson.loads(process.stdout)
+    refusals: dict[str, FileUnreadable] = {Reason.TOO_LARGE: too_large(), Reason.ENCRYPTED: encrypted()}
+    if "refused" in book:
+        raise refusals.get(book["refused"], broken("its records are damaged"))
+    return book
+
+
+class _Styles:
+    """The fonts and number formats of a workbook. A cell with an unknown style is plain."""
+
+    def __init__(self, book: Mapping[str, Any]) -> None:
+        self._fonts = dict(enumerate(book["fonts"]))
+        self._fills = {index: one["fill"] for index, one in enumerate(book["styles"])}
+        self._styles = {
+            index: (number_format(*one["format"]), self._font(one["font"], index))
+            for index, one in enumerate(book["styles"])
+        }
+
+    def __getitem__(self, style: int) -> tuple[NumberFormat, Font]:
+        return self._styles.get(style, (GENERAL, PLAIN))
+
+    def runs(self, text: str, style: int, changes: Sequence[Sequence[int]]) -> Iterator[Run]:
+        """Split a text where its font changes. The offsets count UTF-16 code units."""
+        code, first = self[style]
+        if code.hides_text:
+            yield text, Font(is_invisible=True)
+            return
+        units = text.encode("utf-16-le")
+        starts = [(0, first), *((2 * offset, self._font(font, style)) for offset, font in sorted(map(tuple, changes)))]
+        for (start, font), (end, _next) in pairwise([*starts, (len(units), PLAIN)]):
+            if start < end:
+                yield units[start:end].decode("utf-16-le", "replace"), font
+
+    def _font(self, index: int, style: int) -> Font:
+        is_struck, is_superscript, colour = self._fonts.get(index, (False, False, None))
+        is_invisible = colour is not None and colour == self._fills.get(style)
+        font = Font(is_struck=bool(is_struck), is_superscript=is_superscript, is_invisible=is_invisible)
+        return PLAIN if font == PLAIN else font
+
+
+def _sheet(parsed: Mapping[str, Any], styles: _Styles, formatting: Formatting, collector: Collector) -> Sheet:
+    rows: list[Row] = []
+    for number, cells in parsed["rows"]:
+        values: list[Value] = [None] * (cells[-1][0] + 1)
+        for column, value, style, changes in cells:
+            code, font = styles[style]
+            if not isinstance(value, str):
+                values[column] = formatting.number(number, column, value, code, font)
+            elif changes or font is not PLAIN or code.hides_text:
+                values[column] = formatting.text(number, column, styles.runs(value, style, changes or ()))
+            else:
+                values[column] = value
+        collector.row(number, values, rows)
+    return Sheet(
+        name=parsed["name"],
+        rows=rows,
+        merged=[
+            Area(top + 1, left, bottom, min(right, MOST_COLUMNS) - 1)
+            for top, bottom, left, right in parsed["merged"]
+            if top < bottom and left < min(right, MOST_COLUMNS)
+        ],
+        hidden_columns=frozenset(parsed["hidden_columns"]),
+        hidden_rows=frozenset(parsed["hidden_rows"]),
+        marks=formatting.marks,
+        scales=formatting.scales,
+    )

@@ -1,0 +1,332 @@
+"""Workbooks of Excel (.xlsx, .xlsm, also Strict Open XML): which sheets they have, their texts and formats.
+
+The cells of one sheet of a workbook of Excel, told element by element.
+"""
+
+from __future__ import annotations
+
+import posixpath
+import re
+from collections.abc import Collection, Iterable
+from dataclasses import dataclass, field
+from typing import Final
+
+from workflows.core.files.active_content import Attributes
+from workflows.imports.readers.errors import FileUnreadable, not_a_list, old_format, too_large
+from workflows.imports.readers.formats.collector import Collector
+from workflows.imports.readers.formats.formatting import Formatting
+from workflows.imports.readers.formats.number_formats import written_moment
+from workflows.imports.readers.formats.xlsx_styles import (
+    DEFAULT_STYLE,
+    TRUE,
+    StoredText,
+    Style,
+    TextParser,
+    read_shared_strings,
+    read_styles,
+    small_number,
+)
+from workflows.imports.readers.formats.zip_archives import LocalNames, Package, broken, local
+from workflows.imports.readers.sheets import MOST_COLUMNS, Area, Mark, MarkKind, Opened, Row, Sheet, Value
+
+_DIGITS: Final = "0123456789"
+_AREA: Final = re.compile(r"\$?([A-Z]{1,3})\$?(\d+):\$?([A-Z]{1,3})\$?(\d+)")
+_LAST_COLUMN: Final = 16_384
+_MOST_AREAS: Final = 100_000
+_MAX_CONDITIONAL: Final = 100  # areas that are checked one by one
+_NO_SIZE: Final = re.compile(r"0(?:\.0*)?")
+
+_OTHERS: Final = {"ppt": "slides", "visio": "picture"}
+
+
+@dataclass(slots=True)
+class Book:
+    """What the cells of all sheets refer to."""
+
+    texts: list[StoredText] = field(default_factory=list)
+    styles: dict[str, Style] = field(default_factory=dict)
+    since_1904: bool = False
+    is_to_compute: bool = False
+    """It asks Excel to compute it when it is opened, as programs do that write 0 for the value of each formula."""
+
+
+class SheetParser:
+    """Gathers rows, merged areas and what is hidden."""
+
+    def __init__(self, book: Book, collector: Collector) -> None:
+        self._book, self._collector = book, collector
+        self._names = LocalNames()
+        self._columns: dict[str, int] = {}
+        self._rows: list[Row] = []
+        self._merged: list[Area] = []
+        self._hidden_columns: set[int] = set()
+        self._hidden_rows: set[int] = set()
+        self._number, self._column = 0, -1
+        self._values: list[Value] = []
+        self._is_hidden = False
+        self._type, self._style = "n", "0"
+        self._content = TextParser()
+        self._formatting = Formatting(since_1904=book.since_1904)
+        self._conditional: list[Area] = []
+        self._has_table_style = False
+        self._hidden_by_format: set[tuple[int, int]] = set()
+        self._is_formula = self._has_value = False
+        self._uncomputed: list[tuple[int, int]] = []
+        self._zeros: set[tuple[int, int]] = set()  # formulas, as long as none has another value
+        self._may_be_zeros = book.is_to_compute
+
+    def read(self, package: Package, part: str, name: str) -> Sheet:
+        """Return the sheet in a part.
+
+        Raises:
+            FileUnreadable: It is broken or too large.
+        """
+        package.parse(part, self._start, self._end, self._content.add)
+        zeros = self._zeros if self._may_be_zeros else set()
+        rows = _without(self._rows, zeros) if zeros else self._rows
+        return Sheet(
+            name=name,
+            rows=sorted(rows, key=lambda row: row.number),
+            merged=self._merged,
+            hidden_columns=self._hidden_columns,
+            hidden_rows=self._hidden_rows,
+            uncomputed=sorted([*self._uncomputed, *zeros]),
+            marks=[mark for mark in self._formatting.marks if not self._may_be_visible(mark)],
+            scales=self._formatting.scales,
+        )
+
+    def _may_be_visible(self, mark: Mark) -> bool:
+        """Tell whether a table style or conditional formatting may give white text a background."""
+        if mark.kind is not MarkKind.INVISIBLE or (mark.row, mark.column) in self._hidden_by_format:
+            return False
+        if self._has_table_style or len(self._conditional) > _MAX_CONDITIONAL:
+            return True
+        return any(
+            area.first_row <= mark.row <= area.last_row and area.first_column <= mark.column <= area.last_column
+            for area in self._conditional
+        )
+
+    def _start(self, name: str, said: Attributes) -> None:
+        kind = self._names[name]
+        if kind == "c":
+            place = said.get("r")
+            self._column = self._column_of(place.rstrip(_DIGITS)) if place else self._column + 1
+            self._type, self._style = said.get("t", "n"), said.get("s", "0")
+            self._is_formula = self._has_value = False
+        elif kind in ("v", "t"):
+            self._content.is_open, self._has_value = not self._content.is_phonetic, True
+        elif kind == "f":
+            self._is_formula = True
+        elif kind == "row":
+            place = said.get("r")
+            self._number = small_number(place) or self._number + 1
+            self._column, self._values = -1, []
+            self._is_hidden = _is_hidden(said, "ht")
+        elif kind != "is":
+            self._start_other(kind, said)
+
+    def _start_other(self, kind: str, said: Attributes) -> None:
+        if kind == "col":
+            self._hide(said)
+        elif kind == "mergeCell":
+            self._add_area(said.get("ref", ""), self._merged)
+        elif kind == "conditionalFormatting":
+            for ref in said.get("sqref", "").split():
+                self._add_area(ref if ":" in ref else f"{ref}:{ref}", self._conditional)
+        elif kind == "tablePart":
+            self._has_table_style = True
+        else:
+            self._content.start(kind, said)
+
+    def _end(self, name: str) -> None:
+        kind = self._names[name]
+        if kind == "c":
+            text = self._content.take()
+            if self._is_formula:
+                self._end_of_formula(text)
+            if text:
+                value = self._value(text)
+                missing = self._column - len(self._values)
+                if self._column >= MOST_COLUMNS and value:
+                    raise too_large()
+                if missing >= 0 and value != "":
+                    self._values.extend([None] * missing)
+                    self._values.append(value)
+        elif kind in ("v", "t"):
+            self._content.is_open = False
+        elif kind == "row" and self._values:
+            self._collector.row(self._number, self._values, self._rows)
+            if self._is_hidden:
+                self._hidden_rows.add(self._number)
+        elif kind == "rPh":
+            self._content.is_phonetic = False
+
+    def _end_of_formula(self, text: StoredText) -> None:
+        """Note a formula without its value; an empty text is one."""
+        if not text and not (self._has_value and self._type in ("str", "inlineStr")):
+            self._uncomputed.append((self._number, self._column))
+        elif text == "0" and self._type == "n":
+            self._zeros.add((self._number, self._column))
+        else:
+            self._may_be_zeros = False
+
+    def _value(self, text: StoredText) -> Value:
+        kind, style = self._type, self._book.styles.get(self._style, DEFAULT_STYLE)
+        if isinstance(text, str):
+            if kind == "n":
+                return self._counted(text, style)
+            if kind == "s":
+                texts, number = self._book.texts, small_number(text)
+                text = texts[number] if number is not None and number < len(texts) else ""
+            elif kind == "d":
+                self._formatting.font(self._number, self._column, style.font)
+                return written_moment(text) or text
+            elif kind == "b":
+                text = "TRUE" if text in TRUE else "FALSE"
+        if isinstance(text, str) and not style.affects_text:
+            return text
+        if style.code.hides_text:
+            self._hidden_by_format.add((self._number, self._column))
+        return self._formatting.text(self._number, self._column, style.runs(text))
+
+    def _counted(self, text: str, style: Style) -> Value:
+        try:
+            number = float(text)
+        except ValueError:
+            return text
+        if number.is_integer():
+            number = int(text.lstrip("0") or 0) if text.isdecimal() else int(number)
+        if not style.affects_numbers:
+            return number
+        if style.code.section_for(number).literal == "":
+            self._hidden_by_format.add((self._number, self._column))
+        return self._formatting.number(self._number, self._column, number, style.code, style.font)
+
+    def _column_of(self, named: str) -> int:
+        if named not in self._columns:
+            column = 0
+            for letter in named[:4].upper():
+                column = column * 26 + ord(letter) - ord("A") + 1
+            self._columns[named] = min(max(column, 1), _LAST_COLUMN) - 1
+        return self._columns[named]
+
+    def _hide(self, said: Attributes) -> None:
+        if _is_hidden(said, "width"):
+            first, last = small_number(said.get("min")), small_number(said.get("max"))
+            if first and last:
+                self._hidden_columns.update(range(first - 1, min(last, _LAST_COLUMN)))
+
+    def _add_area(self, ref: str, areas: list[Area]) -> None:
+        found = _AREA.fullmatch(ref)
+        if found and len(areas) < _MOST_AREAS:
+            areas.append(Area(int(found[2]), self._column_of(found[1]), int(found[4]), self._column_of(found[3])))
+
+
+def _without(rows: Iterable[Row], cells: Collection[tuple[int, int]]) -> list[Row]:
+    emptied = (
+        Row(row.number, [None if (row.number, at) in cells else value for at, value in enumerate(row.values)])
+        for row in rows
+    )
+    return [row for row in emptied if any(value is not None for value in row.values)]
+
+
+def _is_hidden(attributes: Attributes, size: str) -> bool:
+    return attributes.get("hidden") in TRUE or _NO_SIZE.fullmatch(attributes.get(size, "")) is not None
+
+
+def read_workbook(package: Package) -> Opened:
+    """Return its sheets.
+
+    Raises:
+        FileUnreadable: It is broken or too large.
+    """
+    main = next((target for kind, target in related_parts(package, "").values() if kind == "officeDocument"), None)
+    if main is None:
+        raise broken("it names no main part")
+    if (kind := _OTHERS.get(main.partition("/")[0])) is not None:
+        raise not_a_list(kind)
+    if not main.endswith(".xml"):
+        raise old_format("spreadsheet")  # .xlsb, which only Excel itself reads well
+    book, named = Book(), _sheets(package, main)
+    related = related_parts(package, main)
+    for kind, target in related.values():
+        if kind == "sharedStrings" and target in package:
+            book.texts = read_shared_strings(package, target)
+        elif kind == "styles" and target in package:
+            book.styles = read_styles(package, target)
+    book.since_1904, book.is_to_compute = named.since_1904, named.is_to_compute
+    return _opened(package, book, named, related)
+
+
+def _opened(package: Package, book: Book, named: _Named, related: dict[str, tuple[str, str]]) -> Opened:
+    collector = Collector()
+    sheets, hidden = [], []
+    for name, key, is_visible in named.sheets:
+        kind, target = related.get(key, ("", ""))
+        if kind != "worksheet":  # others hold charts
+            continue
+        if is_visible:
+            sheets.append(SheetParser(book, collector).read(package, target, name))
+        elif _has_content(package, target):
+            hidden.append(name)
+    return Opened(sheets, hidden)
+
+
+class _Found(Exception):
+    """Ends the parsing of a part."""
+
+
+def _has_content(package: Package, part: str) -> bool:
+    """Tell whether a sheet may have anything in it; it is read up to its first value, so its size refuses no file."""
+    names = LocalNames()
+
+    def start(name: str, _said: Attributes) -> None:
+        if names[name] in ("v", "is", "f"):
+            raise _Found
+
+    try:
+        package.parse(part, start)
+    except (_Found, FileUnreadable):
+        return True
+    return False
+
+
+@dataclass(slots=True)
+class _Named:
+    sheets: list[tuple[str, str, bool]] = field(default_factory=list)
+    """Name, id of the part, and whether people see it."""
+    is_to_compute: bool = False
+    since_1904: bool = False
+
+
+def _sheets(package: Package, main: str) -> _Named:
+    names, found = LocalNames(), _Named()
+
+    def start(name: str, said: Attributes) -> None:
+        if names[name] == "sheet":
+            is_visible = said.get("state", "visible") == "visible"
+            found.sheets.append((said.get("name", ""), local(said, "id") or "", is_visible))
+        elif names[name] == "calcPr":
+            found.is_to_compute = said.get("fullCalcOnLoad") in TRUE
+        elif names[name] == "workbookPr":
+            found.since_1904 = said.get("date1904") in TRUE
+
+    package.parse(main, start)
+    return found
+
+
+def related_parts(package: Package, part: str, *, optional: bool = False) -> dict[str, tuple[str, str]]:
+    """Return the parts that a part refers to, by id: the last word of their kind, and their name."""
+    folder, file = posixpath.split(part)
+    names, found = LocalNames(), dict[str, tuple[str, str]]()
+
+    def start(name: str, said: Attributes) -> None:
+        if names[name] == "Relationship" and said.get("TargetMode") != "External":
+            target = said.get("Target", "")
+            whole = target.lstrip("/") if target.startswith("/") else posixpath.normpath(posixpath.join(folder, target))
+            found[said.get("Id", "")] = said.get("Type", "").rpartition("/")[2], whole
+
+    relationships = posixpath.join(folder, "_rels", f"{file}.rels")
+    if relationships in package or not optional:
+        package.parse(relationships, start)
+    return found

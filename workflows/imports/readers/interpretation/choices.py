@@ -1,0 +1,101 @@
+"""One choice of an interpretation, and the key under which a user overrides it."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from enum import StrEnum
+
+from workflows.imports.readers.sheets import letters
+
+Choices = Mapping[str, str]
+"""The values that a user has chosen, by key. Forms, command-line options and storage all use this format."""
+
+
+class Aspect(StrEnum):
+    """What a choice decides. The comments give its subject, if it has one, and its values."""
+
+    SHEET = "sheet"  # read or skip
+    RANGE = "range"  # A3:K120
+    HEADER_ROWS = "header_rows"  # 3, 3-4 or none
+    COLUMN = "column"  # Subject: the column's letters. A field name, year:2028 or ignore.
+    ROW = "row"  # Subject: the row's number. A `RowRole`.
+    CELL = "cell"  # Subject: the cell's address. The text to read instead, or keep
+    OTHER_TABLE = "other_table"  # Subject: the row of a header of another kind. skip or read the rows below it
+    RECORD_START = "record_start"  # row, number or amount
+    MONEY_UNIT = "money_unit"  # Optional subject: a column, a table's first row or both. baht, thousand or million
+    MONEY_COLUMNS = "money_columns"  # Which of several money columns of one year to read: first, last or sum
+    SEVERAL_YEARS = "several_years"  # What one amount for several years means: undivided, evenly or repeated
+    NAME_COLUMN = "name_column"  # The letters of the column that names the projects, if two could
+    OTHER_PROVINCES = "other_provinces"  # skip or read
+    DECIMAL_MARK = "decimal_mark"  # point or comma
+    AREA = "area"  # TH, TH-52 or another area code
+    PERIOD = "period"  # 2028 or 2022-12
+    YEARLY_VALUE = "yearly_value"  # Subject: amounts or rates. How months become a year: sum, mean, last or skip
+    DATE_ORDER = "date_order"  # dmy or mdy
+    SHORT_YEARS = "short_years"  # Subject: the column's letters. buddhist (1970 means B.E. 2570) or keep
+    SWAPPED_DATES = "swapped_dates"  # swap or keep the day and month of the cells that are stored as dates
+    CONTEXT = "context"  # Subject: a field that has no column. Its value for all rows, as text, or none
+    STRUCK_OUT = "struck_out"  # skip or read. With a column's letters as its subject, also skip_row.
+    HIDDEN_TEXT = "hidden_text"  # skip or read
+    MISMATCH = "mismatch"  # accept: the rows are right although a count or total of the file differs
+
+
+class Origin(StrEnum):
+    """Why a choice has its value."""
+
+    FILE = "file"  # A cell or the sheet's name states it.
+    CHECKED = "checked"  # It is the only option that agrees with the file's counts and totals.
+    ASSUMED = "assumed"  # Nothing in the file states it.
+    USER = "user"
+
+
+@dataclass(frozen=True, slots=True)
+class CellRef:
+    """A cell, a whole row (no column), or the name of a sheet (neither)."""
+
+    sheet: str | None
+    row: int | None = None  # from 1
+    column: int | None = None  # from 0
+
+    @property
+    def address(self) -> str:
+        """The address within the sheet, such as `C4`."""
+        return f"{'' if self.column is None else letters(self.column)}{self.row or ''}"
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Choice:
+    """One decision about a sheet, with the cell that it came from."""
+
+    aspect: Aspect
+    value: str
+    sheet: str | None = None
+    subject: str = ""
+    origin: Origin = Origin.FILE
+    source: CellRef | None = None
+    options: Sequence[str] = ()
+    """The values that a user can pick from. Without options, the user types the value."""
+
+    @property
+    def key(self) -> str:
+        """The key that overrides exactly this choice."""
+        return choice_key(self.aspect, self.subject, self.sheet)
+
+
+def choice_key(aspect: Aspect, subject: str = "", sheet: str | None = None) -> str:
+    """Return `aspect[:subject][@sheet]`. A key without a subject or a sheet applies to all of them."""
+    return f"{aspect}{f':{subject}' if subject else ''}{'' if sheet is None else f'@{sheet}'}"
+
+
+def split_key(key: str) -> tuple[Aspect, str, str | None]:
+    """Return the aspect, subject and sheet of a key. An unknown aspect raises `ValueError`."""
+    general, has_sheet, sheet = key.partition("@")
+    aspect, _colon, subject = general.partition(":")
+    return Aspect(aspect), subject, sheet if has_sheet else None
+
+
+def chosen(choices: Choices, aspect: Aspect, subject: str = "", sheet: str | None = None) -> str | None:
+    """Return the user's value; the most specific key wins."""
+    keys = (choice_key(aspect, about, where) for about in (subject, "") for where in (sheet, None))
+    return next((choices[key] for key in keys if key in choices), None)

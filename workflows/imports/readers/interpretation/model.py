@@ -1,0 +1,99 @@
+"""How a file was read: its tables, the role of each row, the choices, the checks and the open questions."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass, field
+from decimal import Decimal
+from enum import StrEnum
+
+from workflows.imports.readers.findings import Place
+from workflows.imports.readers.interpretation.choices import CellRef, Choice
+from workflows.imports.readers.sheets import Area
+
+
+class RowRole(StrEnum):
+    """What a non-empty row is."""
+
+    DATA = "data"  # including the further rows of a record
+    HEADING = "heading"  # a title, a header row or the heading of a group
+    TOTAL = "total"
+    NOTE = "note"
+    REJECTED = "rejected"  # A finding gives the reason.
+
+
+class CheckKind(StrEnum):
+    """What a file states about its own rows."""
+
+    RUNNING_NUMBERS = "running_numbers"
+    COUNT = "count"
+    MONEY = "money"  # in baht
+    SUM = "sum"  # of values that are not money
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Check:
+    """A figure that the file states, next to the same figure computed from the rows that were read."""
+
+    kind: CheckKind
+    source: CellRef
+    stated: Decimal
+    read: Decimal
+    tolerance: Decimal = Decimal(0)
+    """The difference that the file's rounding can explain."""
+    is_partial: bool = False
+    """It covers one group or one year, not the whole table."""
+
+    @property
+    def agrees(self) -> bool:
+        """Whether the two figures match."""
+        return abs(self.stated - self.read) <= self.tolerance
+
+
+@dataclass(frozen=True, slots=True)
+class Outcome:
+    """The number of records that an interpretation gives, and their money in baht."""
+
+    count: int
+    baht: Decimal | None = None
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Question:
+    """A choice that the user must confirm or change before the import. Any value for its key answers it."""
+
+    choice: Choice
+    reason: str
+    """A stable code that selects the wording."""
+    facts: Mapping[str, str] = field(default_factory=dict)
+    outcomes: Mapping[str, Outcome] = field(default_factory=dict)
+    """What each option would give, where that was computed."""
+
+    @property
+    def differing_outcomes(self) -> Mapping[str, Outcome]:
+        """The outcomes, unless all options give the same one."""
+        return {} if len(self.outcomes) > 1 and len(set(self.outcomes.values())) == 1 else self.outcomes
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class TableLayout:
+    """Where a table is, including its header rows."""
+
+    sheet: str | None
+    range: Area
+    header_rows: Sequence[int]
+    columns: Mapping[int, Choice]
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Interpretation:
+    """Everything that was decided between the cells of a file and its records."""
+
+    tables: Sequence[TableLayout] = ()
+    choices: Sequence[Choice] = ()
+    roles: Mapping[Place, RowRole] = field(default_factory=dict)
+    continued_rows: Collection[Place] = ()
+    """The data rows in which no record begins."""
+    checks: Sequence[Check] = ()
+    questions: Sequence[Question] = ()
+    outcome: Outcome = field(default_factory=lambda: Outcome(0))

@@ -1,0 +1,32 @@
+"""Rows that lists of every kind have beside their lines: notes, signatures and totals."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from typing import Final
+
+from workflows.core.thai import canonical
+
+_NOTE: Final = re.compile(
+    r"(?:หมายเหตุ|ที่มา(?:ของ|ข้อมูล|จาก|(?![ก-๙]))|แหล่งข้อมูล|ข้อมูล\s*(?:ณ|จาก)|\*|note\b|source\b|remark|จัดทำโดย"
+    r"|หน้า(?:ที่)?\s*\d(?![\d. ]*(?:เมตร|ม\.|นิ้ว))|\.{3}|\d/ ?[ก-๙a-z]{3})",
+    re.IGNORECASE,
+)
+_SIGNATURE: Final = re.compile(r"\(?\s*(?:ลงชื่อ|ลงนาม|ผู้จัดทำ|ผู้รายงาน|ผู้รับรอง|ผู้ตรวจ|ผู้ให้ข้อมูล|ขอรับรอง)")
+_FEW: Final = 2  # texts of a row that is no line
+TOTAL: Final = re.compile(r"(?:ยอด|ผล)?รวม(?P<of>.*)|(?:grand|sub)?\s?total.*|(?:จำนวน)?ทั้ง(?:หมด|สิ้น).*", re.IGNORECASE)
+
+
+def is_note(texts: Sequence[str]) -> bool:
+    """Tell whether a row is a remark or a rule of signs, not a line."""
+    if len(texts) == 1 and not any(map(str.isalnum, texts[0])):
+        return True
+    return (len(texts) <= _FEW or texts[0].endswith(":")) and _NOTE.match(canonical(texts[0])) is not None
+
+
+def is_signature(texts: Sequence[str], *, is_signed: bool) -> bool:
+    """Tell whether a row belongs to the signatures below a list: it begins them, or follows one and says little."""
+    if len(texts) > _FEW or (len(texts) > 1 and texts[0].rstrip(".").isdecimal()):
+        return False
+    return is_signed or any(_SIGNATURE.match(canonical(text)) for text in texts)

@@ -1,0 +1,267 @@
+"""Runs the reader of any kind of list, checks its result against the file, and reports what remains open.
+
+Gives every non-empty row a role, so that no row is dropped without a finding.
+
+Keeps the Comptroller General's report out of the other readers, which would misread its national figures.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
+from dataclasses import dataclass, field, replace
+from decimal import Decimal
+from functools import lru_cache
+from typing import Final, Generic, Protocol, TypeVar
+
+from workflows.imports.readers.cells.preparation import prepare
+from workflows.imports.readers.errors import FileUnreadable, Reason
+from workflows.imports.readers.findings import Code, Finding, Place
+from workflows.imports.readers.formats.format_detection import open_file
+from workflows.imports.readers.hidden_data import file_findings
+from workflows.imports.readers.interpretation.choices import Aspect, Choices, Origin, choice_key, chosen, split_key
+from workflows.imports.readers.interpretation.interpreter import Interpreter
+from workflows.imports.readers.interpretation.model import Interpretation, Outcome, Question, RowRole
+from workflows.imports.readers.non_data_rows import is_note, is_signature
+from workflows.imports.readers.pipeline.search import Search
+from workflows.imports.readers.pipeline.validation import VALUES, parse_range, validated
+from workflows.imports.readers.sheets import Opened, Row, Sheet, listed, shown
+from workflows.imports.readers.values.amounts import read_number, says_nothing
+
+_MARKS: Final = ("รหัสกรมจังหวัด", "ของจังหวัดที่ได้รับจัดสรรเงินงบประมาณ", "งบประมาณที่ส่วนกลางจัดสรรให้จังหวัด")
+
+_IMPLIED: Final = {
+    Code.JOINED: RowRole.DATA,
+    Code.HEADING_GUESSED: RowRole.HEADING,
+    Code.ROW_UNUSED: RowRole.REJECTED,
+    Code.VACANT: RowRole.REJECTED,
+}
+_MAX_TITLE_CELLS: Final = 2
+
+_MAX_TRIALS: Final = 16
+_MAX_TRIAL_ROWS: Final = 40_000  # in all trials together
+
+
+def refuse_spending_report(opened: Opened) -> None:
+    """Raise `FileUnreadable` for the report. An office's workbook that only includes a sheet of it passes."""
+    has_provinces, alike = False, 0
+    for sheet in opened.sheets:
+        cells = ["".join(one.split()) for row in sheet.rows[:8] for one in row.values if isinstance(one, str)]
+        text = " ".join(cells)
+        is_provinces = "จังหวัด" in cells and "รายจ่ายลงทุน" in text and any(mark in text for mark in _MARKS)
+        has_provinces |= is_provinces
+        alike += is_provinces or "ตั้งแต่ต้นปีงบประมาณ" in text
+    if has_provinces and 2 * alike > len(opened.sheets):
+        message = "Expected an office's list, but the file is the Comptroller General's spending report."
+        raise FileUnreadable(message, reason=Reason.SPENDING_REPORT)
+
+
+def account_for_rows(
+    opened: Opened, interpreter: Interpreter, starts: Collection[Place], findings: Sequence[Finding]
+) -> list[Finding]:
+    """Complete the roles that a reader has set. Return findings for the rows and sheets that nothing explains."""
+    roles = interpreter.roles
+    for at in starts:
+        roles.setdefault(at, RowRole.DATA)
+    for finding in findings:
+        if finding.at and finding.code in _IMPLIED:
+            roles.setdefault(finding.at, _IMPLIED[finding.code])
+    reported = {finding.sheet for finding in findings if finding.code in (Code.SHEET_UNUSED, Code.REPEATED_SHEET)}
+    used = {at.sheet for at, role in roles.items() if role is RowRole.DATA}.union(at.sheet for at in starts) - reported
+    if any(finding.code is Code.OTHER_AREAS for finding in findings):  # These tables were read, then left out.
+        used |= {table.sheet for table in interpreter.tables} - reported
+    added: list[Finding] = []
+    for sheet in opened.sheets:
+        if sheet.name in used:
+            added += _account(sheet, interpreter)
+            continue
+        for at in (Place(sheet.name, row.number) for row in sheet.rows):
+            if roles.get(at, RowRole.DATA) is RowRole.DATA:
+                roles[at] = RowRole.REJECTED
+        if sheet.rows and sheet.name not in reported:
+            added.append(Finding(code=Code.SHEET_UNUSED, sheet=sheet.name))
+    return added
+
+
+def _account(sheet: Sheet, interpreter: Interpreter) -> Iterable[Finding]:
+    roles = interpreter.roles
+    top = min((table.range.first_row for table in interpreter.tables if table.sheet == sheet.name), default=0)
+    area = parse_range(chosen(interpreter.given, Aspect.RANGE, sheet=sheet.name) or "")
+    excluded = []
+    for row in sheet.rows:
+        at = Place(sheet.name, row.number)
+        wanted = interpreter.chosen_role(at)
+        if wanted and wanted is not RowRole.DATA:
+            roles.setdefault(at, wanted)
+            if wanted is RowRole.REJECTED:
+                excluded.append(str(row.number))
+        elif at not in roles:
+            roles[at] = _unclaimed_role(row, is_above=row.number < top)
+            if roles[at] is RowRole.REJECTED and area and not area.first_row <= row.number <= area.last_row:
+                excluded.append(str(row.number))
+            elif roles[at] is RowRole.REJECTED:
+                yield Finding(code=Code.ROW_UNUSED, at=at, text="…")  # Its cells may hold personal data.
+    if excluded:
+        yield Finding(code=Code.ROWS_EXCLUDED, sheet=sheet.name, text=listed(excluded))
+
+
+def _unclaimed_role(row: Row, *, is_above: bool) -> RowRole:
+    texts = [shown(value).strip() for value in row.values if not says_nothing(value)]
+    has_number = any(read_number(text) is not None for text in texts)
+    if is_above and (len(texts) <= _MAX_TITLE_CELLS or not has_number):
+        return RowRole.HEADING
+    if not texts or is_note(texts) or is_signature(texts, is_signed=False):
+        return RowRole.NOTE
+    return RowRole.REJECTED
+
+
+class Located(Protocol):
+    """A record of a list."""
+
+    @property
+    def at(self) -> Place:
+        """The row where it begins."""
+
+
+Line = TypeVar("Line", bound=Located)
+
+
+@dataclass(frozen=True)
+class Reading(Generic[Line]):
+    """The result of a pass over a file. The driver adds the interpretation."""
+
+    lines: Sequence[Line]
+    findings: Sequence[Finding]
+    baht: Decimal | None = None
+    interpretation: Interpretation = field(default_factory=Interpretation)
+
+
+def interpret(
+    content: bytes | Opened,
+    choices: Choices | None,
+    read: Callable[[Opened, Interpreter], Reading[Line]],
+    *,
+    keeps_status: bool = False,
+) -> Reading[Line]:
+    """Read a file. `read` makes one pass and must keep no state, because it is repeated with other choices.
+
+    Raises:
+        FileUnreadable: The file cannot be opened, or `read` found no table in it.
+        InvalidChoice: A choice has an unknown key, sheet or value.
+    """
+    opened = open_file(content) if isinstance(content, bytes) else content
+    refuse_spending_report(opened)
+    given = validated(choices or {}, opened)
+
+    @lru_cache(maxsize=2)
+    def run(*changes: tuple[str, str]) -> Reading[Line]:
+        return _one_pass(opened, Interpreter(given | dict(changes)), read, keeps_status=keeps_status)
+
+    def attempt(changes: Choices) -> Interpretation:
+        try:
+            return run(*changes.items()).interpretation
+        except FileUnreadable:
+            return Interpretation()
+
+    first = run()
+    passes = min(_MAX_TRIALS, _MAX_TRIAL_ROWS // max(1, len(first.interpretation.roles)))
+    search = Search(first.interpretation, given, attempt, passes)
+    result = search.run()
+    best = run(*search.settled.items()) if search.settled else first
+    starts = {line.at for line in best.lines}
+    continued = [at for at, role in result.roles.items() if role is RowRole.DATA and at not in starts]
+    result = replace(result, continued_rows=continued)
+    findings = [
+        *best.findings,
+        *_assumptions(result),
+        *_unused(given, result),
+        *map(question_finding, result.questions),
+    ]
+    return replace(best, findings=findings, interpretation=result)
+
+
+def question_finding(question: Question) -> Finding:
+    """Return the finding of a question. Its `field` is the key that answers it."""
+    choice, source = question.choice, question.choice.source
+    at = Place(source.sheet, source.row) if source and source.row else None
+    return Finding(code=Code.QUESTION, at=at, sheet=choice.sheet, field=choice.key, kind=question.reason)
+
+
+def _one_pass(
+    opened: Opened,
+    interpreter: Interpreter,
+    read: Callable[[Opened, Interpreter], Reading[Line]],
+    *,
+    keeps_status: bool,
+) -> Reading[Line]:
+    prepared, skipped = prepare(opened, interpreter, keeps_status=keeps_status)
+    unread = [*file_findings(opened), *skipped]
+    try:
+        reading = read(prepared, interpreter)
+    except FileUnreadable as error:
+        if error.reason is Reason.NO_TABLE:
+            account_for_rows(prepared, interpreter, (), ())
+            for question in interpreter.unrecognised[:1]:
+                interpreter.add_question(question)
+            error.causes = list(dict.fromkeys([*unread, *error.causes]))
+            error.interpretation = interpreter.result(Outcome(0))
+        raise
+    findings = [*unread, *reading.findings]
+    findings += account_for_rows(prepared, interpreter, [line.at for line in reading.lines], findings)
+    result = interpreter.result(Outcome(len(reading.lines), reading.baht))
+    unused = {one.sheet for one in findings if one.sheet and one.code in (Code.SHEET_UNUSED, Code.REPEATED_SHEET)}
+    questions = [one for one in result.questions if one.choice.sheet not in unused or _can_add_rows(one)]
+    questions += [one for one in interpreter.unrecognised if _sheet_choice(interpreter, one.choice.sheet) == "read"]
+    repeated = {one.sheet for one in findings if one.code is Code.REPEATED_SHEET}
+    questions = [one for one in questions if one.choice.sheet not in repeated or one.choice.aspect is Aspect.SHEET]
+    checks = [check for check in result.checks if check.source.sheet not in repeated]
+    findings = [
+        replace(one, code=Code.SHEET_SKIPPED)
+        if one.code is Code.SHEET_UNUSED and _sheet_choice(interpreter, one.sheet) == "skip"
+        else one
+        for one in findings
+    ]
+    return replace(reading, findings=findings, interpretation=replace(result, questions=questions, checks=checks))
+
+
+def _can_add_rows(question: Question) -> bool:
+    return question.choice.aspect in (
+        Aspect.SHEET,
+        Aspect.COLUMN,
+        Aspect.PERIOD,
+        Aspect.OTHER_PROVINCES,
+        Aspect.YEARLY_VALUE,
+    )
+
+
+def _sheet_choice(interpreter: Interpreter, sheet: str | None) -> str | None:
+    return chosen(interpreter.given, Aspect.SHEET, sheet=sheet)
+
+
+def _assumptions(result: Interpretation) -> list[Finding]:
+    """Report once each area and unit of money that the file does not state."""
+    asked = {question.choice.key for question in result.questions}
+    assumed = (one for one in result.choices if one.origin is Origin.ASSUMED and one.key not in asked)
+    values = dict.fromkeys((one.aspect, one.value) for one in assumed if one.aspect in (Aspect.AREA, Aspect.MONEY_UNIT))
+    return [Finding(code=Code.ASSUMED, kind=aspect, text=value) for aspect, value in values]
+
+
+def _unused(given: Choices, result: Interpretation) -> Iterator[Finding]:
+    """Report the choices that had no effect. They are no errors, because one correction can outdate another."""
+    if not given:
+        return
+    applied = {
+        choice_key(one.aspect, subject, sheet)
+        for one in result.choices
+        if one.aspect not in VALUES or not one.options or one.value in one.options
+        for subject in (one.subject, "")
+        for sheet in (one.sheet, None)
+    }
+    sheets = {at.sheet for at in result.roles}
+    for key, value in given.items():
+        aspect, subject, sheet = split_key(key)
+        if aspect is Aspect.ROW:
+            is_used = any(result.roles.get(Place(one, int(subject))) == value for one in ([sheet] if sheet else sheets))
+        else:
+            is_used = key in applied
+        if not is_used:
+            yield Finding(code=Code.CHOICE_UNUSED, sheet=sheet, text=f"{key}={value}")

@@ -1,0 +1,168 @@
+"""Gives each row of a staff, opinion or holiday list its role, and checks the counts that the sheet states."""
+
+from __future__ import annotations
+
+import re
+from collections import Counter
+from collections.abc import Collection, Sequence
+from dataclasses import replace
+from decimal import Decimal
+from itertools import accumulate
+from typing import Final
+
+from workflows.imports.readers.findings import Place
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice
+from workflows.imports.readers.interpretation.interpreter import Interpreter
+from workflows.imports.readers.interpretation.model import Check, CheckKind, RowRole
+from workflows.imports.readers.merged_cells import filled_down
+from workflows.imports.readers.pipeline.counts import check_numbers, stated_count
+from workflows.imports.readers.sheets import Row, Sheet, shown
+from workflows.imports.readers.tables import Table
+
+_NUMBER: Final = re.compile(r"\d{1,5}")
+_RUNNING: Final = re.compile(r"\s*\(?\d[\d.]*\)?\s*")
+_FULL: Final = 2  # cells
+_IN_BRACKETS: Final = re.compile(r"\((?=\s*\d)")
+
+
+class RowTally:
+    """The rows of one sheet. A stated count can mean lines or distinct records, with or without the rejected ones."""
+
+    def __init__(self, sheet: Sheet, interpreter: Interpreter) -> None:
+        self.interpreter = interpreter
+        self._sheet = sheet
+        self._lines, self._distinct, self._rejected = Counter[int](), Counter[int](), Counter[int]()
+        self._decided: set[int] = set()
+        self._boundaries: dict[int, RowRole] = {}
+
+    def chosen_role(self, row: Row) -> RowRole | None:
+        """Return the role that the user gave a row."""
+        return self.interpreter.chosen_role(Place(self._sheet.name, row.number))
+
+    def assign(self, row: Row, proposed: RowRole) -> RowRole:
+        """Record the role of a row and return it; the user's choice wins."""
+        role = self.interpreter.roles[Place(self._sheet.name, row.number)] = self.chosen_role(row) or proposed
+        if role in {RowRole.HEADING, RowRole.TOTAL}:
+            self._boundaries[row.number] = role
+        return role
+
+    def count(self, row: Row, lines: int, *, distinct: int = 1) -> None:
+        """Count the lines that begin in a row."""
+        self._lines[row.number] += lines
+        self._distinct[row.number] += distinct
+
+    def reject(self, row: Row, lines: int = 1) -> None:
+        """Record that nothing is imported from a row. The caller reports why."""
+        self.interpreter.roles[Place(self._sheet.name, row.number)] = RowRole.REJECTED
+        self._rejected[row.number] += lines
+
+    def may_join(self, row: Row, number_column: int | None) -> bool:
+        """Propose that a row continues the record above it, and return the decision."""
+        self._decided.add(row.number)
+        name = self._sheet.name
+        source = CellRef(name, row.number, number_column)
+        proposal = Choice(
+            aspect=Aspect.RECORD_START, value="number", sheet=name, source=source, options=("number", "row")
+        )
+        return self.chosen_role(row) is None and self.interpreter.decide(proposal).value != "row"
+
+    def check(self, tables: Sequence[Table], nouns: str, total_nouns: str = "") -> None:
+        """Check running numbers and counts. `nouns` follow a count anywhere, `total_nouns` only in a total row."""
+        for table in tables:
+            for at in table.of_field("number")[:1]:
+                check_numbers(self.interpreter, table, at, self._starts(table, at))
+            self._boundaries |= {cell.row: RowRole.HEADING for cell, _text in table.titles if cell.row}
+        rows = [row for row in self._sheet.rows if row.number in self._boundaries]
+        figures = self._figure_columns(tables) if RowRole.TOTAL in self._boundaries.values() else ()
+        stated = {
+            row.number: found for row in rows if (found := self._stated(row, nouns, total_nouns or nouns, figures))
+        }
+        if stated and self._lines:
+            self._check_counts(stated)
+
+    def totals(self) -> tuple[int, ...]:
+        """Return each number that a count of the whole sheet can mean, beginning with its lines."""
+        return tuple(one.total() for one in self._measures())
+
+    def _measures(self) -> tuple[Counter[int], ...]:
+        roles, name = self.interpreter.roles, self._sheet.name
+        rejected = self._rejected | Counter(
+            at.row for at, role in roles.items() if role is RowRole.REJECTED and at.sheet == name
+        )
+        return self._lines, self._distinct, self._lines + rejected, self._distinct + rejected
+
+    def _starts(self, table: Table, at: int) -> list[int]:
+        """Return the records that need a running number. A full row that only lacks its number raises no doubt."""
+        rows = [row for row in table.rows if self._distinct[row.number] and row.number not in self._decided]
+        widths = {row.number: len(row.values) - row.values.count(None) for row in rows}
+        numbered = {row.number for row in rows if at < len(row.values) and _RUNNING.fullmatch(shown(row.values[at]))}
+        full = min((widths[number] for number in numbered), default=0) - 1
+        merged = filled_down(self._sheet)
+        return [
+            one for one in widths if one in numbered or (widths[one] < min(full, _FULL) and (one, at) not in merged)
+        ]
+
+    def _figure_columns(self, tables: Sequence[Table]) -> set[int]:
+        """Return the columns whose total is a sum of figures or ticks, not a count of rows."""
+        return {
+            at
+            for table in tables
+            for row in table.rows
+            if row.number in self._lines
+            for at, text in enumerate(map(shown, row.values))
+            if (len(text) == 1 or text.replace(",", "").replace(".", "").isdecimal())
+            and at not in table.of_field("number")
+        }
+
+    def _stated(self, row: Row, nouns: str, total_nouns: str, figures: Collection[int]) -> tuple[int, int] | None:
+        """Return the count that a heading or total states, and its column."""
+        visible = (at for at in range(len(row.values)) if at not in self._sheet.hidden_columns)
+        texts = {at: text for at in visible if (text := shown(row.values[at]).strip())}
+        texts = {at: text for at, text in texts.items() if at not in figures or not text[0].isdigit()}
+        whole = " ".join(texts.values())
+        if self._boundaries[row.number] is RowRole.HEADING:
+            count = stated_count(_IN_BRACKETS.sub("(รวม", whole), nouns)
+        elif (count := stated_count(whole, total_nouns)) is None:
+            bare = [text for text in texts.values() if _NUMBER.fullmatch(text)]
+            count = int(bare[0]) if len(bare) == 1 and whole.endswith(bare[0]) else None
+        with_digits = (at for at, text in texts.items() if any(map(str.isdigit, text)))
+        return None if count is None else (int(count), next(with_digits, min(texts)))
+
+    def _check_counts(self, stated: dict[int, tuple[int, int]]) -> None:
+        """A total counts the rows up to some heading or total above it; a heading, down to one below it."""
+        measures = self._measures()
+        numbers = [0, *sorted(set(self._boundaries).union(*measures))]
+        edges = [0, *sorted(self._boundaries), numbers[-1]]
+        sums = [dict(zip(numbers, accumulate(one[number] for number in numbers), strict=True)) for one in measures]
+        edge_at = [{one[edge]: edge for edge in edges} for one in sums]
+        lines, whole = sums[0], self._lines.total()
+        for index, number in enumerate(edges[1:-1], 1):
+            if number not in stated:
+                continue
+            (count, column), step = stated[number], 1 if self._boundaries[number] is RowRole.HEADING else -1
+            ends = (found.get(one[number] + step * count) for one, found in zip(sums, edge_at, strict=True))
+            end = next((one for one in ends if one is not None), None)
+            read = abs(lines[edges[index + step] if end is None else end] - lines[number])
+            if end is None and (not read or abs(count - whole) < abs(count - read)):
+                read = whole
+            check = Check(
+                kind=CheckKind.COUNT,
+                source=CellRef(self._sheet.name, number, column),
+                stated=Decimal(count),
+                read=Decimal(read),
+                tolerance=Decimal(0 if end is None else abs(count - read)),
+                is_partial=read != whole,
+            )
+            self.interpreter.checks.append(check)
+
+
+def check_grand_totals(interpreter: Interpreter, tallies: Sequence[RowTally]) -> None:
+    """Accept a count that differs from its own sheet if it equals that of all sheets together."""
+    failed = {at: one for at, one in enumerate(interpreter.checks) if one.kind is CheckKind.COUNT and not one.agrees}
+    if not failed or len(tallies) == 1:
+        return
+    totals = [Decimal(sum(one)) for one in zip(*(tally.totals() for tally in tallies), strict=True)]
+    for at, check in failed.items():
+        if check.stated in totals:
+            tolerance = abs(check.stated - totals[0])
+            interpreter.checks[at] = replace(check, read=totals[0], tolerance=tolerance, is_partial=False)

@@ -1,0 +1,207 @@
+"""Lets the file's counts and totals choose between interpretations, and asks where they cannot."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import replace
+from math import inf
+from typing import Final
+
+from workflows.core.numbers import format_trimmed
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, Choices, Origin, chosen, split_key
+from workflows.imports.readers.interpretation.model import Check, CheckKind, Interpretation, Question, RowRole
+
+_CHECKABLE: Final = (
+    Aspect.RECORD_START, Aspect.MONEY_UNIT, Aspect.MONEY_COLUMNS, Aspect.DECIMAL_MARK, Aspect.NAME_COLUMN,
+    Aspect.SEVERAL_YEARS, Aspect.OTHER_TABLE,
+)  # fmt: skip
+_SKIPPING: Final = (Aspect.STRUCK_OUT, Aspect.HIDDEN_TEXT, Aspect.OTHER_PROVINCES, Aspect.ROW)
+"""A formula also adds up the cells that should be skipped, so a total never decides these."""
+_SEARCHED: Final = (*_CHECKABLE, *_SKIPPING)
+
+Trials = Mapping[str, Interpretation]
+
+
+class Search:
+    """Changes one choice at a time, within a fixed number of passes."""
+
+    def __init__(
+        self, first: Interpretation, given: Choices, attempt: Callable[[Choices], Interpretation], passes: int
+    ) -> None:
+        self._best, self._given, self._attempt, self._passes = first, given, attempt, passes
+        self._asked: dict[str, Question] = {}
+        self._evidence: dict[str, CellRef] = {}
+        self._explained: set[tuple[CheckKind, CellRef]] = set()
+        self.settled: dict[str, str] = {}
+        """The choices that the checks have decided."""
+
+    def run(self) -> Interpretation:
+        """Return the best interpretation, with the questions that remain."""
+        for question in self._best.questions:
+            if question.choice.aspect in _SEARCHED:
+                self._answer(question)
+        self._explain_by_rejected_rows()
+        asked = {question.choice.key for question in self._best.questions}
+        for choice in [one for aspect in _SEARCHED for one in self._best.choices if one.aspect is aspect]:
+            if choice.key not in asked and (choice.origin is not Origin.USER or choice.aspect in _SKIPPING):
+                self._explain(choice)
+        questions = [self._asked.pop(one.choice.key, one) for one in self._best.questions]
+        questions += [one for one in self._asked.values() if one.reason == "check_differs"]
+        choices = [
+            replace(one, origin=Origin.CHECKED, source=self._evidence[one.key]) if one.key in self.settled else one
+            for one in self._best.choices
+        ]
+        waiting = {one.choice.sheet for one in questions if one.choice.aspect in _SEARCHED}
+        for question in self._mismatches():
+            if chosen(self._given, Aspect.MISMATCH, sheet=question.choice.sheet):
+                choices.append(replace(question.choice, origin=Origin.USER))
+            elif question.choice.sheet not in waiting:
+                questions.append(question)
+        return replace(self._best, choices=choices, questions=questions)
+
+    def _trials(self, choice: Choice) -> Trials:
+        """Read the file with every option, or with none if the remaining passes do not suffice."""
+        others = [option for option in choice.options if option != choice.value]
+        if not others or len(others) > self._passes:
+            return {}
+        self._passes -= len(others)
+        tried = {option: self._attempt({**self.settled, choice.key: option}) for option in others}
+        return {option: tried.get(option, self._best) for option in choice.options}
+
+    def _answer(self, question: Question) -> None:
+        """Settle a reader's question if the file confirms one option and contradicts each that gives another result."""
+        choice = question.choice
+        trials = self._trials(choice)
+        failed = {option: _failures(trial, choice.sheet) for option, trial in trials.items()}
+        against = [check for checks in failed.values() for check in checks]
+        fitting = [option for option, checks in failed.items() if not checks]
+        if choice.aspect in _CHECKABLE and _is_one_result(choice, fitting, trials):
+            option = choice.value if choice.value in fitting else fitting[0]
+            if proof := next((check for check in against if _resolves(choice, trials[option], [check])), None):
+                self._settle(choice, option, proof)
+                return
+        self._asked[choice.key] = replace(question, outcomes={name: one.outcome for name, one in trials.items()})
+
+    def _explain_by_rejected_rows(self) -> None:
+        """A difference needs no question if the rows that the user has rejected account for it exactly."""
+        rows = [
+            key for key, role in self._given.items() if role == RowRole.REJECTED and split_key(key)[0] is Aspect.ROW
+        ]
+        if rows and (failed := set(map(_identity, _failures(self._best, None)))):
+            complete = self._attempt(self.settled | dict.fromkeys(rows, RowRole.DATA.value))
+            self._explained |= (failed & _agreeing(complete)) - set(map(_identity, _failures(complete, None)))
+
+    def _explain(self, choice: Choice) -> None:
+        """Find out whether another option of a choice removes the differences on its sheet."""
+        failed = [one for one in _failures(self._best, choice.sheet) if _identity(one) not in self._explained]
+        if not failed:
+            return
+        trials, wanted = self._trials(choice), set(map(_identity, failed))
+        fitting = [
+            name for name, one in trials.items() if _resolves(choice, one, failed) and not _failures(one, choice.sheet)
+        ]
+        if not fitting:
+            return
+        is_circular = all(
+            one.kind is CheckKind.RUNNING_NUMBERS for one in failed
+        )  # The rule `number` always fits them.
+        is_stated = choice.aspect is Aspect.MONEY_UNIT and choice.origin is Origin.FILE
+        if (
+            choice.aspect in _CHECKABLE
+            and not is_stated
+            and not is_circular
+            and _is_one_result(choice, fitting, trials)
+        ):
+            self._settle(choice, fitting[0], failed[0])
+            return
+        self._explained |= wanted
+        if choice.origin is not Origin.USER:
+            outcomes = {name: one.outcome for name, one in trials.items()}
+            self._asked[choice.key] = Question(
+                choice=choice, reason="check_differs", facts=_facts(failed[0]), outcomes=outcomes
+            )
+
+    def _settle(self, choice: Choice, option: str, proof: Check) -> None:
+        self.settled[choice.key], self._evidence[choice.key] = option, proof.source
+        self._best = self._attempt(self.settled)
+
+    def _mismatches(self) -> Iterator[Question]:
+        """Yield one question for each sheet whose counts or totals differ for no known reason."""
+        checks = self._best.checks
+        confirmed = {(one.kind, one.source.sheet) for one in checks if one.agrees and not one.is_partial}
+        first: dict[str | None, Check] = {}
+        for check in _failures(self._best, None):
+            if check.kind is CheckKind.RUNNING_NUMBERS and chosen(
+                self._given, Aspect.RECORD_START, sheet=check.source.sheet
+            ):
+                continue
+            is_minor = check.is_partial and (
+                check.kind is CheckKind.SUM or (check.kind, check.source.sheet) in confirmed
+            )
+            if not is_minor and _identity(check) not in self._explained:
+                first.setdefault(check.source.sheet, check)
+        last_total: dict[str | None, float] = {}  # the row down to which totals confirm a sheet
+        for check in (one for one in checks if one.agrees and one.kind in (CheckKind.COUNT, CheckKind.MONEY)):
+            row = (check.source.row or 0) if check.is_partial else inf
+            last_total[check.source.sheet] = max(row, last_total.get(check.source.sheet, 0))
+        for check in checks:
+            if _is_gap(check) and (check.source.row or 0) > last_total.get(check.source.sheet, 0):
+                first.setdefault(check.source.sheet, check)
+        for sheet, check in first.items():
+            choice = Choice(
+                aspect=Aspect.MISMATCH, value="accept", sheet=sheet, origin=Origin.ASSUMED, source=check.source,
+                options=("accept",),
+            )  # fmt: skip
+            yield Question(
+                choice=choice, reason="missing_numbers" if _is_gap(check) else "mismatch", facts=_facts(check)
+            )
+
+
+def _is_gap(check: Check) -> bool:
+    return check.kind is CheckKind.RUNNING_NUMBERS and check.read < check.stated
+
+
+def _is_one_result(choice: Choice, options: list[str], trials: Trials) -> bool:
+    """Two rules for where records begin often give the same records."""
+    if choice.aspect is Aspect.RECORD_START:
+        return len({trials[option].outcome for option in options}) == 1
+    return len(options) == 1
+
+
+def _failures(interpretation: Interpretation, sheet: str | None) -> list[Check]:
+    """Return the failed counts and totals, those of whole tables first.
+
+    A gap in the running numbers cannot choose an option, because deleting a row leaves one. More records than
+    numbers is a failure, unless a stated count confirms them.
+    """
+    checks = interpretation.checks
+    certain = {one.source.sheet for one in checks if one.kind is CheckKind.COUNT and one.agrees and not one.is_partial}
+    stated = (
+        one
+        for one in checks
+        if one.kind is not CheckKind.RUNNING_NUMBERS or (one.read > one.stated and one.source.sheet not in certain)
+    )
+    failed = (check for check in stated if not check.agrees and sheet in (None, check.source.sheet))
+    return sorted(failed, key=lambda check: check.is_partial)
+
+
+def _resolves(choice: Choice, trial: Interpretation, failed: list[Check]) -> bool:
+    """Tell whether failed checks agree in a trial. Another money column that matches its own total proves nothing."""
+    matched = {check.stated for check in trial.checks if check.agrees}
+    if choice.aspect is Aspect.MONEY_COLUMNS and any(check.stated not in matched for check in failed):
+        return False
+    return set(map(_identity, failed)) <= _agreeing(trial)
+
+
+def _agreeing(interpretation: Interpretation) -> set[tuple[CheckKind, CellRef]]:
+    return {_identity(check) for check in interpretation.checks if check.agrees}
+
+
+def _identity(check: Check) -> tuple[CheckKind, CellRef]:
+    """A row of totals is one check, although it cites whichever of its cells differs."""
+    return check.kind, replace(check.source, column=None) if check.kind is CheckKind.MONEY else check.source
+
+
+def _facts(check: Check) -> dict[str, str]:
+    stated, read = (format_trimmed(figure) for figure in (check.stated, check.read))
+    return {"cell": check.source.address, "stated": stated, "read": read, "check": check.kind}

@@ -1,0 +1,152 @@
+"""Validates the choices that a user has typed, and converts them to the form that readers expect."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from typing import Final
+
+from workflows.core.errors import DomainError
+from workflows.core.province_table import NATION, province_rows, region_code
+from workflows.core.thai import canonical, tidy
+from workflows.imports.readers.interpretation.choices import Aspect, Choices, choice_key, split_key
+from workflows.imports.readers.interpretation.model import RowRole
+from workflows.imports.readers.sheets import MOST_COLUMNS, Area, Opened, letters
+from workflows.imports.readers.tables import OF_YEAR
+from workflows.imports.readers.values.areas import full_name, province_code
+from workflows.imports.readers.values.years import read_year
+
+NONE: Final = "none"
+VALUES: Final[Mapping[Aspect, Sequence[str]]] = {
+    Aspect.SHEET: ("read", "skip"),
+    Aspect.ROW: tuple(RowRole),
+    Aspect.OTHER_TABLE: ("skip", "read"),
+    Aspect.RECORD_START: ("row", "number", "amount"),
+    Aspect.MONEY_UNIT: ("baht", "thousand", "million"),
+    Aspect.MONEY_COLUMNS: ("first", "last", "sum"),
+    Aspect.SEVERAL_YEARS: ("undivided", "evenly", "repeated"),
+    Aspect.OTHER_PROVINCES: ("skip", "read"),
+    Aspect.DECIMAL_MARK: ("point", "comma"),
+    Aspect.YEARLY_VALUE: ("sum", "mean", "last", "skip"),
+    Aspect.DATE_ORDER: ("dmy", "mdy"),
+    Aspect.SHORT_YEARS: ("buddhist", "keep"),
+    Aspect.SWAPPED_DATES: ("swap", "keep"),
+    Aspect.STRUCK_OUT: ("skip", "read", "skip_row"),
+    Aspect.HIDDEN_TEXT: ("skip", "read"),
+    Aspect.MISMATCH: ("accept",),
+}
+EXAMPLES: Final[Mapping[Aspect, Sequence[str]]] = {
+    Aspect.RANGE: ("A3:K120",),
+    Aspect.HEADER_ROWS: ("3", "3-4", NONE),
+    Aspect.COLUMN: ("name", "year:2571", "ignore"),
+    Aspect.AREA: ("TH", "TH-52", "5205"),
+    Aspect.PERIOD: ("2569", "2569-12", "2569-Q4"),
+}
+COLUMNS: Final = {letters(at): at for at in range(MOST_COLUMNS)}
+_SUBJECTS: Final = {Aspect.COLUMN: r"[A-Z]{1,2}[0-9]{0,7}", Aspect.ROW: r"[1-9][0-9]{0,6}"}
+_MAX_HEADER_ROWS: Final = 10
+_MAX_LENGTH: Final = 300
+
+
+class InvalidChoice(DomainError):
+    """A choice has an unknown key, sheet or value."""
+
+    code = "invalid_choice"
+
+    def __init__(self, key: str, given: str, expected: Sequence[str]) -> None:
+        remedy = f"Valid examples: {', '.join(expected)}." if expected else "Correct it or leave it out."
+        super().__init__(f"'{given}' is not valid in the choice '{key}'. {remedy} [{self.code}]", key=key, given=given)
+
+
+def validated(choices: Choices, opened: Opened) -> dict[str, str]:
+    """Return the normalized choices for a file, or raise `InvalidChoice`."""
+    names = [sheet.name for sheet in opened.sheets if sheet.name is not None]
+    valid = dict(normalize(key, value) for key, value in choices.items())
+    for key in valid:
+        if (sheet := split_key(key)[2]) is not None and sheet not in names:
+            raise InvalidChoice(key, sheet, names)
+    return valid
+
+
+def normalize(key: str, value: str) -> tuple[str, str]:
+    """Return one choice in its stored form, with years in the common era, or raise `InvalidChoice`."""
+    try:
+        aspect, subject, sheet = split_key(key)
+    except ValueError:
+        raise InvalidChoice(key, key, tuple(Aspect)) from None
+    subject = canonical(subject)
+    if re.fullmatch(r"[a-z]{1,2}[0-9]*", subject) and aspect is not Aspect.CONTEXT:
+        subject = subject.upper()
+    if not re.fullmatch(_SUBJECTS.get(aspect, ".*"), subject):
+        raise InvalidChoice(key, subject, ("column:C", "row:12"))
+    if aspect is Aspect.CELL and not subject and value != "keep":
+        raise InvalidChoice(key, value[:_MAX_LENGTH], ("cell=keep", "cell:D7=125000"))
+    normal = _value(aspect, value) if len(value) <= _MAX_LENGTH else None
+    if not normal:
+        raise InvalidChoice(key, value[:_MAX_LENGTH], VALUES.get(aspect) or EXAMPLES.get(aspect, ()))
+    return choice_key(aspect, subject, sheet), normal
+
+
+def parse_range(text: str) -> Area | None:
+    """Return the cells of a range such as `A3:K120`."""
+    found = re.fullmatch(r"([A-Z]+)([0-9]{1,7}):([A-Z]+)([0-9]{1,7})", text)
+    if not found or found[1] not in COLUMNS or found[3] not in COLUMNS:
+        return None
+    area = Area(int(found[2]), COLUMNS[found[1]], int(found[4]), COLUMNS[found[3]])
+    return area if 0 < area.first_row <= area.last_row and area.first_column <= area.last_column else None
+
+
+def parse_rows(text: str) -> range:
+    """Return the row numbers of `3` or `3-4`. Any other text gives none."""
+    found = re.fullmatch(r"([1-9][0-9]{0,6})(?:-([0-9]{1,7}))?", text)
+    return range(int(found[1]), int(found[2] or found[1]) + 1) if found else range(0)
+
+
+def _value(aspect: Aspect, typed: str) -> str | None:
+    text = canonical(typed).replace(" ", "").replace("–", "-").lower()
+    value: str | None
+    match aspect:
+        case Aspect.HEADER_ROWS | Aspect.PERIOD if text == NONE:
+            value = NONE
+        case Aspect.HEADER_ROWS:
+            value = text if 0 < len(parse_rows(text)) <= _MAX_HEADER_ROWS else None
+        case Aspect.RANGE:
+            value = text.upper() if parse_range(text.upper()) else None
+        case Aspect.PERIOD:
+            value = _period(text.upper())
+        case Aspect.COLUMN:
+            value = _meaning(text)
+        case Aspect.NAME_COLUMN:
+            value = text.upper() if text.upper() in COLUMNS else None
+        case Aspect.AREA:
+            value = _area(text)
+        case _ if aspect in VALUES:
+            is_multiplier = aspect is Aspect.MONEY_UNIT and re.fullmatch(r"10{2,12}", text)
+            value = text if text in VALUES[aspect] or is_multiplier else None
+        case _:
+            value = tidy(typed)
+    return value
+
+
+def _period(text: str) -> str | None:
+    found = re.fullmatch(r"([^-]+)(?:-(0?[1-9]|1[0-2]|Q[1-4]))?", text)
+    if not found or not (year := read_year(found[1])):
+        return None
+    return f"{year}-{found[2]:0>2}" if found[2] else str(year)
+
+
+def _meaning(text: str) -> str | None:
+    if re.fullmatch(r"[a-z_]+", text):
+        return text
+    year = read_year(text.removeprefix(OF_YEAR))
+    return f"{OF_YEAR}{year}" if year else None
+
+
+def _area(text: str) -> str | None:
+    """Return the code of a known area. A province can also be given by its name."""
+    code = text.upper()
+    if re.fullmatch(r"[0-9]{4}|[0-9]{6}", code):
+        return code if full_name(code) not in (code, full_name(code[:-2])) else None
+    known = {one for row in province_rows() for one in (row["cluster_code"], region_code(row["region_en"]))}
+    is_province = re.fullmatch(r"TH-[0-9]{2}", code) and full_name(code) != code
+    return code if is_province or code in (NATION, *known) else province_code(text)

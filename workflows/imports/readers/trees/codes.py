@@ -1,0 +1,69 @@
+"""Recognises the codes of a tree: `1.2`, `SDG 3`, `010102` or `หมุดหมายที่ ๑`."""
+
+from __future__ import annotations
+
+import re
+from typing import Final
+
+from workflows.core.thai import canonical
+
+LONGEST_CODE: Final = 100
+LEVELS: Final = (
+    "(?:ประเด็น)?ยุทธศาสตร์(?:ชาติ)?(?:ด้าน)?|แผนแม่บท(?:ประเด็น)?|แผนย่อย|หมุดหมาย|เป้าหมาย|เป้าประสงค์|กลยุทธ์|ประเด็น"
+    "|แนวทาง|ทิศทาง|มิติ|ด้าน|หมวด|goal|target|milestone|strategy|pillar"
+)
+_LEADING: Final = re.compile(
+    rf"(?P<code>(?i:{LEVELS})(?:ย่อย|หลัก|การพัฒนา)?(?:ที่)? ?\d+(?:\.\d+)*+|SDG ?\d+(?:\.\d+)*+"
+    r"|\(?[A-Z]?(?:\d{1,2}|0\d+|\d{6})(?:\.(?:\d+|[a-z]\b))*+)(?![\d,])(?:[.):] ?| |$|(?=[ก-ไ]))(?:[-–:] )?(?P<name>.*)"
+)
+_NUMBER: Final = re.compile(r"\d.*")
+_DECIMAL: Final = re.compile(r"(\d{1,6})\.(\d{1,3})")
+_UNUSABLE: Final = re.compile(
+    r"\d{4}-\d\d-\d\d.*|\d\d?/\d\d?/\d{2,4}|\d\d?-(?:[A-Z][a-z]{2}|[ก-๙]+\.[ก-๙]).*|[\d.]+E\+\d+|#.*|.*\[.*"
+    r"|(?i:nan|null|n/a)"
+)
+
+
+def plain_code(text: str) -> str:
+    """Return a code with Arabic digits, regular spacing and no punctuation around it."""
+    code = re.sub(r"(?<=\d) ?[.,] ?(?=\d)", ".", canonical(text)).rstrip(". ")
+    code = re.sub(r"^(\d+)\.0+$", r"\1", code)
+    return re.sub(r"ที่(?=\d)", "ที่ ", re.sub(r"^\(?([\d.]+)\)?$", r"\1", code))
+
+
+def split_code(text: str) -> tuple[str, str]:
+    """Return the code with which a text begins, if any, and the rest."""
+    found = _LEADING.fullmatch(text)
+    return (plain_code(found["code"]), found["name"]) if found else ("", text)
+
+
+def number_of(code: str) -> str:
+    """Return a code without its leading words."""
+    found = _NUMBER.search(code)
+    return found[0] if found else code
+
+
+def is_usable(code: str) -> bool:
+    """Tell whether a code is intact. Excel turns some codes into dates, rounded numbers or errors."""
+    return len(code) <= LONGEST_CODE and not _UNUSABLE.fullmatch(code)
+
+
+class LostZeros:
+    """Restores 1.10 where Excel has stored 1.1. It must see the codes of one column from top to bottom."""
+
+    def __init__(self) -> None:
+        self._last: dict[str, int] = {}
+        self._read: dict[str, dict[str, str]] = {}
+
+    def restore(self, code: str, name: str) -> str:
+        """Return 1.10 for a second 1.1 that has another name and follows 1.9."""
+        found = _DECIMAL.fullmatch(code)
+        if not found:
+            return code
+        by_name, number = self._read.setdefault(code, {}), found[2]
+        if name not in by_name:
+            following = str(self._last.get(found[1], 0) + 1)
+            if by_name and following.rstrip("0") == number:
+                number = following
+            by_name[name], self._last[found[1]] = f"{found[1]}.{number}", int(number)
+        return by_name[name]

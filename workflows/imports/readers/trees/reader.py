@@ -1,0 +1,164 @@
+"""Reads all sheets of a file as one tree.
+
+Gives every goal a unique code and its parent, and sorts parents before their children.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter, defaultdict
+from collections.abc import Mapping, Sequence
+from typing import Final
+
+from workflows.core.thai import canonical
+from workflows.imports.readers.errors import no_table
+from workflows.imports.readers.findings import Code, Finding
+from workflows.imports.readers.hidden_data import row_findings
+from workflows.imports.readers.interpretation.choices import Choices
+from workflows.imports.readers.interpretation.interpreter import Interpreter
+from workflows.imports.readers.pipeline.driver import Reading, interpret
+from workflows.imports.readers.pipeline.layouts import sheet_tables
+from workflows.imports.readers.pipeline.row_roles import RowTally
+from workflows.imports.readers.sheets import Opened, letters
+from workflows.imports.readers.trees.codes import is_usable, number_of, split_code
+from workflows.imports.readers.trees.entries import Entry, Report
+from workflows.imports.readers.trees.headings import TREES
+from workflows.imports.readers.trees.rows import TreeRows
+
+_NO_PARENT: Final = ("", "0", "null", "none", "n/a", "na", "nan", "root", "ไม่มี")
+
+
+def read_tree(content: bytes | Opened, choices: Choices | None = None) -> Reading[Entry]:
+    """Return the goals of a file, parents before their children, or raise `FileUnreadable`."""
+    return interpret(content, choices, _read)
+
+
+def _read(opened: Opened, interpreter: Interpreter) -> Reading[Entry]:
+    report, entries = Report(interpreter), []
+    for sheet in opened.sheets:
+        tally, tables = RowTally(sheet, interpreter), sheet_tables(sheet, interpreter, TREES)
+        for table in tables:
+            entries += TreeRows(table, tally, report).entries()
+            report.findings += row_findings(table)
+            for column in table.columns:
+                if not (column.field or column.is_chosen):
+                    code, at = Code.HIDDEN if column.is_hidden else Code.COLUMN_UNUSED, letters(column.at)
+                    report.findings.append(Finding(code=code, sheet=sheet.name, column=at, text=column.heading))
+        tally.check(tables, "รายการ|รหัส|items|codes")
+    if not entries:
+        raise no_table("references", [])
+    return Reading(as_tree(entries, report), report.findings)
+
+
+def as_tree(entries: Sequence[Entry], report: Report) -> list[Entry]:
+    """Return the goals in the order of the tree."""
+    _complete_codes(entries, report)
+    by_code = _unique(entries, report)
+    by_name, by_number = defaultdict(list), dict[str, Entry]()
+    for entry in by_code.values():
+        by_name[canonical(entry.name)].append(entry)
+    shortened = {one.code.rstrip("0"): one for one in entries if one.is_restored}
+    children = defaultdict[Entry | None, list[Entry]](list)
+    for entry in by_code.values():
+        if entry.parent:
+            entry.parent = by_code[entry.parent.code]
+        elif entry.parent_code:
+            entry.parent = _stated_parent(entry, by_code, by_name, shortened, report)
+        else:
+            entry.parent = _implied_parent(entry, by_code, by_number, report)
+        by_number[number_of(entry.code)] = entry
+        children[entry.parent].append(entry)
+    ordered, waiting = [], children.pop(None, [])[::-1]
+    while waiting:
+        ordered.append(waiting.pop())
+        waiting += children.pop(ordered[-1], [])[::-1]
+    unreached, seen = next(iter(children), None), set()
+    while unreached and unreached not in seen:
+        seen.add(unreached)
+        unreached = unreached.parent
+    if unreached:
+        report.ask_cell(unreached.parent_cell or unreached.cell, "tree_cycle", unreached.code)
+    return ordered + [one for group in children.values() for one in group]
+
+
+def _complete_codes(entries: Sequence[Entry], report: Report) -> None:
+    """Number the goals without a code, and qualify numbers that start again below each parent."""
+    uses = Counter((one.at.sheet, one.code) for one in entries)
+    restarting = {
+        (one.at.sheet, one.cell.column)
+        for one in entries
+        if one.parent and one.code and uses[one.at.sheet, one.code] > 1 and _is_local(one, one.parent)
+    }
+    positions, numbered = Counter[Entry | None](), []
+    for entry in entries:
+        parent = entry.parent
+        positions[parent] += 1
+        if not entry.code:
+            entry.code = f"{number_of(parent.code)}.{positions[parent]}" if parent else str(positions[parent])
+            numbered.append(entry)
+        elif parent and (entry.at.sheet, entry.cell.column) in restarting:
+            own = number_of(entry.code)
+            entry.code = f"{entry.code.removesuffix(own)}{number_of(parent.code)}.{own.rpartition('.')[2]}"
+            numbered.append(entry)
+    if numbered:
+        report.findings.append(Finding(code=Code.CODES_NUMBERED, at=numbered[0].at, text=numbered[0].code))
+
+
+def _is_local(entry: Entry, parent: Entry) -> bool:
+    """Tell whether a number can be unique only below its parent: 2, or 2.1 below such a 2."""
+    head, _dot, last = number_of(entry.code).rpartition(".")
+    if head:
+        return parent.parent is not None and head == number_of(parent.code) and _is_local(parent, parent.parent)
+    return bool(re.fullmatch(r"\d\d?", last))
+
+
+def _unique(entries: Sequence[Entry], report: Report) -> dict[str, Entry]:
+    by_code: dict[str, Entry] = {}
+    for entry in entries:
+        first = by_code.setdefault(entry.code, entry)
+        if not is_usable(entry.code):
+            report.ask_cell(entry.cell, "tree_unusable", entry.code)
+        elif _identity(first) != _identity(entry):
+            other = first.cell.address if first.at.sheet == entry.at.sheet else f"{first.at.sheet}!{first.cell.address}"
+            report.ask_cell(entry.cell, "tree_duplicate", entry.code, other=other)
+        elif first is not entry:
+            first.kpis += entry.kpis
+    return by_code
+
+
+def _identity(entry: Entry) -> tuple[str, str]:
+    return canonical(entry.name), entry.parent.code if entry.parent else entry.parent_code
+
+
+def _stated_parent(
+    entry: Entry,
+    by_code: Mapping[str, Entry],
+    by_name: Mapping[str, Sequence[Entry]],
+    shortened: Mapping[str, Entry],
+    report: Report,
+) -> Entry | None:
+    stated, cell = entry.parent_code, entry.parent_cell or entry.cell
+    if (longer := by_code.get(f"{stated}0")) and "." in stated and entry.code.startswith(f"{longer.code}."):
+        return longer
+    if stated in shortened and not entry.code.startswith(f"{stated}.") and cell not in report.corrected:
+        report.ask_cell(cell, "tree_which_parent", stated, other=shortened[stated].code)
+    named = by_name.get(stated, ())
+    parent = by_code.get(stated) or (named[0] if len(named) == 1 else by_code.get(split_code(stated)[0]))
+    if parent is None and stated.lower() not in _NO_PARENT:
+        report.ask_cell(cell, "tree_no_parent", stated)
+    return parent
+
+
+def _implied_parent(
+    entry: Entry, by_code: Mapping[str, Entry], by_number: Mapping[str, Entry], report: Report
+) -> Entry | None:
+    """1.2 belongs to 1 or to หมุดหมายที่ 1, and 010203 to 0102."""
+    code, above = entry.code, by_code[entry.above.code] if entry.above else None
+    if code.isdecimal():
+        is_running_number = "99" in by_code and "100" in by_code
+        return above if is_running_number else by_code.get(code[:-2], above)
+    head = re.sub(r"[.\-_/]?[^.\-_/]*$", "", code, count=1) if is_usable(code) else ""
+    parent = by_code.get(head) or by_number.get(number_of(head), above)
+    if parent is None and head[-1:].isdecimal():
+        report.findings.append(Finding(code=Code.PARENT_MISSING, at=entry.at, text=head))
+    return parent

@@ -1,0 +1,253 @@
+"""Reads the rows of one table as goals. A list with one name column is a table with one level.
+
+Splits a row whose cells list several numbered goals, one below the other.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Mapping, Sequence
+from itertools import pairwise
+from typing import Final
+
+from workflows.imports.readers.cells.ditto import Dittos
+from workflows.imports.readers.findings import Code, Finding, Place
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, chosen
+from workflows.imports.readers.interpretation.model import RowRole
+from workflows.imports.readers.merged_cells import filled_down
+from workflows.imports.readers.non_data_rows import is_note, is_signature
+from workflows.imports.readers.pipeline.row_roles import RowTally
+from workflows.imports.readers.sheets import ERRORS, Row
+from workflows.imports.readers.tables import Table
+from workflows.imports.readers.trees.codes import LostZeros, number_of, plain_code, split_code
+from workflows.imports.readers.trees.entries import Entry, Report
+from workflows.imports.readers.trees.headings import (
+    CODE,
+    DEPTH,
+    KPI,
+    LEVEL,
+    NAME,
+    PARENT,
+    SELECTABLE,
+    cell_text,
+    has_codes,
+    row_texts,
+)
+
+_TOTAL: Final = re.compile(r"(?:รวม(?:ทั้งหมด|ทั้งสิ้น)?|(?:grand )?total):?(?: ?\d.*)?", re.IGNORECASE)
+_PUNCTUATED: Final = re.compile(r"\(?\d+[.)]")
+_YES: Final = frozenset({"", "true", "yes", "y", "1", "ใช่", "ได้", "เลือกได้", "จริง", "/", "✓", "✔"})
+_NO: Final = frozenset({"false", "no", "n", "0", "ไม่", "ไม่ใช่", "ไม่ได้", "เลือกไม่ได้", "เท็จ"})
+
+
+class CellLines:
+    """Remembers the lines of cells by their text, so that merged cells and ditto marks are split alike."""
+
+    def __init__(self, table: Table, names: Sequence[int], codes: Mapping[int, int]) -> None:
+        self._names, self._codes, self._kpis = names, codes, table.of_field(KPI)
+        self._lines = {
+            cell_text(row, at): [text for line in value.splitlines() if (text := cell_text(Row(0, [line]), 0))]
+            for row in table.rows
+            for at, value in enumerate(row.values)
+            if isinstance(value, str) and "\n" in value
+        }
+
+    def split(self, cells: dict[int, str]) -> list[dict[int, str]]:
+        """Return a row for each goal. They share the indicator, unless it has one line for each of them."""
+        if not any(text in self._lines for text in cells.values()):
+            return [cells]
+        rows = [{at: text for at, text in cells.items() if at not in self._names and at not in self._codes.values()}]
+        numbers = [""]
+        for at in self._names:
+            positions = {number: index for index, number in enumerate(numbers)}
+            below: list[list[tuple[str, dict[int, str]]]] = [[] for _row in rows]
+            for goal in self._goals(cells, at):
+                number = _number(next(iter(goal.values())))
+                index = positions.get(number.rpartition(".")[0], -1)
+                below[index].append((number, rows[index] | goal))
+            pairs = [one for index, some in enumerate(below) for one in some or [(numbers[index], rows[index])]]
+            numbers, rows = [number for number, _row in pairs], [row for _code, row in pairs]
+        for at in self._kpis:
+            if len(lines := self._lines.get(cells.get(at, ""), [])) == len(rows):
+                rows = [row | {at: line} for row, line in zip(rows, lines, strict=True)]
+        return rows
+
+    def _goals(self, cells: dict[int, str], at: int) -> list[dict[int, str]]:
+        """Return the cells of each goal of one level, with the code first."""
+        lines, code_at = self._lines.get(cells.get(at, ""), []), self._codes.get(at, -1)
+        if code_at not in cells:
+            return [{at: text} for text in _items(lines or [cells[at]])] if at in cells else []
+        codes = _items(self._lines.get(cells[code_at], []))
+        if len(codes) == len(lines) > 1:
+            return [{code_at: code, at: name} for code, name in zip(codes, lines, strict=True)]
+        return [{column: cells[column] for column in (code_at, at) if column in cells}]
+
+
+def _items(lines: Sequence[str]) -> list[str]:
+    """Start an item only where the numbering continues, because a wrapped name can also begin with a figure."""
+    items: list[list[str]] = []
+    for line in lines:
+        if not items or _number(line) in _successors(_number(items[-1][0])):
+            items.append([])
+        items[-1].append(line)
+    return [" ".join(item) for item in items]
+
+
+def _number(text: str) -> str:
+    return number_of(split_code(text)[0])
+
+
+def _successors(number: str) -> list[str]:
+    """Return 3.1 and 2.2 for 2.1."""
+    parts = number.split(".") if re.fullmatch(r"\d{1,6}(?:\.\d{1,6}){0,9}", number) else []
+    return [
+        ".".join([*parts[:at], str(int(part) + 1).zfill(len(part)), *["1"] * (len(parts) - at - 1)])
+        for at, part in enumerate(parts)
+    ]
+
+
+class TreeRows:
+    """The goals of one table, in the order of its rows."""
+
+    def __init__(self, table: Table, tally: RowTally, report: Report) -> None:
+        self._table, self._tally, self._report, self._sheet = table, tally, report, table.sheet.name
+        self._names = sorted([*table.of_field(NAME), *table.of_field(LEVEL)])
+        self._merged, self._dittos = filled_down(table.sheet), Dittos()
+        self._zeros = defaultdict[int, LostZeros](LostZeros)
+        self._coded = {at for at in self._names if has_codes(table, at, named=True)}
+        if len(self._coded) == len(self._names) and not table.of_field(CODE):
+            self._names = _by_level(table, self._names)
+        self._by_depth: dict[int, Entry] = {}
+        self._path: dict[int, Entry] = {}
+        self._seen: dict[tuple[Entry | None, str, str], Entry] = {}
+        self._entries: list[Entry] = []
+
+    def entries(self) -> list[Entry]:
+        """Read the table."""
+        if not self._names:
+            return []
+        columns = [one.at for one in self._table.columns if one.field and not one.is_hidden]
+        rows, is_signed = [], False
+        for row in self._table.rows:
+            texts = list(row_texts(row).values())
+            is_signed = bool(texts) and not split_code(texts[0])[0] and is_signature(texts, is_signed=is_signed)
+            role = RowRole.NOTE if not texts or is_signed or is_note(texts) else RowRole.DATA
+            if self._tally.assign(row, RowRole.TOTAL if _TOTAL.fullmatch(" ".join(texts)) else role) is RowRole.DATA:
+                rows.append((row, {at: text for at in columns if (text := self._text(row, at))}))
+        codes, shared = self._code_columns([cells for _row, cells in rows])
+        lines = CellLines(self._table, self._names, codes)
+        for row, cells in rows:
+            before = len(self._entries)
+            deepest = max((at for at in self._names if at in cells), default=self._names[0])
+            if shared is not None:
+                self._read(row, cells, {deepest: shared})
+            else:
+                for part in lines.split(cells):
+                    self._read(row, part, codes)
+            self._tally.count(row, len(self._entries) - before)
+        return self._entries
+
+    def _text(self, row: Row, at: int) -> str:
+        text = cell_text(row, at) or cell_text(Row(row.number, [self._merged.get((row.number, at))]), 0)
+        cell, interpreter = CellRef(self._sheet, row.number, at), self._report.interpreter
+        typed = chosen(interpreter.given, Aspect.CELL, cell.address, self._sheet) if interpreter.given else None
+        if typed not in (None, "keep"):
+            self._report.corrected.add(cell)
+            proposal = Choice(aspect=Aspect.CELL, subject=cell.address, sheet=self._sheet, value=text, source=cell)
+            typed = cell_text(Row(row.number, [interpreter.decide(proposal).value]), 0)
+            is_code_only = at in self._names and all(split_code(text)) and not split_code(typed)[1]
+            text = f"{typed} {split_code(text)[1]}" if is_code_only else typed
+        text = str(self._dittos.resolve(at, text))
+        if text in ERRORS:
+            self._report.ask_cell(cell, "tree_unusable", text)
+        return text
+
+    def _code_columns(self, rows: list[dict[int, str]]) -> tuple[dict[int, int], int | None]:
+        """Return the code column of each name column, or the one column that has the code of each row's last goal."""
+        codes, names = self._table.of_field(CODE), self._names
+        if len(codes) == len(names):
+            return dict(zip(names, codes, strict=True)), None
+        if len(codes) == 1 and codes[0] < names[0]:
+            numbers, tops = ({cells[at] for cells in rows if at in cells} for at in (codes[0], names[0]))
+            if len(numbers) > len(tops):
+                return {}, codes[0]
+        return {next((name for name in names if name > at), names[-1]): at for at in codes}, None
+
+    def _read(self, row: Row, cells: dict[int, str], codes: dict[int, int]) -> None:
+        place = Place(self._sheet, row.number)
+        levels = [at for at in self._names if at in cells or codes.get(at) in cells]
+        kpis = [cells[at] for at in self._table.of_field(KPI) if at in cells]
+        is_read = all(self._enter(place, cells, at, codes.get(at)) for at in levels)
+        if not (is_read and self._path and (levels or kpis)):
+            self._tally.reject(row)
+            self._report.ask_row(place, "tree_incomplete", " ".join(row_texts(row).values()))
+            return
+        deepest = next(reversed(self._path.values()))  # a blank cell continues the goal above
+        deepest.kpis += kpis
+        entry = self._path[levels[-1]] if levels else deepest
+        for at in self._table.of_field(DEPTH)[:1] if levels and len(self._names) == 1 else ():
+            self._indent(entry, CellRef(self._sheet, row.number, at), plain_code(cells.get(at, "")))
+        for at in self._table.of_field(SELECTABLE):
+            answer = plain_code(cells.get(at, "")).lower()
+            entry.selectable &= answer not in _NO
+            if answer not in _YES | _NO:
+                self._report.ask_cell(CellRef(self._sheet, row.number, at), "tree_yes_no", cells[at])
+
+    def _indent(self, entry: Entry, cell: CellRef, depth: str) -> None:
+        """Place a goal below the last one with a lower level number, unless its code or row names a parent."""
+        if not re.fullmatch(r"[0-9]{1,2}", depth):
+            self._report.ask_cell(cell, "tree_depth", depth)
+            return
+        above = {level: one for level, one in self._by_depth.items() if level < int(depth)}
+        entry.above, self._by_depth = above.get(max(above, default=-1)), above | {int(depth): entry}
+
+    def _enter(self, place: Place, cells: dict[int, str], at: int, code_at: int | None) -> bool:
+        """Make a cell the current goal of its level. Return false if it lacks its code or name."""
+        code, name = split_code(cells.get(at, ""))
+        column, current = at, self._path.get(at)
+        if code_at is not None and code_at in cells:
+            column, stated = code_at, plain_code(cells[code_at])
+            if at not in cells and current and current.code == stated:
+                return True
+            if at not in cells:
+                code, name = split_code(cells[code_at])  # a heading that is merged across both columns
+            elif code != stated or not name:
+                code, name = stated, cells[at]
+        elif at not in self._coded and not _PUNCTUATED.match(cells[at]) and code.isdecimal():
+            code, name = "", cells[at]  # a name that begins with a figure
+        elif not name:
+            name = cells[at]
+        if current and not code and name == current.name:
+            return True
+        if not name or (not code and code_at is not None):
+            return False
+        self._add(place, cells, at, column, (code, name))
+        return True
+
+    def _add(self, place: Place, cells: dict[int, str], at: int, column: int, goal: tuple[str, str]) -> None:
+        code, name = goal
+        restored = self._zeros[column].restore(code, name)
+        above = {level: one for level, one in self._path.items() if level in self._names[: self._names.index(at)]}
+        entry = Entry(place, CellRef(self._sheet, place.row, column), restored, name)
+        entry.parent = next(reversed(above.values()), None)
+        for parent_at in self._table.of_field(PARENT)[:1]:
+            entry.parent_code = plain_code(cells.get(parent_at, ""))
+            entry.parent_cell = CellRef(self._sheet, place.row, parent_at)
+        known = self._seen.setdefault((entry.parent, restored, name), entry) if len(self._names) > 1 else entry
+        if known is entry:
+            self._entries.append(entry)
+            entry.is_restored = restored != code
+            if entry.is_restored:
+                self._report.findings.append(Finding(code=Code.CODE_RESTORED, at=place, text=restored))
+        if known is not self._path.get(at):
+            self._path = above | {at: known}
+
+
+def _by_level(table: Table, columns: list[int]) -> list[int]:
+    """Put the column with 1 before the column with 1.1, if the codes of every row confirm that order."""
+    rows = [{at: number_of(split_code(cell_text(row, at))[0]) for at in columns} for row in table.rows]
+    ordered = sorted(columns, key=lambda at: max(codes[at].count(".") for codes in rows))
+    pairs = [(one[upper], one[lower]) for one in rows for upper, lower in pairwise(ordered)]
+    fits = [lower.startswith(f"{upper}.") for upper, lower in pairs if upper and lower]
+    return ordered if fits and all(fits) else columns

@@ -1,0 +1,133 @@
+"""Restores dates that a spreadsheet program converted wrongly when they were typed or opened."""
+
+from __future__ import annotations
+
+import datetime as dt
+import re
+from collections.abc import Callable, Collection, Iterator, Sequence
+from dataclasses import replace
+from itertools import pairwise
+from typing import Final
+
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice
+from workflows.imports.readers.interpretation.interpreter import Interpreter
+from workflows.imports.readers.sheets import Row, Value, shown
+from workflows.imports.readers.tables import Table
+from workflows.imports.readers.values.date_order import Pattern
+from workflows.imports.readers.values.dates import common_era, read_cell, read_date
+
+_YEAR: Final = re.compile(r"(?<!\d)19[4-9]\d(?!\d)")
+_NUMERIC: Final = re.compile(r"\s*\d\d?[-/]\d\d?[-/]\d\d")
+_PLAUSIBLE_FROM: Final = 1980  # Somebody may have held a position since then.
+_SHIFT: Final = 57  # from 1970 to 2027, which is B.E. 2570
+_MONTHS: Final = 12
+_FEWEST_DAYS: Final = 3
+
+
+def with_restored_dates(
+    table: Table, columns: Sequence[int], interpreter: Interpreter, pattern: Pattern = Pattern.ANY
+) -> Table:
+    """Return the table with the dates that were typed into some of its columns."""
+    return _with_order(_with_years(table, columns, interpreter), columns, interpreter, pattern)
+
+
+def _with_years(table: Table, columns: Sequence[int], interpreter: Interpreter) -> Table:
+    """Excel stores a typed 70, which means B.E. 2570, as 1970."""
+    years = {
+        at: {int(found[0]): row for row, value in _cells(table, at) if (found := _YEAR.search(_text(value)))}
+        for at in columns
+    }
+    if all(year >= _PLAUSIBLE_FROM for found in years.values() for year in found):
+        return table
+    for at in filter(years.get, columns):
+        latest, sheet = max(years[at]), table.sheet.name
+        choice = Choice(
+            aspect=Aspect.SHORT_YEARS,
+            subject=table.subject(at),
+            sheet=sheet,
+            value="buddhist",
+            source=CellRef(sheet, years[at][latest], at),
+            options=("buddhist", "keep"),
+        )
+        if latest >= _PLAUSIBLE_FROM:
+            interpreter.ask(choice, "short_years", text=str(latest))
+        if interpreter.decide(choice).value == "buddhist":
+            table = _changed(table, [at], _shifted)
+    return table
+
+
+def _text(value: Value) -> str:
+    text = shown(value)
+    return str(read_cell(text) or text) if text.isdecimal() else text
+
+
+def _shifted(value: Value) -> Value:
+    text, count = _YEAR.subn(lambda found: str(int(found[0]) + _SHIFT), _text(value))
+    if not count:
+        return value
+    return (read_date(text) or text) if isinstance(value, dt.date) else text
+
+
+def _with_order(table: Table, columns: Sequence[int], interpreter: Interpreter, pattern: Pattern) -> Table:
+    """Excel with the other date order swaps day and month up to the 12th, and leaves later dates as text."""
+    cells = {at: [*_cells(table, at)] for at in columns}
+    stored = [(row, at, value) for at in columns for row, value in cells[at] if isinstance(value, dt.date)]
+    example = next(((row, at) for row, at, day in stored if day.day != day.month), None)
+    if example is None or any(day.day > _MONTHS for _row, _at, day in stored):
+        return table
+    texts = [value for at in columns for _row, value in cells[at] if isinstance(value, str) and _NUMERIC.match(value)]
+    orders = {bool(read_date(text)) + bool(read_date(text, month_first=True)) for text in texts} - {0}
+    values = [value for _row, value in cells[example[1]]]
+    kept, swapped = _days(values), _days([*map(_swapped, values)])
+    if orders:
+        is_suspect = orders == {1} and _irregularity(swapped, pattern) <= _irregularity(kept, pattern)
+    else:
+        is_one_month = len({day.replace(day=1) for day in swapped}) == 1
+        is_suspect = pattern is Pattern.CLUSTERED and is_one_month and len(set(kept)) >= _FEWEST_DAYS
+    choice = Choice(
+        aspect=Aspect.SWAPPED_DATES,
+        subject=table.subject(example[1]),
+        sheet=table.sheet.name,
+        value="swap" if is_suspect else "keep",
+        source=CellRef(table.sheet.name, *example),
+        options=("swap", "keep"),
+    )
+    choice = interpreter.ask(choice, "swapped_dates") if is_suspect else interpreter.decide(choice)
+    return _changed(table, columns, _swapped) if choice.value == "swap" else table
+
+
+def _swapped(value: Value) -> Value:
+    return value.replace(month=value.day, day=value.month) if isinstance(value, dt.date) else value
+
+
+def _days(values: Sequence[Value]) -> list[dt.date]:
+    days = (
+        common_era(one) if isinstance(one, dt.date) else read_date(str(one)) or read_date(str(one), month_first=True)
+        for one in values
+    )
+    return [*filter(None, days)]
+
+
+def _irregularity(days: Sequence[dt.date], pattern: Pattern) -> int:
+    """Measure how badly dates fit their pattern. Appointments usually begin on the first of a month."""
+    if pattern is Pattern.CLUSTERED:
+        return (max(days) - min(days)).days
+    if pattern is Pattern.SORTED:
+        return sum(after < before for before, after in pairwise(days))
+    return sum(day.day != 1 for day in days)
+
+
+def _cells(table: Table, at: int) -> Iterator[tuple[int, Value]]:
+    return ((row.number, row.values[at]) for row in table.rows if at < len(row.values) and row.values[at])
+
+
+def _changed(table: Table, columns: Collection[int], change: Callable[[Value], Value]) -> Table:
+    """Change the sheet too, because merged cells take their values from it."""
+    rows = {
+        row.number: Row(row.number, [change(one) if at in columns else one for at, one in enumerate(row.values)])
+        for row in table.rows
+    }
+    sheet = table.sheet
+    if sheet.merged:
+        sheet = replace(sheet, rows=[rows.get(row.number, row) for row in sheet.rows])
+    return replace(table, sheet=sheet, rows=list(rows.values()))

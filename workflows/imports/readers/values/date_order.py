@@ -1,0 +1,181 @@
+"""Decides once per column whether 2/11/2026 is 2 November or 11 February."""
+
+from __future__ import annotations
+
+import datetime as dt
+import re
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, replace
+from enum import Enum, IntEnum, auto
+from typing import Final
+
+from workflows.core.thai import canonical
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, Origin
+from workflows.imports.readers.interpretation.interpreter import Interpreter
+from workflows.imports.readers.sheets import letters, shown
+from workflows.imports.readers.tables import Table
+from workflows.imports.readers.values.dates import is_buddhist, read_date
+from workflows.imports.readers.values.weekdays import weekday_in
+
+_NUMERIC: Final = re.compile(r"(?<![\d/.:])(?<!\d{4}-(?=\d\d?-))(\d\d?) ?([-/. ]) ?(\d\d?) ?\2 ?(\d{4}|\d\d)(?![\d:])")
+_AM_PM: Final = re.compile(r"\d ?[AP]M\b", re.IGNORECASE)
+_TIMESTAMP: Final = re.compile(r"\d \d\d?:\d\d(?!.*น\.)")  # Thai forms put a comma before the time
+_THAI: Final = re.compile("[ก-๙]")
+_MONTHS: Final = 12
+_FEWEST_DAYS: Final = 3  # whose sequence is evidence
+_SHORTER_BY: Final = 4
+
+
+class Pattern(Enum):
+    """What is known about the dates of a kind of list."""
+
+    ANY = auto()
+    SORTED = auto()  # They are usually in chronological order.
+    MONTHLY = auto()  # Each may be the first day of its month.
+    CLUSTERED = auto()  # They also lie within a few weeks.
+
+
+class _Strength(IntEnum):
+    DEFAULT = auto()
+    DOUBTFUL = auto()
+    LIKELY = auto()
+    CONFLICTING = auto()
+    PROVEN = auto()
+
+
+@dataclass(frozen=True, slots=True)
+class _Date:
+    row: int
+    cell: str
+    parts: re.Match[str]
+
+    def read(self, *, month_first: bool) -> dt.date | None:
+        return read_date(self.parts[0], month_first=month_first)
+
+    @property
+    def is_ambiguous(self) -> bool:
+        first, second = int(self.parts[1]), int(self.parts[3])
+        return first != second and max(first, second) <= _MONTHS
+
+
+@dataclass(frozen=True, slots=True)
+class _Guess:
+    strength: _Strength
+    date: _Date
+    month_first: bool = False
+
+
+def month_first_columns(
+    table: Table,
+    columns: Iterable[int],
+    interpreter: Interpreter,
+    pattern: Pattern = Pattern.ANY,
+    weekdays: Mapping[int | None, Mapping[int, str]] | None = None,
+) -> set[int]:
+    """Decide the date order of some columns, and return those that put the month first.
+
+    A column without evidence of its own follows the column with the best evidence, so a table asks only once.
+    `weekdays` holds, for a date column, the cells of its weekday column by row.
+    """
+    headings = {column.at: column.heading for column in table.columns}
+    guesses = {}
+    for at in columns:
+        if dates := _dates((row.number, shown(row.values[at])) for row in table.rows if at < len(row.values)):
+            guesses[at] = _guess(dates, headings.get(at, ""), pattern, (weekdays or {}).get(at, {}))
+    decided: dict[int, Choice] = {}
+    for at, guess in sorted(guesses.items(), key=lambda item: -item[1].strength):
+        choice = Choice(
+            aspect=Aspect.DATE_ORDER,
+            value="mdy" if guess.month_first else "dmy",
+            sheet=table.sheet.name,
+            subject=table.subject(at),
+            origin=Origin.FILE if guess.strength > _Strength.DOUBTFUL else Origin.ASSUMED,
+            source=CellRef(table.sheet.name, guess.date.row, at),
+            options=("dmy", "mdy"),
+        )
+        if decided and guess.strength < _Strength.LIKELY:
+            best = next(iter(decided.values()))
+            decided[at] = interpreter.decide(replace(choice, value=best.value, source=best.source))
+        elif guess.strength in {_Strength.DOUBTFUL, _Strength.CONFLICTING}:
+            decided[at] = interpreter.ask(choice, "date_order", column=letters(at), text=guess.date.parts[0])
+        else:
+            decided[at] = interpreter.decide(choice)
+    return {at for at, choice in decided.items() if choice.value == "mdy"}
+
+
+def writes_month_first(texts: Iterable[str]) -> bool:
+    """Tell whether pasted dates put the month first. Without good evidence the day comes first."""
+    dates = _dates(enumerate(texts))
+    guess = _guess(dates, "", Pattern.ANY, {}) if dates else None
+    return guess is not None and guess.month_first and guess.strength >= _Strength.LIKELY
+
+
+def _dates(cells: Iterable[tuple[int, str]]) -> list[_Date]:
+    first_rows: dict[str, int] = {}
+    for row, text in cells:
+        first_rows.setdefault(text, row)
+    return [_Date(row, text, found) for text, row in first_rows.items() for found in _NUMERIC.finditer(canonical(text))]
+
+
+def _guess(dates: Sequence[_Date], heading: str, pattern: Pattern, weekdays: Mapping[int, str]) -> _Guess:
+    example = next((date for date in dates if date.is_ambiguous), None)
+    is_thai = all(is_buddhist(int(date.parts[4])) or not date.cell[:1].isascii() for date in dates)
+    proofs: dict[bool | None, list[_Date]] = {False: [], True: [], None: []}
+    for date in dates:
+        proofs[_only_order(date, weekdays.get(date.row) or date.cell)].append(date)
+    day_first, month_first = proofs[False], proofs[True]
+    if example and month_first and bool(day_first) != is_thai:
+        is_month_first = len(month_first) > max(len(day_first), is_thai)  # One such date in a Thai list may be a typo.
+        return _Guess(_Strength.CONFLICTING, example, is_month_first)
+    if day_first or month_first:
+        is_month_first = len(month_first) > len(day_first)
+        return _Guess(_Strength.PROVEN, proofs[is_month_first][0], is_month_first)
+    if example is None:
+        return _Guess(_Strength.DEFAULT, dates[0])
+    if is_thai or example.parts[2] == ".":
+        return _Guess(_Strength.LIKELY, example)
+    return _by_style(example, heading, _by_sequence(dates, pattern))
+
+
+def _only_order(date: _Date, weekday_text: str) -> bool | None:
+    """Return whether the month comes first, if only one order gives a real day with the stated weekday."""
+    if not date.is_ambiguous:
+        first, second = int(date.parts[1]), int(date.parts[3])
+        return second > first if min(first, second) <= _MONTHS < max(first, second) else None
+    weekday = weekday_in(weekday_text)
+    if weekday is None or _NUMERIC.search(date.parts.string, 0, date.parts.start()):
+        return None
+    fits = [order for order in (False, True) if (day := date.read(month_first=order)) and day.weekday() == weekday]
+    return fits[0] if len(fits) == 1 else None
+
+
+def _by_style(example: _Date, heading: str, sequence: bool | None) -> _Guess:  # noqa: FBT001
+    """Weigh the signs of an American export against what the sequence of the dates suggests."""
+    if _AM_PM.search(example.cell):
+        strength = _Strength.DOUBTFUL if sequence is False else _Strength.LIKELY
+        return _Guess(strength, example, month_first=sequence is not False)
+    is_english = bool(heading) and not _THAI.search(heading)
+    is_timestamp = _TIMESTAMP.search(example.cell) is not None
+    is_export = is_english or is_timestamp
+    if sequence is not None:
+        return _Guess(_Strength.DOUBTFUL if sequence and not is_export else _Strength.LIKELY, example, sequence)
+    return _Guess(_Strength.DOUBTFUL if is_export else _Strength.DEFAULT, example, is_english and is_timestamp)
+
+
+def _by_sequence(dates: Sequence[_Date], pattern: Pattern) -> bool | None:
+    """Return whether the month comes first, if only one order makes the dates clustered or chronological."""
+    distinct = {date.parts[0]: date for date in dates}.values()
+    readings = [[day for date in distinct if (day := date.read(month_first=order))] for order in (False, True)]
+    if pattern is Pattern.ANY or not all(readings):
+        return None
+    is_enough = len(distinct) >= _FEWEST_DAYS
+    if pattern is Pattern.MONTHLY:
+        return next((order for order in (False, True) if all(day.day == 1 for day in readings[order])), None)
+    if pattern is Pattern.CLUSTERED:
+        day_first, month_first = (max(days) - min(days) for days in readings)
+        if _SHORTER_BY * day_first < month_first:
+            return False
+        if _SHORTER_BY * month_first < day_first and is_enough:
+            return True
+    is_sorted = [days == sorted(days) for days in readings]
+    return is_sorted[1] if is_enough and is_sorted[0] != is_sorted[1] else None

@@ -1,0 +1,147 @@
+"""Dates as offices write them: in either era, with Thai digits, with months in words, long or short, or as numbers."""
+
+from __future__ import annotations
+
+import datetime as dt
+import re
+from calendar import monthrange
+from dataclasses import dataclass
+from typing import Final
+
+from typing_extensions import override
+
+from workflows.core.fiscal_years import to_common_year
+from workflows.core.thai import MONTHS, canonical
+from workflows.imports.readers.formats.number_formats import date_of
+from workflows.imports.readers.sheets import Value
+from workflows.imports.readers.values.time_zones import thai_day
+from workflows.imports.readers.values.weekdays import WEEKDAY
+
+_SHORT: Final = ("มค", "กพ", "มีค", "เมย", "พค", "มิย", "กค", "สค", "กย", "ตค", "พย", "ธค")
+_ENGLISH: Final = ("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec")
+_TIME: Final = r"(?P<time>(?:T|,? (?:at |@ |เวลา ?)?)\d{1,2}[:.]\d{2}.*)?"
+_ISO: Final = re.compile(rf"(\d{{4}})(?:([-/.])(\d{{1,2}})\2(\d{{1,2}})|(\d{{2}})(\d{{2}})){_TIME}")
+_NUMBERS: Final = re.compile(
+    rf"(?:(?:{WEEKDAY}|วันที่),? ?)?(\d{{1,2}})\s*[/.\- ]\s*(\d{{1,2}})\s*[/.\- ]\s*(\d{{4}}|\d{{2}}){_TIME}"
+)
+_ERA: Final = r"(?:พุทธศักราช|คริสต์ศักราช|[พค]\.?\s*ศ\.?)?\s*"
+_NAME: Final = r"([ก-๙a-z][ก-๙a-z. ]*?)"
+_WORDS: Final = re.compile(
+    rf"\D*?(\d{{1,2}})(?:st|nd|rd|th)?[\s\-/]*{_NAME}[\s\-/]*{_ERA}(\d{{4}}|\d{{2}}){_TIME}", re.IGNORECASE
+)
+_AMERICAN: Final = re.compile(
+    rf"(?:[a-z]+,? )?([a-z]+)\.? (\d{{1,2}})(?:st|nd|rd|th)?,? (\d{{4}}){_TIME}", re.IGNORECASE
+)
+_MONTH_ONLY: Final = re.compile(rf"(?:เดือน\s*)?{_NAME}[\s\-/]*{_ERA}(\d{{4}}|\d{{2}})", re.IGNORECASE)
+_YEAR_ONLY: Final = re.compile(rf"(?:ปี(?!งบ)\s*)?{_ERA}(\d{{4}})")
+_SERIAL: Final = re.compile(r"\d{5}(?:\.\d+)?")  # as Excel keeps days: 46447
+_SERIALS: Final = (15_000, 80_000)  # from 1941 to 2119
+_SAME_SOUND: Final = str.maketrans("ฏดณ", "ฎฎน")  # common misspellings, such as กรกฏาคม
+_SHORTEST_NAME: Final = 4  # of a month: "เมษา"
+_REMARK: Final = re.compile(r"(?<=.)\s*\((?!GMT|UTC)[^()]*\)$")  # "30 ก.ย. 2569 (เกษียณ)"
+_LONGEST: Final = 60  # "วันพฤหัสบดีที่ 30 กันยายน พ.ศ. 2570" and some blanks
+BUDDHIST_FROM: Final = 2400  # no day is written for such a year of the common era
+_CENTURY: Final = 100
+_SHORT_BUDDHIST_FROM: Final = 40  # "69" is 2569; "26" is 2026: the two do not meet before 2583
+
+
+@dataclass(frozen=True, slots=True)
+class ToldDate:
+    """A date as precisely as somebody tells it: a day, a month or a year."""
+
+    first: dt.date
+    last: dt.date
+
+    @classmethod
+    def of_month(cls, year: int, month: int) -> ToldDate:
+        """Return all days of a month."""
+        return cls(dt.date(year, month, 1), dt.date(year, month, monthrange(year, month)[1]))
+
+    @override
+    def __str__(self) -> str:
+        if self.first == self.last:
+            return self.first.isoformat()
+        return f"{self.first:%Y-%m}" if self.first.month == self.last.month else f"{self.first:%Y}"
+
+
+def read_date(text: str, *, month_first: bool = False) -> dt.date | None:
+    """Return the day that a text says, None where it says none.
+
+    Args:
+        text: `2026-04-13`, `13/4/2569`, `๑๓ เม.ย. ๖๙`, `วันจันทร์ที่ 13 เมษายน พ.ศ. 2569`, `13-Apr-26`, `20260413`.
+        month_first: Whether `4/13/2026` is written, not `13/4/2026`.
+    """
+    return _read(canonical(text), month_first=month_first)
+
+
+def _read(text: str, *, month_first: bool) -> dt.date | None:
+    if len(text) > _LONGEST:
+        return None
+    month: int | None
+    if found := _ISO.fullmatch(text):
+        year, month, day = found[1], int(found[3] or found[5]), found[4] or found[6]
+    elif found := _NUMBERS.fullmatch(text):
+        year, month, day = found[3], int(found[1 if month_first else 2]), found[2 if month_first else 1]
+    elif found := _WORDS.fullmatch(text):
+        year, month, day = found[3], month_of(found[2]), found[1]
+    elif found := _AMERICAN.fullmatch(text):
+        year, month, day = found[3], month_of(found[1]), found[2]
+    else:
+        return None
+    date = _date(int(year), month, int(day)) if month else None
+    return thai_day(date, found["time"]) if date and found["time"] else date
+
+
+def read_cell(value: Value, *, month_first: bool = False) -> ToldDate | None:
+    """Return the date of a cell in a column of dates: there a number is one, too, and a month or a year may do."""
+    text = _REMARK.sub("", canonical(str(value or "")))
+    if isinstance(value, dt.date):
+        day = common_era(value)
+    elif _SERIAL.fullmatch(text):
+        day = common_era(found) if _SERIALS[0] < float(text) < _SERIALS[1] and (found := date_of(float(text))) else None
+    else:
+        day = _read(text, month_first=month_first)
+    return ToldDate(day, day) if day is not None else _without_day(text)
+
+
+def _without_day(text: str) -> ToldDate | None:
+    if len(text) > _LONGEST:
+        return None
+    if (found := _MONTH_ONLY.fullmatch(text)) and (month := month_of(found[1])):
+        first = _date(int(found[2]), month, 1)
+        return ToldDate.of_month(first.year, month) if first else None
+    if (found := _YEAR_ONLY.fullmatch(text)) and (first := _date(int(found[1]), 1, 1)):
+        return ToldDate(first, dt.date(first.year, 12, 31))
+    return None
+
+
+def common_era(day: dt.date) -> dt.date | None:
+    """Return a day whose year may be one of the Buddhist era; None where no calendar has it."""
+    return _date(day.year, day.month, day.day)
+
+
+def month_of(word: str) -> int | None:
+    """Return the number of a month by its name: มกราคม, ม.ค., เมษา, Jan."""
+    plain = word.replace(".", "").replace(" ", "").lower().translate(_SAME_SOUND)
+    for names in (MONTHS, _SHORT):
+        if plain in names:
+            return names.index(plain) + 1
+    spoken = [
+        number for number, name in enumerate(MONTHS, 1) if len(plain) >= _SHORTEST_NAME and name.startswith(plain)
+    ]
+    if spoken:
+        return spoken[0]
+    return _ENGLISH.index(plain[:3]) + 1 if plain[:3] in _ENGLISH else None
+
+
+def is_buddhist(year: int) -> bool:
+    """Tell whether a year of two or four digits is in the Buddhist era."""
+    return year >= BUDDHIST_FROM or _SHORT_BUDDHIST_FROM <= year < _CENTURY
+
+
+def _date(year: int, month: int, day: int) -> dt.date | None:
+    whole = year + (2500 if is_buddhist(year) else 2000) if year < _CENTURY else year
+    try:
+        return dt.date(to_common_year(whole) if whole >= BUDDHIST_FROM else whole, month, day)
+    except ValueError:
+        return None

@@ -1,0 +1,132 @@
+"""Days off as calendars write them: in one cell a day, several from one to another or each by itself; in a sentence."""
+
+from __future__ import annotations
+
+import datetime as dt
+import re
+from collections.abc import Callable
+from typing import Final
+
+from workflows.core.thai import MONTHS, canonical, tidy
+from workflows.imports.readers.values.date_order import writes_month_first
+from workflows.imports.readers.values.dates import month_of, read_date
+from workflows.imports.readers.values.periods import read_days as read_days_between
+from workflows.imports.readers.values.weekdays import WEEKDAY, weekday_in
+
+__all__ = [
+    "Span",
+    "has_days",
+    "is_day_only",
+    "names_another_weekday",
+    "names_day",
+    "names_no_such_day",
+    "read_date",
+    "read_days",
+    "split_sentence",
+    "with_year",
+    "writes_month_first",
+]
+
+Span = tuple[dt.date, dt.date]
+
+_LONGEST: Final = 120
+_LONGEST_SENTENCE: Final = 400
+_LISTED: Final = re.compile(
+    r"(\D*?)((?:\d{1,2}\s*(?:,|และ(?:วันที่)?)\s*)+)(?=(\d{1,2})\D)"
+)  # "13, 14 และ" before "15 เมษายน"
+_DAY_ONLY: Final = re.compile(rf"(?:{WEEKDAY}|วันที่)? ?\d\d?(?: ?(?:[-–,]|และ|ถึง) ?\d\d?)*")
+_DAY_AND_WORD: Final = re.compile(r"(?<!\d)\d\d?[ -]?([ก-๎a-z][ก-๎a-z.]*)", re.IGNORECASE)
+_DAY_AND_NUMBER: Final = re.compile(r"(\d\d?(?: ?[-–] ?\d\d?)?)/(0?[1-9]|1[0-2])")
+_YEAR_FOLLOWS: Final = re.compile(r"[\s/-]*(?:\d\d|[พค]\.? ?ศ|พุทธ|คริสต์)")
+_NUMBERED: Final = re.compile(r"^(?:\(?\d{1,2}[.)]|[-–•])\s+")
+_BEGINS: Final = re.compile(rf"(?:(?=วัน){WEEKDAY}\s*|วันที่\s*)?(?<!\d)\d{{1,2}}(?!\d)")
+_ENDS: Final = re.compile(r"(?<!\d)(?:\d{4}|\d{2})(?!\d)")
+_LATE_DAY: Final = re.compile(r"(?<!\d)(?:29|3\d)(?!\d)")
+_FIRST_WORD: Final = re.compile(r"\D*\d{1,2}\s*([^\d\s,–-]*)")
+_BETWEEN: Final = re.compile(r"^[\s:,–—-]+|(?:[\s:,–—-]|ตรงกับ|ตั้งแต่|ระหว่าง)+$")
+_OF_A_PAPER: Final = re.compile(r"(?:\sณ|เมื่อ|ลง)$")  # "ประกาศ ณ วันที่ …", "มติคณะรัฐมนตรีเมื่อวันที่ …"
+
+
+def read_days(text: str, *, month_first: bool = False) -> list[Span]:
+    """Return the first and last day of `13-15 เมษายน 2570`; of a list, of each run of days in it. One day is both."""
+    text = canonical(text)
+    if len(text) <= _LONGEST and (listed := _LISTED.match(text)) is not None:
+        return _runs(listed, read_date(text[listed.end() :], month_first=month_first))
+    found = read_days_between(text, month_first=month_first)
+    return [found] if found is not None else []
+
+
+def split_sentence(text: str) -> tuple[str, str] | None:
+    """Return days and name of a line of an announcement, `๒. วันมาฆบูชา วันอาทิตย์ที่ ๒๑ กุมภาพันธ์ ๒๕๗๐`; None without days.
+
+    The name is empty where the day is that of a paper.
+    """
+    line = _NUMBERED.sub("", tidy(text))
+    if len(line) > _LONGEST_SENTENCE:
+        return None
+    ends = [found.end() for found in _ENDS.finditer(line)][::-1]
+    for begins in _BEGINS.finditer(line):
+        for end in ends:
+            days = line[begins.start() : end]
+            if _is_whole(days):
+                before, after = (_BETWEEN.sub("", part) for part in (line[: begins.start()], line[end:]))
+                return days, "" if _OF_A_PAPER.search(before) else f"{before} {after}".strip()
+    return None
+
+
+def names_no_such_day(text: str) -> bool:
+    """Tell whether a text would name days only if its month were longer: `31 มิถุนายน 2570`."""
+    earlier = _LATE_DAY.sub("28", canonical(text))
+    return not has_days(text) and has_days(earlier)
+
+
+def is_day_only(text: str) -> bool:
+    """Tell whether a text names days without their month: `13`, `13-15`."""
+    return _DAY_ONLY.fullmatch(text) is not None
+
+
+def names_day(text: str) -> bool:
+    """Tell whether a text contains a date, with or without its year."""
+    return any(map(month_of, _DAY_AND_WORD.findall(text))) or bool(_DAY_AND_NUMBER.fullmatch(text)) or has_days(text)
+
+
+def with_year(text: str, year_of: Callable[[int], int | None]) -> str:
+    """Add the year to a date that lacks it. `year_of` gets its first month, and is only called for such a date."""
+    if numeric := _DAY_AND_NUMBER.fullmatch(canonical(text)):
+        text = f"{numeric[1]} {MONTHS[int(numeric[2]) - 1]}"
+    months = [(month, found.end()) for found in _DAY_AND_WORD.finditer(text) if (month := month_of(found[1]))]
+    if not months or _YEAR_FOLLOWS.match(text, months[-1][1]) or has_days(text):
+        return text
+    (first, _end), (last, end) = months[0], months[-1]
+    year = year_of(first)
+    return f"{text[:end]} {year + (last < first)}{text[end:]}" if year else text
+
+
+def has_days(text: str) -> bool:
+    """Tell whether a text contains a complete date."""
+    return bool(read_days(text) or read_date(text, month_first=True) or split_sentence(text))
+
+
+def names_another_weekday(text: str, day: dt.date) -> bool:
+    """Tell whether a text begins with a day of the week that is not the one of its first day."""
+    return weekday_in(canonical(text)) not in {None, day.weekday()}
+
+
+def _is_whole(text: str) -> bool:
+    """Tell whether a text is days and nothing else: a number in a name, as of a king, begins none."""
+    word = _FIRST_WORD.match(text)
+    if word is None or not read_days(text):
+        return False
+    return not any(map(str.isalpha, word[1])) or word[1].startswith(("และ", "ถึง")) or month_of(word[1]) is not None
+
+
+def _runs(listed: re.Match[str], last: dt.date | None) -> list[Span]:
+    """Return days that are told one by one; none where they do not stand in the order of their month."""
+    numbers = [*map(int, re.findall(r"\d+", listed[2])), int(listed[3])]
+    if last is None or numbers != sorted(set(numbers)) or not numbers[0]:
+        return []
+    runs: list[Span] = []
+    for day in (last.replace(day=number) for number in numbers):
+        follows = bool(runs) and (day - runs[-1][1]).days == 1
+        runs.append((runs.pop()[0] if follows else day, day))
+    return runs

@@ -1,0 +1,63 @@
+"""Names of offices where they stand above their people instead of beside them."""
+
+from __future__ import annotations
+
+import re
+from typing import Final
+
+from workflows.core.thai import canonical, tidy
+from workflows.imports.readers.values.areas import is_province
+
+_OFFICE: Final = re.compile(
+    r"(?:สำนัก|สนง|ที่ทำการ|ที่ว่าการ|กลุ่ม|ฝ่าย|กอง|ศูนย์|อำเภอ|อ\.|จังหวัด|เทศบาล|องค์การ|องค์กร|อบจ|อบต|โรงพยาบาล|รพ|วิทยาลัย"
+    r"|มหาวิทยาลัย|โรงเรียน|กรม|กระทรวง|หน่วย|ส่วน|แขวง|เรือนจำ|ตำรวจ|สถานี|ด่าน|ศาล|ธนาคาร|การไฟฟ้า|การประปา|งาน|คณะ|สภา|มูลนิธิ|สมาคม|หอการค้า)"
+)
+_NUMBERED: Final = re.compile(r"^\(?[\d๐-๙]+(?:\.[\d๐-๙]+)*[.)]?\s+|^\(?[\d๐-๙]+(?:\.[\d๐-๙]+)*[.)]\s*")
+_CALLED: Final = re.compile(r"^(?:หน่วยงาน|ส่วนราชการ|สังกัด|ชื่อหน่วยงาน)\s*[:：]?\s+|^(?:หน่วยงาน|ส่วนราชการ|สังกัด)\s*[:：]\s*")
+_COUNTED: Final = re.compile(r"\s*(?:\(\s*)?(?:จำนวน|รวม)?\s*[\d๐-๙]+\s*(?:คน|ราย|อัตรา)\s*\)?$")
+_AFTER_OFFICE: Final = re.compile(r"\s*\(?(?:ประจำปี|ประจำเดือน|ปีงบ|ปี (?=พ\.|\d)|พ\.ศ\.|(?:ข้อมูล )?ณ (?:วันที่|\d)).*")
+_WITHIN_TITLE: Final = re.compile(
+    r"(?:สำนักงาน|สนง\.|ที่ทำการ|ที่ว่าการ|เทศบาล|องค์การบริหาร|อบ[จต]\.|โรงพยาบาล|โรงเรียน|(?:มหา)?วิทยาลัย|แขวงทางหลวง)\S.*"
+)
+_OTHER_ROLE: Final = re.compile("โดย|ณ |ที่มา|คำสั่ง|หนังสือ|ประชุม|อบรม|ส่ง|เรียน|หัวหน้า")  # the author, venue or addressee
+_OF_STAFF: Final = re.compile(r"(?:ราย|บัญชี|ทำเนียบ|ข้าราชการ|พนักงาน|ลูกจ้าง|ประเภท|ผู้บริหาร|ตำแหน่ง|ชุดที่|แผ่นที่|หน้า)")
+_GENERAL_SHEET: Final = re.compile(
+    r"แผ่น|ชี[ตท]|ตาราง|ข้อมูล|บุคลากร|เจ้าหน้าที่|ผู้|หัวหน้า|รวม|ทั้งหมด|สรุป|สำเนา|แบบ|การตอบ|จังหวัด|[^ก-๙]*$|.*\d\d"
+)
+
+
+def is_office(text: str) -> bool:
+    """Tell whether a text begins as names of offices do."""
+    return _OFFICE.match(canonical(text)) is not None
+
+
+def title_office(title: str) -> str | None:
+    """Return the office that a title or a sheet name states: `บัญชีรายชื่อข้าราชการ สำนักงานจังหวัดน่าน ปี 2570`."""
+    text = _COUNTED.sub("", _AFTER_OFFICE.sub("", _NUMBERED.sub("", tidy(title))))
+    name = _CALLED.sub("", text)
+    if name != text or is_office(name):
+        return None if name.startswith("จังหวัด") else name.strip(" .:…") or None
+    found = _WITHIN_TITLE.search(text)
+    return found[0] if found and not _OTHER_ROLE.search(text, 0, found.start()) else None
+
+
+def sheet_office(name: str) -> str | None:
+    """Return a sheet name that may be the short name of an office, such as `ประมง`."""
+    office = heading_office(name)
+    return None if not office or is_province(office) or _GENERAL_SHEET.match(office) else office
+
+
+def split_office(text: str) -> tuple[str, str]:
+    """Return a position and the office that stands behind it in the same cell, empty where none does."""
+    first, _, rest = text.strip().partition("\n")
+    if rest:
+        return tidy(first), tidy(rest)
+    words = tidy(text).split(" ")
+    at = next((at for at, word in enumerate(words) if at and is_office(word)), len(words))
+    return " ".join(words[:at]), " ".join(words[at:])
+
+
+def heading_office(text: str) -> str | None:
+    """Return the office that stands above its people, without number and count; None of other headings."""
+    name = _COUNTED.sub("", _CALLED.sub("", _NUMBERED.sub("", tidy(text)))).rstrip(" :")
+    return None if not name or _OF_STAFF.match(name) else name

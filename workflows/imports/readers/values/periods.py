@@ -1,0 +1,80 @@
+"""Periods in one cell: `1 ต.ค. 2566 - 30 ก.ย. 2570`, `13-15 เมษายน 2570`, `ต.ค. 66 - ปัจจุบัน`."""
+
+from __future__ import annotations
+
+import datetime as dt
+import re
+from collections.abc import Iterator
+from typing import Final
+
+from workflows.core.thai import canonical
+from workflows.imports.readers.sheets import Value
+from workflows.imports.readers.values.dates import ToldDate, month_of, read_cell, read_date
+
+_LONGEST: Final = 120
+_TO: Final = re.compile(r"\s*(?:[-–—~]|(?:จน)?ถึง(?:วันที่)?|\bto\b)\s*", re.IGNORECASE)
+_FROM: Final = re.compile(r"^(?:ตั้งแต่|เริ่ม|นับแต่|from|since)\s*(?:วันที่)?\s*", re.IGNORECASE)
+_ONWARDS: Final = re.compile(r"\s*(?:เป็นต้นไป|เป็นต้นมา|onwards?)$", re.IGNORECASE)
+_OPEN: Final = re.compile(
+    r"(?:(?:จน)?(?:ถึง)?\s*ปัจจุบัน|ไม่มี(?:กำหนด)?|ยัง(?:คง)?(?:ดำรงตำแหน่ง|ปฏิบัติ).*|now|present|[-–—. ]+)?", re.IGNORECASE
+)
+_BEGINS: Final = re.compile(r"\D*?(\d{1,2})(\s*[ก-๙a-z][ก-๙a-z. ]*)?", re.IGNORECASE)
+
+
+def is_open(value: Value) -> bool:
+    """Tell whether a cell names no end: it is empty, `-` or `ปัจจุบัน`."""
+    return value is None or (isinstance(value, str) and _OPEN.fullmatch(canonical(value)) is not None)
+
+
+def is_dash(value: Value) -> bool:
+    """Tell whether a cell only says that nothing is to be said."""
+    return isinstance(value, str) and not value.strip("-–—. \n")
+
+
+def read_days(text: str, *, month_first: bool = False) -> tuple[dt.date, dt.date] | None:
+    """Return the first and last day of `13-15 เมษายน 2570`; one day is both, None is none."""
+    if (day := read_date(text, month_first=month_first)) is not None:
+        return day, day
+    for before, after in _halves(text):
+        last = read_date(after, month_first=month_first)
+        first = _first(before, last, month_first=month_first) if last is not None else None
+        if last is not None and first is not None:
+            return first, last
+    return None
+
+
+def read_period(value: Value, *, month_first: bool = False) -> tuple[ToldDate, ToldDate | None] | None:
+    """Return the beginning and the end of a period, which may be open or told by months and years alone."""
+    text = _ONWARDS.sub("", _FROM.sub("", canonical(str(value or ""))))
+    if days := read_days(text, month_first=month_first):
+        first, last = (ToldDate(day, day) for day in days)
+        return first, last if days[0] != days[1] else None
+    if (only := read_cell(value if isinstance(value, dt.date) else text, month_first=month_first)) is not None:
+        return only, None
+    for before, after in _halves(text):
+        begin = read_cell(before, month_first=month_first)
+        end = read_cell(after, month_first=month_first)
+        if begin is not None and (end is not None or is_open(after)):
+            return begin, end
+    return None
+
+
+def _halves(text: str) -> Iterator[tuple[str, str]]:
+    if len(text) <= _LONGEST:
+        text = canonical(text)
+        for between in _TO.finditer(text):
+            yield text[: between.start()], text[between.end() :]
+
+
+def _first(text: str, last: dt.date, *, month_first: bool) -> dt.date | None:
+    """Return the beginning of several days, of which the end alone may say the month and the year."""
+    if (day := read_date(text, month_first=month_first)) is not None:
+        return day
+    found = _BEGINS.fullmatch(text)
+    month = month_of(found[2]) if found and found[2] else last.month
+    if found is None or month is None:
+        return None
+    try:
+        return dt.date(last.year - (month > last.month), month, int(found[1]))
+    except ValueError:
+        return None

@@ -1,0 +1,48 @@
+"""What stands in a cell with the name of a person: perhaps several people, a position, or that nobody is there."""
+
+from __future__ import annotations
+
+import re
+from typing import Final
+
+from workflows.core.thai import canonical, tidy
+from workflows.imports.readers.values.name_titles import split_title
+
+_THAI: Final = re.compile("[ก-ฮ]")
+_NUMBERED: Final = re.compile(r"^[\d๐-๙]+\s*[.)]\s*")
+_VACANT: Final = re.compile(
+    r"[^ก-๙]*(?:อัตรา|ตำแหน่ง)?ว่าง(?:เดิม|อยู่)?[^ก-๙]*|[-–—.\s]+|(?:อยู่ระหว่าง|รอ)(?:การ)?(?:สรรหา|บรรจุ|แต่งตั้ง).*"
+)
+_NAME: Final = re.compile(r"(\S+\s+(?:ณ\s+)?[^\s(,]+)[\s,]*(?:ตำแหน่ง\s*)?(.*)")
+
+
+def is_vacant(text: str) -> bool:
+    """Tell whether a list says in place of a name that nobody has the position."""
+    return _VACANT.fullmatch(canonical(text)) is not None
+
+
+def people_in(text: str) -> list[str]:
+    """Return the people that a cell names line by line; a name that goes on in the next line is one."""
+    lines = [line for line in text.splitlines() if line.strip()]
+    if len(lines) > 1 and len({_THAI.search(line) is None for line in lines}) > 1:
+        return lines[:1]  # the same name in two scripts
+    if len(lines) > 1 and all(split_title(_NUMBERED.sub("", tidy(line)))[0] for line in lines):
+        return lines
+    return [text]
+
+
+def split_name(text: str) -> tuple[str | None, str]:
+    """Return title and name of a person."""
+    return split_title(_NUMBERED.sub("", tidy(text)).strip("* "))
+
+
+def split_position(text: str) -> tuple[str, str]:
+    """Return name and position that stand in one cell, in two lines or one after the other."""
+    first, _, rest = text.strip().partition("\n")
+    if rest and " " in tidy(split_name(first)[1]):
+        return first, tidy(rest).removeprefix("ตำแหน่ง").strip()
+    title, name = split_name(text)
+    found = _NAME.fullmatch(name)
+    if found is None:
+        return text, ""
+    return f"{title or ''}{found[1]}", found[2].strip("() ")

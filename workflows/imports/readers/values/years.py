@@ -1,0 +1,61 @@
+"""Years as headings and cells write them: ปี 2571, พ.ศ. ๒๕๗๑, ปี 71, 2569*, FY2027."""
+
+from __future__ import annotations
+
+import re
+from typing import Final
+
+from workflows.core.fiscal_years import to_common_year
+from workflows.core.thai import canonical, whole_year
+from workflows.imports.readers.sheets import Value, narrow, shown
+from workflows.imports.readers.values.dates import BUDDHIST_FROM
+
+_YEAR: Final = re.compile(
+    r"(?:งบประมาณ|แผน|ปี|พ\.?ศ\.?|ค\.?ศ\.?|fy|year)*(?P<year>\d{4}|(?<=\D)\d{2})(?:\*+|\(.*\)|บาท)?", re.IGNORECASE
+)
+CALLED: Final = r"(?:(?:ประจำ)?ปี(?:งบประมาณ|งบฯ?\.?|การศึกษา|เพาะปลูก|การผลิต)?|พ\.? ?ศ\.?|ค\.? ?ศ\.?|fy|year)"
+"""The words before a year."""
+_WITHIN: Final = re.compile(
+    rf"(?:(?:{CALLED}\s*){{1,3}}(?P<called>\d{{4}}|[4-9]\d)|(?<![\d,.])(?P<bare>(?:25|20|19)\d\d))(?:\.0+)?(?!\d|,\d)"
+    rf"(?:-\d\d-\d\d|/\d\d(?:\d\d)?|\s*(?:[-–—]|ถึง)\s*(?:{CALLED}\s*){{0,3}}(?P<last>\d{{4}}|\d\d)(?![\d,]))?",
+    re.IGNORECASE,
+)
+_GROUPED: Final = re.compile(r"(?<=^2)[, ](?=[05]\d\d(?:\.0+)?\*?$)")  # in a column whose numbers have commas
+_SHORT: Final = re.compile(r"[4-9]\d\**")
+_LONGEST: Final = 60
+_FIRST, _LAST = 1900, 2199
+
+
+def read_year(value: Value) -> int | None:
+    """Return the year in the common era, a fiscal year by the year it ends in; two digits are of the Buddhist era."""
+    text = "".join(canonical(shown(value)).split())
+    found = _YEAR.fullmatch(text) if len(text) <= _LONGEST else None
+    if found is None:
+        return None
+    year = whole_year(int(found["year"]))
+    if year >= BUDDHIST_FROM:
+        year = to_common_year(year)
+    return year if _FIRST <= year <= _LAST else None
+
+
+def read_typed_year(text: str) -> int | None:
+    """Return the year of a field that holds nothing else, so that 68 is one."""
+    return read_year(f"ปี{text}" if _SHORT.fullmatch(canonical(text).strip()) else text)
+
+
+def split_years(text: str) -> tuple[list[int], str]:
+    """Return the years that a heading or title names, all those of `2571 - 2575`, and what else it says."""
+    years: list[int] = []
+
+    def take(found: re.Match[str]) -> str:
+        first = read_year(f"ปี{found['called'] or found['bare']}")
+        if first is None:
+            return found[0]
+        century = (found["called"] or found["bare"])[: -len(found["last"] or "")]  # 2019-20 ends in 2020
+        last = read_year(f"ปี{century}{found['last']}") if found["last"] else None
+        years.extend(range(first, max(first, last or first) + 1))
+        return " "
+
+    text = _GROUPED.sub("", canonical(narrow(text)))
+    rest = _WITHIN.sub(take, f"ปี{text}" if _SHORT.fullmatch(text) else text)
+    return list(dict.fromkeys(years)), " ".join(rest.replace("( )", " ").split())

@@ -1,0 +1,94 @@
+"""The headings of budget files, in Thai and as the public extracts of the budget documents have them."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from typing import Final
+
+from workflows.imports.readers.figures import COMMON_WORDS, NUMBER, OF_PROVINCE, REMARK, YEAR, field_finder
+from workflows.imports.readers.pipeline.layouts import TableKind
+from workflows.imports.readers.sheets import Opened, Row, Sheet, shown
+from workflows.imports.readers.tables import OF_YEAR, Table, find_tables, plain_heading
+from workflows.imports.readers.values.amounts import read_number
+from workflows.imports.readers.vocabulary.budget_names import category_of
+
+TEXT, PROJECT, CATEGORY, CODE, MONEY = "text", "project", "category", "code", "money"
+UNIT, OFFICE, CATEGORY_MONEY = "budget_unit", "unit", "category_money"
+_OTHER_MONEY: Final = "other_money"
+_MONEY: Final = (
+    "งบประมาณ|งบ|วงเงิน|จำนวนเงิน|ยอดเงิน|ยอด|เป็นเงิน|เงิน|จัดสรร|ร่าง|พรบ|พระราชบัญญัติ|รวม|amount|budget|total|allotment"
+)
+_BESIDE_MONEY: Final = (
+    r"ที่|ได้รับ|การ|ตาม|ตั้ง|อนุมัติ|รายจ่าย|ประจำ|ปี|พศ|fy|\d|ทั้งสิ้น|สุทธิ|หลังโอน|เปลี่ยนแปลง"
+    r"|หน่วย|ล้าน|พัน|บาท|ลบ|ฯ|million|thousand|baht|thb"
+)
+_MONEY_WORDS: Final = rf"(?:{_MONEY}|{_BESIDE_MONEY})*+"
+_WORDS: Final = (
+    *(one for one in COMMON_WORDS if one[0] in (NUMBER, YEAR, REMARK, OF_PROVINCE)),
+    (YEAR, r"fy|budgetyear"),
+    (UNIT, r"(?:ชื่อ)?หน่วย(?:งาน)?(?:ที่)?(?:ขอ|ได้)?รับงบ(?:ประมาณ)?|(?:จังหวัด(?:และ)?)?กลุ่มจังหวัด(?:จังหวัด)?"),
+    (UNIT, r"budgetary(?:unit)?|budgetunit"),
+    (OFFICE, r"(?:ชื่อ)?หน่วยงาน|หน่วย(?:งาน)?(?:ที่)?(?:ดำเนิน(?:การ|งาน)|รับผิดชอบ|เบิกจ่าย)|ส่วนราชการ|กรม|agency"),
+    (CODE, r"รหัส(?:งบประมาณ|งบ|รายการ|โครงการ|กิจกรรม)?|(?:budget)?code"),
+    (CATEGORY, r"(?:หมวด|ประเภท)(?:งบ|งบประมาณ)?(?:รายจ่าย)?|งบรายจ่าย|category(?:lv1)?"),
+    (PROJECT, r"(?:ชื่อ)?(?:แผนงาน)?(?:ผลผลิต|โครงการ)+(?:หลัก)?|project(?:name)?|output"),
+    (
+        TEXT,
+        r"(?:ชื่อ|แผนงาน|ผลผลิต|โครงการ|กิจกรรม|งบรายจ่าย|หมวด|และ|รายการ|รายละเอียด)*(?:รายการ|กิจกรรม)(?:หลัก|ย่อย|งบประมาณ)?",
+    ),
+    (TEXT, r"รายละเอียด|รายการโครงการ|ชื่อรหัสงบประมาณ|(?:item)?description|(?:line)?item|text|activity"),
+    (_OTHER_MONEY, r".{0,20}(?:คำขอ|เสนอขอ|ที่ขอ|เบิกจ่าย|การใช้จ่าย|คงเหลือ|ผูกพัน|ปรับลด|ปรับเพิ่ม).{0,24}"),
+    (MONEY, rf"(?=.*(?:{_MONEY})){_MONEY_WORDS}|จำนวน(?:ล้าน|พัน)?บาท"),
+)
+_by_words: Final = field_finder(_WORDS)
+_YEARS: Final = (range(2_000, 2_100), range(2_540, 2_640))
+_TOP_ROWS: Final = 10
+
+
+def field_of(heading: str) -> str | None:
+    """Return the meaning of a plain heading. Requests, payments and commitments are not the budget."""
+    field = CATEGORY_MONEY if category_of(heading) else _by_words(heading)
+    return None if field == _OTHER_MONEY else field
+
+
+def is_other_money(heading: str) -> bool:
+    """Tell whether a heading stands above requests, payments or commitments."""
+    return _by_words(plain_heading(heading)) == _OTHER_MONEY
+
+
+def is_money(field: str | None) -> bool:
+    """Tell whether a column holds amounts."""
+    return field in (MONEY, CATEGORY_MONEY) or (field or "").startswith(OF_YEAR)
+
+
+def is_budget_extract(opened: Opened) -> bool:
+    """Tell whether a file lists lines by budget unit and expense category, which no project list does."""
+    rows = (row for sheet in opened.sheets for row in sheet.rows[:_TOP_ROWS])
+    fields = ({field_of(plain_heading(shown(value)[:60])) for value in row.values} for row in rows)
+    return any({UNIT, CATEGORY, TEXT, MONEY} <= one for one in fields)
+
+
+def _is_enough(fields: Collection[str]) -> bool:
+    return (TEXT in fields or PROJECT in fields) and any(map(is_money, fields))
+
+
+def is_line(row: Row) -> bool:
+    """A row with a figure, or with only the name of an expense category, is not part of the header."""
+    values = [value for value in row.values if value is not None]
+    numbers = (int(number) for value in values if (number := read_number(value)) is not None)
+    is_category = len(values) == 1 and category_of(shown(values[0])) is not None
+    return is_category or any(all(number not in years for years in _YEARS) for number in numbers)
+
+
+def _detect(sheet: Sheet) -> list[Table]:
+    return find_tables(sheet, field_of, _is_enough, is_line)
+
+
+TABLE_KIND: Final = TableKind(
+    field_of=field_of,
+    is_enough=_is_enough,
+    detect=_detect,
+    fields=(TEXT, MONEY, PROJECT, CATEGORY, CODE, UNIT, OFFICE, YEAR, NUMBER),
+    required=TEXT,
+    ignored=REMARK,
+)

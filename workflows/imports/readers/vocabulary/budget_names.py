@@ -1,0 +1,79 @@
+"""Recognises budget units and expense categories in text that was extracted from a PDF."""
+
+from __future__ import annotations
+
+import re
+from functools import cache, lru_cache
+from typing import Final
+
+from workflows.core.province_table import province_rows
+from workflows.imports.readers.tables import plain_heading
+from workflows.imports.readers.values.areas import province_code
+
+CAPITAL: Final = "งบลงทุน"
+CATEGORIES: Final = (CAPITAL, "งบดำเนินงาน", "งบรายจ่ายอื่น", "งบเงินอุดหนุน", "งบบุคลากร")
+_FOLDED: Final = str.maketrans("ำีึืู", "าิิิุ", "\u0e47\u0e48\u0e49\u0e4a\u0e4b\u0e4c\u0e4d")
+_PROVINCE, _CLUSTER = "จังหวัด", "กลุมจังหวัด"
+_LEAST_SIMILARITY: Final = 84
+
+
+def folded(text: str) -> str:
+    """Return a text without the differences that extraction causes: spaces, tone marks and similar vowels."""
+    return plain_heading(text).translate(_FOLDED)
+
+
+_CATEGORIES: Final = {folded(name).removeprefix("งบ"): name for name in CATEGORIES} | {
+    "รายจายลงทุน": CAPITAL,
+    "capital": CAPITAL,
+    "อุดหนุน": "งบเงินอุดหนุน",
+}
+
+
+@lru_cache(maxsize=1_024)
+def category_of(text: str) -> str | None:
+    """Return the expense category that a cell or heading names, correctly spelled."""
+    return _CATEGORIES.get(re.sub(r"^\d*(?:งบ)?|(?:ลาน|พัน)?บาท$", "", folded(text)))
+
+
+@cache
+def _units() -> dict[str, frozenset[str]]:
+    """Return the units by name. A cluster's name without its number fits two clusters."""
+    units: dict[str, set[str]] = {}
+    for row in province_rows():
+        for name in (_PROVINCE + row["province_th"], row["iso_code"]):
+            units[folded(name)] = {row["iso_code"]}
+        for name in (row["cluster_th"], row["cluster_th"].rstrip("12"), row["cluster_en"]):
+            units.setdefault(folded(name), set()).add(row["cluster_code"])
+    return {name: frozenset(codes) for name, codes in units.items()}
+
+
+@lru_cache(maxsize=1_024)
+def units_named(text: str) -> frozenset[str]:
+    """Return the codes of the provinces or clusters that a whole cell can mean."""
+    text = re.sub(
+        r"^[\d\s.:-]*(?:จ\.)?|\([^()\d]*\)$|(?:รวม|จำนวน)? ?(?:\d{5}|\d{1,4} ?(?:โครงการ|รายการ))", "", text[:200]
+    )
+    name, units = folded(text), _units()
+    if found := units.get(name) or units.get(_PROVINCE + name) or units.get(_CLUSTER + name):
+        return found
+    if code := province_code(text.removeprefix(_PROVINCE)):
+        return frozenset([code])
+    if not name.startswith(_PROVINCE):
+        return frozenset()
+    from rapidfuzz import fuzz, process
+
+    close = process.extract(
+        name,
+        list(units),
+        scorer=fuzz.ratio,
+        processor=lambda one: one[len(_PROVINCE) :],
+        score_cutoff=_LEAST_SIMILARITY,
+    )
+    return frozenset(code for other, _score, _index in close for code in units[other])
+
+
+def units_in_title(text: str) -> frozenset[str]:
+    """Return the units that a title mentions. A cluster takes precedence over its provinces."""
+    title = folded(re.sub(r"\d{2,}", "", text).replace(" จ.", _PROVINCE))
+    names = [name for name in _units() if name in title]
+    return _units()[max(names, key=lambda name: (_CLUSTER in name, len(name)))] if names else units_named(text)

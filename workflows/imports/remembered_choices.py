@@ -1,0 +1,238 @@
+"""Remembers an office's choices for its next file with the same headings.
+
+A choice that describes the form is applied, unless the new file speaks against it. A choice that can differ between
+two files of one form, such as the area or the unit of money, is only offered. So is a column's year, unless
+the headings are exactly the same.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from typing import Final
+
+from sqlalchemy import delete, select
+from sqlalchemy.dialects import postgresql, sqlite
+from sqlalchemy.orm import Session
+
+from workflows.imports.layouts import HeaderLayout, header_candidates, header_layouts
+from workflows.imports.models import RememberedChoice
+from workflows.imports.readers.interpretation.choices import Aspect, Choice, Choices, Origin, choice_key
+from workflows.imports.readers.interpretation.model import Interpretation, RowRole
+from workflows.imports.readers.pipeline.validation import parse_rows
+from workflows.imports.readers.sheets import Opened
+from workflows.imports.readers.tables import OF_YEAR
+
+Interpret = Callable[[Choices], Interpretation]
+_Layouts = Mapping[str | None, HeaderLayout]
+
+_APPLIED: Final = (Aspect.RECORD_START, Aspect.DATE_ORDER)
+_OFFERED: Final = (Aspect.AREA, Aspect.DECIMAL_MARK, Aspect.MONEY_UNIT)
+_ANY_LAYOUT: Final = ""
+_MOST_RECALLED: Final = 1_000
+
+
+@dataclass(frozen=True, slots=True)
+class Recalled:
+    """The remembered choices that fit a file."""
+
+    applied: Choices = field(default_factory=dict)
+    offered: Choices = field(default_factory=dict)
+    """These take effect only if the user confirms them."""
+
+
+def remember(
+    session: Session,
+    office: str,
+    kind: str,
+    opened: Opened,
+    interpretation: Interpretation,
+    *,
+    now: dt.datetime,
+    import_id: int | None = None,
+) -> None:
+    """Replace what is remembered for a file's layouts by the user's choices in its interpretation."""
+    layouts = header_layouts(opened, interpretation)
+    values: dict[tuple[str, str, str], set[str]] = {}
+    for choice in (one for one in interpretation.choices if one.origin is Origin.USER):
+        for key, heading, value in _entries(choice, opened, layouts):
+            values.setdefault((key, choice.aspect.value, heading), set()).add(value)
+    taught_by = {
+        (row.layout, row.aspect, row.heading, row.value): row.import_id for row in _stored(session, office, kind)
+    }
+    own = delete(RememberedChoice).filter_by(office=office, kind=kind)
+    session.execute(own.where(RememberedChoice.layout.in_(_keys(layouts))))
+    shared = {"office": office, "kind": kind, "magnitude": _magnitude(interpretation), "changed_at": now}
+    rows = [
+        {
+            "layout": key,
+            "aspect": aspect,
+            "heading": heading,
+            "value": value,
+            "import_id": taught_by.get((key, aspect, heading, value), import_id),
+            **shared,
+        }
+        for (key, aspect, heading), chosen in sorted(values.items())
+        if len(chosen) == 1  # Otherwise it depends on the sheet, not on the layout.
+        for value in chosen
+    ]
+    if rows:  # A colleague may be importing the same form into another target.
+        dialect = sqlite if session.connection().dialect.name == "sqlite" else postgresql
+        session.execute(dialect.insert(RememberedChoice).on_conflict_do_nothing(), rows)
+
+
+def forget(session: Session, office: str, kind: str, opened: Opened, interpretation: Interpretation) -> None:
+    """Delete the choices that an office would be given for a file."""
+    layouts = header_layouts(opened, interpretation)
+    headers = _headers(_stored(session, office, kind), opened)
+    same_layout = RememberedChoice.layout.in_(_keys(layouts) | {row.layout for _first, row in headers.values()})
+    same_heading = RememberedChoice.heading.in_({key for one in layouts.values() for key in one.headings.values()})
+    matches = same_layout | (same_heading & (RememberedChoice.layout == _ANY_LAYOUT))
+    session.execute(delete(RememberedChoice).filter_by(office=office, kind=kind).where(matches))
+
+
+def recall(session: Session, office: str, kind: str, opened: Opened, interpret: Interpret) -> Recalled:
+    """Return the remembered choices for a file. `interpret` reads the file with the given choices."""
+    rows = _stored(session, office, kind)
+    if not rows:
+        return Recalled()
+    current = interpret({})
+    headers = _headers(rows, opened)
+    applied = {
+        choice_key(Aspect.HEADER_ROWS, sheet=sheet): _span(first, int(row.value))
+        for sheet, (first, row) in headers.items()
+    }
+    headed = interpret(applied) if applied else current
+    layouts = header_layouts(opened, headed)
+    columns, is_safe = _columns(rows, layouts, headed)
+    applied |= columns
+    data = (at for at, role in current.roles.items() if role is RowRole.DATA and at.sheet in headers)
+    drops_rows = any(at.row < headers[at.sheet][0] for at in data)
+    if applied:
+        if drops_rows or not is_safe or _is_worse(trial := interpret(applied), current):
+            return Recalled(offered=applied)
+        current = trial
+    for aspect in _APPLIED:
+        found = _settings(aspect, rows, layouts, current)
+        if not found:
+            continue
+        choices = applied | {key: row.value for key, row in found.items()}
+        trial = interpret(choices)
+        if not _is_worse(trial, current):
+            applied, current = choices, trial
+    offered: dict[str, str] = {}
+    for aspect in _OFFERED:
+        found = _settings(aspect, rows, layouts, current)
+        choices = {key: row.value for key, row in found.items()}
+        if found and aspect is Aspect.MONEY_UNIT:
+            trial = interpret(applied | choices)
+            if _is_worse(trial, current) or not all(_has_similar_amounts(trial, row) for row in found.values()):
+                continue
+        offered |= choices
+    return Recalled(applied, offered)
+
+
+def _stored(session: Session, office: str, kind: str) -> Sequence[RememberedChoice]:
+    query = select(RememberedChoice).filter_by(office=office, kind=kind).order_by(RememberedChoice.changed_at.desc())
+    return session.scalars(query.limit(_MOST_RECALLED)).all()
+
+
+def _keys(layouts: _Layouts) -> set[str]:
+    return {key for layout in layouts.values() for key in (layout.key, layout.exact_key)}
+
+
+def _entries(choice: Choice, opened: Opened, layouts: _Layouts) -> Iterator[tuple[str, str, str]]:
+    """Yield the layout, heading and value to store. Header rows are stored by their text, with their count."""
+    for layout in _layouts_of(choice.sheet, layouts):
+        heading = layout.headings.get(choice.subject) if choice.subject else ""
+        if choice.aspect is Aspect.HEADER_ROWS and (numbers := parse_rows(choice.value)):
+            sheet = next(one for one in opened.sheets if one.name == choice.sheet)
+            if text := header_candidates(sheet, len(numbers)).get(numbers[0]):
+                yield layout.key, text, str(len(numbers))
+        elif heading is not None and choice.aspect in (Aspect.COLUMN, *_APPLIED, *_OFFERED):
+            yield layout.key, heading, choice.value
+            if choice.aspect is Aspect.COLUMN:
+                yield layout.exact_key, heading, choice.value
+
+
+def _headers(rows: Sequence[RememberedChoice], opened: Opened) -> dict[str | None, tuple[int, RememberedChoice]]:
+    """Return the sheets that have a remembered header, each with the row where it begins. The latest one wins."""
+    headers = [row for row in rows if row.aspect == Aspect.HEADER_ROWS]
+    found = {}
+    for sheet in opened.sheets:
+        blocks = {height: header_candidates(sheet, int(height)) for height in {row.value for row in headers}}
+        matches = ((first, row) for row in headers for first, text in blocks[row.value].items() if text == row.heading)
+        if match := next(matches, None):
+            found[sheet.name] = match
+    return found
+
+
+def _span(first: int, height: int) -> str:
+    return f"{first}-{first + height - 1}" if height > 1 else str(first)
+
+
+def _columns(
+    rows: Sequence[RememberedChoice], layouts: _Layouts, proposal: Interpretation
+) -> tuple[dict[str, str], bool]:
+    """Return the remembered meanings of columns, and whether they can be applied without confirmation."""
+    known = {(row.layout, row.heading): row.value for row in rows if row.aspect == Aspect.COLUMN}
+    latest = {heading: value for (_layout, heading), value in reversed(known.items())}
+    proposed = {choice.key: choice.value for choice in proposal.choices}
+    choices, is_safe = {}, True
+    for sheet, layout in layouts.items():
+        for column, heading in layout.headings.items():
+            key = choice_key(Aspect.COLUMN, column, sheet)
+            exact = known.get((layout.exact_key, heading)) or known.get((_ANY_LAYOUT, heading))
+            value = known.get((layout.exact_key, heading)) or known.get((layout.key, heading)) or exact
+            if value is None and not proposal.outcome.count and heading in latest:
+                value, is_safe = latest[heading], False  # An unreadable file may be a variant of a known form.
+            if value is None:
+                continue
+            choices[key], stated = value, proposed.get(key, "")
+            if value not in (stated, exact) and any(meaning.startswith(OF_YEAR) for meaning in (value, stated)):
+                is_safe = False
+    return choices, is_safe
+
+
+def _settings(
+    aspect: Aspect, rows: Sequence[RememberedChoice], layouts: _Layouts, current: Interpretation
+) -> dict[str, RememberedChoice]:
+    """Return what is remembered for the choices of one aspect that the file leaves open."""
+    known = {(row.layout, row.heading): row for row in rows if row.aspect == aspect}
+    # No cell states where a record starts; the reader only infers it from one.
+    origins = (Origin.ASSUMED, Origin.FILE) if aspect is Aspect.RECORD_START else (Origin.ASSUMED,)
+    found = {}
+    for choice in current.choices:
+        if choice.aspect is aspect and choice.origin in origins:
+            matches = {
+                known.get((layout.key, layout.headings.get(choice.subject, choice.subject)))
+                for layout in _layouts_of(choice.sheet, layouts)
+            }
+            if len(matches) == 1 and (row := matches.pop()) is not None:
+                found[choice.key] = row
+    return found
+
+
+def _layouts_of(sheet: str | None, layouts: _Layouts) -> list[HeaderLayout]:
+    """A choice without a sheet applies to every sheet."""
+    if sheet is None:
+        return list(layouts.values())
+    return [layouts[sheet]] if sheet in layouts else []
+
+
+def _is_worse(trial: Interpretation, before: Interpretation) -> bool:
+    """Whether a trial reads nothing, or no longer matches a figure of the file that matched before."""
+    matched = {check.source for check in trial.checks if check.agrees}
+    return not trial.outcome.count or any(check.agrees and check.source not in matched for check in before.checks)
+
+
+def _magnitude(interpretation: Interpretation) -> int | None:
+    outcome = interpretation.outcome
+    return (outcome.baht / outcome.count).adjusted() if outcome.baht and outcome.count else None
+
+
+def _has_similar_amounts(trial: Interpretation, row: RememberedChoice) -> bool:
+    """Units differ by three powers of ten, so amounts in another unit are far from those of the last file."""
+    magnitude = _magnitude(trial)
+    return magnitude is not None and row.magnitude is not None and abs(magnitude - row.magnitude) <= 1

@@ -1,1 +1,0 @@
-"""Lists as offices have them: one reader for days off, staff and whatever else comes in a spreadsheet."""

@@ -1,0 +1,1 @@
+"""These modules send queued messages and digests, and log the results."""

@@ -1,0 +1,64 @@
+"""When LINE's monthly quota is used up, messages take another channel and the administrators are notified."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.core.calendar import day_of
+from workflows.notifications.channels import Channel
+from workflows.notifications.delivery.dispatch import Parcel, drop, hold, put_off
+from workflows.notifications.delivery.log import queue_copies
+from workflows.notifications.kinds import MessageKind, reaches_who_left
+from workflows.notifications.messages import Notice, notify
+from workflows.notifications.models import Delivery
+from workflows.notifications.preferences import NOWHERE, reach_of
+from workflows.notifications.states import DeliveryState
+from workflows.organization.approvals.notices import approvers
+from workflows.organization.roles import ADMIN
+
+QUOTA_EXHAUSTED: Final = "line_quota"
+_REROUTED: Final = "line_quota_rerouted"
+_FALLBACKS: Final = (Channel.EMAIL, Channel.PUSH, Channel.WEBHOOK)
+
+
+def reroute(session: Session, parcel: Parcel, offered: Collection[Channel], *, now: dt.datetime) -> None:
+    """End a LINE delivery, and queue its messages on the first other channel that reaches the recipient.
+
+    Without such a channel the delivery fails, and an administrator can resend it later.
+    """
+    if hold(session, parcel, until=parcel.until) is None:  # another worker has taken it over
+        return
+    left_too = {parcel.person for message in parcel.messages if reaches_who_left(message.kind, message.facts)}
+    reach = reach_of(session, [parcel.person], now, left_too=left_too).get(parcel.person, NOWHERE)
+    channel = next((one for one in _FALLBACKS if one in offered and one in reach.open), None)
+    if channel is None:
+        put_off(session, parcel, QUOTA_EXHAUSTED, now=now, final=True)
+    else:
+        _queue_missing(session, parcel, channel, now)
+        drop(session, parcel, _REROUTED)
+    _notify_administrators(session, now)
+
+
+def _queue_missing(session: Session, parcel: Parcel, channel: Channel, now: dt.datetime) -> None:
+    """Queue the messages that the recipient does not already get on that channel."""
+    of_messages = Delivery.notification_id.in_([message.id for message in parcel.messages])
+    rows = session.scalars(select(Delivery).where(of_messages).order_by(Delivery.id)).all()
+    live = {DeliveryState.WAITING, DeliveryState.SENT}
+    covered = {row.notification_id for row in rows if row.channel == channel and row.state in live}
+    if missing := [row for row in rows if row.parcel == parcel.id and row.notification_id not in covered]:
+        queue_copies(session, missing, channel, now=now)
+
+
+def _notify_administrators(session: Session, now: dt.datetime) -> None:
+    key = f"line_quota:{day_of(now):%Y-%m}"  # once a month
+    facts = {"line_quota": True, "as": "concerned", "group": ADMIN}
+    notices = [
+        Notice(person_id=person, kind=MessageKind.STUCK, key=key, facts=facts, urgent=True, channels=(Channel.EMAIL,))
+        for person in sorted(approvers(session, now))
+    ]
+    notify(session, notices, now=now)

@@ -1,0 +1,132 @@
+"""Notes what happens to tasks, in the transaction in which it does: one short row, which a worker tells of later."""
+
+from __future__ import annotations
+
+import datetime as dt
+import json
+from collections.abc import Mapping
+from typing import Final
+
+from sqlalchemy import bindparam, insert, update
+from sqlalchemy.orm import Session
+
+import engine
+from engine import HandlerContext, Prepared
+from workflows.notifications.kinds import Loss
+from workflows.notifications.models import ARRIVED, Notification
+from workflows.notifications.new_tasks.models import ArrivalEvent, Happening
+from workflows.notifications.new_tasks.returned_tasks import BACK_TO_AUTHOR
+from workflows.organization.custom_cases import is_matter
+
+_KINDS: Final[Mapping[type[engine.events.TaskEvent], Happening]] = {
+    engine.events.TaskCreated: Happening.OPENED,
+    engine.events.TaskOffered: Happening.OFFERED,
+    engine.events.TaskMigrated: Happening.OFFERED,
+    engine.events.TaskClaimed: Happening.TAKEN,
+    engine.events.TaskAssigned: Happening.HANDED_OVER,
+    engine.events.TaskReleased: Happening.GIVEN_BACK,
+    engine.events.TaskReopened: Happening.REOPENED,
+    engine.events.TaskCompleted: Happening.OVER,
+}
+_COMES: Final = frozenset({Happening.OPENED, Happening.OFFERED, Happening.GOES_ON})
+_N: Final = Notification.__table__.c
+_PUT: Final = Prepared(insert(ArrivalEvent).inline())  # without RETURNING
+# Whoever takes, finishes or gives away a task sees at the bell at once that nothing is left to be read.
+_KNOWS: Final = Prepared(
+    update(Notification)
+    .where(_N.task_id == bindparam("task"), _N.person_id == bindparam("person"), ARRIVED)
+    .values(read_at=bindparam("now"))
+)
+
+
+class ArrivalKeeper:
+    """A listener of the engine: keeps what people have to be told of their tasks."""
+
+    def __call__(self, session: Session, event: object, now: dt.datetime) -> None:
+        """Note one event."""
+        if isinstance(event, engine.events.TaskEvent):
+            _of_task(session, event, now)
+        elif isinstance(event, engine.events.InstanceRepaired):
+            _put(session, event, Happening.REPAIRED, event.reason, now)
+        elif isinstance(event, engine.events.InstanceEnded) and is_matter(event.process_id, event.business_key):
+            _put(session, event, Happening.ENDED, "", now)
+        elif isinstance(event, engine.events.IncidentCreated):
+            row = _row(event.instance_id or "0", event.actor, Happening.STUCK, str(event.incident_id), now)
+            _PUT.put(session.connection(), row)
+
+
+def _of_task(session: Session, event: engine.events.TaskEvent, now: dt.datetime) -> None:
+    kind, detail = _happening(event)
+    if kind is None:
+        return
+    task = int(event.task_id)
+    _put(session, event, kind, detail, now, task=task)
+    if kind is not Happening.LOST and (loss := _taken_away(event)):
+        _put(session, event, Happening.LOST, loss, now, task=task)
+    if kind not in _COMES:
+        _KNOWS.put(session.connection(), {"task": task, "person": event.actor, "now": now})
+
+
+def sent_back(context: HandlerContext, reason: str, *, rejected: bool = False) -> None:
+    """Note that what a run is about was returned or rejected: whoever gets a task in this transaction is told why."""
+    kind = Happening.REJECTED if rejected else Happening.SENT_BACK
+    row = _row(context.instance_id, context.actor.id, kind, reason, context.now)
+    _PUT.put(context.session.connection(), row)
+
+
+def _put(
+    session: Session,
+    event: engine.events.InstanceEvent,
+    kind: Happening,
+    detail: str,
+    now: dt.datetime,
+    *,
+    task: int | None = None,
+) -> None:
+    row = _row(event.instance_id, event.actor, kind, detail, now)
+    _PUT.put(session.connection(), {**row, "task_id": task})
+
+
+def _row(instance_id: str, actor: str, kind: Happening, detail: str, now: dt.datetime) -> Mapping[str, object]:
+    what = {"instance_id": int(instance_id), "task_id": None, "kind": str(kind), "detail": detail}
+    return {**what, "at": now, "actor": actor, "later_at": None}
+
+
+def _happening(event: engine.events.TaskEvent) -> tuple[Happening | None, str]:
+    """Return what is to be noted of an event, with its detail; nothing where nobody has to know."""
+    kind, detail = _KINDS.get(type(event)), ""
+    match event:
+        case engine.events.TaskCreated(resumes=str(earlier)):
+            kind, detail = Happening.GOES_ON, earlier
+        case engine.events.TaskCompleted(outcome="return"):
+            kind, detail = Happening.SENT_BACK, event.comment or ""
+        case engine.events.TaskCancelled(handed_on=True):
+            kind = None  # the task that goes on with it says so
+        case engine.events.TaskCancelled():
+            kind, detail = Happening.LOST, _loss(Loss.WITHDRAWN, event.assignee, event.reason)
+        case engine.events.TaskAssigned() if (event.actor, event.reason) == (engine.SYSTEM.id, BACK_TO_AUTHOR):
+            kind = None  # its author is told that it has come back
+        case engine.events.TaskAssigned():
+            kind, detail = (Happening.TAKEN, "") if event.assignee == event.actor else (kind, event.reason)
+        case engine.events.TaskReopened():
+            detail = event.reason
+        case engine.events.TaskMigrated() if not (event.candidate_groups or event.candidate_users or event.assignee):
+            pass  # it names nobody now: administrators are told
+        case engine.events.TaskOffered() | engine.events.TaskMigrated():
+            kind, detail = (kind, ",".join(event.further_groups)) if event.further_groups else (None, "")
+    return kind, detail
+
+
+def _taken_away(event: engine.events.TaskEvent) -> str:
+    """Return how somebody has lost an open task by another's act; empty where nobody has."""
+    if not isinstance(event, engine.events.TaskAssigned | engine.events.TaskReleased | engine.events.TaskMigrated):
+        return ""
+    if event.previous_assignee in {None, event.actor, event.assignee}:
+        return ""
+    if isinstance(event, engine.events.TaskReleased):
+        return _loss(Loss.RELEASED, event.previous_assignee, "")
+    return _loss(Loss.HANDED_ON, event.previous_assignee, event.reason)
+
+
+def _loss(how: Loss, person: str | None, reason: str) -> str:
+    return json.dumps({"how": how, "from": person, "reason": reason}, ensure_ascii=False)

@@ -1,0 +1,78 @@
+"""Tasks that nobody at work may sign, because who is there has written the plan: the holder and the office are told."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from typing import TYPE_CHECKING, Final
+
+from engine import Actor
+from workflows.core.calendar import day_of
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Notice, notify
+from workflows.organization.authority import OwnWork
+from workflows.organization.delegation.absences import away
+from workflows.organization.positions.capacities import holders_of_any
+from workflows.organization.positions.titles import position_title
+from workflows.organization.roles import ADMIN, running_office
+from workflows.organization.safeguards.barred_signers import signs
+
+if TYPE_CHECKING:
+    from engine import Task, UnitOfWork
+
+_PAGE: Final = 500
+
+
+def is_barred(uow: UnitOfWork, task: Task, person: str) -> bool:
+    """Tell whether the policy keeps somebody from a task because they have written what it signs."""
+    return signs(task.candidate_groups) and isinstance(uow.tasks.refusal("claim", task, Actor(person)), OwnWork)
+
+
+def unsignable_among(uow: UnitOfWork, tasks: Iterable[Task]) -> list[Task]:
+    """Return those of some open tasks whose people are all barred or away; a vacant position is another matter."""
+    waiting = [task for task in tasks if signs(task.candidate_groups) and not task.assignee]
+    holders = holders_of_any(uow.session, {group for task in waiting for group in task.candidate_groups}, uow.now)
+    absent = away(uow.session, {one.person for one in holders}, uow.now) if holders else {}
+
+    def is_unsignable(task: Task) -> bool:
+        people = [*(one.person for one in holders if one.position in task.candidate_groups), *task.candidate_users]
+        return bool(people) and all(is_barred(uow, task, one) for one in people if one not in absent)
+
+    return list(filter(is_unsignable, waiting))
+
+
+def unsignable(uow: UnitOfWork) -> list[Task]:
+    """Return all such tasks."""
+    from engine import TaskFilter
+
+    found: dict[str, Task] = {}
+    after = ""
+    while groups := uow.tasks.waiting_groups(limit=_PAGE, after=after):
+        signing, last, after = [group for group in groups if signs([group])], None, groups[-1]
+        wanted = TaskFilter(candidate_groups=signing, unassigned=True)
+        while signing and (tasks := uow.tasks.find(wanted, limit=_PAGE, after=last)):
+            found |= {task.id: task for task in unsignable_among(uow, tasks)}
+            last = tasks[-1]
+    return list(found.values())
+
+
+def tell_of_unsignable(uow: UnitOfWork, tasks: Iterable[Task]) -> None:
+    """Tell of such tasks, each once a day: who holds the position, who runs its office, and administrators."""
+    if notices := [notice for task in unsignable_among(uow, tasks) for notice in _notices(uow, task)]:
+        notify(uow.session, notices, now=uow.now)
+
+
+def _notices(uow: UnitOfWork, task: Task) -> Iterator[Notice]:
+    position = next(group for group in task.candidate_groups if signs([group]))
+    told = [ADMIN, *filter(None, [running_office(position)]), position]
+    holders = sorted(holders_of_any(uow.session, told, uow.now), key=lambda one: told.index(one.position))
+    people = {one.person: one.position for one in holders if one.position != position or one.order is None}
+    facts = {"name": task.name, "business_key": task.business_key, "as": "concerned", "position": position}
+    facts |= {"title": position_title(uow.session, position)}
+    for person, group in sorted(people.items()):
+        yield Notice(
+            person_id=person,
+            kind=MessageKind.NOBODYS_TASK,
+            key=f"unsignable:{task.id}:{day_of(uow.now).isoformat()}",
+            facts={**facts, "group": group, "exists": True, "unsignable": True},
+            urgent=True,
+        )

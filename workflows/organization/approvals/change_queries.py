@@ -1,0 +1,53 @@
+"""Finds requests for changes of rules or rights."""
+
+from __future__ import annotations
+
+from sqlalchemy import or_, select
+from sqlalchemy.orm import Session
+
+from workflows.core.database.running_command import running_request
+from workflows.organization.approvals.lifecycle import load
+from workflows.organization.approvals.models import ChangeRequest, RequestState
+from workflows.organization.models import Holding, Person
+from workflows.organization.roles import ADMIN
+
+
+def get_change(session: Session, number: int) -> ChangeRequest:
+    """Return a change request, or raise `RequestNotFound`."""
+    return load(session, ChangeRequest, number)
+
+
+def approver_of(session: Session) -> str:
+    """Return the second person of the change that is being applied, or an empty string if there is none."""
+    if (number := running_request()) is None:
+        return ""
+    request = get_change(session, number)
+    return "" if request.was_alone else request.answered_by or ""
+
+
+def find_changes(
+    session: Session, *, waiting: bool, of: str = "", text: str = "", before: int | None = None, limit: int = 50
+) -> list[ChangeRequest]:
+    """Return change requests, newest first.
+
+    Args:
+        session: The database session.
+        waiting: Only those that nobody has answered.
+        of: Only those that this person has asked for.
+        text: Words that all occur in the summary, or in the name of an administrator who asked or answered.
+        before: The number of the last one of the page before.
+        limit: How many at most.
+    """
+    statement = select(ChangeRequest).order_by(ChangeRequest.id.desc()).limit(limit)
+    if waiting:
+        statement = statement.where(ChangeRequest.state == RequestState.WAITING)
+    if of:
+        statement = statement.where(ChangeRequest.asked_by == of)
+    if before is not None:
+        statement = statement.where(ChangeRequest.id < before)
+    for word in text.split():
+        named = select(Person.id).join(Holding).where(Holding.position == ADMIN)
+        people = named.where(Person.name.icontains(word, autoescape=True))
+        by = or_(ChangeRequest.asked_by.in_(people), ChangeRequest.answered_by.in_(people))
+        statement = statement.where(or_(ChangeRequest.says.icontains(word, autoescape=True), by))
+    return list(session.scalars(statement))

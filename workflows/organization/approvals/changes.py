@@ -1,0 +1,202 @@
+"""Applies a change of rules or rights at once, or after a second person has approved its before and after."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any, Final, Generic, TypeVar
+
+from sqlalchemy import select
+from typing_extensions import override
+
+from engine import InvalidArgument, NotAuthorized
+from workflows.core.calendar import day_of
+from workflows.core.database.running_command import running
+from workflows.core.errors import DomainError
+from workflows.organization.approvals.commands import REGISTERED, ChangeCommand, command_of, payload_of
+from workflows.organization.approvals.differences import Difference, fingerprint, read_differences, write_differences
+from workflows.organization.approvals.lifecycle import Queue, RequestOutdated, as_requester
+from workflows.organization.approvals.models import ChangeRequest, RequestState
+from workflows.organization.approvals.stored_forms import convert
+from workflows.organization.safeguards.last_administrator import can_sign_in, check_administrator_remains, take_turns
+from workflows.organization.safeguards.two_person_rule import Mode, SecondPersonNeeded, mode_of
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+Result = TypeVar("Result")
+
+
+class RequesterNotAuthorized(DomainError):
+    """Expected the requester to have the permission still, but they have lost it. Somebody else must submit it."""
+
+    code = "requester_not_authorized"
+
+
+class DifferencesNotSeen(DomainError):
+    """Expected the fingerprint of the present before and after. Review the request, then approve it again."""
+
+    code = "differences_not_seen"
+
+
+@dataclass(frozen=True, slots=True)
+class Outcome(Generic[Result]):
+    """What became of a command."""
+
+    request: ChangeRequest | None  # None if the two-person rule does not concern the change
+    result: Result | None  # None while it waits
+
+    @property
+    def waits(self) -> bool:
+        """Whether a second person still has to approve it."""
+        return self.request is not None and self.request.is_waiting
+
+
+class _Changes(Queue[ChangeRequest]):
+    table, prefix = ChangeRequest, "act"
+
+    @override
+    def facts(self, _uow: UnitOfWork, request: ChangeRequest, /) -> Mapping[str, object]:
+        return {"act": request.id, "name": request.says.partition("\n")[0]}
+
+
+_QUEUE: Final = _Changes()
+
+
+def submit(
+    uow: UnitOfWork, command: ChangeCommand[Result], *, summarize: Callable[[Sequence[Difference]], str] | None = None
+) -> Outcome[Result]:
+    """Apply a command, or store it if it needs a second person. The same waiting command is stored once.
+
+    `summarize` writes the text for notifications and search. Without it, they name the kind of the command.
+    """
+    if REGISTERED.get(command.kind) is not type(command):
+        raise InvalidArgument(f"Expected a registered command, but {command.kind!r} is none.")
+    take_turns(uow.session)
+    with as_requester(uow):
+        action, mode = _decide(uow, command)
+        if not action:
+            return Outcome(None, _apply(uow, command, None))
+        rows = command.differences(uow)
+        stored = _stored(command, rows)
+        request = ChangeRequest(act=action, says=summarize(rows) if summarize else command.kind, **stored)
+        if mode is Mode.TWO:
+            same = select(ChangeRequest).filter_by(state=RequestState.WAITING, asked_by=uow.actor.id, **stored)
+            return Outcome(uow.session.scalar(same.limit(1)) or _QUEUE.add(uow, request), None)
+        request.answered_by = uow.actor.id
+        _QUEUE.add(uow, request, waits=False)
+        return Outcome(request, _apply(uow, command, request.id))
+
+
+def needs_approval(uow: UnitOfWork, command: ChangeCommand[Any]) -> bool:
+    """Check a command, and tell whether it would wait for a second person."""
+    with as_requester(uow):
+        return _decide(uow, command)[1] is Mode.TWO
+
+
+def rehearse(trial: UnitOfWork, command: ChangeCommand[Any], request: ChangeRequest | None = None) -> None:
+    """Raise whatever applying a command would raise, for the author of a request or else for the actor.
+
+    Raises:
+        SecondPersonNeeded: The unit of work is not one of `ProcessEngine.trying`, which always rolls back.
+    """
+    if not trial.is_trial:
+        raise SecondPersonNeeded(act=command.kind)
+    if not command.needs_rehearsal:
+        return
+    with as_requester(trial, request):
+        _apply(trial, command, None)
+    check_administrator_remains(trial.session)
+
+
+def review(uow: UnitOfWork, request: ChangeRequest) -> tuple[ChangeCommand[Any], Sequence[Difference]]:
+    """Check a request against the present data, and return its command with the before and after.
+
+    Raises:
+        RequesterNotAuthorized: The requester has lost the permission, or their account is closed.
+        RequestOutdated: The before and after is not the one that was requested.
+    """
+    if not can_sign_in(uow.session, [request.asked_by]):
+        raise RequesterNotAuthorized(request_id=request.id)
+    try:
+        command = command_of_change(uow, request)
+        with as_requester(uow, request):
+            command.check(uow)
+            rows = command.differences(uow)
+    except NotAuthorized as error:
+        raise RequesterNotAuthorized(request_id=request.id) from error
+    if request.kind and not _is_as_requested(command, request, rows, day_of(uow.now)):
+        raise RequestOutdated(request_id=request.id)
+    return command, rows
+
+
+def approve(uow: UnitOfWork, number: int, *, seen: str = "") -> Outcome[Any]:
+    """Approve a request and apply its command in the requester's name. Raises what `review` and `close` raise.
+
+    A form from an earlier release has no stored before and after. For it, `seen` must be the `fingerprint` of the rows
+    that `review` returned, or `DifferencesNotSeen` is raised.
+    """
+    request = _QUEUE.answer(uow, number, RequestState.APPROVED)
+    command, rows = review(uow, request)
+    if not request.kind and seen != fingerprint(rows):
+        raise DifferencesNotSeen(request_id=number)
+    request.kind, request.payload, request.differences = _stored(command, rows).values()
+    with as_requester(uow, request):
+        return Outcome(request, _apply(uow, command, request.id))
+
+
+def close(uow: UnitOfWork, number: int, state: RequestState, *, note: str = "") -> ChangeRequest:
+    """Refuse a request, withdraw it or mark it as outdated.
+
+    Raises:
+        RequestNotFound: There is no request with this number.
+        RequestAnswered: It is no longer waiting.
+        NotAuthorized: The actor may not give this answer.
+    """
+    return _QUEUE.close(uow, number, state, note)
+
+
+def expire(uow: UnitOfWork, request: ChangeRequest) -> None:
+    """Mark a request as outdated if it still waits. The caller checks the permission."""
+    if request.is_waiting:
+        _QUEUE.settle(uow.session, request, RequestState.OUTDATED, uow.now)
+
+
+def command_of_change(uow: UnitOfWork, request: ChangeRequest) -> ChangeCommand[Any]:
+    """Load the command of a request. A form from an earlier release is converted."""
+    if request.kind:
+        return command_of(request)
+    with as_requester(uow, request):
+        return convert(uow, request)
+
+
+def _decide(uow: UnitOfWork, command: ChangeCommand[Any]) -> tuple[str, Mode]:
+    """Check a command, and return the first of its strictest actions."""
+    command.check(uow)
+    command.validate(uow)
+    modes = ((action, mode_of(uow.session, action, uow.actor)) for action in command.actions(uow))
+    return max(modes, key=lambda pair: pair[1], default=("", Mode.FREE))
+
+
+def _is_as_requested(
+    command: ChangeCommand[Any], request: ChangeRequest, rows: Sequence[Difference], today: dt.date
+) -> bool:
+    requested, asked = read_differences(request.differences), day_of(request.asked_at)
+    return len(rows) == len(requested) and all(
+        (old.item, old.before, len(old.after)) == (new.item, new.before, len(new.after))
+        and all(now in {was, command.as_of(was, asked, today)} for was, now in zip(old.after, new.after, strict=True))
+        for old, new in zip(requested, rows, strict=True)
+    )
+
+
+def _stored(command: ChangeCommand[Any], rows: Sequence[Difference]) -> dict[str, str]:
+    return {"kind": command.kind, "payload": payload_of(command), "differences": write_differences(rows)}
+
+
+def _apply(uow: UnitOfWork, command: ChangeCommand[Result], request_id: int | None) -> Result:
+    uow.session.flush()  # rows get the request id when they are inserted
+    with running(command.covers, request_id):
+        result = command.apply(uow)
+        uow.session.flush()
+    return result

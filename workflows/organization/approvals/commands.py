@@ -1,0 +1,139 @@
+"""The base classes of approval commands, their registry and their stored form."""
+
+from __future__ import annotations
+
+import datetime as dt
+from abc import ABC, abstractmethod
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any, ClassVar, Final, Generic, TypeVar, overload
+
+from sqlalchemy.orm import Session
+
+from engine import SYSTEM, NotAuthorized
+from workflows.core.database.payloads import dump_payload, load_payload
+from workflows.core.errors import DomainError
+from workflows.core.files.store import StoredFile
+from workflows.organization.approvals.differences import Difference, Value
+from workflows.organization.approvals.models import ApprovalRequest, ChangeRequest
+from workflows.organization.authority import administers
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+Result = TypeVar("Result")
+
+
+class InvalidChange(DomainError):
+    """Expected a valid value in every field of a command. The fact `field` names the one to correct."""
+
+    code = "invalid_change"
+
+
+def require_valid(**fields: object) -> None:
+    """Raise `InvalidChange` for the first field whose test is false."""
+    for field, is_valid in fields.items():
+        if not is_valid:
+            raise InvalidChange(f"Expected a valid value for {field!r}, but it is missing or not allowed.", field=field)
+
+
+@dataclass(frozen=True, slots=True)
+class Attachment:
+    """A file in the file store, with the name under which it was uploaded."""
+
+    name: str
+    stored: StoredFile
+
+
+@dataclass(frozen=True, slots=True)
+class Target:
+    """What a command is about."""
+
+    unit: str  # its staff read and confirm the request
+    subject: str
+    title: str
+
+
+class Command(ABC):
+    """A record that a colleague confirms. Subclasses are frozen dataclasses, and their fields are stored.
+
+    A field that a later release adds needs a default, so that stored requests still load.
+    """
+
+    kind: ClassVar[str]
+    needs_second: ClassVar[bool] = True
+    from_system: ClassVar[bool] = False  # a service account submits it, and only the unit's planners confirm it
+
+    @abstractmethod
+    def check(self, uow: UnitOfWork) -> Target:
+        """Check the requester's permission and the data. This runs on request, and again on confirmation."""
+
+    @abstractmethod
+    def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
+        """Make the change in the requester's name. Only `workflows.organization.approvals.requests` calls this."""
+
+    @abstractmethod
+    def attachments(self) -> Sequence[Attachment]:
+        """Return the files that the second person compares the data with."""
+
+
+class ChangeCommand(ABC, Generic[Result]):
+    """A change of rules or rights that an administrator approves. It is stored in the same way as a `Command`.
+
+    In every method, `uow.actor` is the requester with the positions that they hold now. A field named `reason` is
+    shown to the approver.
+    """
+
+    kind: ClassVar[str]
+    covers: ClassVar[tuple[str, ...]]  # the actions of the two-person rule whose guarded writes it may call
+    needs_rehearsal: ClassVar[bool] = True  # false if `differences` already raises whatever `apply` would
+
+    def check(self, uow: UnitOfWork, /) -> None:
+        """Check the requester's permission and the data. This runs on request, and again on approval."""
+        if uow.actor.id != SYSTEM.id and not administers(uow.actor.groups):
+            raise NotAuthorized(f"Expected an administrator, but {uow.actor.id!r} is none.", act=self.kind)
+
+    def validate(self, _uow: UnitOfWork, /) -> None:
+        """Check what cannot become invalid while a request waits. This runs only on request, after `check`."""
+
+    def as_of(self, value: Value, _asked: dt.date, _today: dt.date, /) -> Value:
+        """Return what a requested "after" value may have become by today without outdating the request."""
+        return value
+
+    def actions(self, _uow: UnitOfWork, /) -> Sequence[str]:
+        """Return the actions that this particular change counts as. Without any, it needs no approval."""
+        return self.covers
+
+    def subjects(self, _session: Session, /) -> Collection[str]:
+        """Return the people and positions on whose pages the waiting request is listed."""
+        return ()
+
+    @abstractmethod
+    def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
+        """Return everything that `apply` would change now. The same data must give the same rows at any time."""
+
+    @abstractmethod
+    def apply(self, uow: UnitOfWork, /) -> Result:
+        """Make the change. Only `workflows.organization.approvals.changes` calls this."""
+
+
+REGISTERED: Final[dict[str, type[Command | ChangeCommand[Any]]]] = {}
+
+
+def register(*commands: type[Command | ChangeCommand[Any]]) -> None:
+    """Make commands known, so that their stored requests can be loaded."""
+    REGISTERED.update({command.kind: command for command in commands})
+
+
+def payload_of(command: Command | ChangeCommand[Any]) -> str:
+    """Return the fields of a command as JSON that keeps dates and decimals exact."""
+    return dump_payload(command)
+
+
+@overload
+def command_of(request: ApprovalRequest) -> Command: ...
+@overload
+def command_of(request: ChangeRequest) -> ChangeCommand[Any]: ...
+def command_of(request: ApprovalRequest | ChangeRequest) -> Command | ChangeCommand[Any]:
+    """Load the command of a request."""
+    return load_payload(request.payload, REGISTERED[request.kind])

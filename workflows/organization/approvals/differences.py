@@ -1,0 +1,78 @@
+"""The before and after of a change, in a form that does not depend on the reader's language."""
+
+from __future__ import annotations
+
+import datetime as dt
+import hashlib
+import json
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from copy import copy
+from typing import TYPE_CHECKING, NamedTuple
+
+from workflows.core.database.running_command import running
+from workflows.organization.safeguards.two_person_rule import ALWAYS, FOR_TWO
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+
+class Value(NamedTuple):
+    """A code, and the kind of thing that it names. The web layer translates each kind."""
+
+    kind: str
+    code: str
+
+
+class Difference(NamedTuple):
+    """One row of the approver's table. An empty `before` is an addition, and an empty `after` is a removal."""
+
+    item: tuple[Value, ...]
+    before: tuple[Value, ...]
+    after: tuple[Value, ...]
+
+
+def text(words: str) -> Value:
+    """Return a value that is shown as it was typed."""
+    return Value("text", words)
+
+
+def day(date: dt.date) -> Value:
+    """Return a value that is shown as a date."""
+    return Value("day", date.isoformat())
+
+
+def write_differences(rows: Sequence[Difference]) -> str:
+    """Return rows as JSON."""
+    return json.dumps(list(rows), ensure_ascii=False)
+
+
+def read_differences(written: str) -> list[Difference]:
+    """Load the rows that `write_differences` wrote."""
+    return [Difference(*(tuple(Value(*value) for value in cell) for cell in row)) for row in json.loads(written)]
+
+
+def fingerprint(rows: Sequence[Difference]) -> str:
+    """Return a hash by which an approver states which rows they saw."""
+    return hashlib.sha256(write_differences(rows).encode()).hexdigest()
+
+
+@contextmanager
+def dry_run(uow: UnitOfWork) -> Iterator[None]:
+    """Allow guarded writes in a savepoint that is always rolled back. Do not run engine commands in it."""
+    session = uow.session
+    session.flush()
+    # A rollback leaves its savepoint open, which slows later writes in SQLite. Releasing this outer one closes it.
+    with session.connection().begin_nested():
+        savepoint = session.begin_nested()
+        info = {
+            key: copy(value) if isinstance(value, set | dict | list) else value for key, value in session.info.items()
+        }
+        try:
+            session.connection(bind_arguments={})  # start the savepoint before a statement bypasses the session
+            with running({*FOR_TWO, *ALWAYS}, None):
+                yield
+        finally:
+            savepoint.rollback()
+            session.info.clear()
+            session.info.update(info)

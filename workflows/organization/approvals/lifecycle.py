@@ -1,0 +1,151 @@
+"""The states, permissions and notifications that all requests for a second person share."""
+
+from __future__ import annotations
+
+import datetime as dt
+from abc import ABC, abstractmethod
+from collections.abc import Collection, Mapping
+from contextlib import AbstractContextManager
+from dataclasses import replace
+from typing import TYPE_CHECKING, Generic, TypeVar
+
+from sqlalchemy.orm import Session
+
+from engine import Actor, InvalidArgument, NotAuthorized
+from workflows.core.errors import DomainError
+from workflows.organization.approvals.models import Request, RequestState
+from workflows.organization.approvals.notices import (
+    NOTIFY_OF_REQUEST,
+    WITHDRAW_REQUEST_NOTICES,
+    RequestNotice,
+    approvers,
+)
+from workflows.organization.authority import administers
+from workflows.organization.models import Person
+from workflows.organization.positions.capacities import Directory
+from workflows.organization.safeguards.last_administrator import administrators, take_turns
+from workflows.organization.safeguards.two_person_rule import SecondPersonNeeded, acts_alone
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+R = TypeVar("R", bound=Request)
+
+
+class RequestNotFound(DomainError):
+    """Expected a request, but there is none with this number."""
+
+    code = "request_not_found"
+
+
+class RequestAnswered(DomainError):
+    """Expected a waiting request, but it has been answered or withdrawn."""
+
+    code = "request_answered"
+
+
+class RequestOutdated(DomainError):
+    """Expected the request to change what it showed, but the data has changed since. Submit it again."""
+
+    code = "request_outdated"
+
+
+def load(session: Session, table: type[R], number: int) -> R:
+    """Return a request, or raise `RequestNotFound`."""
+    request = session.get(table, number)
+    if request is None:
+        raise RequestNotFound(request_id=number)
+    return request
+
+
+def as_requester(uow: UnitOfWork, request: Request | None = None) -> AbstractContextManager[None]:
+    """Act as the author of a request, or else as the present actor, with the positions that they hold now."""
+    actor = uow.actor if request is None else Actor(request.asked_by, request.capacity)
+    if request is not None and uow.session.get(Person, actor.id) is None:  # a person of the host's own directory
+        actor = replace(actor, groups=frozenset({request.capacity}))
+    return uow.acting_as(replace(actor, groups=_positions(uow, actor)))
+
+
+def _positions(uow: UnitOfWork, actor: Actor) -> frozenset[str]:
+    """Read the register. The groups that the host passes count only if the register has no administrator."""
+    held = Directory().groups_of(uow.session, actor, uow.now)
+    return held if held or administrators(uow.session, uow.now) else actor.groups
+
+
+class Queue(ABC, Generic[R]):
+    """The requests of one table. Administrators answer them, unless a subclass names other people."""
+
+    table: type[R]
+    prefix: str  # of the keys of its notifications
+
+    @abstractmethod
+    def facts(self, uow: UnitOfWork, request: R, /) -> Mapping[str, object]:
+        """Return what notifications say about a request."""
+
+    def approvers(self, session: Session, _request: R, now: dt.datetime, /) -> set[str]:
+        """Return the people who are asked."""
+        return approvers(session, now)
+
+    def requesters(self, request: R, /) -> set[str]:
+        """Return the people who are notified of the answer."""
+        return {request.asked_by}
+
+    def may_answer(self, uow: UnitOfWork, request: R, /) -> bool:
+        """Tell whether the actor may approve or refuse a request."""
+        if request.asked_by == uow.actor.id and not acts_alone(uow.session, uow.actor.id):
+            return False
+        return administers(_positions(uow, uow.actor))
+
+    def add(self, uow: UnitOfWork, request: R, *, waits: bool = True) -> R:
+        """Store the actor's request and notify the approvers, or store it as approved if it does not wait."""
+        request.asked_by, request.capacity, request.asked_at = uow.actor.id, uow.actor.capacity, uow.now
+        request.state = RequestState.WAITING if waits else RequestState.APPROVED
+        request.answered_at, request.answered_capacity, request.note = None if waits else uow.now, "", ""
+        uow.session.add(request)
+        uow.session.flush()
+        if waits:
+            self._notify(uow, request, self.approvers(uow.session, request, uow.now))
+        return request
+
+    def answer(self, uow: UnitOfWork, number: int, state: RequestState, note: str = "") -> R:
+        """Record the actor's answer and notify the requester. The caller applies an approved request.
+
+        Raises:
+            RequestNotFound: There is no request with this number.
+            RequestAnswered: It is no longer waiting.
+            NotAuthorized: The actor may not give this answer.
+        """
+        session, actor = uow.session, uow.actor
+        take_turns(session)
+        request = load(session, self.table, number)
+        session.refresh(request)
+        is_own = request.asked_by == actor.id
+        if not (is_own if state is RequestState.WITHDRAWN else self.may_answer(uow, request)):
+            raise (SecondPersonNeeded if is_own else NotAuthorized)(act=str(state), request_id=number)
+        if not request.is_waiting:
+            raise RequestAnswered(request_id=number, state=request.state, by=request.answered_by)
+        request.answered_by, request.answered_capacity, request.note = actor.id, actor.capacity, note
+        self.settle(session, request, state, uow.now)
+        self._notify(uow, request, self.requesters(request))
+        return request
+
+    def close(self, uow: UnitOfWork, number: int, state: RequestState, note: str) -> R:
+        """Give an answer that applies nothing. Raises what `answer` raises."""
+        if state in {RequestState.APPROVED, RequestState.WAITING}:
+            raise InvalidArgument(f"Expected a state that closes a request without applying it, but got {state}.")
+        return self.answer(uow, number, state, note)
+
+    def settle(self, session: Session, request: R, state: RequestState, now: dt.datetime) -> None:
+        """Give a request its final state, and withdraw the notifications that ask for an answer."""
+        request.state, request.answered_at = state, now
+        session.flush()
+        WITHDRAW_REQUEST_NOTICES.get()(session, self._key(request), self.approvers(session, request, now), now)
+
+    def _notify(self, uow: UnitOfWork, request: R, people: Collection[str]) -> None:
+        state = RequestState(request.state)
+        others = set(people) - {uow.actor.id}
+        facts = {"result": str(state), "note": request.note, **self.facts(uow, request)}
+        NOTIFY_OF_REQUEST.get()(uow.session, RequestNotice(self._key(request), state, others, facts), uow.now)
+
+    def _key(self, request: R) -> str:
+        return f"{self.prefix}:{request.id}:"

@@ -1,0 +1,37 @@
+"""Says who is asked to approve, and defines the hooks that notify people of requests."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Callable, Collection, Mapping
+from dataclasses import dataclass
+from typing import Final
+
+from sqlalchemy.orm import Session
+
+from workflows.core.hooks import Hook
+from workflows.organization.approvals.models import RequestState
+from workflows.organization.positions.capacities import holders_of_any
+from workflows.organization.roles import ADMIN
+
+
+@dataclass(frozen=True, slots=True)
+class RequestNotice:
+    """The news that a request is waiting or has been answered."""
+
+    key: str  # The keys of all notifications about the request begin with it.
+    state: RequestState
+    people: Collection[str]
+    facts: Mapping[str, object]
+
+
+NOTIFY_OF_REQUEST: Final = Hook[Callable[[Session, RequestNotice, dt.datetime], None]]("notify of request")
+WITHDRAW_REQUEST_NOTICES: Final = Hook[Callable[[Session, str, Collection[str], dt.datetime], None]](
+    "withdraw request notices"
+)
+"""Takes the key of a request and its approvers, and withdraws the notifications that ask them for an answer."""
+
+
+def approvers(session: Session, now: dt.datetime) -> set[str]:
+    """Return who may approve what another administrator has proposed."""
+    return {holder.person for holder in holders_of_any(session, [ADMIN], now)}

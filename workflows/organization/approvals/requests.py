@@ -1,0 +1,158 @@
+"""Requests to record work done on paper: submit one, then confirm, refuse or withdraw it."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy.orm import Session
+from typing_extensions import override
+
+from engine import SYSTEM
+from workflows.core.errors import DomainError
+from workflows.organization.approvals.commands import Command, Target, command_of, payload_of
+from workflows.organization.approvals.lifecycle import Queue, as_requester
+from workflows.organization.approvals.models import ApprovalFile, ApprovalRequest, RequestState
+from workflows.organization.approvals.queries import confirmers, is_from_system, may_confirm, waiting_for
+from workflows.organization.safeguards.last_administrator import take_turns
+from workflows.organization.safeguards.two_person_rule import SecondPersonNeeded
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+LONGEST_NOTE: Final = 1_000
+
+
+class AlreadyRequested(DomainError):
+    """Expected no other request about this, but one is waiting. Confirm, refuse or withdraw that one first."""
+
+    code = "already_requested"
+
+
+class NoteRequired(DomainError):
+    """Expected a reason of at most 1,000 characters for the refusal."""
+
+    code = "refusal_note_required"
+
+
+class _Confirmations(Queue[ApprovalRequest]):
+    table, prefix = ApprovalRequest, "confirmation"
+
+    @override
+    def facts(self, _uow: UnitOfWork, request: ApprovalRequest, /) -> Mapping[str, object]:
+        return {"confirmation": request.id, "name": request.title} | ({"api": True} if is_from_system(request) else {})
+
+    @override
+    def requesters(self, request: ApprovalRequest, /) -> set[str]:
+        return set() if is_from_system(request) else {request.asked_by}
+
+    @override
+    def approvers(self, session: Session, request: ApprovalRequest, now: dt.datetime, /) -> set[str]:
+        return confirmers(session, request, now)
+
+    @override
+    def may_answer(self, uow: UnitOfWork, request: ApprovalRequest, /) -> bool:
+        return may_confirm(uow.session, request, uow.actor, uow.now)
+
+
+_QUEUE: Final = _Confirmations()
+
+
+def submit(uow: UnitOfWork, command: Command) -> ApprovalRequest:
+    """Store a command and notify those who may confirm it. A command that needs no second person runs at once.
+
+    The same command from the same person is stored once.
+
+    Raises:
+        AlreadyRequested: A different request about the same subject is waiting.
+    """
+    take_turns(uow.session)
+    target = command.check(uow)
+    if (waiting := waiting_for(uow.session, target.subject)) is not None:
+        if waiting.asked_by == uow.actor.id and command_of(waiting) == command:
+            return waiting
+        raise AlreadyRequested(request_id=waiting.id)
+    if not command.needs_second:
+        return _run(uow, command, target)
+    return _store(uow, command, target, waits=True)
+
+
+def run_as_operator(uow: UnitOfWork, command: Command, *, operator: str) -> ApprovalRequest:
+    """Run a command for whoever operates the server, without a second person, and record their account.
+
+    Raises:
+        SecondPersonNeeded: The actor is a person.
+    """
+    if uow.actor.id != SYSTEM.id:
+        raise SecondPersonNeeded(act=command.kind)
+    take_turns(uow.session)
+    return _run(uow, command, command.check(uow), operator=operator)
+
+
+def rehearse(trial: UnitOfWork, command: Command) -> None:
+    """Raise whatever confirming a command would raise, so that the requester can correct it first.
+
+    Raises:
+        SecondPersonNeeded: The unit of work is not one of `ProcessEngine.trying`, which always rolls back.
+    """
+    if not trial.is_trial:
+        raise SecondPersonNeeded(act=command.kind)
+    _run(trial, command, command.check(trial))
+
+
+def confirm(uow: UnitOfWork, number: int) -> ApprovalRequest:
+    """Confirm another person's request and run its command. No setting lets the requester confirm.
+
+    Raises:
+        RequestNotFound: There is no request with this number.
+        RequestAnswered: It is no longer waiting.
+        NotAuthorized: The actor made the request, or may not confirm for its unit.
+    """
+    request = _QUEUE.answer(uow, number, RequestState.APPROVED)
+    command = command_of(request)
+    with as_requester(uow, request):
+        command.check(uow)
+        command.apply(uow, request)
+    return request
+
+
+def refuse(uow: UnitOfWork, number: int, note: str) -> ApprovalRequest:
+    """Refuse another person's request with a reason. Raises `NoteRequired`, and what `confirm` raises."""
+    if not 0 < len(note.strip()) <= LONGEST_NOTE:
+        raise NoteRequired(field="note")
+    return _QUEUE.answer(uow, number, RequestState.REFUSED, note.strip())
+
+
+def withdraw(uow: UnitOfWork, number: int) -> ApprovalRequest:
+    """Withdraw one's own request."""
+    return _QUEUE.answer(uow, number, RequestState.WITHDRAWN)
+
+
+def expire(session: Session, subject: str, now: dt.datetime) -> None:
+    """Close the waiting request about a subject, because the work was done in another way."""
+    if (request := waiting_for(session, subject)) is not None:
+        _QUEUE.settle(session, request, RequestState.OUTDATED, now)
+
+
+def _run(uow: UnitOfWork, command: Command, target: Target, *, operator: str = "") -> ApprovalRequest:
+    request = _store(uow, command, target, waits=False, operator=operator)
+    command.apply(uow, request)
+    return request
+
+
+def _store(uow: UnitOfWork, command: Command, target: Target, *, waits: bool, operator: str = "") -> ApprovalRequest:
+    request = ApprovalRequest(
+        kind=command.kind, unit=target.unit, subject=target.subject, title=target.title, payload=payload_of(command),
+        operator=operator,
+    )  # fmt: skip
+    _QUEUE.add(uow, request, waits=waits)
+    uow.session.add_all(
+        ApprovalFile(
+            request_id=request.id, name=file.name, media_type=file.stored.media_type, size=file.stored.size,
+            sha256=file.stored.sha256,
+        )
+        for file in dict.fromkeys(command.attachments())
+    )  # fmt: skip
+    uow.session.flush()
+    return request

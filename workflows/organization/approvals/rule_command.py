@@ -1,0 +1,62 @@
+"""The command that changes which actions need two-person approval."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, ClassVar
+
+from typing_extensions import override
+
+from engine import Actor
+from workflows.core.database.running_command import running_request
+from workflows.organization.approvals.change_queries import get_change
+from workflows.organization.approvals.commands import ChangeCommand, require_valid
+from workflows.organization.approvals.differences import Difference, Value
+from workflows.organization.safeguards.two_person_rule import FOR_TWO, acts_alone, acts_for_two, not_agreed, save_rule
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+
+@dataclass(frozen=True, slots=True)
+class ChangeApprovalRule(ChangeCommand[frozenset[str]]):
+    """Set the actions that need approval. The result names the removals that still wait for a second administrator.
+
+    A removal takes effect only when two people have saved it, so one that is saved alone needs no request.
+    """
+
+    kind: ClassVar[str] = "approval_rule"
+    covers: ClassVar[tuple[str, ...]] = ("lower_rule",)
+
+    required: tuple[str, ...]
+    reason: str
+
+    @override
+    def validate(self, uow: UnitOfWork) -> None:
+        require_valid(required=FOR_TWO.keys() >= set(self.required), reason=self.reason.strip())
+
+    @override
+    def actions(self, uow: UnitOfWork) -> Sequence[str]:
+        lowers = acts_for_two(uow.session).difference(self.required)
+        return self.covers if lowers and not acts_alone(uow.session, uow.actor.id) else ()
+
+    @override
+    def differences(self, uow: UnitOfWork) -> Sequence[Difference]:
+        present = acts_for_two(uow.session)
+        people = {True: (Value("approval", "two"),), False: (Value("approval", "one"),)}
+        return [
+            Difference((Value("action", action),), people[action in present], people[action in self.required])
+            for action in FOR_TWO
+            if (action in present) != (action in self.required)
+        ]
+
+    @override
+    def apply(self, uow: UnitOfWork) -> frozenset[str]:
+        actors = [uow.actor]
+        if (number := running_request()) is not None:
+            request = get_change(uow.session, number)
+            actors.append(Actor(request.answered_by or request.asked_by, request.answered_capacity))
+        for actor in actors:
+            save_rule(uow.session, self.required, reason=self.reason, actor=actor, now=uow.now)
+        return not_agreed(uow.session)

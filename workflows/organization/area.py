@@ -1,0 +1,62 @@
+"""What the organization area contributes to the engine."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from workflows.core.ordering import Ordered
+from workflows.organization.approvals.rule_command import ChangeApprovalRule
+from workflows.organization.authority import Authority
+from workflows.organization.declarations import Area
+from workflows.organization.delegation.absences import HandedOver
+from workflows.organization.search_index import keep_words
+from workflows.organization.staffing.appointments import AddMember, AppointPerson, IssueActingOrder, NameSuccessor
+from workflows.organization.staffing.people import CorrectPerson, EndLastDay, RecordDeparture, UndoDeparture
+from workflows.organization.staffing.substitutes import ChangeSubstitutes
+from workflows.organization.staffing.term_commands import (
+    CloseOffice,
+    CorrectTerm,
+    EndTerm,
+    TransferPerson,
+    UndoAppointment,
+    UndoEnd,
+)
+from workflows.organization.staffing.undo import UndoStaffImport
+
+if TYPE_CHECKING:
+    from engine import Duty
+
+STAFFING_COMMANDS: Final = (
+    AppointPerson,
+    AddMember,
+    NameSuccessor,
+    IssueActingOrder,
+    EndTerm,
+    TransferPerson,
+    CorrectTerm,
+    UndoEnd,
+    UndoAppointment,
+    CloseOffice,
+    CorrectPerson,
+    RecordDeparture,
+    EndLastDay,
+    UndoDeparture,
+)
+
+
+def _scheduled_jobs(authority: Authority) -> list[Ordered[Duty]]:
+    return [
+        Ordered(20, HandedOver(authority)),
+    ]
+
+
+AREA: Final = Area(
+    commands=(
+        *STAFFING_COMMANDS,
+        ChangeApprovalRule,
+        ChangeSubstitutes,
+        UndoStaffImport,
+    ),
+    scheduled_jobs=_scheduled_jobs,
+    session_listeners=(Ordered(20, keep_words),),
+)

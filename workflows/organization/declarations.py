@@ -1,0 +1,36 @@
+"""The form in which an area declares what it contributes. `workflows.install` reads the declarations."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any
+
+from workflows.core.hooks import Provider
+from workflows.core.ordering import Ordered
+from workflows.organization.approvals.commands import ChangeCommand, Command
+from workflows.organization.authority import Authority
+
+if TYPE_CHECKING:
+    from engine import Duty, EventListener, ProcessEngine
+
+
+@dataclass(frozen=True, kw_only=True)
+class Area:
+    """What an area contributes. `listeners` and `scheduled_jobs` are functions, so that each engine has its own.
+
+    An area with shipped processes uses the subclass `workflows.plans.declarations.PlanningArea`.
+    """
+
+    commands: Sequence[type[Command | ChangeCommand[Any]]] = ()
+    """Approval commands, including those that change the configuration or undo an import."""
+    provides: Sequence[Provider[Any]] = ()
+    """Implementations of the hooks that lower layers define."""
+    listeners: Callable[[], Iterable[Ordered[EventListener]]] = tuple
+    """Listeners of the engine's events. They run after all `PlanningArea.planning_listeners`."""
+    scheduled_jobs: Callable[[Authority], Iterable[Ordered[Duty]]] = lambda _authority: ()
+    """Jobs that the worker runs when they are due."""
+    session_listeners: Sequence[Ordered[Callable[[], None]]] = ()
+    """Functions that subscribe to the events of all database sessions. A second call must change nothing."""
+    start_up: Sequence[Ordered[Callable[[ProcessEngine], object]]] = ()
+    """Functions that run whenever the engine opens, for example to correct the data of an earlier release."""

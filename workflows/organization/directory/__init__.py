@@ -1,0 +1,1 @@
+"""These modules look up staff, offices, position holders and vacancies."""

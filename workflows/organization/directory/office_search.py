@@ -1,0 +1,25 @@
+"""The offices within the served provinces, found by parts of their names."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Sequence
+
+from sqlalchemy import or_, select
+from sqlalchemy.orm import Session
+
+from workflows.organization.models import Unit
+from workflows.organization.roles import UnitKind
+from workflows.organization.search_index import LONGEST, MOST_WORDS
+from workflows.organization.structure.installation_scope import staffed_units
+
+
+def find_offices(session: Session, text: str, kinds: Collection[str], *, limit: int) -> Sequence[Unit]:
+    """Return the open offices of some kinds whose name, or whose province's, has every word that was typed."""
+    wanted = select(Unit).where(Unit.kind.in_(kinds), Unit.closed_at.is_(None))
+    if (units := staffed_units(session)) is not None:
+        wanted = wanted.where(Unit.parent.in_(units))
+    for word in text[:LONGEST].split()[:MOST_WORDS]:
+        named = or_(Unit.name_th.contains(word, autoescape=True), Unit.name_en.icontains(word, autoescape=True))
+        provinces = select(Unit.code).where(Unit.kind == UnitKind.PROVINCE, named).correlate(None)
+        wanted = wanted.where(or_(named, Unit.parent.in_(provinces)))
+    return session.scalars(wanted.order_by(Unit.name_order, Unit.code).limit(limit)).all()

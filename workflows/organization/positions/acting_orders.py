@@ -1,0 +1,187 @@
+"""Acting orders: somebody acts in a position from a moment to another, by an order with number and date."""
+
+from __future__ import annotations
+
+import datetime as dt
+from enum import StrEnum
+from typing import Final
+
+from sqlalchemy import ColumnElement, Select, select
+from sqlalchemy.orm import Session
+
+from engine import SYSTEM, Actor
+from workflows.organization.errors import OrderRefused, UnknownRecord
+from workflows.organization.models import ActingOrder, Holding, Position, overlaps
+from workflows.organization.positions.appointments import check_period, get_person, get_position
+from workflows.organization.positions.endings import bring_to_end
+from workflows.organization.positions.substitutes import able_until, first_able, holders_at
+from workflows.organization.roles import find_role, split_group
+from workflows.organization.safeguards.two_person_rule import guard
+
+
+class ActingKind(StrEnum):
+    """The ways to act for an office.
+
+    The first two are those of the State Administration Act 2534, sections 41–50 and 38–40.
+    """
+
+    IN_PLACE = "in_place"  # รักษาราชการแทน: nobody holds the office, or the holder cannot perform it
+    ON_BEHALF = "on_behalf"  # ปฏิบัติราชการแทน: the holder delegates
+    AWAY = "away"  # ปฏิบัติหน้าที่แทน: the holder is away for some days
+
+
+KIND_NAMES: Final = {
+    ActingKind.IN_PLACE: "รักษาราชการแทน",
+    ActingKind.ON_BEHALF: "ปฏิบัติราชการแทน",
+    ActingKind.AWAY: "ปฏิบัติหน้าที่แทน",
+}
+KIND_NAMES_EN: Final = {
+    ActingKind.IN_PLACE: "Acting in the place of",
+    ActingKind.ON_BEHALF: "Acting on behalf of",
+    ActingKind.AWAY: "Substituting for",
+}
+
+
+def signing_kind(kind: str, position: str) -> ActingKind:
+    """Return as what somebody acts, wherever it is said: for a head who is away that is รักษาราชการแทน."""
+    role = find_role(split_group(position)[0])
+    is_head_away = kind == ActingKind.AWAY and role is not None and role.sole
+    return ActingKind.IN_PLACE if is_head_away else ActingKind(kind)
+
+
+def in_the_place(position: str) -> ColumnElement[bool]:
+    """Return the condition on orders that they are รักษาราชการแทน in a position, by themselves or by an absence."""
+    kinds = [kind for kind in ActingKind if signing_kind(kind, position) is ActingKind.IN_PLACE]
+    return (ActingOrder.position == position) & ActingOrder.kind.in_(kinds)
+
+
+def make_order(
+    session: Session,
+    person_id: str,
+    position: str,
+    *,
+    kind: ActingKind,
+    number: str,
+    dated: dt.date | None,
+    start: dt.datetime,
+    end: dt.datetime | None = None,
+    actor: Actor,
+    now: dt.datetime,
+) -> ActingOrder:
+    """Write an acting order.
+
+    Raises:
+        UnknownPerson: There is no such person.
+        UnknownRole: There is no such position.
+        PeriodRefused: It ends before it begins.
+        OrderRefused: It has no number, the person has authority there already or is of another office, nobody is there
+            who could delegate, or somebody else is in the place already.
+    """
+    if kind is not ActingKind.AWAY or actor.id not in holders_at(session, position, start):
+        guard(session, actor, "acting_order")  # a holder names their own substitute alone
+    get_person(session, person_id)
+    get_position(session, position)
+    lock(session, select(Position.code).where(Position.code == position))
+    check_period(start, end)
+    if not number.strip() and kind is not ActingKind.AWAY:
+        raise OrderRefused("Expected the number of the order, but there is none.")
+    for table in (Holding, ActingOrder):
+        same = select(table.id).where(
+            table.person_id == person_id, table.position == position, overlaps(table, start, end)
+        )
+        if session.scalar(same.limit(1)) is not None:
+            raise OrderRefused(
+                f"Expected a person who has no authority in {position} yet, but {person_id} has.",
+                position=position,
+                person=person_id,
+                why="there",
+            )
+    _check_kind(session, position, kind, start, end)
+    if actor.id != SYSTEM.id:
+        expect_able(session, person_id, position, start, end)
+    order = ActingOrder(
+        person_id=person_id, position=position, kind=kind, number=number.strip(), dated=dated, valid_from=start,
+        valid_to=end, recorded_at=now, recorded_by=actor.id, end_reason="",
+    )  # fmt: skip
+    session.add(order)
+    session.flush()
+    return order
+
+
+def lock(session: Session, rows: Select[str]) -> None:
+    """Let others wait who write who acts for whom there: two who do so at the same moment see each other."""
+    session.execute(rows.order_by(rows.selected_columns[0]).with_for_update(key_share=True))
+
+
+def withdraw_order(
+    session: Session, order_id: int, *, end: dt.datetime, reason: str, actor: Actor, now: dt.datetime | None = None
+) -> ActingOrder:
+    """Let an acting order end at a moment, at once or earlier than it says; the row stays.
+
+    Raises:
+        UnknownRecord: There is no such order.
+        PeriodRefused: It would end before it begins or after the end that it has, or no reason is given.
+    """
+    guard(session, actor, "dismiss")
+    order = session.get(ActingOrder, order_id)
+    if order is None:
+        raise UnknownRecord(f"Expected an acting order, but {order_id} is none.", order=order_id)
+    bring_to_end(order, end, reason, actor, now=now)
+    session.flush()
+    return order
+
+
+def expect_able(session: Session, person_id: str, position: str, start: dt.datetime, end: dt.datetime | None) -> None:
+    """Refuse somebody who may not act in a position when an order is to begin, or not as long as it is to last.
+
+    Raises:
+        OrderRefused: They may only later (`why` is "date", with `since`), not so long ("beyond", with
+            `until`), or not at all ("office").
+    """
+    since = first_able(session, person_id, position, start)
+    if since is None:
+        raise OrderRefused(
+            f"Expected somebody of the office of {position} or, where it has nobody else, of the one above it, "
+            f"but {person_id} is none.",
+            position=position,
+            person=person_id,
+            why="office",
+        )
+    if since > start:
+        raise OrderRefused(
+            f"Expected an order for {person_id} that begins at {since.isoformat()} or later, but it begins before.",
+            position=position,
+            person=person_id,
+            why="date",
+            since=since.isoformat(),
+        )
+    until = able_until(session, person_id, position, start, without=holders_at(session, position, start))
+    if until is not None and (end is None or end > until):
+        raise OrderRefused(
+            f"Expected an order that ends with the position of {person_id}, at {until.isoformat()}, but it goes on.",
+            position=position,
+            person=person_id,
+            why="beyond",
+            until=until.isoformat(),
+        )
+
+
+def _check_kind(session: Session, position: str, kind: ActingKind, start: dt.datetime, end: dt.datetime | None) -> None:
+    if kind is not ActingKind.IN_PLACE:
+        delegators = select(Holding.id).where(Holding.position == position, overlaps(Holding, start, end))
+        if session.scalar(delegators.limit(1)) is None:
+            raise OrderRefused(
+                f"Expected a holder of {position} who delegates, but there is none.", position=position, why="vacant"
+            )
+    if signing_kind(kind, position) is not ActingKind.IN_PLACE:
+        return
+    others = select(ActingOrder).where(in_the_place(position), overlaps(ActingOrder, start, end))
+    taken = session.scalars(others.limit(1)).first()
+    if taken is not None:
+        raise OrderRefused(
+            f"Expected one person in the place of {position} at a time, but {taken.person_id} is, by {taken.number}.",
+            position=position,
+            by=taken.person_id,
+            why="taken",
+            order=taken.id,
+        )

@@ -1,0 +1,223 @@
+"""In which capacities somebody may act at a moment, and who may act in a position."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass
+from typing import Any, Final
+
+from sqlalchemy import ColumnElement, Executable, Select, Text, bindparam, cast, literal, null, or_, select, union_all
+from sqlalchemy.orm import Session
+
+from engine import SYSTEM, Actor, Prepared, PreparedOfSome, UtcDateTime
+from workflows.organization.models import Absence, ActingOrder, At, Holding, Person, covers
+from workflows.organization.positions.acting_orders import ActingKind
+from workflows.organization.units import RENAMED, hear_of_names
+
+_ORDER_MARK: Final = "#"
+
+
+@dataclass(frozen=True, slots=True)
+class Holder:
+    """A person who may act in a position: because they hold it, or by an order."""
+
+    person: str
+    name: str
+    position: str  # the candidate group: governor@TH-52
+    valid_from: dt.datetime
+    valid_to: dt.datetime | None
+    order: int | None = None
+    kind: ActingKind | None = None
+    number: str = ""
+    dated: dt.date | None = None
+
+    @property
+    def capacity(self) -> str:
+        """What the history keeps of an act: the position, and the order where there is one."""
+        return self.position if self.order is None else f"{self.position}{_ORDER_MARK}{self.order}"
+
+    @property
+    def actor(self) -> Actor:
+        """The person in this capacity."""
+        return Actor(self.person, self.capacity, frozenset({self.position}))
+
+
+def split_capacity(capacity: str) -> tuple[str, int | None]:
+    """Return the position and the acting order that a capacity names; both empty for what is none."""
+    position, mark, order = capacity.partition(_ORDER_MARK)
+    if mark and not order.isdecimal():
+        return "", None
+    return position, int(order) if mark else None
+
+
+def capacities_by_order(position: str, *, absent: str | None = None) -> Select[str]:
+    """Return the question for the capacities of all acting orders that a position ever had.
+
+    With `absent` those are left out that the absences of other people than this one have written.
+    """
+    capacity = ActingOrder.position + _ORDER_MARK + cast(ActingOrder.id, Text)
+    found = select(capacity).where(ActingOrder.position == position)
+    theirs = ActingOrder.absence_id.in_(select(Absence.id).where(Absence.person_id == absent))
+    return found if absent is None else found.where(or_(ActingOrder.absence_id.is_(None), theirs))
+
+
+class Directory:
+    """Answers the engine in which candidate groups somebody is (engine.IdentityProvider)."""
+
+    def groups_of(self, session: Session, actor: Actor, at: dt.datetime) -> frozenset[str]:
+        """Return the groups of a person at a moment; of one who acts in a capacity, only that one, if it still holds.
+
+        The engine itself is in none: it needs no group. Asked with every command, so its statements are made once.
+        """
+        if actor.id == SYSTEM.id:
+            return frozenset()
+        session.flush()
+        question, values = _question(actor, at)
+        return frozenset(question.column(session.connection(), values))
+
+    def ask_ahead(self, session: Session, actor: Actor, at: dt.datetime) -> None:
+        """Ask for the groups of a person with whatever a command reads first (engine.AsksAhead)."""
+        if actor.id != SYSTEM.id:
+            question, values = _question(actor, at)
+            question.ahead(session.connection(), values)
+
+
+def _question(actor: Actor, at: dt.datetime) -> tuple[Prepared, Mapping[str, object]]:
+    """Return what tells the groups of a person, or whether they still have the capacity in which they act."""
+    whose: dict[str, object] = {"person": actor.id, "at": at}
+    if not actor.capacity:
+        return _GROUPS, whose
+    position, order = split_capacity(actor.capacity)
+    if order is None:
+        return _OWN_GROUP, {**whose, "position": position}
+    return _ACTED_GROUP, {**whose, "position": position, "order": order}
+
+
+def capacities_of(session: Session, person_id: str, at: dt.datetime) -> list[Holder]:
+    """Return the capacities of a person at a moment, the own positions before those by order, the oldest first.
+
+    Asked with every request, so it is one statement, made once.
+    """
+    session.flush()
+    rows = _CAPACITIES.rows(session.connection(), {"person": person_id, "at": at})
+    for row in rows:
+        hear_of_names(session, row.pop("renamed"))
+    return _in_order(rows)
+
+
+def capacities_of_any(session: Session, person_ids: Collection[str], at: dt.datetime) -> list[Holder]:
+    """Return the capacities of these persons at a moment, all own positions before those by order."""
+    return _holders(session, _OF_PEOPLE, person_ids, at)
+
+
+def holders_of(session: Session, group: str, at: dt.datetime) -> list[Holder]:
+    """Return who may act in a position at a moment, its holders before those by order."""
+    return holders_of_any(session, [group], at)
+
+
+def holders_of_any(session: Session, groups: Collection[str], at: dt.datetime) -> list[Holder]:
+    """Return who may act in one of these positions at a moment."""
+    return _holders(session, _IN_POSITIONS, groups, at) if groups else []
+
+
+def filled(session: Session, groups: Collection[str], at: dt.datetime) -> frozenset[str]:
+    """Return those of some positions in which somebody may act at a moment."""
+    session.flush()
+    return frozenset(row["position"] for row in _FILLED.rows(session.connection(), set(groups), {"at": at}))
+
+
+def may_act_in(session: Session, person_id: str, groups: Collection[str], at: dt.datetime) -> bool:
+    """Tell whether a person may act in one of these positions, in whatever capacity."""
+    return not Directory().groups_of(session, Actor(person_id), at).isdisjoint(groups)
+
+
+def is_active(session: Session, person_id: str, at: dt.datetime) -> bool:
+    """Tell whether a person is in the register and has not left."""
+    return session.scalar(select(Person.id).where(Person.id == person_id, _present(at))) is not None
+
+
+def active_among(session: Session, person_ids: Collection[str], at: dt.datetime) -> set[str]:
+    """Return those of some persons who are in the register and have not left."""
+    wanted = select(Person.id).where(Person.id.in_(set(person_ids)), _present(at))
+    return set(session.scalars(wanted)) if person_ids else set()
+
+
+def names_of(session: Session, person_ids: Collection[str]) -> Mapping[str, str]:
+    """Return the names of persons; unknown ones are missing."""
+    if not person_ids:
+        return {}
+    session.flush()
+    return {row["id"]: row["name"] for row in _NAMES.rows(session.connection(), set(person_ids))}
+
+
+def _holders(session: Session, question: Executable, keys: Collection[str], at: dt.datetime) -> list[Holder]:
+    session.flush()
+    rows = session.connection().execute(question, {"keys": sorted(set(keys)), "at": at})
+    return _in_order([dict(row) for row in rows.mappings()])
+
+
+def _in_order(rows: list[dict[str, Any]]) -> list[Holder]:
+    """Return the own positions before those by order, the oldest first."""
+    rows.sort(key=lambda row: (row["order"] is not None, row["valid_from"], row.pop("id")))
+    return [Holder(**row | {"kind": row["kind"] and ActingKind(row["kind"])}) for row in rows]
+
+
+def _capacities(acted: ColumnElement[bool], held: ColumnElement[bool], *more: ColumnElement[Any]) -> Executable:
+    return union_all(
+        select(
+            ActingOrder.id, ActingOrder.person_id.label("person"), Person.name, ActingOrder.position,
+            ActingOrder.valid_from, ActingOrder.valid_to, ActingOrder.id.label("order"), ActingOrder.kind,
+            ActingOrder.number, ActingOrder.dated, *more,
+        )
+        .join(Person, Person.id == ActingOrder.person_id)
+        .where(acted, _acted(_AT)),
+        select(
+            Holding.id, Holding.person_id, Person.name, Holding.position, Holding.valid_from, Holding.valid_to, null(),
+            null(), literal(""), null(), *more,
+        )
+        .join(Person, Person.id == Holding.person_id)
+        .where(held, _held(_AT)),
+    )  # fmt: skip
+
+
+def _held(at: At) -> ColumnElement[bool]:
+    return covers(Holding, at) & _present(at)
+
+
+def _acted(at: At) -> ColumnElement[bool]:
+    return covers(ActingOrder, at) & _present(at)
+
+
+def _present(at: At) -> ColumnElement[bool]:
+    return or_(Person.left_at.is_(None), Person.left_at > at)
+
+
+def _groups_held() -> Select[str]:
+    whose = select(Holding.position).join(Person, Person.id == Holding.person_id)
+    return whose.where(Person.id == bindparam("person"), _held(_AT))
+
+
+def _groups_acted() -> Select[str]:
+    whose = select(ActingOrder.position).join(Person, Person.id == ActingOrder.person_id)
+    return whose.where(Person.id == bindparam("person"), _acted(_AT))
+
+
+_AT: Final = bindparam("at", type_=UtcDateTime())
+_GROUPS: Final = Prepared(union_all(_groups_held(), _groups_acted()))
+_OWN_GROUP: Final = Prepared(_groups_held().where(Holding.position == bindparam("position")))
+_ACTED_GROUP: Final = Prepared(
+    _groups_acted().where(ActingOrder.position == bindparam("position"), ActingOrder.id == bindparam("order"))
+)
+_NAMES: Final = PreparedOfSome(lambda people: select(Person.id, Person.name).where(Person.id.in_(people)))
+_FILLED: Final = PreparedOfSome(
+    lambda positions: union_all(
+        select(Holding.position).join(Person, Person.id == Holding.person_id)
+        .where(Holding.position.in_(positions), _held(_AT)),
+        select(ActingOrder.position).join(Person, Person.id == ActingOrder.person_id)
+        .where(ActingOrder.position.in_(positions), _acted(_AT)),
+    )
+)  # fmt: skip
+_CAPACITIES: Final = Prepared(_capacities(Person.id == bindparam("person"), Person.id == bindparam("person"), RENAMED))
+_OF_PEOPLE: Final = _capacities(Person.id.in_(bindparam("keys")), Person.id.in_(bindparam("keys")))
+_IN_POSITIONS: Final = _capacities(ActingOrder.position.in_(bindparam("keys")), Holding.position.in_(bindparam("keys")))

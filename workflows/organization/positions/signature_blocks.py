@@ -1,0 +1,58 @@
+"""How somebody signs for an office that is not theirs: their own post, the kind of acting, the post acted in."""
+
+from __future__ import annotations
+
+import datetime as dt
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.organization.models import ActingOrder, Holding, covers
+from workflows.organization.positions.acting_orders import KIND_NAMES, KIND_NAMES_EN, signing_kind
+from workflows.organization.positions.capacities import split_capacity
+from workflows.organization.positions.role_names import role_names
+from workflows.organization.positions.titles import THAI, position_title
+from workflows.organization.roles import ROLES, split_group
+
+_MOST_POSTS: Final = 50  # of one person at one moment
+_RANKS: Final = {code: place for place, code in enumerate(ROLES)}
+
+
+def posts_of(session: Session, capacity: str, at: dt.datetime, *, language: str = THAI) -> list[str]:
+    """Return the lines under the name of who signs in a capacity; none for an act from outside of the organisation."""
+    position, order_id = split_capacity(capacity)
+    order = session.get(ActingOrder, order_id) if order_id is not None else None
+    if order is not None:
+        return _by_order(session, order, at, language=language)
+    return [position_title(session, position, language=language)] if split_group(position)[1] else []
+
+
+def _by_order(session: Session, order: ActingOrder, at: dt.datetime, *, language: str = THAI) -> list[str]:
+    """Return the lines under a name: "รองผู้ว่าราชการจังหวัด รักษาราชการแทน", "ผู้ว่าราชการจังหวัดลำปาง"."""
+    how = (KIND_NAMES if language == THAI else KIND_NAMES_EN)[signing_kind(order.kind, order.position)]
+    own = _own_post(session, order, at, language)
+    if own and language != THAI:
+        own, how = f"{own},", how.lower()
+    return [f"{own} {how}".strip(), position_title(session, order.position, language=language)]
+
+
+def _own_post(session: Session, order: ActingOrder, at: dt.datetime, language: str) -> str:
+    """Return the post that somebody held then, the first in the unit acted for; the next line names that unit."""
+    unit = split_group(order.position)[1]
+
+    def nearness(one: Holding) -> tuple[bool, int, int]:
+        role, place = split_group(one.position)
+        return place != unit, _RANKS.get(role, len(_RANKS)), one.id
+
+    held = select(Holding).where(Holding.person_id == order.person_id, covers(Holding, at)).limit(_MOST_POSTS)
+    post = min(session.scalars(held), key=nearness, default=None)
+    if post is None:
+        return ""
+    if post.title:
+        return post.title
+    code, place = split_group(post.position)
+    role = role_names(session).roles.get(code)
+    if role is None or place != unit:
+        return position_title(session, post.position, language=language)
+    return role.name_th if language == THAI else role.name_en

@@ -1,0 +1,57 @@
+"""Positions and capacities in words: "ผู้ว่าราชการจังหวัดลำปาง", and by which order somebody acts in one."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import Final
+
+from sqlalchemy.orm import Session
+
+from workflows.core.thai import canonical
+from workflows.organization.models import Unit
+from workflows.organization.positions.acting_orders import KIND_NAMES, KIND_NAMES_EN, ActingKind
+from workflows.organization.positions.role_names import role_names
+from workflows.organization.roles import split_group
+from workflows.organization.units import UnitNames, unit_names
+
+THAI: Final = "th"
+
+
+def unit_name(unit: Unit | UnitNames, *, language: str = THAI) -> str:
+    """Return a unit as it is written alone."""
+    return unit.name_th if language == THAI else unit.name_en
+
+
+def position_titles(session: Session, positions: Iterable[str], *, language: str = THAI) -> dict[str, str]:
+    """Return positions in words; what is no position of ours comes back as it is."""
+    split = {position: split_group(position) for position in positions}
+    units = unit_names(session, {unit for _, unit in split.values()})
+    roles, titles = role_names(session).roles if units else {}, {}
+    for position, (role_code, unit_code) in split.items():
+        role, unit = roles.get(role_code), units.get(unit_code)
+        if role is None or unit is None:
+            titles[position] = position
+            continue
+        title = (role.title_th or role.name_th) if language == THAI else (role.title_en or role.name_en)
+        titles[position] = title.replace("{unit}", unit_name(unit, language=language))
+    return titles
+
+
+def position_title(session: Session, position: str, *, language: str = THAI) -> str:
+    """Return one position in words."""
+    return position_titles(session, [position], language=language)[position]
+
+
+def acting_title(kind: ActingKind, title: str, *, language: str = THAI) -> str:
+    """Return as what somebody acts: "ปฏิบัติราชการแทนผู้ว่าราชการจังหวัดลำปาง"."""
+    return f"{KIND_NAMES[kind]}{title}" if language == THAI else f"{KIND_NAMES_EN[kind]} {title}"
+
+
+def order_words(kind: ActingKind, number: str, dated: str, *, language: str = THAI) -> str:
+    """Return how somebody acts for an office: "ปฏิบัติราชการแทน ตามคำสั่งที่ 2145/2567 ลงวันที่ 1 ตุลาคม 2567"."""
+    number = canonical(number)  # in the digits of the date beside it
+    if language == THAI:
+        paper = f" ตามคำสั่งที่ {number}" + (f" ลงวันที่ {dated}" if dated else "") if number else ""
+        return KIND_NAMES[kind] + (paper or (f" ตามบันทึกลงวันที่ {dated}" if dated else ""))
+    paper = f", by order {number}" if number else ", by a note" if dated else ""
+    return f"{KIND_NAMES_EN[kind]} the holder{paper}" + (f" of {dated}" if dated else "")

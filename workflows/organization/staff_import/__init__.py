@@ -1,0 +1,1 @@
+"""These modules compare an uploaded staff list with the register and apply it."""

@@ -1,0 +1,150 @@
+"""Who in a staff list gets an office's planning role. Working at the office is not enough; the others are skipped.
+
+What a job title says about planning duties. A title that no pattern matches gives none.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from enum import Enum, auto
+from functools import lru_cache
+from typing import Final
+
+from workflows.core.calendar import day_of
+from workflows.organization.roles import IN_PROVINCES, ROLES, role_of, split_group
+from workflows.organization.staff_import.office_matching import Places
+from workflows.organization.staff_import.people_matching import People
+from workflows.organization.staff_import.questions import NOBODY, Asked, Question, grant
+from workflows.organization.staff_import.reader import StaffLine
+from workflows.organization.staff_import.reasons import Reason, Why
+from workflows.organization.staff_import.register_snapshot import KnownTerm, Register
+from workflows.organization.staff_import.role_matching import full_title, office_in
+
+_PLANNING_GROUPS: Final = frozenset({"province_strategy", "cluster_office"})
+"""Roles of groups that exist for planning, so that all their desk staff take part."""
+
+
+class Job(Enum):
+    """The kinds of job that the import distinguishes."""
+
+    PLANNER = auto()  # plans, or leads or represents the office
+    OFFICER = auto()  # runs the office's programmes
+    CLERK = auto()
+    UNSTATED = auto()
+    OTHER = auto()
+
+
+_DESK: Final = "รอง|หัวหน้า|ผู้|นัก|เจ้าหน้าที่|เจ้าพนักงาน|พนักงานวิเคราะห์|กลุ่มงาน"
+# แผน alone also begins แผนก (section), แผนที่ (map) and แผนไทย (traditional medicine).
+_PLANNING: Final = r"นโยบาย|ยุทธศาสตร์|งบประมาณ|แผน(?:งาน|พัฒนา|และ|ฯ|\s|$)"
+_HEAD: Final = (
+    r"(?:รอง|ผู้ช่วย)?(?:ปลัด|นายอำเภอ|นายก|ประธาน|เลขาธิการ|กรรมการ|อธิการบดี|ผู้แทน|ผู้ประสานงาน"
+    r"|(?:ผู้อำนวยการ|หัวหน้า|ผู้จัดการ)(?:สำนักงาน|สำนักปลัด|ส่วนราชการ|หน่วย|หน่วยงาน)?$)"
+)
+_PATTERNS: Final = (
+    (Job.PLANNER, re.compile(rf"(?:{_DESK}).*(?:{_PLANNING})|นักวิเคราะห์ฯ?$|{_HEAD}")),
+    (Job.OFFICER, re.compile("นัก(?:วิชาการ|วิเคราะห์|ส่งเสริม|พัฒนา|บริหาร|ผังเมือง)|(?:หัวหน้า|ผู้อำนวยการ)(?:กลุ่ม|ฝ่าย|กอง|ส่วน)")),
+    (Job.CLERK, re.compile("นักจัดการ|.*(?:ธุรการ|ข้อมูล|สถิติ|คอมพิวเตอร์|โครงการ)|เจ้าหน้าที่$")),
+)  # fmt: skip
+_SECTIONS: Final = ("กลุ่มงาน", "การเงิน", "การพยาบาล")
+"""Parts of an office whose names begin like the name of an office."""
+
+
+@lru_cache(maxsize=5_000)
+def job_of(title: str, province: str) -> Job:
+    """Return the kind of job that a title names; the name of a role counts as a planning job."""
+    text = full_title(title).lstrip("-–•*= ")  # bullets, and the dash that fills an empty cell
+    if not text:
+        return Job.UNSTATED
+    led = office_in(title, province)
+    if (led and not led.startswith(_SECTIONS)) or any(title == role.name_th for role in ROLES.values()):
+        return Job.PLANNER
+    return next((job for job, pattern in _PATTERNS if pattern.match(text)), Job.OTHER)
+
+
+@dataclass(slots=True)
+class Planners:
+    """The lines that get no role, and the offices that would have nobody."""
+
+    skipped: dict[int, str] = field(default_factory=dict)
+    """The position that each skipped line would get if the importer chose it."""
+    wrong: dict[int, Why] = field(default_factory=dict)
+    questions: list[Question] = field(default_factory=list)
+
+
+@dataclass(frozen=True, slots=True)
+class PlannerFinder:
+    """Applies the defaults and the importer's answers to one list."""
+
+    lines: Sequence[StaffLine]
+    places: Places
+    people: People
+    register: Register
+    answers: Mapping[str, str]
+
+    def find(self, usable: Collection[int], ending: Collection[int]) -> Planners:
+        """Decide on the `usable` lines; `ending` are the holdings that the importer has chosen to end."""
+        found = Planners()
+        person_of = {number: one.person.id for one in self.people.found if one.person for number in one.lines}
+        first_line = {number: one.lines[0] for one in self.people.found for number in one.lines}
+        for position, numbers in self._by_position(first_line).items():
+            held = [term for term in self.register.of_position.get(position, ()) if term.goes_on(self.register.now)]
+            holders = {term.person for term in held}
+            chosen = {number for number in numbers if person_of.get(number) in holders}
+            chosen.update(self._chosen(position, numbers, held))
+            persons = {first_line[number] for number in chosen}
+            own = [number for number in numbers if number in usable]
+            rest = [number for number in own if first_line[number] not in persons]
+            found.skipped.update(dict.fromkeys(rest, position))
+            listed = {person_of.get(number) for number in own}
+            stays = any(term.id not in ending and term.person not in listed for term in held)
+            if not stays and not any(self._serves(number) for number in own if number not in found.skipped):
+                self._ask(position, rest, found)
+        return found
+
+    def _by_position(self, numbers: Collection[int]) -> Mapping[str, Sequence[int]]:
+        """Group the lines whose role follows from their office alone."""
+        grouped = defaultdict(list)
+        for number in sorted(numbers):
+            position = self.places.of_line[number]
+            role = role_of(split_group(position)[0])
+            if role.level in IN_PROVINCES or role.code in _PLANNING_GROUPS:
+                grouped[position].append(number)
+        return grouped
+
+    def _chosen(self, position: str, numbers: Sequence[int], held: Sequence[KnownTerm]) -> Iterator[int]:
+        """Yield the lines that get the role. Unticked lines still count here, so unticking one promotes nobody."""
+        province = self.register.province
+        jobs = {number: job_of(self.lines[number].position or "", province) for number in numbers}
+        present = {job for number, job in jobs.items() if self._serves(number)}
+        present.update(job_of(term.title, province) for term in held)
+        wanted = {Job.PLANNER}
+        if split_group(position)[0] in _PLANNING_GROUPS:
+            wanted |= {Job.OFFICER, Job.CLERK, Job.UNSTATED}
+        elif Job.PLANNER not in present:
+            wanted.add(Job.OFFICER)
+        if len(numbers) == 1:  # a list of contacts: one name for each office
+            wanted.add(Job.UNSTATED)
+        for number, job in jobs.items():
+            if grant(number).items() <= self.answers.items() or self.places.plans.get(number, job in wanted):
+                yield number
+
+    def _serves(self, number: int) -> bool:
+        end = self.lines[number].end
+        return end is None or end >= day_of(self.register.now)
+
+    def _ask(self, position: str, skipped: Sequence[int], found: Planners) -> None:
+        """Ask who plans for an office that would have nobody; its lines wait for the answer."""
+        numbers = [number for number in skipped if self._serves(number) and number not in self.places.plans]
+        if not numbers:
+            return
+        key, options = f"planner:{position}", [*(f"line:{number}" for number in numbers), NOBODY]
+        answer = self.answers[key] if self.answers.get(key) in options else ""
+        found.questions.append(Question(key, Asked.PLANNER, position, numbers, options, answer))
+        if not answer:
+            found.wrong.update(dict.fromkeys(numbers, Why(Reason.OPEN, "position", position)))
+        elif answer != NOBODY:
+            del found.skipped[numbers[options.index(answer)]]

@@ -1,0 +1,142 @@
+"""Lists of staff: who has which position in which office, from when until when.
+
+People who stand in a list twice, and addresses that two people share.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field, replace
+from difflib import SequenceMatcher
+from functools import partial
+from typing import Final
+
+from workflows.core.thai import canonical
+from workflows.imports.readers.errors import no_table
+from workflows.imports.readers.findings import Code, Finding
+from workflows.imports.readers.interpretation.choices import Choices
+from workflows.imports.readers.interpretation.interpreter import Interpreter
+from workflows.imports.readers.interpretation.model import Interpretation
+from workflows.imports.readers.masking import mask_sheet, without_chosen_numbers
+from workflows.imports.readers.pipeline.driver import Reading, interpret
+from workflows.imports.readers.pipeline.layouts import TableKind, sheet_tables
+from workflows.imports.readers.pipeline.repeated_sheets import repeated_sheets, without_sheets
+from workflows.imports.readers.pipeline.row_roles import RowTally, check_grand_totals
+from workflows.imports.readers.sheets import Opened, Sheet
+from workflows.imports.readers.tables import Table, find_tables
+from workflows.organization.staff_import.reader.headings import (
+    FIELDS,
+    NAME,
+    REASON_HEADINGS,
+    by_content,
+    field_of,
+    is_enough,
+    is_person,
+    with_inferred_columns,
+)
+from workflows.organization.staff_import.reader.records import StaffLine
+from workflows.organization.staff_import.reader.rows import PeopleReader
+
+_MOST_NAMESAKES: Final = 50  # with whom a line is compared
+
+__all__ = ["StaffLine", "StaffList", "mask_staff", "read_staff"]
+_COUNTED: Final = "คน|ราย|ท่าน|อัตรา|ตำแหน่ง|people|persons"
+
+
+def pairs(lines: Sequence[StaffLine]) -> Iterator[Finding]:
+    """Yield each line that repeats an earlier one, or has the address of somebody else."""
+    by_name: dict[str, list[StaffLine]] = {}
+    by_email: dict[str, StaffLine] = {}
+    for line in lines:
+        name = canonical(line.name)
+        known = by_name.setdefault(name, [])
+        first = next((other for other in known if _is_same(line, other)), None) if name else None
+        if first is not None:
+            yield Finding(code=Code.DUPLICATE, at=first.at, other=line.at)
+        if len(known) < _MOST_NAMESAKES:
+            known.append(line)
+        if line.email is None:
+            continue
+        holder = by_email.setdefault(line.email, line)
+        if canonical(holder.name) != name and name and holder.name:
+            code = Code.DUPLICATE if _is_slip(canonical(holder.name), name) else Code.SHARED_EMAIL
+            yield Finding(code=code, at=holder.at, other=line.at)
+
+
+def _is_slip(one: str, other: str) -> bool:
+    """Tell whether two names of one address differ by a single letter, as by a slip of the pen."""
+    alike = sum(block.size for block in SequenceMatcher(None, one, other, autojunk=False).get_matching_blocks())
+    return max(len(one), len(other)) - alike <= 1
+
+
+def _is_same(one: StaffLine, other: StaffLine) -> bool:
+    """Tell whether two lines of one name are one person in one position at one time."""
+    told = ((one.email, other.email), (one.position, other.position), (one.unit, other.unit))
+    if any(first and second and canonical(first) != canonical(second) for first, second in told):
+        return False
+    return (one.start or dt.date.min) <= (other.end or dt.date.max) and (other.start or dt.date.min) <= (
+        one.end or dt.date.max
+    )
+
+
+@dataclass(frozen=True, slots=True)
+class StaffList:
+    """What a file says of people."""
+
+    lines: Sequence[StaffLine]
+    findings: Sequence[Finding]
+    interpretation: Interpretation = field(default_factory=Interpretation)
+
+
+def read_staff(content: bytes | Opened, *, province: str, name: str = "", choices: Choices | None = None) -> StaffList:
+    """Read a list of staff.
+
+    Args:
+        content: The file.
+        province: Whose list it is: `TH-52`.
+        name: Of the file, for the words of a refusal.
+        choices: The user's corrections to the interpretation.
+
+    Raises:
+        FileUnreadable: It is no such list; `reason` says why.
+    """
+    reading = interpret(content, choices, partial(_read, province=province, name=name))
+    return StaffList(reading.lines, reading.findings, reading.interpretation)
+
+
+def mask_staff(opened: Opened) -> Opened:
+    """Mask phone numbers, ID numbers and hidden columns. No choice changes what is masked."""
+    return replace(opened, sheets=[mask_sheet(sheet, _tables_of(sheet)) for sheet in opened.sheets])
+
+
+def _holds_rejected_rows(table: Table) -> bool:
+    """Such a table keeps the running numbers of the original list, so gaps are expected."""
+    return any(column.heading in REASON_HEADINGS.values() for column in table.columns)
+
+
+def _tables_of(sheet: Sheet) -> list[Table]:
+    found = find_tables(sheet, field_of, is_enough, is_person) or filter(None, [by_content(sheet)])
+    return [*map(with_inferred_columns, found)]
+
+
+_KIND: Final = TableKind(field_of=field_of, is_enough=is_enough, detect=_tables_of, fields=FIELDS, required=NAME)
+
+
+def _read(opened: Opened, interpreter: Interpreter, *, province: str, name: str) -> Reading[StaffLine]:
+    lines: list[StaffLine] = []
+    findings: list[Finding] = []
+    tallies = [RowTally(sheet, interpreter) for sheet in opened.sheets]
+    for sheet, tally in zip(opened.sheets, tallies, strict=True):
+        tables = [without_chosen_numbers(one) for one in sheet_tables(sheet, interpreter, _KIND)]
+        for table in tables:
+            reader = PeopleReader(table, tally)
+            lines += reader.lines()
+            findings += reader.findings
+        tally.check([one for one in tables if not _holds_rejected_rows(one)], _COUNTED)
+    check_grand_totals(interpreter, tallies)
+    if not lines:
+        raise no_table("people", [], name=name, province=province)
+    repeated = repeated_sheets((line.at, (canonical(line.name), canonical(line.position or ""))) for line in lines)
+    lines = [line for line in lines if line.at.sheet not in repeated]
+    return Reading(lines, [*without_sheets(findings, repeated), *pairs(lines)])

@@ -1,0 +1,52 @@
+"""What an import left open, in codes, so that each reader gets it in their own language."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
+
+from workflows.organization.staff_import.preview import Proposal
+from workflows.organization.staff_import.questions import Question
+from workflows.organization.staff_import.reasons import Reason, Why
+
+
+@dataclass(frozen=True, slots=True)
+class Rejection:
+    """Why a line is not imported."""
+
+    why: Why
+    other_row: int | None  # the row of the file with which it conflicts
+    question: Question | None  # the open question that it waits for
+
+
+@dataclass(frozen=True, slots=True)
+class Report:
+    """The parts of a proposal that are still shown after the import."""
+
+    rejections: Sequence[Rejection]  # in the order of the lines
+    appointed: Sequence[tuple[str, str]]  # the position and name of people whom an answer appoints
+    vacant: Sequence[str]
+    names: Mapping[str, str]  # of offices, by code or mark
+
+
+def rejection_of(number: int, proposal: Proposal) -> Rejection:
+    """Return why a line is not imported. The question loses its options, which name other people."""
+    why = proposal.whys[number]
+    waiting = (one for one in proposal.questions if not one.answer and number in one.lines)
+    asked = next(waiting, None) if why.reason is Reason.OPEN else None
+    return Rejection(why, other_row(why, proposal), replace(asked, lines=(), options=(), held_by=()) if asked else None)
+
+
+def other_row(why: Why, proposal: Proposal) -> int | None:
+    """Return the row of the file to which a reason refers."""
+    return proposal.lines[why.line].at.row if why.line is not None else None
+
+
+def report_of(proposal: Proposal) -> Report:
+    """Return the report of a proposal."""
+    return Report(
+        [rejection_of(number, proposal) for number in sorted(proposal.whys)],
+        [(term.position, term.who.name) for term in proposal.appointed],
+        [one.words for one in proposal.vacancies],
+        proposal.names,
+    )

@@ -1,0 +1,64 @@
+"""Asks who the secretary of the provincial committee is: staff lists name jobs, and rarely this additional duty."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection, Mapping, Sequence
+from typing import Final
+
+from workflows.organization.roles import group
+from workflows.organization.staff_import.people_matching import Someone
+from workflows.organization.staff_import.proposed_term import Change, Term
+from workflows.organization.staff_import.questions import NOBODY, Asked, Question
+from workflows.organization.staff_import.register_snapshot import Register
+
+SECRETARY: Final = "secretary"
+"""The key of the question."""
+SECRETARY_ROLE: Final = "province_committee"
+_LIKELY: Final = ("province_office_head", "deputy_governor", "province_strategy")
+"""The roles whose holders are offered first, in this order."""
+
+
+def ask_for_secretary(
+    terms: Sequence[Term], register: Register, answers: Mapping[str, str], *, ending: Collection[int]
+) -> tuple[Question | None, Term | None]:
+    """Return the question if the post would be vacant after the import, and the appointment that its answer makes.
+
+    No line waits for the answer. The appointment belongs to no line, and has the last day of the person's own job.
+    """
+    position, serving = group(SECRETARY_ROLE, register.province), _serving(terms, register, ending)
+    if any(term.position == position for term in serving):
+        return None, None
+    ranks = {group(role, register.province): rank for rank, role in enumerate(_LIKELY)}
+    offered: dict[str | int, tuple[str, Term]] = {}
+    for term in sorted(serving, key=lambda term: ranks.get(term.position, len(ranks))):
+        person = term.who.person.id if term.who.person else id(term.who)
+        if term.position != group("governor", register.province):  # the governor chairs the committee
+            offered.setdefault(person, (f"line:{term.lines[0]}" if term.lines else f"person:{person}", term))
+    candidates = dict(offered.values())
+    options = [*candidates, NOBODY]
+    answer = answers[SECRETARY] if answers.get(SECRETARY) in options else ""
+    question = Question(SECRETARY, Asked.SECRETARY, position, (), options, answer)
+    if (job := candidates.get(answer)) is None:
+        return question, None
+    ends = (one.end for one in register.of_position.get(position, ()) if one.end)
+    start = max((end for end in ends if register.today < end <= register.now), default=None)
+    return question, Term(job.who, position, [], start, job.end, "", changes=(Change.NEW,))
+
+
+def _serving(terms: Sequence[Term], register: Register, ending: Collection[int]) -> Sequence[Term]:
+    """Return today's terms after the import: those of the list, and the register's at the provincial office."""
+    replaced = {known.id for term in terms for known in (term.known, term.gives_up) if known} | {*ending}
+    listed = {term.who.person.id: term.who for term in terms if term.who.person}
+    found = [*terms]
+    for role in (SECRETARY_ROLE, *_LIKELY):
+        for known in register.of_position.get(group(role, register.province), ()):
+            if known.id not in replaced:
+                person = register.people[known.person]
+                who = listed.get(person.id) or Someone([], person.key, set(), person.name, person=person)
+                found.append(Term(who, known.position, [], known.start, known.end, known.title))
+    return [term for term in found if _covers(term, register.now)]
+
+
+def _covers(term: Term, now: dt.datetime) -> bool:
+    return (term.start is None or term.start <= now) and (term.end is None or term.end > now)

@@ -1,0 +1,65 @@
+"""Adds a role, such as a legal officer. Its first row in `org_role_name` records who added it."""
+
+from __future__ import annotations
+
+import datetime as dt
+import hashlib
+from itertools import count
+from typing import Final
+
+from sqlalchemy.orm import Session
+
+from engine import Actor, NotAuthorized
+from workflows.core.errors import DomainError
+from workflows.organization.authority import administers
+from workflows.organization.models import Position, RoleName
+from workflows.organization.positions.role_names import check_unused, role_names
+from workflows.organization.roles import ADDED_LEVELS, ADDED_PREFIX, UnitKind, group
+from workflows.organization.safeguards.last_administrator import take_turns
+from workflows.organization.units import renew_names, units_of_kind
+
+MAX_ROLE_NAME: Final = 120
+
+
+class RoleInvalid(DomainError):
+    """Expected a name and a level for the new role, but the value named by `field` is not valid."""
+
+    code = "role_invalid"
+
+
+def add_role(session: Session, name_th: str, name_en: str = "", *, level: str, actor: Actor, now: dt.datetime) -> str:
+    """Add a role with a vacant position at every unit of its level, and return its code.
+
+    The code derives from the level and the Thai name. A diagram therefore works in every installation that has added
+    the same role.
+
+    Raises:
+        NotAuthorized: The actor is not an administrator.
+        RoleInvalid: A name is empty, too long or not printable, or roles cannot be added at this level.
+        RoleNameTaken: Another role has this name.
+    """
+    if not administers(actor.groups):
+        raise NotAuthorized(f"Expected an administrator to add a role, but {actor.id!r} is none.")
+    thai, english = (" ".join(name.replace("\u200b", "").split()) for name in (name_th, name_en))
+    names = {"name_th": thai, "name_en": english or thai}
+    for field, name in names.items():
+        if not 0 < len(name) <= MAX_ROLE_NAME or not name.isprintable() or "{" in name:
+            raise RoleInvalid(f"Expected a name of 1 to {MAX_ROLE_NAME} characters without braces.", field=field)
+    if level not in ADDED_LEVELS:
+        raise RoleInvalid(f"Expected one of the levels {', '.join(ADDED_LEVELS)}, but got {level!r}.", field="level")
+    take_turns(session)
+    renew_names(session)
+    check_unused(session, names)
+    taken = role_names(session).roles
+    codes = (f"{ADDED_PREFIX}{level}_{hashlib.sha256(f'{thai}{n}'.encode()).hexdigest()[:8]}" for n in count())
+    code = next(one for one in codes if one not in taken)
+    session.add(
+        RoleName(
+            role=code, **names, title_th="", title_en="", saved_at=now, saved_by=actor.id, capacity=actor.capacity,
+            reason="",
+        )
+    )  # fmt: skip
+    units = units_of_kind(session, UnitKind(level))
+    session.add_all(Position(code=group(code, unit.code), role=code, unit=unit.code) for unit in units)
+    session.flush()
+    return code

@@ -1,0 +1,53 @@
+"""Merges an edit with what somebody else has changed since the editor saw the record."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping
+from typing import ClassVar, TypeAlias
+
+from workflows.core.errors import DomainError
+
+ChangedBy: TypeAlias = Callable[[str], str | None]
+"""Returns who last changed a field."""
+
+
+class ChangedMeanwhile(DomainError):
+    """Expected what the form has shown, but somebody else has changed the same since."""
+
+    code: ClassVar[str] = "changed_meanwhile"
+
+    def __init__(self, theirs: Mapping[str, object], changed_by: ChangedBy, mine: frozenset[str] = frozenset()) -> None:
+        super().__init__(fields=sorted(mine & theirs.keys()))
+        self.theirs = theirs  # the present values that differ from those shown
+        self.authors = {field: changed_by(field) for field in theirs}
+        self.mine = mine  # the fields that the editor changed
+
+
+def edited_fields(
+    typed: Mapping[str, object], present: Mapping[str, object], shown: Mapping[str, str], changed_by: ChangedBy
+) -> frozenset[str]:
+    """Return the fields that the editor changed. All other fields keep their present values.
+
+    Raises:
+        ChangedMeanwhile: Somebody else has given one of these fields a different value.
+    """
+    mine = frozenset(key for key in present if plain(typed.get(key)) != shown.get(key, plain(present[key])))
+    theirs = _changed_since(present, shown)
+    if any(plain(typed.get(key)) != plain(theirs[key]) for key in mine & theirs.keys()):
+        raise ChangedMeanwhile(theirs, changed_by, mine)
+    return mine
+
+
+def ensure_as_shown(present: Mapping[str, object], shown: Mapping[str, str], changed_by: ChangedBy) -> None:
+    """Raise `ChangedMeanwhile` if any value differs from the one that was shown."""
+    if theirs := _changed_since(present, shown):
+        raise ChangedMeanwhile(theirs, changed_by)
+
+
+def plain(value: object) -> str:
+    """Return a value in the form in which shown values are stored and compared."""
+    return "" if value is None or value is False else " ".join(str(value).split())
+
+
+def _changed_since(present: Mapping[str, object], shown: Mapping[str, str]) -> dict[str, object]:
+    return {key: value for key, value in present.items() if shown.get(key, plain(value)) != plain(value)}

@@ -1,0 +1,223 @@
+"""Commands that correct a person's name or email address, and record or undo their departure."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass, field
+from functools import partial
+from typing import TYPE_CHECKING, ClassVar
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+from typing_extensions import override
+
+from workflows.core.calendar import day_of
+from workflows.core.thai import tidy
+from workflows.organization.approvals.change_queries import approver_of
+from workflows.organization.approvals.commands import require_valid
+from workflows.organization.approvals.differences import Difference, text
+from workflows.organization.directory.shared_emails import EMAIL_ADDRESS, others_at
+from workflows.organization.models import Holding, Person
+from workflows.organization.positions.appointments import (
+    address_of,
+    correct_person,
+    get_person,
+    leave,
+)
+from workflows.organization.positions.corrections import last_corrected_by
+from workflows.organization.positions.dates import ends, last_day
+from workflows.organization.positions.reversals import (
+    take_back_leave,
+)
+from workflows.organization.staffing.accounts import AccountUpdates, update_accounts
+from workflows.organization.staffing.conflicts import ChangedMeanwhile, edited_fields, ensure_as_shown
+from workflows.organization.staffing.notices import STAFF_NOTIFIER
+from workflows.organization.staffing.preview import Result, StaffingCommand, label, register_differences
+from workflows.organization.staffing.rules import StaffingRules, open_holdings
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+
+def person_fields(person: Person) -> dict[str, object]:
+    """Return the present values of the fields that `CorrectPerson` edits."""
+    return {"name": person.name, "email": person.email or ""}
+
+
+def departure_fields(person: Person) -> dict[str, object]:
+    """Return the present value of the field that `RecordDeparture` sets."""
+    return {"end": last_day(person.left_at)}
+
+
+def leaves_tonight(person: Person, now: dt.datetime) -> bool:
+    """Tell whether today is a person's last day, and they can still work."""
+    return person.left_at is not None and person.left_at > now and last_day(person.left_at) == day_of(now)
+
+
+def validate_email(email: str) -> None:
+    """Raise `InvalidChange` unless an address is empty or well formed."""
+    require_valid(email=not email.strip() or EMAIL_ADDRESS.fullmatch(email.strip()))
+
+
+def shared_address(uow: UnitOfWork, email: str, person: str = "") -> list[Difference]:
+    """Return a row that tells the approver who else uses an email address."""
+    others = others_at(uow.session, email, uow.now, without=person) if email else ()
+    return [Difference((label("same_email"),), (), tuple(map(text, sorted(others))))] if others else []
+
+
+@dataclass(frozen=True, slots=True)
+class _PersonCommand(StaffingCommand[Result]):
+    person: str
+
+    @override
+    def subjects(self, _session: Session, /) -> Collection[str]:
+        return (self.person,)
+
+
+@dataclass(frozen=True, slots=True)
+class Corrected:
+    """What the correction of a person changed."""
+
+    name: bool
+    email: bool
+    accounts: AccountUpdates
+
+
+@dataclass(frozen=True, slots=True)
+class CorrectPerson(_PersonCommand[Corrected]):
+    """Correct a name and an email address."""
+
+    kind: ClassVar[str] = "correct_person"
+    covers: ClassVar[tuple[str, ...]] = ("appoint", "account_access")
+
+    name: str
+    email: str
+    reason: str = ""
+    shown: Mapping[str, str] = field(default_factory=dict)  # the `person_fields` that the requester saw
+
+    @override
+    def check(self, uow: UnitOfWork, /) -> None:
+        StaffingRules(uow).lock_person(self.person)
+
+    @override
+    def validate(self, uow: UnitOfWork, /) -> None:
+        validate_email(self._changes(uow.session).get("email", ""))
+
+    @override
+    def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
+        changes, rules = self._changes(uow.session), StaffingRules(uow)
+        return [
+            *(rules.address_actions([self.person]) if "email" in changes else ()),
+            *(rules.rename_actions([self.person]) if "name" in changes else ()),
+        ]
+
+    @override
+    def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
+        shared = shared_address(uow, self._changes(uow.session).get("email", ""), self.person)
+        return [*register_differences(uow, self.apply), *shared]
+
+    @override
+    def apply(self, uow: UnitOfWork, /) -> Corrected:
+        person, changes = get_person(uow.session, self.person), self._changes(uow.session)
+        correct_person(
+            uow.session, person.id, name=changes.get("name", person.name), email=changes.get("email", person.email),
+            reason=self.reason, actor=uow.actor, now=uow.now,
+        )  # fmt: skip
+        renamed, readdressed = ([person.id] if name in changes else [] for name in ("name", "email"))
+        accounts = update_accounts(uow, renamed=renamed, readdressed=readdressed)
+        return Corrected(bool(renamed), bool(readdressed), accounts)
+
+    def _changes(self, session: Session) -> dict[str, str]:
+        person = get_person(session, self.person)
+        typed, present = {"name": tidy(self.name), "email": address_of(self.email) or ""}, person_fields(person)
+        edited = edited_fields(typed, present, self.shown, partial(last_corrected_by, session, person))
+        return {name: typed[name] for name in edited if typed[name] != present[name]}
+
+
+@dataclass(frozen=True, slots=True)
+class RecordDeparture(_PersonCommand[None]):
+    """Record a person's last day of service. All their positions and acting orders end with it."""
+
+    kind: ClassVar[str] = "record_departure"
+    covers: ClassVar[tuple[str, ...]] = ("dismiss",)
+
+    end: dt.date
+    reason: str
+    shown: Mapping[str, str] = field(default_factory=dict)  # the `departure_fields` that the requester saw
+
+    @override
+    def check(self, uow: UnitOfWork, /) -> None:
+        rules = StaffingRules(uow)
+        person = rules.lock_person(self.person)
+
+        def changed_by(_field: str) -> str | None:
+            ended = select(Holding.ended_by).where(Holding.person_id == person.id, Holding.valid_to == person.left_at)
+            return uow.session.scalars(ended.where(Holding.ended_by.is_not(None)).order_by(Holding.id)).first()
+
+        if person.left_at is not None and not open_holdings(uow, person.id):
+            raise ChangedMeanwhile(departure_fields(person), changed_by)
+        rules.require(rules.may_record_departure(person))
+        ensure_as_shown(departure_fields(person), self.shown, changed_by)
+
+    @override
+    def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
+        return StaffingRules(uow).departure_actions(self.person)
+
+    @override
+    def apply(self, uow: UnitOfWork, /) -> None:
+        leave(uow.session, self.person, at=ends(self.end), reason=self.reason, actor=uow.actor, now=uow.now)
+        STAFF_NOTIFIER.get().service_changed(
+            uow, get_person(uow.session, self.person), approver=approver_of(uow.session), reason=self.reason
+        )
+
+
+@dataclass(frozen=True, slots=True)
+class EndLastDay(_PersonCommand[bool]):
+    """Bring tonight's departure forward to now. The result is false if the person does not leave tonight."""
+
+    kind: ClassVar[str] = "end_last_day"
+    covers: ClassVar[tuple[str, ...]] = ("dismiss",)
+
+    @override
+    def check(self, uow: UnitOfWork, /) -> None:
+        rules = StaffingRules(uow)
+        person = rules.lock_person(self.person)
+        rules.require(not leaves_tonight(person, uow.now) or rules.may_record_departure(person))
+
+    @override
+    def actions(self, _uow: UnitOfWork, /) -> Sequence[str]:
+        return ()  # the departure itself has had its approval
+
+    @override
+    def apply(self, uow: UnitOfWork, /) -> bool:
+        if not leaves_tonight(get_person(uow.session, self.person), uow.now):
+            return False
+        reason = next((one.end_reason for one in open_holdings(uow, self.person) if one.end_reason), "–")
+        leave(uow.session, self.person, at=uow.now, reason=reason, actor=uow.actor, now=uow.now)
+        return True
+
+
+@dataclass(frozen=True, slots=True)
+class UndoDeparture(_PersonCommand[Sequence[str]]):
+    """Restore what a departure ended. The result lists the positions that somebody else occupies by now."""
+
+    kind: ClassVar[str] = "undo_departure"
+    covers: ClassVar[tuple[str, ...]] = ("appoint", "acting_order")
+
+    @override
+    def check(self, uow: UnitOfWork, /) -> None:
+        rules = StaffingRules(uow)
+        rules.require(rules.may_undo_departure(rules.lock_person(self.person)))
+
+    @override
+    def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
+        return StaffingRules(uow).undo_departure_actions(get_person(uow.session, self.person))
+
+    @override
+    def apply(self, uow: UnitOfWork, /) -> Sequence[str]:
+        occupied = take_back_leave(uow.session, self.person, actor=uow.actor, now=uow.now)
+        STAFF_NOTIFIER.get().service_changed(
+            uow, get_person(uow.session, self.person), approver=approver_of(uow.session)
+        )
+        return occupied

@@ -1,0 +1,189 @@
+"""Reads the before and after of a staffing command from a dry run, so that no side effect can be left out."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
+from typing import TYPE_CHECKING, ClassVar, Final, TypeAlias, TypeVar
+
+from sqlalchemy import event, select
+from sqlalchemy.orm import Session
+from sqlalchemy.orm.attributes import instance_state
+from typing_extensions import override
+
+from workflows.core.calendar import day_of
+from workflows.organization.approvals.commands import ChangeCommand
+from workflows.organization.approvals.differences import Difference, Value, dry_run, text
+from workflows.organization.delegation.dependent_terms import update_dependent_terms
+from workflows.organization.models import Absence, ActingOrder, Holding, Person, Unit
+from workflows.organization.positions.acting_orders import signing_kind
+from workflows.organization.positions.dates import last_day
+from workflows.organization.roles import split_group
+from workflows.organization.safeguards.last_administrator import check_administrator_remains
+from workflows.organization.staffing.notices import STAFF_NOTIFIER
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+Result = TypeVar("Result")
+Term: TypeAlias = Holding | ActingOrder | Absence
+Row: TypeAlias = Unit | Person | Term
+Cell: TypeAlias = tuple[Value, ...]
+
+_TABLES: Final[tuple[type[Row], ...]] = (Unit, Person, Holding, ActingOrder, Absence)
+
+
+class StaffingCommand(ChangeCommand[Result]):
+    """A command that writes to the register. Its before and after is whatever `apply` writes there."""
+
+    covers: ClassVar[tuple[str, ...]] = ("appoint", "dismiss")
+    needs_rehearsal: ClassVar[bool] = False
+
+    @override
+    def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
+        return register_differences(uow, self.apply)
+
+    @override
+    def as_of(self, value: Value, asked: dt.date, today: dt.date, /) -> Value:
+        """A term without a date starts on the day of the approval, and its predecessor ends the day before."""
+        if value == Value("first_day", str(asked)):
+            return Value("first_day", str(today))
+        if value == Value("last_day", str(asked - dt.timedelta(days=1))):
+            return Value("last_day", str(today - dt.timedelta(days=1)))
+        return value
+
+
+def label(code: str) -> Value:
+    """Return a fixed phrase, which the web layer translates."""
+    return Value("staff_label", code)
+
+
+def register_differences(uow: UnitOfWork, apply: Callable[[UnitOfWork], object]) -> list[Difference]:
+    """Return every office, person, term, acting order and absence that `apply` adds or changes."""
+    session = uow.session
+    added: set[Row] = set()
+    changed: set[Row] = set()
+
+    def collect(*_flush: object) -> None:
+        added.update(row for row in session.new if isinstance(row, Row))
+        changed.update(row for row in session.dirty if isinstance(row, Row))
+
+    with dry_run(uow):
+        event.listen(session, "before_flush", collect)
+        try:
+            apply(uow)
+            update_dependent_terms(session, STAFF_NOTIFIER.get().acting_end_moved)
+            check_administrator_remains(session)
+        finally:
+            event.remove(session, "before_flush", collect)
+        after = {row: _copy(row) for row in added | changed}
+    _reload(session, changed - added)
+    pairs = {copy: None if row in added else row for row, copy in after.items()}
+    return _Comparison(pairs, uow.now).rows()
+
+
+def _copy(row: Row) -> Row:
+    """Return a copy outside the session, which the rollback leaves as it is."""
+    return type(row)(**{column.key: getattr(row, column.key) for column in row.__mapper__.column_attrs})
+
+
+def _reload(session: Session, rows: Collection[Row]) -> None:
+    """Load the rows that the rollback expired with one query for each table."""
+    for table in _TABLES:
+        if keys := [key for row in rows if isinstance(row, table) for key in instance_state(row).identity or ()]:
+            session.scalars(select(table).where(table.__mapper__.primary_key[0].in_(keys))).all()
+
+
+class _Comparison:
+    """Describes rows after the change, each with its earlier state or None. New rows appear by name, never by id."""
+
+    def __init__(self, pairs: Mapping[Row, Row | None], now: dt.datetime) -> None:
+        self._pairs, self._now = pairs, now
+        added = [row for row, before in pairs.items() if before is None]
+        self._new_people = {row.id: row.name for row in added if isinstance(row, Person)}
+        self._new_offices = {row.code: row.name_th for row in added if isinstance(row, Unit)}
+        self._appointed = {row.person_id for row in added if isinstance(row, Holding)}
+        self._new_holdings = {row.id for row in added if isinstance(row, Holding)}
+        edges = [edge for row in pairs if isinstance(row, Holding) for edge in (row.valid_from, row.valid_to) if edge]
+        self._term_edges = {*edges, *(max(edge, now) for edge in edges)}
+
+    def rows(self) -> list[Difference]:
+        """Return the differences by table, and in each table the changes before the additions."""
+        found = [
+            (_TABLES.index(type(row)), before is None, one)
+            for row, before in self._pairs.items()
+            for one in self._compare(row, before)
+            if one.before != one.after
+        ]
+        return [one for _table, _is_new, one in sorted(found)]
+
+    def _compare(self, row: Row, before: Row | None) -> Iterator[Difference]:
+        if isinstance(row, Unit):
+            was = (label("closed" if before.closed_at else "open"),) if isinstance(before, Unit) else ()
+            item = (label("office"), text(row.name_th), Value("office_kind", row.kind))
+            duties = [label("owes_data")] if row.owes_data else []
+            if isinstance(before, Unit) and not (before.closed_at or row.closed_at):
+                yield Difference(item, (label("owes_data"),) if before.owes_data else (), tuple(duties))
+            duties += [Value("invited_sector", row.sector)] if row.sector else []
+            yield Difference(item, was, (label("closed" if row.closed_at else "open"), *(() if was else duties)))
+        elif isinstance(row, Person):
+            yield from self._compare_person(row, before if isinstance(before, Person) else None)
+        elif isinstance(before, Term):
+            shorter = row.valid_to is not None and (before.valid_to is None or row.valid_to < before.valid_to)
+            follows = shorter and not isinstance(row, Holding) and row.valid_to in self._term_edges
+            after = (label("ends_with_term"),) if follows else self._term(row, before)
+            yield Difference(self._item(row, shorter=shorter), self._term(before, before), after)
+        else:
+            yield Difference(self._item(row, shorter=False), (), self._term(row, None))
+
+    def _compare_person(self, row: Person, before: Person | None) -> Iterator[Difference]:
+        address = (text(row.email),) if row.email else ()
+        if before is None:
+            yield Difference((label("new_person"),), (), (text(row.name), *address))
+            return
+        who = Value("person_with_positions", row.id)
+        yield Difference((label("name"), who), (text(before.name),), (text(row.name),))
+        yield Difference((label("email"), who), (text(before.email),) if before.email else (), address)
+        was, will_be = (self._end(left_at, before.left_at) for left_at in (before.left_at, row.left_at))
+        account = [label("account_ends")] if row.left_at is not None and was != will_be else []
+        yield Difference((label("service"), who), (was,), (will_be, *account))
+
+    def _item(self, row: Term, *, shorter: bool) -> Cell:
+        who = self._person(row.person_id)
+        if isinstance(row, Absence):
+            return label("absence"), who
+        if isinstance(row, ActingOrder):
+            return (
+                Value("ending_order", row.person_id) if shorter and self._term_edges else who,
+                Value("acting", f"{signing_kind(row.kind, row.position)}:{row.position}"),
+                Value("order", f"{row.dated}:{row.number}") if row.dated else text(row.number),
+            )
+        role, office = split_group(row.position)
+        if office in self._new_offices:
+            return who, Value("role", role), text(self._new_offices[office])
+        return who, Value("left_position" if shorter and row.person_id in self._appointed else "position", row.position)
+
+    def _person(self, person: str) -> Value:
+        return text(self._new_people[person]) if person in self._new_people else Value("person", person)
+
+    def _term(self, row: Term, before: Term | None) -> Cell:
+        if row.valid_to == row.valid_from:
+            return (label("cancelled"),)
+        start = Value("first_day", str(day_of(row.valid_from)))
+        if before is None and row.valid_from == self._now:
+            start = label("starts_today")
+        days = start, self._end(row.valid_to, before.valid_to if before else None)
+        if isinstance(row, Absence):
+            return *days, label("substitute"), self._person(row.substitute_id)
+        if not isinstance(row, Holding):
+            return days
+        title = [text(row.title)] if row.title else []
+        takes_over = before is None and row.replaces and row.replaces not in self._new_holdings
+        succeeds = [Value("succeeds", str(row.replaces))] if takes_over else []
+        return *days, *title, *succeeds
+
+    def _end(self, end: dt.datetime | None, before: dt.datetime | None) -> Value:
+        if end is None:
+            return label("no_end")
+        is_immediate = end != before and end == self._now
+        return label("ends_now") if is_immediate else Value("last_day", str(last_day(end)))

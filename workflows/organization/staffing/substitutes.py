@@ -1,0 +1,67 @@
+"""The command that changes who may act for a role."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, ClassVar
+
+from typing_extensions import override
+
+from workflows.core.calendar import day_of, moment_of
+from workflows.organization.approvals.commands import ChangeCommand, require_valid
+from workflows.organization.approvals.differences import Difference, Value, day
+from workflows.organization.positions.role_names import role_names
+from workflows.organization.positions.substitute_rules import Substitutes, change_rule, substitutes_at
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+
+@dataclass(frozen=True, slots=True)
+class ChangeSubstitutes(ChangeCommand[dt.date]):
+    """Change who may act for a role. The result is the first day, which is never in the past."""
+
+    kind: ClassVar[str] = "substitutes"
+    covers: ClassVar[tuple[str, ...]] = ("substitutes",)
+
+    role: str
+    able: Substitutes
+    start: dt.date
+    seen: int  # the newest rule on the requester's page
+    reason: str
+
+    @override
+    def validate(self, uow: UnitOfWork) -> None:
+        require_valid(role=self.role in role_names(uow.session).roles, reason=self.reason.strip())
+
+    @override
+    def differences(self, uow: UnitOfWork) -> Sequence[Difference]:
+        at = max(uow.now, moment_of(self.start, dt.time()))
+        before = substitutes_at(uow.session, [self.role], at)[self.role]
+        return [
+            Difference((Value("substitute_field", "office"),), _roles(before.office), _roles(self.able.office)),
+            Difference((Value("substitute_field", "above"),), _roles(before.above), _roles(self.able.above)),
+            Difference((Value("substitute_field", "start"),), (), (day(self.start),)),
+        ]
+
+    @override
+    def apply(self, uow: UnitOfWork) -> dt.date:
+        begins = max(self.start, day_of(uow.now))
+        start = moment_of(begins, dt.time())
+        change_rule(
+            uow.session,
+            self.role,
+            self.able,
+            start=start,
+            seen=self.seen,
+            reason=self.reason,
+            actor=uow.actor,
+            now=uow.now,
+        )
+        return begins
+
+
+def _roles(roles: Sequence[str]) -> tuple[Value, ...]:
+    return tuple(Value("role", role) for role in roles)

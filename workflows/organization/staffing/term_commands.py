@@ -1,0 +1,314 @@
+"""Commands that end, transfer, correct or restore existing terms."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass, field
+from functools import partial
+from typing import TYPE_CHECKING, ClassVar
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+from typing_extensions import override
+
+from workflows.core.calendar import day_of
+from workflows.organization.approvals.change_queries import approver_of
+from workflows.organization.errors import PeriodRefused, StaffingRefused, UnknownRecord
+from workflows.organization.models import ActingOrder, Holding, Position, overlaps
+from workflows.organization.positions.acting_orders import withdraw_order
+from workflows.organization.positions.appointments import (
+    end_holding,
+    get_holding,
+    get_person,
+)
+from workflows.organization.positions.corrections import last_corrected_by
+from workflows.organization.positions.dates import begins, ends, last_day
+from workflows.organization.positions.reversals import (
+    correct_holding,
+    gives_way_to,
+    moved_from,
+    moved_to,
+    take_back_appointment,
+    take_back_end,
+)
+from workflows.organization.positions.start_times import first_moment
+from workflows.organization.positions.successions import move
+from workflows.organization.staffing.appointments import Appointed
+from workflows.organization.staffing.conflicts import ChangedMeanwhile, edited_fields
+from workflows.organization.staffing.notices import STAFF_NOTIFIER
+from workflows.organization.staffing.preview import Result, StaffingCommand
+from workflows.organization.staffing.rules import StaffingRules, open_holdings
+from workflows.organization.structure.offices import close_office
+from workflows.organization.units import get_unit
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+
+def term_fields(holding: Holding) -> dict[str, object]:
+    """Return the present values of the fields that `CorrectTerm` edits."""
+    return {"title": holding.title, "start": day_of(holding.valid_from), "end": last_day(holding.valid_to)}
+
+
+@dataclass(frozen=True, slots=True)
+class EndTerm(StaffingCommand[bool]):
+    """End a holding or an acting order now. The result is false if it had not begun, and so was cancelled."""
+
+    kind: ClassVar[str] = "end_term"
+    covers: ClassVar[tuple[str, ...]] = ("dismiss",)
+
+    term: int
+    reason: str
+    is_order: bool = False
+
+    def row(self, session: Session) -> Holding | ActingOrder:
+        """Return the term, or raise `UnknownRecord`."""
+        found = session.get(ActingOrder, self.term) if self.is_order else get_holding(session, self.term)
+        if found is None:
+            raise UnknownRecord(order=self.term)
+        return found
+
+    @override
+    def check(self, uow: UnitOfWork, /) -> None:
+        rules = StaffingRules(uow)
+        rules.require(rules.may_change(self.row(uow.session)))
+
+    @override
+    def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
+        row, rules = self.row(uow.session), StaffingRules(uow)
+        could_issue_alone = self.is_order and not rules.actions(orders=[row.position])
+        is_over = row.valid_to is not None and row.valid_to <= uow.now
+        if could_issue_alone or is_over or row.person_id == uow.actor.id:
+            return ()
+        return rules.actions(ends=[row.position])
+
+    @override
+    def subjects(self, session: Session, /) -> Collection[str]:
+        row = self.row(session)
+        return row.position, row.person_id
+
+    @override
+    def apply(self, uow: UnitOfWork, /) -> bool:
+        row = self.row(uow.session)
+        end = max(row.valid_from, uow.now)
+        if isinstance(row, Holding):
+            end_holding(uow.session, row.id, end=end, reason=self.reason, actor=uow.actor, now=uow.now)
+            STAFF_NOTIFIER.get().dismissed(uow, row, approver=approver_of(uow.session))
+        else:
+            withdraw_order(uow.session, row.id, end=end, reason=self.reason, actor=uow.actor, now=uow.now)
+            STAFF_NOTIFIER.get().acting_ended(uow.session, row, by=uow.actor.id, now=uow.now)
+        return end == uow.now
+
+
+@dataclass(frozen=True, slots=True)
+class HoldingCommand(StaffingCommand[Result]):
+    """Changes one holding. The actor must manage its person and staff its position."""
+
+    holding: int
+
+    def row(self, session: Session) -> Holding:
+        """Return the holding, or raise `UnknownRecord`."""
+        return get_holding(session, self.holding)
+
+    @override
+    def check(self, uow: UnitOfWork, /) -> None:
+        row, rules = self.row(uow.session), StaffingRules(uow)
+        rules.lock_person(row.person_id)
+        rules.require(rules.may_change(row))
+        uow.session.refresh(row, with_for_update=True)
+
+    @override
+    def subjects(self, session: Session, /) -> Collection[str]:
+        row = self.row(session)
+        return row.position, row.person_id
+
+
+@dataclass(frozen=True)
+class TransferPerson(HoldingCommand[Appointed]):
+    """End a holding, and appoint its person to another position from the same moment."""
+
+    kind: ClassVar[str] = "transfer_person"
+
+    position: str
+    start: dt.date
+    reason: str
+    title: str = ""
+
+    @override
+    def check(self, uow: UnitOfWork, /) -> None:
+        super().check(uow)
+        row, rules = self.row(uow.session), StaffingRules(uow)
+        rules.require(rules.may_staff(self.position))
+        if row not in open_holdings(uow, row.person_id):
+            raise PeriodRefused(f"Expected a position that the person still holds, but {row.id} has ended.")
+
+    @override
+    def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
+        row = self.row(uow.session)
+        return StaffingRules(uow).actions(begins=[self.position], ends=[row.position], gaining=[row.person_id])
+
+    @override
+    def subjects(self, session: Session, /) -> Collection[str]:
+        return self.position, *super().subjects(session)
+
+    @override
+    def apply(self, uow: UnitOfWork, /) -> Appointed:
+        person = self.row(uow.session).person_id
+        start = first_moment(uow.session, self.position, person, begins(self.start))
+        move(
+            uow.session, self.holding, self.position, at=start, title=self.title, reason=self.reason, actor=uow.actor,
+            now=uow.now,
+        )  # fmt: skip
+        return Appointed(person, start)
+
+
+@dataclass(frozen=True, slots=True)
+class CorrectTerm(HoldingCommand[None]):
+    """Correct the dates and the job title of a holding."""
+
+    kind: ClassVar[str] = "correct_term"
+
+    start: dt.date
+    end: dt.date | None
+    title: str
+    reason: str = ""
+    shown: Mapping[str, str] = field(default_factory=dict)  # the `term_fields` that the requester saw
+
+    @override
+    def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
+        row = self.row(uow.session)
+        start, end, _title = self._wanted(uow.session, row)
+        ends_later = row.valid_to is not None and (end is None or end > row.valid_to)
+        ends_earlier = end != row.valid_to and not ends_later
+        gaining = [row.person_id] if start < row.valid_from or ends_later else []
+        if start > row.valid_from and (predecessor := gives_way_to(uow.session, row)):
+            gaining.append(predecessor.person_id)
+        here, loses = [row.position], start > row.valid_from or ends_earlier
+        return StaffingRules(uow).actions(
+            begins=here if gaining else None, ends=here if loses else None, gaining=gaining
+        )
+
+    @override
+    def apply(self, uow: UnitOfWork, /) -> None:
+        start, end, title = self._wanted(uow.session, self.row(uow.session))
+        correct_holding(
+            uow.session,
+            self.holding,
+            title=title,
+            start=start,
+            end=end,
+            reason=self.reason,
+            actor=uow.actor,
+            now=uow.now,
+        )
+
+    def _wanted(self, session: Session, row: Holding) -> tuple[dt.datetime, dt.datetime | None, str]:
+        """Return the new start, end and title. A day that stays the same keeps its time of day."""
+
+        def changed_by(name: str) -> str | None:
+            if name == "end" and row.ended_by is not None:
+                return row.ended_by
+            column = {"start": "valid_from", "end": "valid_to"}.get(name, name)
+            return last_corrected_by(session, get_person(session, row.person_id), column)
+
+        typed, present = {"title": self.title, "start": self.start, "end": self.end}, term_fields(row)
+        edited = {one for one in edited_fields(typed, present, self.shown, changed_by) if typed[one] != present[one]}
+        end = ends(self.end) if self.end else None
+        return (
+            begins(self.start) if "start" in edited else row.valid_from,
+            end if "end" in edited else row.valid_to,
+            self.title if "title" in edited else row.title,
+        )
+
+
+@dataclass(frozen=True)
+class UndoEnd(HoldingCommand[None]):
+    """Let a holding continue as if nobody had ended it."""
+
+    kind: ClassVar[str] = "undo_end_of_term"
+
+    @override
+    def check(self, uow: UnitOfWork, /) -> None:
+        super().check(uow)
+        if not all(map(StaffingRules(uow).may_change, moved_to(uow.session, self.row(uow.session)))):
+            raise StaffingRefused
+
+    @override
+    def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
+        return StaffingRules(uow).undo_end_actions(self.row(uow.session))
+
+    @override
+    def apply(self, uow: UnitOfWork, /) -> None:
+        take_back_end(uow.session, self.holding, actor=uow.actor, now=uow.now)
+
+
+@dataclass(frozen=True, slots=True)
+class EarlierPositions:
+    """The positions that a person had left for an appointment that is now undone."""
+
+    restored: Sequence[str]
+    occupied: Sequence[str]
+
+
+@dataclass(frozen=True)
+class UndoAppointment(HoldingCommand[EarlierPositions]):
+    """Cancel an appointment that was a mistake."""
+
+    kind: ClassVar[str] = "undo_appointment"
+
+    reason: str
+
+    @override
+    def check(self, uow: UnitOfWork, /) -> None:
+        super().check(uow)
+        if not all(map(StaffingRules(uow).may_change, moved_from(uow.session, self.row(uow.session)))):
+            raise StaffingRefused
+
+    @override
+    def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
+        return StaffingRules(uow).undo_appointment_actions(self.row(uow.session))
+
+    @override
+    def apply(self, uow: UnitOfWork, /) -> EarlierPositions:
+        row = self.row(uow.session)
+        was_over = row.valid_to is not None and row.valid_to <= uow.now
+        restored, occupied = take_back_appointment(
+            uow.session, row.id, reason=self.reason, actor=uow.actor, now=uow.now
+        )
+        if not was_over:
+            STAFF_NOTIFIER.get().dismissed(uow, row, approver=approver_of(uow.session))
+        return EarlierPositions([one.position for one in restored], [one.position for one in occupied])
+
+
+@dataclass(frozen=True, slots=True)
+class CloseOffice(StaffingCommand[None]):
+    """Close an office, which ends all terms in it."""
+
+    kind: ClassVar[str] = "close_office"
+    covers: ClassVar[tuple[str, ...]] = ("dismiss",)
+
+    unit: str
+    reason: str
+
+    @override
+    def check(self, uow: UnitOfWork, /) -> None:
+        rules = StaffingRules(uow)
+        rules.require(rules.heads(self.unit))
+        office = get_unit(uow.session, self.unit)
+        uow.session.refresh(office, with_for_update=True)
+        if office.closed_at is not None:
+            raise ChangedMeanwhile({"closed_at": office.closed_at}, partial(last_corrected_by, uow.session, office))
+
+    @override
+    def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
+        there = select(Position.code).where(Position.unit == self.unit)
+        staffed: list[str] = []
+        for table in (Holding, ActingOrder):
+            open_terms = select(table.position).where(table.position.in_(there), overlaps(table, uow.now, None))
+            staffed += uow.session.scalars(open_terms.distinct())
+        return StaffingRules(uow).actions(ends=staffed or None)
+
+    @override
+    def apply(self, uow: UnitOfWork, /) -> None:
+        close_office(uow.session, self.unit, reason=self.reason, actor=uow.actor, now=uow.now)

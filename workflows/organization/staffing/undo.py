@@ -1,0 +1,164 @@
+"""Undoes a staff import. The register never deletes a term, so new rows are cancelled or closed instead."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any, ClassVar
+
+from sqlalchemy import select
+from typing_extensions import override
+
+from engine import SYSTEM
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.undo import (
+    UNDO_REASON,
+    Dependency,
+    NothingToUndo,
+    StaffRecord,
+    Use,
+    WrittenRow,
+    require_unused,
+)
+from workflows.organization.approvals.differences import Difference
+from workflows.organization.approvals.models import ChangeRequest
+from workflows.organization.approvals.undo import UndoImport, record_of
+from workflows.organization.errors import OfficeRefused, PositionTaken
+from workflows.organization.models import Absence, ActingOrder, Holding, Person, Unit
+from workflows.organization.positions.appointments import Appointment, check_free, get_person
+from workflows.organization.positions.corrections import correct
+from workflows.organization.positions.endings import bring_to_end
+from workflows.organization.positions.term_history import How, changing, keep_operator
+from workflows.organization.roles import split_group
+from workflows.organization.safeguards.two_person_rule import guard
+from workflows.organization.staffing.accounts import connected_accounts, update_accounts
+from workflows.organization.staffing.preview import Row, Term, register_differences
+from workflows.organization.staffing.rules import StaffingRules
+from workflows.organization.staffing.undo_dependencies import staff_dependencies
+from workflows.organization.staffing.undo_record import written_rows
+from workflows.organization.units import get_unit
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+
+@dataclass(frozen=True, slots=True)
+class UndoStaffImport(UndoImport):
+    """Cancel the imported appointments, resume the ended ones, and restore names and email addresses."""
+
+    kind: ClassVar[str] = "undo_staff_import"
+    imports: ClassVar[tuple[ImportKind, ...]] = (ImportKind.STAFF,)
+    covers: ClassVar[tuple[str, ...]] = ("appoint", "dismiss", "acting_order", "account_access")
+
+    @override
+    def authorize(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        uow.session.get_one(Unit, stored.scope, with_for_update=True)
+        if uow.actor.id != SYSTEM.id:
+            rules = StaffingRules(uow)
+            rules.require(rules.heads(stored.scope))
+            rules.require(
+                *map(rules.may_staff, {row.position for row in _rows(uow, stored) if isinstance(row, Holding)})
+            )
+
+    @override
+    def actions(self, uow: UnitOfWork, /) -> Sequence[str]:
+        """Count the action for which the import was approved, and each change in both directions."""
+        stored, rules = self.stored(uow), StaffingRules(uow)
+        rows, request = _rows(uow, stored), record_of(stored, StaffRecord).request
+        redated = [row for row, one in rows.items() if set(one.before) != {"title"}]
+        positions = {row.position for row in redated if isinstance(row, Holding)}
+        orders = {row.position for row in redated if isinstance(row, ActingOrder) and row.absence_id is None}
+        resuming = {row.person_id for row in redated if isinstance(row, Term) and rows[row].before}
+        return [
+            *uow.session.scalars(select(ChangeRequest.act).filter_by(id=request)),
+            *rules.actions(begins=positions, ends=positions or None, orders=orders or None, gaining=resuming),
+            *rules.rename_actions(_with_changed(rows, "name")),
+            *rules.address_actions(_with_changed(rows, "email")),
+        ]
+
+    @override
+    def dependencies(self, uow: UnitOfWork, stored: StoredImport, /) -> Iterable[Dependency]:
+        record = record_of(stored, StaffRecord)
+        if not record.rows:
+            raise NothingToUndo
+        return staff_dependencies(uow, stored, record, written_rows(uow.session, record))
+
+    @override
+    def written_items(self, uow: UnitOfWork, stored: StoredImport, /) -> dict[str, str]:
+        terms = (row for row in _rows(uow, stored) if isinstance(row, Holding))
+        return {str(row.id): get_person(uow.session, row.person_id).name for row in terms}
+
+    @override
+    def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
+        return register_differences(uow, self.apply)
+
+    @override
+    def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        session, rows = uow.session, _rows(uow, stored)
+        guard(session, uow.actor, "appoint", "dismiss")
+        for row, written in rows.items():
+            if written.before:
+                _restore(uow, row, written.before)
+            else:
+                _remove(uow, row)
+        session.flush()
+        resumed = [row for row, one in rows.items() if isinstance(row, Holding) and "valid_to" in one.before]
+        require_unused(_conflicts(uow, resumed))
+        if accounts := connected_accounts(session):
+            accounts.revoke_links(
+                uow, [row.id for row, one in rows.items() if isinstance(row, Person) and not one.before]
+            )
+        update_accounts(uow, renamed=_with_changed(rows, "name"), readdressed=_with_changed(rows, "email"))
+        if self.operator:
+            keep_operator(session, stored.scope, self.operator, actor=uow.actor, now=uow.now)
+
+
+def _rows(uow: UnitOfWork, stored: StoredImport) -> dict[Row, WrittenRow]:
+    return written_rows(uow.session, record_of(stored, StaffRecord))
+
+
+def _with_changed(rows: Mapping[Row, WrittenRow], column: str) -> list[str]:
+    return [one.key for one in rows.values() if column in one.before]
+
+
+def _correct(uow: UnitOfWork, row: Unit | Person | Holding, values: Mapping[str, object]) -> None:
+    correct(uow.session, row, values, reason=UNDO_REASON, actor=uow.actor, now=uow.now, by_list=True)
+
+
+def _remove(uow: UnitOfWork, row: Row) -> None:
+    if isinstance(row, Unit):
+        _correct(uow, row, {"closed_at": uow.now})
+    elif isinstance(row, Person):
+        row.left_at, row.email = uow.now, None
+    else:
+        bring_to_end(row, row.valid_from, UNDO_REASON, uow.actor, now=uow.now)
+
+
+def _restore(uow: UnitOfWork, row: Row, before: Mapping[str, Any]) -> None:
+    if not isinstance(row, Term):
+        _correct(uow, row, before)
+        return
+    if isinstance(row, Holding) and "title" in before:
+        _correct(uow, row, {"title": before["title"]})
+    how = How.TAKEN_BACK if "valid_to" in before else How.SUBSTITUTE
+    with changing(row, how, reason=UNDO_REASON, actor=uow.actor, now=uow.now):
+        for column in sorted(before):  # ended_at resets ended_request_id, so it comes first
+            setattr(row, column, before[column])
+    if "valid_to" in before and not isinstance(row, Absence):
+        row.settled_at = None
+
+
+def _conflicts(uow: UnitOfWork, resumed: Sequence[Holding]) -> Iterator[Dependency]:
+    """Yield who occupies the position of a resumed term by now, or the office that has closed."""
+    for row in resumed:
+        try:
+            check_free(
+                uow.session,
+                Appointment(row.person_id, row.position, row.valid_from, row.valid_to),
+                beside=row.id,
+                now=uow.now,
+            )
+        except PositionTaken as error:
+            yield Dependency(Use.APPOINTED, get_person(uow.session, str(error.facts["by"])).name)
+        except OfficeRefused:
+            yield Dependency(Use.EDITED, get_unit(uow.session, split_group(row.position)[1]).name_th)

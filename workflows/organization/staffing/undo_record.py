@@ -1,0 +1,102 @@
+"""Records every row that a staff import writes, including the acting orders and absences that end with a term."""
+
+from __future__ import annotations
+
+import datetime as dt
+import hashlib
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from contextlib import contextmanager
+from typing import TYPE_CHECKING, Any, Final
+
+from sqlalchemy import event, select, update
+from sqlalchemy.orm import Session
+from sqlalchemy.orm.attributes import get_history
+
+from workflows.core.database.running_command import running_request
+from workflows.imports.codec import dump
+from workflows.imports.models import ImportKind, ImportState, StoredImport
+from workflows.imports.undo import (
+    StaffRecord,
+    WrittenRow,
+)
+from workflows.organization.delegation.dependent_terms import update_dependent_terms
+from workflows.organization.models import Absence, ActingOrder, Holding, Person, Unit
+from workflows.organization.staffing.accounts import account_users
+from workflows.organization.staffing.notices import STAFF_NOTIFIER
+from workflows.organization.staffing.preview import Row
+from workflows.organization.structure.undone_imports import undone_people
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+_COMPARED: Final[Mapping[type[Row], tuple[str, ...]]] = {
+    Unit: ("name_th", "name_en", "sector", "owes_data", "closed_at"),
+    Person: ("name", "email", "left_at"),
+    Holding: ("valid_from", "valid_to", "title"),
+    ActingOrder: ("valid_from", "valid_to"),
+    Absence: ("valid_from", "valid_to", "substitute_id"),
+}
+_END_DETAILS: Final = ("ended_by", "ended_at", "end_reason", "was_until", "acted_until", "ended_request_id")
+
+
+@contextmanager
+def recording_staff(uow: UnitOfWork, stored: StoredImport) -> Iterator[None]:
+    """Record in an import what the block writes to the register."""
+    session = uow.session
+    added: dict[Row, dict[str, Any]] = {}
+    changed: dict[Row, dict[str, Any]] = {}
+    reusable = set(undone_people(session, stored.scope))
+
+    def collect(*_flush: object) -> None:
+        added.update({row: {} for row in session.new if isinstance(row, Row)})
+        for row in session.dirty:
+            if isinstance(row, Person) and row in reusable:
+                added[row] = {}
+            elif isinstance(row, Row) and (before := _earlier_values(row)):
+                # Reopening an office that an undo has closed counts as adding it.
+                changed[row] = {} if "closed_at" in before else before | changed.get(row, {})
+
+    session.flush()
+    event.listen(session, "before_flush", collect)
+    try:
+        yield
+        update_dependent_terms(session, STAFF_NOTIFIER.get().acting_end_moved)
+    finally:
+        event.remove(session, "before_flush", collect)
+    rows = [WrittenRow(row.__tablename__, _key(row), old, digest(row, old)) for row, old in (changed | added).items()]
+    readdressed = {row.id for row, old in changed.items() if isinstance(row, Person) and "email" in old}
+    people = {row.id for row in added if isinstance(row, Person)} | (readdressed - account_users(session, readdressed))
+    stored.undo = dump(StaffRecord(rows, sorted(people), running_request()))
+
+
+def written_rows(session: Session, record: StaffRecord) -> dict[Row, WrittenRow]:
+    """Lock and return the rows of a record."""
+    found: dict[Row, WrittenRow] = {}
+    for table in _COMPARED:
+        if written := {one.key: one for one in record.rows if one.table == table.__tablename__}:
+            key = table.__mapper__.primary_key[0]
+            rows: Iterable[Any] = session.scalars(select(table).where(key.in_(written)).order_by(key).with_for_update())
+            found |= {row: written[_key(row)] for row in rows}
+    return found
+
+
+def erase_records(session: Session, person: str) -> None:
+    """Delete the records that mention a person, because they may hold an earlier email address."""
+    applied = update(StoredImport).filter_by(kind=ImportKind.STAFF.value, state=ImportState.APPLIED.value)
+    session.execute(applied.where(StoredImport.undo.contains(dump(person), autoescape=True)).values(undo=None))
+
+
+def digest(row: Row, changed: Collection[str]) -> str:
+    """Return a hash of the present values of the changed columns, or of all columns of a new row."""
+    values = (getattr(row, name) for name in _COMPARED[type(row)] if not changed or name in changed)
+    plain = [one.astimezone(dt.UTC) if isinstance(one, dt.datetime) else one for one in values]
+    return hashlib.sha256(dump(plain).encode()).hexdigest()[:16]
+
+
+def _key(row: Row) -> str | int:
+    return row.code if isinstance(row, Unit) else row.id
+
+
+def _earlier_values(row: Row) -> dict[str, Any]:
+    histories = {name: get_history(row, name) for name in (*_COMPARED[type(row)], *_END_DETAILS) if hasattr(row, name)}
+    return {name: next(iter(one.deleted), None) for name, one in histories.items() if one.has_changes()}

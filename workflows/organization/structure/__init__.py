@@ -1,0 +1,1 @@
+"""These modules describe offices, districts and regions, and which units an installation serves."""

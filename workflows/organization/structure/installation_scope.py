@@ -1,0 +1,117 @@
+"""Whom an installation serves, which bodies are therefore external, and when each unit adopted it."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection
+from typing import Final
+
+from sqlalchemy import ColumnElement, func, select, true
+from sqlalchemy.orm import Session
+
+from engine import Actor, Prepared
+from workflows.core.calendar import day_of
+from workflows.core.errors import DomainError
+from workflows.organization.geography import NATION, clusters, province_of, provinces, provinces_around
+from workflows.organization.models import Adoption, Holding, Position, ScopeChange, covers
+from workflows.organization.positions.capacities import filled
+from workflows.organization.roles import ADDED_PREFIX, ADMINISTRATOR, WITHOUT_TASKS, group
+
+_SERVED: Final = Prepared(
+    select(ScopeChange.serves).where(ScopeChange.id == select(func.max(ScopeChange.id)).scalar_subquery())
+)
+
+
+class UnknownScope(DomainError):
+    """Expected the code of a province (TH-55), a cluster (NU2) or the nation (TH)."""
+
+    code = "unknown_scope"
+
+
+def served(session: Session) -> str:
+    """Return the code of the province or cluster that the installation serves, or `NATION`."""
+    return _SERVED.scalar(session.connection(), {}) or NATION
+
+
+def served_at(session: Session, at: dt.datetime) -> str:
+    """Return whom the installation served at a moment."""
+    changes = select(ScopeChange.serves).where(ScopeChange.at <= at)
+    return session.scalar(changes.order_by(ScopeChange.id.desc()).limit(1)) or NATION
+
+
+def staffed_units(session: Session) -> frozenset[str] | None:
+    """Return the served unit and all its member provinces, with or without staff; None in a national installation."""
+    unit = served(session)
+    return None if unit == NATION else frozenset({unit, *provinces_around(unit)})
+
+
+def planner_of(unit: str) -> str:
+    """Return the position that writes the plan of a province or cluster."""
+    return group("cluster_office" if unit in clusters() else "province_strategy", unit)
+
+
+def is_own_planner(session: Session, groups: Collection[str]) -> bool:
+    """Tell whether one of these positions plans for the served unit. A national installation has no such position."""
+    unit = served(session)
+    return unit != NATION and planner_of(unit) in groups
+
+
+def served_units(session: Session, at: dt.datetime) -> frozenset[str] | None:
+    """Return the provinces and clusters that plan here, or None in a national installation.
+
+    A member province works in its cluster's installation once it has a planner there.
+    """
+    unit = served(session)
+    if unit == NATION:
+        return None
+    if unit in provinces():
+        return frozenset({unit})
+    planners = {group("province_strategy", member): member for member in provinces_around(unit)}
+    return frozenset({unit, *(planners[position] for position in filled(session, planners, at))})
+
+
+def is_external(session: Session, unit: str, at: dt.datetime) -> bool:
+    """Tell whether a unit works outside this installation. An office belongs to its province."""
+    units = served_units(session, at)
+    return units is not None and (province_of(unit) or unit) not in units
+
+
+def offered_positions(session: Session, at: dt.datetime) -> ColumnElement[bool]:
+    """Return the condition that hides the empty posts of external national bodies."""
+    if served(session) == NATION:
+        return true()
+    held = select(Holding.id).where(Holding.position == Position.code, covers(Holding, at)).exists()
+    own = Position.role.in_([ADMINISTRATOR, *WITHOUT_TASKS]) | Position.role.startswith(ADDED_PREFIX)
+    return (Position.unit != NATION) | own | held
+
+
+def serve(session: Session, unit: str, *, actor: Actor, now: dt.datetime) -> bool:
+    """Set whom the installation serves, and return whether that is a change. Open tasks are not touched.
+
+    Raises:
+        UnknownScope: The code is not that of a province, a cluster or the nation.
+    """
+    if unit != NATION and unit not in provinces() and unit not in clusters():
+        raise UnknownScope(field="serves", unit=unit)
+    if unit == served(session):
+        return False
+    session.add(ScopeChange(serves=unit, actor=actor.id, capacity=actor.capacity, at=now))
+    if unit != NATION:
+        adopt(session, unit, now)
+    session.flush()
+    return True
+
+
+def adopt(session: Session, unit: str, now: dt.datetime) -> dt.date:
+    """Fix today as the adoption date of a province or cluster unless it has one, and return its date."""
+    row = session.get(Adoption, unit)
+    if row is None:
+        session.add(row := Adoption(unit=unit, adopted_on=day_of(now)))
+        session.flush()
+    return row.adopted_on
+
+
+def adopted_on(session: Session, unit: str, now: dt.datetime) -> dt.date:
+    """Return the adoption date of a unit. For a unit that has not started yet, that is today."""
+    row = session.get(Adoption, unit)
+    return row.adopted_on if row is not None else day_of(now)

@@ -1,0 +1,1 @@
+"""This area covers opinions, stakeholders, invitations, surveys, committees and partnerships."""

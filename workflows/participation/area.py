@@ -1,0 +1,83 @@
+"""What the participation area contributes to the engine."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy.orm import Session
+
+from workflows.core.ordering import Ordered
+from workflows.organization.authority import Authority
+from workflows.participation.committees.process import MEETING
+from workflows.participation.invitations.issuing import issue_links
+from workflows.participation.opinions.answers.agency_tasks import (
+    OFFICE_ANSWERS,
+    TasksOfEndedRounds,
+    mark_stopped_rounds,
+)
+from workflows.participation.opinions.closing_orders import RecordClosingOrder
+from workflows.participation.opinions.intake.undo import UndoOpinionImport
+from workflows.participation.opinions.process.contract import CONSULTATION
+from workflows.participation.opinions.process.guards import guard_rounds, guarded
+from workflows.participation.opinions.process.handlers import CONSULTATION_INVERSES, ConsultationHandlers
+from workflows.participation.partnerships.offers import OFFER
+from workflows.participation.partnerships.process import AGREEMENT
+from workflows.participation.partnerships.tasks import COMMITMENT
+from workflows.participation.stakeholders.undo import UndoStakeholderImport
+from workflows.participation.surveys.undo import UndoSurveyImport
+from workflows.plans.consultation.parties import Parties
+from workflows.plans.declarations import HandlerTable, PlanningArea
+from workflows.plans.documents.annexes import ANSWERS_ANNEX
+from workflows.plans.models import Consultation, Edition
+from workflows.plans.tracking.progress import WorkingDays
+
+if TYPE_CHECKING:
+    from engine import Duty, EventListener
+    from workflows.plans.documents.rendering.filled_forms import Sheet
+
+
+def _handlers(lower: HandlerTable, parties: Parties) -> HandlerTable:
+    return {**guarded(lower), **ConsultationHandlers(parties, issue_links).table()}
+
+
+def _planning_listeners(_working_days: WorkingDays) -> list[Ordered[EventListener]]:
+    return [
+        Ordered(20, guard_rounds),
+        Ordered(70, mark_stopped_rounds),
+    ]
+
+
+def _scheduled_jobs(_authority: Authority) -> list[Ordered[Duty]]:
+    return [
+        Ordered(100, TasksOfEndedRounds()),
+    ]
+
+
+def _answers_annex(session: Session, consultation: Consultation, edition: Edition) -> Sheet:
+    """Import the renderers on first use, so that a command that prints nothing starts without them."""
+    from workflows.participation.documents.opinion_answers import annex_of
+
+    return annex_of(session, consultation, edition)
+
+
+AREA: Final = PlanningArea(
+    handlers=_handlers,
+    inverses=CONSULTATION_INVERSES,
+    planning_listeners=_planning_listeners,
+    bindings=(
+        Ordered(30, OFFICE_ANSWERS),
+        Ordered(120, MEETING),
+        Ordered(130, AGREEMENT),
+        Ordered(140, COMMITMENT),
+        Ordered(150, OFFER),
+    ),
+    contracts=(Ordered(10, CONSULTATION),),
+    commands=(
+        RecordClosingOrder,
+        UndoOpinionImport,
+        UndoStakeholderImport,
+        UndoSurveyImport,
+    ),
+    provides=(ANSWERS_ANNEX.provided_by(_answers_annex),),
+    scheduled_jobs=_scheduled_jobs,
+)

@@ -1,0 +1,160 @@
+"""Plans, calls, postpones, cancels and closes meetings. The process `committee-meeting` decides their order."""
+
+from __future__ import annotations
+
+import datetime as dt
+import re
+from dataclasses import dataclass
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from engine import UnitOfWork
+from workflows.core.calendar import day_of, read_calendar
+from workflows.core.fiscal_years import to_buddhist_year
+from workflows.organization.bodies import Body
+from workflows.organization.geography import areas_or_nation
+from workflows.organization.structure.installation_scope import planner_of
+from workflows.participation.committees.agenda import checked, order_pack
+from workflows.participation.committees.errors import (
+    InvalidClosingTime,
+    InvalidNumber,
+    InvalidSeats,
+    WrongStage,
+)
+from workflows.participation.committees.models import OPEN, Committee, Meeting, Stage
+from workflows.participation.committees.permissions import secretary_of, signer_of, writable_meeting
+from workflows.participation.committees.process import CALL, HOLD, MEETING, check_notice, meeting_at
+from workflows.participation.committees.quorum_and_votes import Presence
+from workflows.participation.committees.seats import MAX_LINE, committee_name, copy_seats
+from workflows.participation.stakeholders.permissions import access_of
+from workflows.plans.models import Decision, Document
+from workflows.plans.rules.meeting_numbers import meeting_number
+from workflows.processes.contracts import Action
+
+_DAYS_FOR_MINUTES: Final = 10  # working days
+_NUMBER: Final = re.compile(r"(พิเศษ )?[0-9]{1,3}/25[0-9]{2}")
+
+
+@dataclass(frozen=True, slots=True)
+class Schedule:
+    """When and where a committee meets, with the reason for short notice or a postponement."""
+
+    day: dt.date
+    starts: dt.time
+    place: str
+    reason: str = ""
+
+
+def next_number(session: Session, unit: str, day: dt.date) -> str:
+    """Suggest the year's next number, also counting resolutions on plans that were recorded without a meeting."""
+    suffix = f"/{to_buddhist_year(day.year)}"
+    bodies = Decision.body.in_([Body.PROVINCE_COMMITTEE, Body.CLUSTER_COMMITTEE])
+    typed = select(Decision.meeting_no).join(Document, Document.id == Decision.document_id)
+    used = [*_numbers(session, unit), *session.scalars(typed.where(Document.unit == unit, bodies))]
+    serials = (one.removesuffix(suffix) for one in used if one and one.endswith(suffix))
+    return f"{max((int(one) for one in serials if one.isdecimal()), default=0) + 1}{suffix}"
+
+
+def plan_meeting(uow: UnitOfWork, unit: str, number: str, schedule: Schedule) -> Meeting:
+    """Create a meeting with an empty agenda and start its process."""
+    access_of(uow).require_write(unit)
+    if (committee := uow.session.get(Committee, unit, with_for_update=True)) is None:
+        raise InvalidSeats
+    if not _NUMBER.fullmatch(number := meeting_number(number)) or number in _numbers(uow.session, unit):
+        raise InvalidNumber(field="number")
+    meeting = Meeting(unit=unit, number=number, stage=Stage.DRAFT)
+    copy_seats(committee, meeting)
+    _schedule(uow, meeting, schedule)
+    variables = {
+        "organisers": [secretary_of(unit), planner_of(unit)],
+        "signer": signer_of(uow, unit),
+        "outcome": "",  # diagrams of earlier releases read it before the signature
+        "is_correction": False,
+        "due": _due_days(uow, meeting),
+    }
+    MEETING.start(uow, meeting, unit, f"ประชุม {committee_name(unit)} ครั้งที่ {number}", variables)
+    return meeting
+
+
+def reschedule(uow: UnitOfWork, meeting_id: int, schedule: Schedule) -> None:
+    """Change the time or place. After the notice, another day needs a reason and clears the attendance."""
+    meeting = _without_resolution(uow, meeting_id)
+    is_moved = schedule.day != meeting.day
+    if meeting.stage == Stage.CALLED and is_moved:
+        checked(schedule.reason, "reason", required=True)
+        meeting.postponed_from, meeting.called_on, meeting.chair = meeting.day, day_of(uow.now), 0
+        for member in meeting.members:
+            member.presence, member.representative = Presence.ABSENT, ""
+    _schedule(uow, meeting, schedule)
+    if is_moved:
+        _move_due_date(uow, meeting)
+    if meeting.stage == Stage.CALLED:
+        order_pack(uow, meeting_id)
+
+
+def cancel(uow: UnitOfWork, meeting_id: int, reason: str) -> None:
+    """Cancel a meeting that has resolved nothing. Its items wait again."""
+    meeting = _without_resolution(uow, meeting_id)
+    reason = checked(reason, "reason", MAX_LINE, required=True)
+    meeting.recorded_by = uow.actor.id
+    MEETING.stop(uow, meeting, reason)
+
+
+def call(uow: UnitOfWork, meeting_id: int) -> None:
+    """Issue the notice and order the pack."""
+    order_pack(uow, meeting_id)
+    _complete(uow, meeting_id, CALL)
+
+
+def close(uow: UnitOfWork, meeting_id: int, ends: dt.time | None = None) -> None:
+    """Submit the minutes, with the closing time if given. Undecided items wait again."""
+    if ends is not None:
+        meeting = meeting_at(uow, meeting_id, HOLD)
+        if ends <= meeting.starts:
+            raise InvalidClosingTime(field="ends")
+        meeting.ends = ends
+    _complete(uow, meeting_id, HOLD)
+
+
+def _complete(uow: UnitOfWork, meeting_id: int, action: Action) -> None:
+    meeting = meeting_at(uow, meeting_id, action)
+    MEETING.complete(uow, meeting, action, {"signer": signer_of(uow, meeting.unit)})
+
+
+def _due_days(uow: UnitOfWork, meeting: Meeting) -> dict[str, str]:
+    """Return the ISO dates for the notice and the minutes by step. Neither is in the past."""
+    days_off, today = read_calendar(uow.session, areas_or_nation(meeting.unit)).days_off, day_of(uow.now)
+    notice = days_off.last_working(max(meeting.day, today) - dt.timedelta(days=meeting.rules.notice_days))
+    minutes = days_off.shift(max(meeting.day, today), _DAYS_FOR_MINUTES)
+    return {CALL.step: max(notice, days_off.next_working(today)).isoformat(), HOLD.step: minutes.isoformat()}
+
+
+def _move_due_date(uow: UnitOfWork, meeting: Meeting) -> None:
+    due = _due_days(uow, meeting)
+    reason = "เปลี่ยนวันประชุม"
+    with uow.as_system():
+        uow.instances.set_variables(meeting.instance_id, {"due": due}, reason=reason)
+        for task in MEETING.open_tasks(uow, meeting):
+            action = MEETING.action_of(uow, task)
+            if task.due_at and action and action.step in due:
+                shift = dt.date.fromisoformat(due[action.step]) - day_of(task.due_at)
+                uow.tasks.set_due(task.id, task.due_at + shift, reason=reason)
+
+
+def _without_resolution(uow: UnitOfWork, meeting_id: int) -> Meeting:
+    if (meeting := writable_meeting(uow, meeting_id, *OPEN)).has_resolved:
+        raise WrongStage
+    return meeting
+
+
+def _numbers(session: Session, unit: str) -> set[str]:
+    return set(session.scalars(select(Meeting.number).where(Meeting.unit == unit, Meeting.stage != Stage.CANCELLED)))
+
+
+def _schedule(uow: UnitOfWork, meeting: Meeting, schedule: Schedule) -> None:
+    meeting.day, meeting.starts = schedule.day, schedule.starts
+    meeting.place = checked(schedule.place, "place", MAX_LINE, required=True)
+    meeting.reason = checked(schedule.reason, "reason", MAX_LINE)
+    check_notice(meeting, meeting.called_on or day_of(uow.now))

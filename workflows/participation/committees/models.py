@@ -1,0 +1,225 @@
+"""The tables of committees and their meetings."""
+
+from __future__ import annotations
+
+import hashlib
+from dataclasses import dataclass
+from enum import IntEnum, StrEnum
+
+from sqlalchemy import ForeignKey, LargeBinary
+from sqlalchemy.orm import Mapped, mapped_column, relationship
+
+from engine import Base
+from workflows.core.database.columns import Day, Key, Moment, Ref, Time, Txt
+from workflows.core.database.payloads import dump_payload, load_payload
+from workflows.organization.models import Unit
+from workflows.participation.committees.quorum_and_votes import Quorum, Rules, Votes, count_quorum
+
+
+class Stage(StrEnum):
+    """How far a meeting is. Only the actions of its process change this."""
+
+    DRAFT = "draft"
+    CALLED = "called"
+    SIGNING = "signing"
+    SIGNED = "signed"
+    CONCLUDED = "concluded"  # held, under a diagram that asks for no signature
+    CANCELLED = "cancelled"
+
+
+OPEN = (Stage.DRAFT, Stage.CALLED)
+
+
+class AgendaSection(IntEnum):
+    """The customary headings of an agenda, by their numbers."""
+
+    ANNOUNCEMENTS = 1
+    LAST_MINUTES = 2
+    INFORMATION = 3
+    DECISION = 4
+    OTHER = 5
+
+
+@dataclass(frozen=True, slots=True)
+class Resolution:
+    """What was resolved, and by whom. Without `votes`, nobody objected."""
+
+    wording: str
+    quorum: Quorum
+    votes: Votes | None
+    attending: tuple[int, ...] = ()  # the seats that counted as present before any recusal
+
+
+def digest(*values: object) -> str:
+    """Return a hash by which a later change of these values is noticed."""
+    return hashlib.sha256(dump_payload({"values": list(values)}).encode()).hexdigest()
+
+
+class Seat(Base):
+    """A seat, which belongs to a position. The first seat is the chair's."""
+
+    __tablename__ = "committee_seat"
+
+    id: Mapped[Key]
+    unit: Mapped[Txt] = mapped_column(ForeignKey("committee.unit"), index=True)
+    title: Mapped[Txt]
+    holder: Mapped[Txt]
+
+
+class Committee(Base):
+    """The committee of a province or cluster. Commands lock this row."""
+
+    __tablename__ = "committee"
+
+    unit: Mapped[Txt] = mapped_column(ForeignKey(Unit.code), primary_key=True)
+    settings: Mapped[Txt]
+
+    seats: Mapped[list[Seat]] = relationship(order_by=Seat.id, cascade="all, delete-orphan")
+
+    @property
+    def rules(self) -> Rules:
+        """The rules for meetings that have not begun."""
+        return load_payload(self.settings, Rules)
+
+    @property
+    def mark(self) -> str:
+        """The hash of the seats and rules."""
+        return digest(self.settings, [(one.title, one.holder) for one in self.seats])
+
+
+class Member(Base):
+    """A seat as it was at one meeting."""
+
+    __tablename__ = "committee_member"
+
+    meeting_id: Mapped[Ref] = mapped_column(ForeignKey("committee_meeting.id"), primary_key=True)
+    seat: Mapped[int] = mapped_column(primary_key=True)  # from 1
+    title: Mapped[Txt]
+    holder: Mapped[Txt]
+    presence: Mapped[Txt]
+    representative: Mapped[Txt] = mapped_column(default="")
+
+    @property
+    def label(self) -> str:
+        """The position, with its holder if known."""
+        return f"{self.title} ({self.holder})" if self.holder else self.title
+
+
+class Item(Base):
+    """An agenda item."""
+
+    __tablename__ = "committee_item"
+
+    id: Mapped[Key]
+    meeting_id: Mapped[Ref] = mapped_column(ForeignKey("committee_meeting.id"), index=True)
+    section: Mapped[int] = mapped_column(default=AgendaSection.DECISION.value)
+    position: Mapped[int]
+    source: Mapped[Txt] = mapped_column(index=True)  # the key of its `Matter`
+    title: Mapped[Txt]
+    summary: Mapped[Txt]
+    shown: Mapped[Txt]  # identifies the edition or figures that the committee has before it
+    revised: Mapped[bool] = mapped_column(default=False)  # replaced after the notice
+    discussion: Mapped[Txt] = mapped_column(default="")
+    dissent: Mapped[Txt] = mapped_column(default="")
+    recusals: Mapped[Txt] = mapped_column(default="")  # seat numbers, separated by spaces
+    chair: Mapped[int] = mapped_column(default=0)  # a seat number, or 0 for the meeting's chair
+    outcome: Mapped[Txt] = mapped_column(default="")
+    result: Mapped[Txt] = mapped_column(default="")
+
+    @property
+    def is_for_information(self) -> bool:
+        """Whether the committee is asked only to take note."""
+        return self.section in {AgendaSection.ANNOUNCEMENTS, AgendaSection.INFORMATION}
+
+    @property
+    def recused(self) -> list[int]:
+        """The seats that leave the room for this item."""
+        return [int(one) for one in self.recusals.split()]
+
+    @property
+    def resolution(self) -> Resolution | None:
+        """The resolution, once it is recorded."""
+        return load_payload(self.result, Resolution) if self.result else None
+
+
+class Meeting(Base):
+    """A meeting, with its own copy of the seats and rules."""
+
+    __tablename__ = "committee_meeting"
+
+    id: Mapped[Key]
+    unit: Mapped[Txt] = mapped_column(ForeignKey(Committee.unit), index=True)
+    number: Mapped[Txt]
+    day: Mapped[Day]
+    starts: Mapped[Time]
+    ends: Mapped[Time | None]
+    place: Mapped[Txt]
+    reason: Mapped[Txt]  # for short notice, postponement or cancellation
+    stage: Mapped[Txt]
+    settings: Mapped[Txt]
+    instance_id: Mapped[Txt] = mapped_column(index=True)
+    called_on: Mapped[Day | None]
+    postponed_from: Mapped[Day | None]
+    chair: Mapped[int] = mapped_column(default=0)  # a seat number, or 0 until attendance is recorded
+    guests: Mapped[Txt] = mapped_column(default="")
+    correction: Mapped[Txt] = mapped_column(default="")  # why the minutes were returned
+    recorded_by: Mapped[Txt] = mapped_column(default="")
+    signed_by: Mapped[Txt] = mapped_column(default="")
+    signed_at: Mapped[Moment | None]
+    sha256: Mapped[Txt] = mapped_column(default="")  # of the signed record; the audit trail has a copy
+
+    members: Mapped[list[Member]] = relationship(order_by=Member.seat, cascade="all, delete-orphan")
+    items: Mapped[list[Item]] = relationship(order_by=(Item.section, Item.position), cascade="all, delete-orphan")
+
+    @property
+    def rules(self) -> Rules:
+        """The rules of this meeting."""
+        return load_payload(self.settings, Rules)
+
+    @property
+    def has_resolved(self) -> bool:
+        """Whether any item has a resolution."""
+        return any(one.outcome for one in self.items)
+
+    @property
+    def agenda_mark(self) -> str:
+        """The hash of what a pack contains."""
+        items = [(one.section, one.title, one.summary, one.shown) for one in self.items]
+        return digest(self.number, self.day, self.starts, self.place, self.reason, self.called_on, items)
+
+    @property
+    def attendance_mark(self) -> str:
+        """The hash of the attendance and the rules."""
+        members = [(one.label, str(one.presence), one.representative) for one in self.members]
+        return digest(self.settings, self.chair, self.guests, members)
+
+    def item_mark(self, item: Item) -> str:
+        """Return the hash of what a resolution on an item rests on."""
+        notes = item.recusals, item.chair, item.discussion, item.dissent
+        return digest(self.attendance_mark, item.shown, *notes, item.result)
+
+    def items_in(self, section: int) -> list[Item]:
+        """Return the items under one heading."""
+        return [one for one in self.items if one.section == section]
+
+    def number_of(self, item: Item) -> str:
+        """Return an item's number on the agenda, such as 4.1."""
+        return f"{item.section}.{self.items_in(item.section).index(item) + 1}"
+
+    def quorum(self, item: Item | None = None) -> Quorum:
+        """Return the quorum of the meeting or of an item. A resolved item keeps the quorum that it had."""
+        if item and (resolution := item.resolution):
+            return resolution.quorum
+        return count_quorum(self.rules, {one.seat: one.presence for one in self.members}, item.recused if item else ())
+
+
+class Pack(Base):
+    """The latest PDF pack of a meeting."""
+
+    __tablename__ = "committee_pack"
+
+    meeting_id: Mapped[Ref] = mapped_column(ForeignKey(Meeting.id), primary_key=True)
+    agenda_mark: Mapped[Txt]
+    omitted: Mapped[Txt]  # the names of files that must be sent separately, one per line
+    made_at: Mapped[Moment]
+    body: Mapped[bytes] = mapped_column(LargeBinary, deferred=True)

@@ -1,0 +1,145 @@
+"""The actions and requirements of the process `committee-meeting`. A meeting's stage follows from the actions."""
+
+from __future__ import annotations
+
+import datetime as dt
+from typing import Final
+
+from sqlalchemy.orm import Session
+
+import engine
+from engine import InstanceState, UnitOfWork
+from workflows.core.calendar import day_of
+from workflows.core.database.handler_context import Acting
+from workflows.core.form_values import text
+from workflows.organization.assignees import COMMITTEE_MEETING
+from workflows.participation.committees.agenda import checked
+from workflows.participation.committees.errors import InvalidAgenda, NotHeld, ShortNotice, WrongStage
+from workflows.participation.committees.models import OPEN, Meeting, Stage, digest
+from workflows.participation.committees.permissions import lock, writable_meeting
+from workflows.processes.bindings.binding import Binding, Effects
+from workflows.processes.contracts import Action, Contract, Ground, Reason, Required
+
+CALL: Final = Action("meeting.call", "call_meeting")
+HOLD: Final = Action("meeting.hold", "record_committee_meeting")
+SIGN: Final = Action("meeting.sign", "sign_minutes", answers=("outcome", "comment"), outcomes=("sign", "return"))
+
+_NOTICE: Final = Reason(
+    Ground.LAW,
+    "Members must get a written notice before the committee meets.",
+    "ต้องมีหนังสือนัดประชุมถึงกรรมการก่อนการประชุม",
+)
+_MINUTES: Final = Reason(
+    Ground.LAW,
+    "A meeting must have written minutes, and this step records its attendance and resolutions.",
+    "การประชุมต้องมีรายงานเป็นหนังสือ และขั้นตอนนี้ใช้บันทึกผู้มาประชุมและมติ",
+)
+CONTRACT: Final = Contract(
+    COMMITTEE_MEETING,
+    (CALL, HOLD, SIGN),
+    (Required(CALL, _NOTICE, before=(HOLD,)), Required(HOLD, _MINUTES, before=(SIGN,), to_finish=True)),
+)
+
+
+def meeting_at(uow: UnitOfWork, meeting_id: int, action: Action) -> Meeting:
+    """Lock and return a meeting that the actor keeps, and whose process waits at the step of an action."""
+    meeting = writable_meeting(uow, meeting_id, *OPEN)
+    if MEETING.open_task(uow, meeting, action) is None:
+        raise WrongStage
+    return meeting
+
+
+def check_notice(meeting: Meeting, called_on: dt.date) -> None:
+    """Raise `ShortNotice` if the notice period is too short and the meeting gives no reason."""
+    if (meeting.day - called_on).days < meeting.rules.notice_days and not meeting.reason:
+        raise ShortNotice(field="reason")
+
+
+def _prepare(_acting: Acting, meeting: Meeting, _event: engine.events.TaskEvent) -> None:
+    _reopen(meeting, Stage.DRAFT)
+
+
+def _issue_notice(acting: Acting, meeting: Meeting, _event: engine.events.TaskCompleted) -> None:
+    if not meeting.items:
+        raise InvalidAgenda
+    meeting.stage = Stage.CALLED
+    meeting.called_on = day_of(acting.now)
+    check_notice(meeting, meeting.called_on)
+
+
+def _convene(_acting: Acting, meeting: Meeting, _event: engine.events.TaskEvent) -> None:
+    _reopen(meeting, Stage.CALLED)
+
+
+def _submit_minutes(acting: Acting, meeting: Meeting, _event: engine.events.TaskCompleted) -> None:
+    if not meeting.chair:
+        raise NotHeld
+    meeting.stage = Stage.SIGNING
+    meeting.recorded_by = acting.actor.id
+    meeting.correction = ""
+
+
+def _await_signature(_acting: Acting, meeting: Meeting, _event: engine.events.TaskEvent) -> None:
+    _reopen(meeting, Stage.SIGNING)
+
+
+def _sign(acting: Acting, meeting: Meeting, event: engine.events.TaskCompleted) -> None:
+    if text(event.variables, "outcome") != "sign":
+        meeting.correction = checked(text(event.variables, "comment"), "comment", required=True)
+        return
+    if not meeting.chair:
+        raise NotHeld
+    meeting.stage = Stage.SIGNED
+    meeting.signed_by = acting.actor.id
+    meeting.signed_at = acting.now
+    _seal(acting, meeting, "minutes_signed")
+
+
+def _undo_own_step(_acting: Acting, meeting: Meeting, _event: engine.events.TaskReopened) -> None:
+    """Keep a meeting cancelled, because its items may be on another agenda by now."""
+    if meeting.stage == Stage.CANCELLED:
+        raise WrongStage
+
+
+def _end(acting: Acting, meeting: Meeting, event: engine.events.InstanceEnded) -> None:
+    """Make the minutes of a meeting that was held final, also if the diagram asks for no signature."""
+    if meeting.stage == Stage.SIGNED:
+        return
+    if meeting.stage == Stage.SIGNING and meeting.chair and event.state == InstanceState.COMPLETED:
+        meeting.stage = Stage.CONCLUDED
+        _seal(acting, meeting, "minutes_concluded")
+    else:
+        meeting.stage = Stage.CANCELLED
+        meeting.reason = event.reason or ""
+
+
+def _missing(_session: Session, meeting: Meeting, action: Action) -> Action | None:
+    return HOLD if action is SIGN and not meeting.chair else None
+
+
+def _reopen(meeting: Meeting, stage: Stage) -> None:
+    meeting.stage = stage
+    meeting.signed_by = ""
+    meeting.signed_at = None
+    meeting.sha256 = ""
+
+
+def _seal(acting: Acting, meeting: Meeting, entry_kind: str) -> None:
+    items = [(meeting.item_mark(item), item.result) for item in meeting.items]
+    meeting.sha256 = digest(meeting.agenda_mark, meeting.attendance_mark, meeting.ends, items)
+    engine.attest(acting.session, entry_kind, {"sha256": meeting.sha256}, by=acting.actor)
+
+
+MEETING: Final[Binding[Meeting]] = Binding(
+    CONTRACT,
+    Meeting.instance_id,
+    {
+        CALL: Effects(opened=_prepare, completed=_issue_notice),
+        HOLD: Effects(opened=_convene, completed=_submit_minutes),
+        SIGN: Effects(opened=_await_signature, completed=_sign),
+        None: Effects(undone=_undo_own_step),
+    },
+    lock=lambda acting, meeting: lock(acting.session, meeting),
+    ended=_end,
+    missing=_missing,
+)

@@ -1,0 +1,179 @@
+"""Records attendance, recusals and resolutions. A resolution completes the task that waits for it."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass, replace
+
+from engine import Task, TaskNotActive, UnitOfWork, attest
+from workflows.core.calendar import day_of
+from workflows.core.database.payloads import dump_payload
+from workflows.core.form_values import text
+from workflows.participation.committees import errors
+from workflows.participation.committees.agenda import checked
+from workflows.participation.committees.models import Item, Meeting, Resolution
+from workflows.participation.committees.pending_items import DEFER, Matter, matters_of, version_of
+from workflows.participation.committees.permissions import item_of, secretary_of
+from workflows.participation.committees.process import HOLD, meeting_at
+from workflows.participation.committees.quorum_and_votes import Presence, Votes, check_votes, count_quorum
+from workflows.participation.committees.seats import MAX_LINE
+from workflows.plans.editions.integrity import ensure_arrival_intact
+from workflows.plans.handover.shown_content import ensure_shown, read_shown
+
+
+@dataclass(frozen=True, slots=True)
+class Attendance:
+    """The seats that attend, and the names of representatives by seat. A represented seat attends too."""
+
+    present: Collection[int]
+    representatives: Mapping[int, str]
+    chair: int = 1
+    guests: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Notes:
+    """What the minutes say about an item besides its resolution."""
+
+    discussion: str = ""
+    dissent: str = ""
+    recused: Collection[int] = ()
+    chair: int = 0
+
+
+def record_attendance(uow: UnitOfWork, meeting_id: int, attendance: Attendance, *, seen: str | None = None) -> None:
+    """Record who is in the room now. Someone who was there for a resolution and is gone has left early."""
+    meeting = meeting_at(uow, meeting_id, HOLD)
+    if seen not in {None, meeting.attendance_mark}:
+        raise errors.PageOutdated
+    if meeting.day > day_of(uow.now):
+        raise errors.NotHeld
+    voted = {seat for item in meeting.items if (made := item.resolution) for seat in made.attending}
+    attending = set()
+    for member in meeting.members:
+        name = checked(attendance.representatives.get(member.seat, ""), f"representative_{member.seat}", MAX_LINE)
+        if name or member.seat in attendance.present:
+            member.presence, member.representative = Presence.REPRESENTED if name else Presence.PRESENT, name
+            attending.add(member.seat)
+        elif member.seat in voted:
+            member.presence = Presence.LEFT
+        else:
+            member.presence, member.representative = Presence.ABSENT, ""
+    if attendance.chair not in attending:
+        raise errors.NoChair(field="chair")
+    meeting.chair, meeting.guests = attendance.chair, checked(attendance.guests, "guests")
+
+
+def save_notes(uow: UnitOfWork, meeting_id: int, item_id: int, notes: Notes, *, seen: str | None = None) -> None:
+    """Save an item's notes. After its resolution, only the discussion and the dissent change."""
+    meeting, item = _writable_item(uow, meeting_id, item_id, seen)
+    item.discussion, item.dissent = checked(notes.discussion, "discussion"), checked(notes.dissent, "dissent")
+    if not item.outcome:
+        _write_recusals(meeting, item, notes)
+
+
+def correct_vote(uow: UnitOfWork, meeting_id: int, item_id: int, notes: Notes, votes: Votes | None) -> None:
+    """Correct a resolution's totals, recusals and chair. It must still hold among those who attended at the time."""
+    meeting, item = _writable_item(uow, meeting_id, item_id, None)
+    if (resolution := item.resolution) is None:
+        raise errors.WrongStage
+    before = _vote_record(item)
+    _write_recusals(meeting, item, notes)
+    seats = {
+        one.seat: Presence.PRESENT if one.seat in resolution.attending else Presence.ABSENT for one in meeting.members
+    }
+    corrected = replace(resolution, quorum=count_quorum(meeting.rules, seats, item.recused), votes=votes)
+    item.result, item.chair = dump_payload(corrected), item.chair or meeting.chair
+    try:
+        _check_procedure(meeting, item, votes)
+    except (errors.NoQuorum, errors.NotCarried) as error:
+        raise errors.OutcomeWouldChange(field="in_favour") from error
+    if (after := _vote_record(item)) != before:
+        attest(uow.session, "vote_corrected", {"item": item.id, "before": before, "after": after}, by=uow.actor)
+
+
+def _vote_record(item: Item) -> str:
+    return dump_payload(
+        {"recused": item.recused, "chair": item.chair, "votes": item.resolution and item.resolution.votes}
+    )
+
+
+def _write_recusals(meeting: Meeting, item: Item, notes: Notes) -> None:
+    if not {*notes.recused, notes.chair or 1} <= {one.seat for one in meeting.members}:
+        raise errors.InvalidEntry(field="recused")
+    item.recusals, item.chair = " ".join(map(str, sorted(set(notes.recused)))), notes.chair
+
+
+def supplied_answers(meeting: Meeting) -> dict[str, object]:
+    """Return the answers that a meeting gives to a task's form, by the keys that forms use for them."""
+    numbers: dict[str, object] = dict.fromkeys(("meeting_no", "document_number"), meeting.number)
+    days = dict.fromkeys(("meeting_date", "document_date"), meeting.day)
+    return {**numbers, **days, "meeting_time": str(meeting.starts), "place": meeting.place}
+
+
+def resolve(
+    uow: UnitOfWork, meeting_id: int, item_id: int, answers: Mapping[str, object], votes: Votes | None = None
+) -> None:
+    """Record a resolution and complete its task as the actor, so that all checks of that task apply.
+
+    `answers` holds the `outcome` and the other answers to the task's form. Without `votes`, nobody objected.
+    """
+    meeting, item = _writable_item(uow, meeting_id, item_id, None)
+    if item.outcome:
+        raise errors.WrongStage
+    matter, task = _as_presented(uow, meeting, item)
+    _check_procedure(meeting, item, votes)
+    if (outcome := text(answers, "outcome")) not in matter.outcomes:
+        raise errors.InvalidEntry(field="outcome")
+    label = matter.outcomes[outcome]
+    comment, observations = (checked(text(answers, key), key) for key in ("comment", "observations"))
+    wording = "\n".join(filter(None, (label, comment, observations)))
+    resolution = Resolution(wording, meeting.quorum(item), votes, meeting.quorum().voters)
+    item.outcome, item.result, item.chair = outcome, dump_payload(resolution), item.chair or meeting.chair
+    if task and matter.fields:
+        ensure_shown(uow.session, task, read_shown(item.shown), capacity=uow.actor.capacity)
+        ensure_arrival_intact(uow.session, task, outcome)
+        supplied = {key: value for key, value in supplied_answers(meeting).items() if key in matter.fields}
+        cleared = {key: None for key in ("comment", "observations") if key in matter.fields}
+        values = {**cleared, **answers, **supplied}
+        uow.tasks.complete(task.id, values, outcome=outcome, comment=comment or None, words={outcome: label})
+    elif task and outcome != DEFER:
+        with uow.as_system():  # the planners' evaluation task ends with the resolution, whoever records it
+            uow.tasks.offer(task.id, [secretary_of(meeting.unit)])
+            if task.assignee:
+                uow.tasks.release(task.id)
+        uow.tasks.complete(task.id, {"note": f"มติที่ประชุมครั้งที่ {meeting.number}: {label}"})
+
+
+def _writable_item(uow: UnitOfWork, meeting_id: int, item_id: int, seen: str | None) -> tuple[Meeting, Item]:
+    meeting = meeting_at(uow, meeting_id, HOLD)
+    item = item_of(meeting, item_id)
+    if seen not in {None, meeting.item_mark(item)}:
+        raise errors.PageOutdated
+    return meeting, item
+
+
+def _as_presented(uow: UnitOfWork, meeting: Meeting, item: Item) -> tuple[Matter, Task | None]:
+    """Return an item's matter and its locked task, if it still waits in the version that the committee has."""
+    if (matter := matters_of(uow, meeting).get(item.id)) is None:
+        raise errors.NotWaiting
+    try:
+        task = uow.tasks.hold(matter.task.id) if matter.task else None
+    except TaskNotActive as error:
+        raise errors.NotWaiting from error
+    if version_of(uow, matter) != item.shown:
+        raise errors.ItemChanged
+    return matter, task
+
+
+def _check_procedure(meeting: Meeting, item: Item, votes: Votes | None) -> None:
+    if not meeting.chair:
+        raise errors.NotHeld
+    if not (quorum := meeting.quorum(item)).is_met:
+        raise errors.NoQuorum
+    if (item.chair or meeting.chair) not in quorum.voters:
+        raise errors.NoChair(field="chair")
+    if votes:
+        check_votes(meeting.rules, quorum, votes)
+    elif item.dissent:
+        raise errors.DissentWithoutVote(field="in_favour")

@@ -1,0 +1,94 @@
+"""Sets up a committee's seats and rules."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from typing import Final
+
+from sqlalchemy import select
+
+from workflows.core.database.command_context import Context
+from workflows.core.database.payloads import dump_payload
+from workflows.core.thai import tidy
+from workflows.imports.readers.formats.quoting import Splitter
+from workflows.organization.geography import clusters
+from workflows.organization.models import Unit
+from workflows.participation.committees.errors import InvalidEntry, InvalidSeats, PageOutdated
+from workflows.participation.committees.models import OPEN, Committee, Meeting, Member, Seat
+from workflows.participation.committees.quorum_and_votes import Presence, Rules
+from workflows.participation.stakeholders.permissions import access_of
+
+MIN_SEATS: Final = 3
+MAX_SEATS: Final = 200
+MAX_LINE: Final = 300
+MAX_NOTICE_DAYS: Final = 60
+_NUMBERING: Final = re.compile(r"^(\(?\d+(\.\d+)*([.)]|\s|$)|[-•])\s*")
+_FUNCTION: Final = re.compile(
+    r"(^|\s)(เป็น)?((รอง)?ประธาน(กรรมการ)?|กรรมการ( ?(และ|/) ?(ผู้ช่วย)?เลขานุการ)?|(ผู้ช่วย)?เลขานุการ)$"
+)
+_PERSON: Final = re.compile(r"นาย(?!อำเภอ|ด่าน|แพทย์สาธารณสุข|ก(องค์|เทศ|สมาคม|สภา|เมือง|เหล่า| ?อบ))|นาง|น\.ส\.|ดร\.|ว่าที่")
+_HEADINGS: Final = frozenset({"ตำแหน่ง", "position"})
+
+
+def committee_name(unit: str) -> str:
+    """Return the Thai abbreviation of a unit's committee."""
+    return "ก.บ.ก." if unit in clusters() else "ก.บ.จ."
+
+
+def read_seats(pasted: str) -> list[tuple[str, str]]:
+    """Return positions and holders from a pasted list, without its numbering, heading and committee functions."""
+    if len(pasted) > MAX_SEATS * MAX_LINE:
+        raise InvalidSeats(field="seats")
+    seats = []
+    for row in Splitter(pasted.replace("|", "\t").replace("\0", ""), "\t").records():
+        cells = [text for cell in row if (text := _FUNCTION.sub("", _NUMBERING.sub("", tidy(cell))))]
+        if cells and _HEADINGS.isdisjoint(map(str.lower, cells)):
+            name = next((one for one in reversed(cells) if _PERSON.match(one)), cells[-1])
+            holder = cells.pop(cells.index(name)) if len(cells) > 1 else ""
+            seats.append((" ".join(cells), holder))
+    return seats
+
+
+def save_committee(
+    uow: Context, unit: str, seats: Sequence[tuple[str, str]], rules: Rules, *, seen: str | None = None
+) -> None:
+    """Replace the seats and rules, also in open meetings without a resolution. `seen` is the `mark` that was edited."""
+    access_of(uow).require_write(unit)
+    if not MIN_SEATS <= len(seats) <= MAX_SEATS or any(not one[0] or len("".join(one)) > MAX_LINE for one in seats):
+        raise InvalidSeats(field="seats")
+    if not 0 <= rules.notice_days <= MAX_NOTICE_DAYS:
+        raise InvalidEntry(field="notice_days")
+    committee = uow.session.get(Committee, unit, with_for_update=True)
+    if committee is None:  # the unit stands in for the row that does not exist yet
+        uow.session.get_one(Unit, unit, with_for_update={"key_share": True})
+        committee = uow.session.get(Committee, unit)
+    if committee and seen not in {None, committee.mark}:
+        raise PageOutdated
+    committee = committee or Committee(unit=unit)
+    committee.settings = dump_payload(rules)
+    committee.seats = [Seat(title=title, holder=holder) for title, holder in seats]
+    uow.session.add(committee)
+    for meeting in uow.session.scalars(select(Meeting).where(Meeting.unit == unit, Meeting.stage.in_(OPEN))).all():
+        if not meeting.has_resolved:
+            copy_seats(committee, meeting)
+    uow.session.flush()
+
+
+def copy_seats(committee: Committee, meeting: Meeting) -> None:
+    """Give a meeting the current seats and rules. A seat that remains keeps its attendance and recusals."""
+    earlier, members, moved = list(meeting.members), [], {}
+    labels = {(one.title, one.holder) for one in committee.seats}
+    for number, seat in enumerate(committee.seats, 1):
+        member = Member(seat=number, title=seat.title, holder=seat.holder, presence=Presence.ABSENT, representative="")
+        same = (one for one in earlier if one.title == seat.title)
+        if old := next(
+            (one for one in same if one.holder == seat.holder or (one.title, one.holder) not in labels), None
+        ):
+            earlier.remove(old)
+            member.presence, member.representative, moved[old.seat] = old.presence, old.representative, number
+        members.append(member)
+    meeting.settings, meeting.members, meeting.chair = committee.settings, members, moved.get(meeting.chair, 0)
+    for item in meeting.items:
+        item.recusals = " ".join(str(moved[one]) for one in item.recused if one in moved)
+        item.chair = moved.get(item.chair, 0)

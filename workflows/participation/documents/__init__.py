@@ -1,0 +1,1 @@
+"""These modules generate the documents of consultations, surveys and committee meetings."""

@@ -1,0 +1,66 @@
+"""Collects the facts of a meeting's notice, which is printed like the unit's other official letters."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from engine import UnitOfWork
+from workflows.core.calendar import day_of
+from workflows.core.fiscal_years import fiscal_year
+from workflows.organization.roles import split_group
+from workflows.organization.units import get_unit
+from workflows.participation.committees.models import Meeting, Stage
+from workflows.participation.committees.permissions import head_of, secretary_of
+from workflows.participation.documents.meetings.minutes import HEADINGS
+from workflows.plans.documents.form_versions import style_in_force
+from workflows.plans.documents.official_letters.context import BODIES, day_words, time_words, when_words
+from workflows.plans.documents.official_letters.facts import number_of, signatory
+from workflows.plans.documents.official_letters.letterheads import unit_letterhead
+from workflows.plans.documents.official_letters.printing import LetterOrder
+from workflows.plans.documents.rendering.letter_kinds import LetterKind, Said
+from workflows.plans.documents.rendering.letter_layout import Facts
+from workflows.plans.documents.rendering.style import Style
+
+
+def notice_of(read: UnitOfWork, meeting: Meeting) -> LetterOrder:
+    """Return the notice with the agenda, or that of a cancellation. The registry adds the running number."""
+    session, unit, is_cancelled = read.session, meeting.unit, meeting.stage == Stage.CANCELLED
+    ended_at = read.instances.get(meeting.instance_id).ended_at
+    at, year = ended_at or read.now, fiscal_year(meeting.day)
+    dated = day_of(at) if is_cancelled else meeting.called_on
+    head = unit_letterhead(session, unit, at)
+    signer, post = signatory(read, head_of(unit), head, at)
+    said: Said = {
+        "เจ้าของแผน": get_unit(session, unit).name_th,
+        "ปีงบประมาณ": str(year),
+        "คณะกรรมการ": BODIES[split_group(secretary_of(unit))[0]],
+        "เลขที่": number_of("", head.prefix, is_circular=True),
+        "วันที่": day_words(dated),
+        "ส่วนราชการ": head.address,
+        "เจ้าของเรื่อง": head.owner,
+        "ติดต่อ": head.contact,
+        "ผู้ลงนาม": signer,
+        "ตำแหน่ง": post,
+        "ครั้งที่": meeting.number,
+        "วันประชุม": day_words(meeting.day),
+        "เวลาประชุม": time_words(meeting.starts),
+        "วันและเวลา": when_words(meeting.day, meeting.starts),
+        "วันประชุมเดิม": day_words(meeting.postponed_from) if meeting.postponed_from else "",
+        "สถานที่": meeting.place,
+        "เหตุผล": meeting.reason.removeprefix("เนื่องจาก").strip(),
+    }
+    facts = Facts(
+        kind=LetterKind.COMMITTEE_CANCELLATION if is_cancelled else LetterKind.COMMITTEE_NOTICE,
+        said=said,
+        rows=[{"ลำดับ": number, "เรื่อง": title} for number, title in _agenda(meeting)],
+        day=dated or day_of(at),
+        is_draft=meeting.stage == Stage.DRAFT,
+        emblem=head.emblem,
+    )
+    return LetterOrder(facts, [style_in_force(session, unit, year), Style()], head.id)
+
+
+def _agenda(meeting: Meeting) -> Iterator[tuple[str, str]]:
+    for section, heading in HEADINGS.items():
+        yield str(section), heading
+        yield from ((meeting.number_of(one), one.title) for one in meeting.items_in(section))

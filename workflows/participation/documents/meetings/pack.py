@@ -1,0 +1,128 @@
+"""Joins a meeting's notice and the documents of its items into one PDF with bookmarks."""
+
+from __future__ import annotations
+
+import datetime as dt
+import io
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from functools import partial
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy.orm import Session
+
+from workflows.core.files.integrity import is_intact
+from workflows.core.files.limits import MEGABYTE
+from workflows.core.files.store import FileStore
+from workflows.core.jobs.queue import Progress
+from workflows.participation.committees.models import Item
+from workflows.plans.documents.book_jobs import book_manuscript, kept_book
+from workflows.plans.documents.forms import BookFormat, Format
+from workflows.plans.documents.queries import paper_or_manuscript
+from workflows.plans.documents.reports.model import Report
+from workflows.plans.documents.reports.printing import print_report
+from workflows.plans.editions.lifecycle import files_of, get_document, get_edition
+from workflows.plans.editions.printed_documents import stand_ins
+from workflows.plans.editions.submission_package import kept_with
+from workflows.plans.handover.shown_content import read_shown
+from workflows.plans.models import PlanFile
+from workflows.plans.states import NAMING_PEOPLE, EditionState, FileRole
+
+if TYPE_CHECKING:
+    from pypdf import PdfWriter
+
+MAX_BYTES: Final = 100 * MEGABYTE
+MAX_PAGES: Final = 5000
+
+
+@dataclass(frozen=True, slots=True)
+class Enclosure:
+    """A document whose PDF is made after the database session has closed. `load` returns nothing if it has none."""
+
+    name: str
+    load: Callable[[], bytes]
+
+
+@dataclass(frozen=True, slots=True)
+class Section:
+    """A cover page and the documents behind it."""
+
+    bookmark: str
+    cover: Report
+    enclosures: Sequence[Enclosure] = ()
+
+
+def edition_documents(
+    session: Session, item: Item, store: FileStore, *, site: str, now: dt.datetime
+) -> Iterator[Enclosure]:
+    """Yield the documents of an item's edition, without withheld files and lists of people."""
+    for shown in read_shown(item.shown):
+        document = get_document(session, shown.plan_key)
+        edition = get_edition(session, document, shown.edition)
+        for file in (*files_of(session, edition), *kept_with(session, document)):
+            if file.role == FileRole.CONTENT:
+                kept = kept_book(session, file, BookFormat.PDF) if edition.state != EditionState.DRAFT else None
+                load = partial(bytes, kept) if kept else _printer(session, file, store, site, now)
+                yield Enclosure(document.title, load)
+            elif file.role not in NAMING_PEOPLE and not file.withheld:
+                fits = file.media_type == "application/pdf" and file.size <= MAX_BYTES
+                yield Enclosure(file.name, partial(_stored, store, file.sha256) if fits else bytes)
+
+
+def join(notice: bytes, sections: Sequence[Section], progress: Progress) -> tuple[bytes, list[str]]:
+    """Return the pack, and the names of the documents that are no readable PDF or exceed its limits."""
+    from pypdf import PdfWriter
+
+    from workflows.participation.documents.meetings.page_numbers import number_pages
+
+    writer, omitted, size = PdfWriter(), [], 0
+    writer.append(io.BytesIO(notice), "หนังสือนัดประชุมและระเบียบวาระ", import_outline=False)
+    for done, section in enumerate(sections):
+        progress.report(done, len(sections))
+        start, lines = len(writer.pages), []
+        for enclosure in section.enclosures:
+            body = enclosure.load()
+            if size + len(body) <= MAX_BYTES and (pages := _append(writer, body)):
+                size += len(body)
+                lines.append(f"เอกสารแนบ: {enclosure.name} ({pages} หน้า)")
+            else:
+                omitted.append(enclosure.name)
+                lines.append(f"เอกสารที่ส่งแยกต่างหาก: {enclosure.name}")
+        cover = print_report(replace(section.cover, blocks=[*section.cover.blocks, *lines], numbered=False), "pdf")
+        writer.merge(start, io.BytesIO(cover), import_outline=False)
+        writer.add_outline_item(title=section.bookmark, page_number=start)
+    number_pages(writer)
+    writer.page_mode = "/UseOutlines"
+    writer.write(output := io.BytesIO())
+    return output.getvalue(), omitted
+
+
+def _append(writer: PdfWriter, body: bytes) -> int:
+    """Append a whole document or none of it, and return the number of pages added."""
+    from pypdf import PdfReader
+
+    start = len(writer.pages)
+    try:
+        reader = PdfReader(io.BytesIO(body))
+        if start + len(reader.pages) <= MAX_PAGES:
+            writer.append(reader, import_outline=False)
+    except Exception:  # noqa: BLE001 - pypdf also raises built-in errors for damaged files
+        while len(writer.pages) > start:
+            writer.remove_page(start)
+    return len(writer.pages) - start
+
+
+def _stored(store: FileStore, sha256: str) -> bytes:
+    if not is_intact(store, sha256):
+        return b""
+    with store.open(sha256) as source:
+        return source.read()
+
+
+def _printer(session: Session, file: PlanFile, store: FileStore, site: str, now: dt.datetime) -> Callable[[], bytes]:
+    """Return what prints content as a plan book, or as the official forms if it has no chapters."""
+    if FileRole.PLAN in stand_ins(session, [file]).get(file.id, ()):
+        book = book_manuscript(session, file, site=site, now=now)
+        return lambda: book.print_book(lambda _version, _error: None, files=store)[0][BookFormat.PDF]
+    forms = paper_or_manuscript(session, file, Format.PDF, site=site, now=now)
+    return lambda: forms if isinstance(forms, bytes) else forms.print(Format.PDF)[0]

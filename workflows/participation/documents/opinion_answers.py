@@ -1,0 +1,139 @@
+"""The one table of a round's answers: as its PDF, as a spreadsheet's rows, and as the annex of the plan book."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from decimal import Decimal
+from typing import Final
+
+from sqlalchemy.orm import Session
+
+from workflows.participation.opinions.answers.changed_lines import Line
+from workflows.participation.opinions.answers.effect_status import EffectStatus, Standing
+from workflows.participation.opinions.answers.report import Row, rows_of
+from workflows.participation.opinions.process.unanswered_check import tally
+from workflows.participation.opinions.public_queries import early_closings, skips_of
+from workflows.participation.opinions.rounds import Round
+from workflows.plans.documents.official_letters.context import WORDS, day_words
+from workflows.plans.documents.rendering.filled_forms import NOTHING, SMALL, Cell, Sheet, Table
+from workflows.plans.models import Consultation, Document, Edition
+from workflows.plans.states import EffectKind, Level
+
+TITLE: Final = "สรุปความเห็นและผลการพิจารณา"
+CLOSED_EARLY: Final = "ปิดรับความเห็นก่อนกำหนด"
+NO_TOPIC: Final = "ความเห็นต่อร่างแผน"
+EFFECTS: Final[Mapping[str, str]] = {
+    EffectKind.CHANGED: "แก้ในแผน",
+    EffectKind.PROJECT: "มีโครงการในแผน",
+    EffectKind.BOOK: "แก้ในเล่มแผน",
+    EffectKind.OBSERVATION: "รับไว้ทำในแผนฉบับปีถัดไป",
+}
+STANDINGS: Final[Mapping[str, str]] = {
+    Standing.STANDS: "แผนที่อนุมัติมีการแก้ไขนี้",
+    Standing.REVERTED: "แผนที่อนุมัติไม่มีการแก้ไขนี้แล้ว โดยกลับไปใช้ตามร่างเดิม",
+    Standing.ALTERED: "แผนที่อนุมัติปรับส่วนนี้อีก จึงต่างจากที่ตอบไว้",
+    Standing.GONE: "ส่วนนี้ไม่อยู่ในแผนที่อนุมัติ",
+    Standing.REINSTATED: "ส่วนที่ตอบว่าตัดออกกลับมาอยู่ในแผนที่อนุมัติ",
+    Standing.UNCHANGED: "โครงการนี้มีงบประมาณเท่านี้อยู่ก่อนการรับฟังแล้ว จึงไม่ใช่การแก้ไขตามความเห็น",
+    Standing.PRESENT: "แผนที่อนุมัติมีรายการนี้ แต่ระบบตรวจไม่ได้ว่าต่างจากเล่มที่ใช้รับฟังความคิดเห็นหรือไม่",
+    Standing.SAME_BOOK: "แผนที่อนุมัติใช้เล่มที่เจ้าหน้าที่อ้างถึง ระบบไม่ได้ตรวจข้อความในเล่ม",
+    Standing.OTHER_BOOK: "ระบบตรวจไม่ได้ว่าแผนที่อนุมัติยังมีการแก้ไขนี้หรือไม่",
+    Standing.AWAITED: "ยังรอแผนฉบับปีถัดไป",
+    Standing.ANSWERED: "ผู้จัดทำแผนชี้แจงไว้ในแผนฉบับต่อมาแล้ว",
+}
+_COLUMNS: Final = {
+    "ที่": 5, "เรื่อง": 26, "จำนวนความเห็น": 10, "ผลการพิจารณา": 12, "เหตุผล": 38, "ผลต่อแผน": 42, "ในแผนที่อนุมัติ": 30,
+}  # fmt: skip
+
+
+def worded_for(row: Row, text: str, status: EffectStatus | None = None) -> str:
+    """Replace "approved plan" in a label where the edition is still a draft, or a review step was skipped."""
+    if status and not status.is_approved:
+        return text.replace("แผนที่อนุมัติ", f"ร่างแผนฉบับที่ {status.edition} ").strip()
+    return text.replace("แผนที่อนุมัติ", "แผนฉบับสุดท้าย") if row.has_skipped_review else text
+
+
+def status_lines(row: Row, status: EffectStatus) -> list[str]:
+    """Describe the status of an effect. A lost effect also gets the reason, and what the edition says instead."""
+    lines = [worded_for(row, STANDINGS[status.standing], status)]
+    if status.loss:
+        lines.append(f"เหตุผล: {status.reason}" if status.reason else "ผู้จัดทำแผนยังไม่ได้ชี้แจงเหตุผล")
+    for one in status.lines:
+        promised, now = (f"“{text}”" if text else "ไม่มีรายการนี้" for text in (one.was, one.now))
+        lines.append(f"{one.label}: ตอบไว้ว่า {promised} ขณะนี้ {now}")
+    return lines
+
+
+def sheet_of(session: Session, round_: Round, edition: int | None = None) -> Sheet:
+    """Return the table. Its last column gives the status of the effects in `edition`, by default the current one."""
+    rows, held = rows_of(session, round_, edition=edition), round_.consultation
+    status = next((one for row in rows for _proof, one in row.effects if one), None)
+    columns = list(_COLUMNS)[: None if status else -1]
+    cells = [_cells(place, row)[: len(columns)] for place, row in enumerate(rows, 1)]
+    heads = [Cell(worded_for(rows[0], one, status) if rows else one) for one in columns]
+    name = f"การรับฟังความคิดเห็นครั้งที่ {held.round}"
+    return Sheet(
+        form="" if held.published_at else "ร่าง ยังไม่เผยแพร่",
+        name=name,
+        title=[f"{TITLE} {name}", round_.document.title],
+        lines=list(_lines(session, round_)),
+        tables=[Table([_COLUMNS[one] for one in columns], [heads], cells, SMALL)],
+        notes=[],
+        wide=True,
+    )
+
+
+def annex_of(session: Session, consultation: Consultation, edition: Edition) -> Sheet:
+    """Return the table as an annex of an edition's plan book."""
+    document = session.get_one(Document, consultation.document_id)
+    return sheet_of(session, Round(consultation, document), edition.number)
+
+
+def _lines(session: Session, round_: Round) -> Iterator[tuple[str, str]]:
+    found = tally(session, round_)
+    each = (f"{WORDS[how] if how else 'ไม่มีคำตอบ'} {count:,}" for how, count in found.dispositions.items())
+    yield "ความเห็นที่นำมาพิจารณา", f"{sum(found.ways.values()):,} ข้อ ({' · '.join(each)})"
+    yield (
+        "ความเห็นที่ไม่ได้นำมาพิจารณา",
+        f"เจ้าหน้าที่ระงับไว้ {found.withheld:,} ข้อ · ผู้ส่งถอนเอง {found.withdrawn:,} ข้อ",
+    )
+    signer = "ผู้ว่าราชการจังหวัด" if round_.document.level == Level.PROVINCE else "หัวหน้ากลุ่มจังหวัด"
+    for early in early_closings(session, round_):
+        days = f"ประกาศไว้ถึงวันที่ {day_words(early.advertised_day)} ปิดรับวันที่ {day_words(early.last_day)}"
+        order = f"ตามคำสั่ง{signer} ที่ {early.order_number} ลงวันที่ {day_words(early.order_date)} เหตุผล: {early.reason}"
+        yield CLOSED_EARLY, f"{days} {order if early.order_number else 'โดยไม่มีคำสั่งบันทึกไว้ในระบบ'}"
+    for one in skips_of(session, round_.document):
+        if one.round == round_.consultation.round:
+            yield "ขั้นตอนที่ข้ามเป็นกรณีพิเศษ", f"{one.name}: {one.reason} ({one.legal_basis})"
+
+
+def _cells(place: int, row: Row) -> list[Cell]:
+    reason = [row.reason, row.passed_to and f"ส่งต่อให้ {row.passed_to}", row.reply and f"หน่วยงานตอบว่า {row.reply}"]
+    effects = [
+        text for one, _is in row.effects for text in (f"{EFFECTS[one.kind]}: {one.name}", *map(_told, one.lines))
+    ]
+    kept = [(proof, one) for proof, one in row.effects if one and not one.loss]
+    has_several = len({proof.name for proof, _status in row.effects}) > 1
+    standings = [
+        text
+        for proof, one in (*row.losses, *kept)
+        for text in (f"{proof.name}:" if has_several else "", *status_lines(row, one))
+    ]
+    texts = ("\n".join(filter(None, lines)) or NOTHING for lines in (reason, effects, standings))
+    return [
+        _number(place),
+        Cell(row.topic or NO_TOPIC),
+        _number(row.count),
+        Cell(WORDS[row.disposition]),
+        *map(Cell, texts),
+    ]
+
+
+def _number(value: int) -> Cell:
+    return Cell(f"{value:,}", Decimal(value), align="center")
+
+
+def _told(line: Line) -> str:
+    if line.was and line.now:
+        return f"• {line.label}: เดิม “{line.was}” แก้เป็น “{line.now}”"
+    return f"• {line.label}: {line.now or f'ตัด “{line.was}” ออก'}"

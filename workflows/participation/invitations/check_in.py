@@ -1,0 +1,111 @@
+"""Staff record who has arrived. Several desks can work at once."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from enum import StrEnum
+from typing import TYPE_CHECKING, NamedTuple
+
+from sqlalchemy import delete
+
+from workflows.core.thai import canonical
+from workflows.participation.invitations.errors import InvalidNumbers
+from workflows.participation.invitations.models import Reply, WalkIn
+from workflows.participation.invitations.queries import Invitee, find_by_code, get_invitee, invitees, name_key, walk_ins
+from workflows.participation.invitations.rules import begin_staff_work, checked_choice, uninvited_name
+from workflows.participation.opinions.rounds import Round
+from workflows.plans.states import Presence, Sector
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+
+class Result(StrEnum):
+    """What a scan or a click has done."""
+
+    ARRIVED = "arrived"
+    REPEATED = "repeated"
+    UNDONE = "undone"
+    REVOKED = "revoked"
+    UNKNOWN = "unknown"  # also a replaced code, or that of another meeting
+
+
+class CheckIn(NamedTuple):
+    """A result, with the invitee that it concerns."""
+
+    result: Result
+    invitee: Invitee | None = None
+
+
+def scan(uow: UnitOfWork, round_: Round, code: str, secret: str) -> CheckIn:
+    """Check in the holder of a code, once. An expired code still works here, because meetings get postponed."""
+    begin_staff_work(uow, round_, shared=True)
+    invitee = find_by_code(uow.session, code, secret)
+    if invitee is None or invitee.invitation.consultation_id != round_.id:
+        return CheckIn(Result.UNKNOWN)
+    if invitee.link.revoked_at:
+        return CheckIn(Result.REVOKED, invitee)
+    uow.session.refresh(invitee.participation, with_for_update=True)
+    return _record(uow, invitee, _on_arrival(invitee))
+
+
+def mark(uow: UnitOfWork, round_: Round, invitation_id: int, presence: str) -> CheckIn:
+    """Set one invitee's presence. `absent` undoes a check-in."""
+    begin_staff_work(uow, round_, shared=True)
+    invitee = get_invitee(uow.session, round_.id, invitation_id)
+    uow.session.refresh(invitee.participation, with_for_update=True)
+    return _record(uow, invitee, presence)
+
+
+def mark_many(uow: UnitOfWork, round_: Round, changes: Mapping[int, str], numbers: str = "") -> None:
+    """Set presences by invitation, and check in the printed list's `numbers`. Other invitees keep their presence."""
+    begin_staff_work(uow, round_)
+    listed = invitees(uow.session, round_.id)
+    signed = _numbers_in(numbers, len(listed))
+    for number, invitee in enumerate(listed, 1):
+        if presence := changes.get(invitee.invitation.id):
+            _record(uow, invitee, presence)
+        elif number in signed:
+            _record(uow, invitee, _on_arrival(invitee))
+
+
+def add_walk_in(uow: UnitOfWork, round_: Round, name: str, sector: str) -> None:
+    """Record somebody without an invitation. The same name counts once."""
+    begin_staff_work(uow, round_)
+    name, sector = uninvited_name(uow.session, round_, name), checked_choice(sector, ("", *Sector), "sector")
+    if name_key(name) not in {name_key(one.name) for one in walk_ins(uow.session, round_.id)}:
+        uow.session.add(WalkIn(consultation_id=round_.id, name=name, sector=sector, arrived_at=uow.now))
+        uow.session.flush()
+
+
+def remove_walk_in(uow: UnitOfWork, round_: Round, walk_in_id: int) -> None:
+    """Undo the arrival of somebody without an invitation."""
+    begin_staff_work(uow, round_, shared=True)
+    uow.session.execute(delete(WalkIn).filter_by(consultation_id=round_.id, id=walk_in_id))
+
+
+def _numbers_in(typed: str, last: int) -> set[int]:
+    numbers: set[int] = set()
+    for part in set(re.sub(" ?(?:[-–—]|ถึง) ?", "-", canonical(typed)).replace(",", " ").split()):
+        found = re.fullmatch("([0-9]{1,5})(?:-([0-9]{1,5}))?", part)
+        start, end = (int(found[1]), int(found[2] or found[1])) if found else (0, 0)
+        if not 1 <= start <= end <= last:
+            raise InvalidNumbers(field="numbers")
+        numbers.update(range(start, end + 1))
+    return numbers
+
+
+def _on_arrival(invitee: Invitee) -> str:
+    row = invitee.participation
+    return row.presence or (Presence.REPRESENTED if row.reply == Reply.REPRESENTED else Presence.ATTENDED)
+
+
+def _record(uow: UnitOfWork, invitee: Invitee, presence: str) -> CheckIn:
+    row = invitee.participation
+    if checked_choice(presence, Presence, "presence") == Presence.ABSENT:
+        row.presence = row.arrived_at = None
+        return CheckIn(Result.UNDONE, invitee)
+    result = Result.REPEATED if row.presence == presence else Result.ARRIVED
+    row.presence, row.arrived_at = presence, row.arrived_at or uow.now
+    return CheckIn(result, invitee)

@@ -1,0 +1,55 @@
+"""The queue of invitation emails, and when the personal data of invitations is deleted."""
+
+from __future__ import annotations
+
+import datetime as dt
+
+from sqlalchemy import ColumnElement, exists, select, update
+from sqlalchemy.orm import Session
+
+from workflows.participation.invitations.models import InviteeContact, Participation, PersonalLink, WalkIn
+from workflows.participation.invitations.queries import Invitee, get_invitee, is_open
+from workflows.participation.opinions.rounds import round_of
+from workflows.plans.models import Consultation, Document, Invitation
+from workflows.plans.states import FINAL_STATES
+
+
+def has_due_email(session: Session, now: dt.datetime) -> bool:
+    """Tell whether an email waits to be sent."""
+    return bool(session.scalar(select(exists().where(InviteeContact.send_at <= now))))
+
+
+def lease_email(session: Session, now: dt.datetime, until: dt.datetime) -> Invitee | None:
+    """Reserve the next due email. Those whose link or meeting has ended are dropped."""
+    due = select(InviteeContact).where(InviteeContact.send_at <= now).order_by(InviteeContact.send_at).limit(1)
+    while contact := session.scalar(due.with_for_update(skip_locked=True)):
+        round_ = round_of(session, session.get_one(Invitation, contact.invitation_id).consultation_id)
+        invitee = get_invitee(session, round_.id, contact.invitation_id)
+        if invitee.link.is_valid(now) and is_open(session, round_):
+            contact.send_at, contact.attempts = until, contact.attempts + 1
+            return invitee
+        contact.send_at = None
+        session.flush()
+    return None
+
+
+def settle_email(
+    session: Session, invitation_id: int, lease: dt.datetime, *, sent: dt.datetime | None, retry: dt.datetime | None
+) -> None:
+    """Store the result of an attempt, unless staff have changed the address or the link meanwhile."""
+    leased = update(InviteeContact).filter_by(invitation_id=invitation_id, send_at=lease)
+    session.execute(leased.values(sent_at=sent, send_at=retry))
+
+
+def expired_contacts(before: dt.datetime) -> ColumnElement[bool]:
+    """Select the contacts whose link expired before a moment."""
+    expired = select(Participation.invitation_id).join(PersonalLink).where(PersonalLink.expires_at < before)
+    return InviteeContact.invitation_id.in_(expired)
+
+
+def expired_walk_ins(before: dt.datetime) -> ColumnElement[bool]:
+    """Select earlier walk-ins that the minutes no longer need."""
+    ended = Consultation.held_on.is_not(None) | Document.state.in_(FINAL_STATES)
+    return (WalkIn.arrived_at < before) & WalkIn.consultation_id.in_(
+        select(Consultation.id).join(Document).where(ended)
+    )

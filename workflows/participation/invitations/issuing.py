@@ -1,0 +1,104 @@
+"""Issues, emails, revokes and replaces the links of a consultation's invitees."""
+
+from __future__ import annotations
+
+import datetime as dt
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.core.calendar import day_of, end_of
+from workflows.imports.readers.values.emails import find_addresses
+from workflows.participation.invitations import links
+from workflows.participation.invitations.errors import InvalidEmail
+from workflows.participation.invitations.models import InviteeContact, Participation
+from workflows.participation.invitations.queries import PURPOSE, get_invitee, name_key, walk_ins
+from workflows.participation.invitations.rules import (
+    MAX_NAME,
+    begin_staff_work,
+    checked_choice,
+    contact_of,
+    uninvited_name,
+)
+from workflows.participation.opinions.rounds import Round
+from workflows.participation.stakeholders.permissions import access_of
+from workflows.participation.stakeholders.queries import stakeholders
+from workflows.plans.models import Invitation
+from workflows.plans.states import Presence, Sector
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+VALID_AFTER_MEETING: Final = dt.timedelta(days=14)
+
+
+def issue_links(session: Session, round_: Round, now: dt.datetime) -> None:
+    """Give each new invitation a link, and queue its email if the register has an address and the meeting is ahead."""
+    unlinked = select(Invitation).outerjoin(Participation).where(Participation.link_id.is_(None))
+    new = session.scalars(unlinked.where(Invitation.consultation_id == round_.id).order_by(Invitation.id)).all()
+    issued = [links.new_link(PURPOSE, _expiry(round_, now)) for _ in new]
+    session.add_all(issued)
+    session.flush()
+    day = round_.consultation.meeting_date
+    is_ahead = day is not None and day >= day_of(now) and round_.consultation.paper_id is None
+    emails: dict[str, str] = {}
+    for one in stakeholders(session, round_.document.unit, now) if is_ahead else ():
+        key = name_key(one.name)
+        emails[key] = "" if key in emails else one.email  # a namesake must not receive the link
+    for invitation, link in zip(new, issued, strict=True):
+        session.add(Participation(invitation_id=invitation.id, link_id=link.id))
+        if email := ", ".join(find_addresses(emails.get(name_key(invitation.name), "").replace(",", ", "))):
+            session.add(InviteeContact(invitation_id=invitation.id, email=email, send_at=now))
+    session.flush()
+
+
+def add_invitee(uow: UnitOfWork, round_: Round, name: str, sector: str) -> int:
+    """Invite somebody after the letter was signed, and return the invitation's id. A walk-in keeps their arrival."""
+    begin_staff_work(uow, round_)
+    session = uow.session
+    name, sector = uninvited_name(session, round_, name), checked_choice(sector, Sector, "sector")
+    invitation = Invitation(consultation_id=round_.id, name=name, sector=sector, invited_at=uow.now)
+    session.add(invitation)
+    session.flush()
+    issue_links(session, round_, uow.now)
+    for one in walk_ins(session, round_.id):
+        if name_key(one.name) == name_key(name):
+            participation = session.get_one(Participation, invitation.id)
+            participation.presence, participation.arrived_at = Presence.ATTENDED, one.arrived_at
+            session.delete(one)
+    return invitation.id
+
+
+def send_link(uow: UnitOfWork, round_: Round, invitation_id: int, email: str) -> None:
+    """Queue an email with the invitee's link. A revoked or expired link is replaced first."""
+    begin_staff_work(uow, round_)
+    invitee = get_invitee(uow.session, round_.id, invitation_id)
+    found = find_addresses(email) if len(email) <= MAX_NAME else []
+    if not found:
+        raise InvalidEmail(field="email")
+    if not invitee.link.is_valid(uow.now):
+        reissue_link(uow, round_, invitation_id)
+    contact = contact_of(uow.session, invitee)
+    contact.email, contact.attempts, contact.send_at, contact.sent_at = ", ".join(found), 0, uow.now, None
+
+
+def revoke_link(uow: UnitOfWork, round_: Round, invitation_id: int) -> None:
+    """Stop a link from working, even after the meeting. The invitation itself stays."""
+    access_of(uow).require_write(round_.document.unit)
+    links.revoke(get_invitee(uow.session, round_.id, invitation_id).link, uow.now)
+
+
+def reissue_link(uow: UnitOfWork, round_: Round, invitation_id: int) -> None:
+    """Replace a link. The new one is not emailed, because a wrong address may be the reason for replacing it."""
+    begin_staff_work(uow, round_)
+    invitee = get_invitee(uow.session, round_.id, invitation_id)
+    links.reissue(invitee.link)
+    invitee.link.expires_at = _expiry(round_, uow.now)
+    if contact := invitee.contact:
+        contact.attempts, contact.send_at, contact.sent_at = 0, None, None
+
+
+def _expiry(round_: Round, now: dt.datetime) -> dt.datetime:
+    today = day_of(now)
+    return end_of(max(round_.consultation.meeting_date or today, today) + VALID_AFTER_MEETING)

@@ -1,0 +1,57 @@
+"""Personal links. A code is a link's id and an 80-bit HMAC, in digits so that it survives any keyboard layout."""
+
+from __future__ import annotations
+
+import datetime as dt
+import hmac
+import re
+import secrets
+from typing import Final
+
+from sqlalchemy.orm import Session
+
+from workflows.core.thai import arabic
+from workflows.participation.invitations.models import PersonalLink
+
+_ID_DIGITS, _MAC_DIGITS = 8, 24
+_LENGTH: Final = _ID_DIGITS + _MAC_DIGITS
+_CODE: Final = re.compile(f"[0-9]{{{_LENGTH}}}")
+_THAI_LAYOUTS: Final = (  # What the digit keys type in the Kedmanee layout, without and with Caps Lock.
+    str.maketrans("ๅ/-_ภถ\u0e38\u0e36คตจ", "12334567890"),
+    str.maketrans("+๑๒๓๔\u0e39฿๕๖๗", "1234567890"),
+)
+
+
+def new_link(purpose: str, expires_at: dt.datetime) -> PersonalLink:
+    """Return a link, which the caller adds to the session."""
+    return PersonalLink(purpose=purpose, salt=secrets.token_hex(16), expires_at=expires_at)
+
+
+def code_of(link: PersonalLink, secret: str) -> str:
+    """Return the code of a stored link."""
+    mac = hmac.digest(secret.encode(), f"personal link:{link.purpose}:{link.id}:{link.salt}".encode(), "sha256")
+    return f"{link.id:0{_ID_DIGITS}}{int.from_bytes(mac) % 10**_MAC_DIGITS:0{_MAC_DIGITS}}"
+
+
+def find_link(session: Session, code: str, secret: str, *, purpose: str) -> PersonalLink | None:
+    """Return the link of a genuine code, even if it is expired or revoked."""
+    link = session.get(PersonalLink, int(code[:_ID_DIGITS])) if _CODE.fullmatch(code) else None
+    return link if link and link.purpose == purpose and hmac.compare_digest(code, code_of(link, secret)) else None
+
+
+def scanned_code(typed: str) -> str | None:
+    """Return the code at the end of what a scanner or a person typed, in an English or Thai keyboard layout."""
+    end = "".join(typed.split())[-_LENGTH:]
+    # Every code starts with a zero, which tells the layouts apart.
+    readings = (arabic(end), *(end.translate(layout) for layout in _THAI_LAYOUTS))
+    return min(filter(_CODE.fullmatch, readings), default=None)
+
+
+def revoke(link: PersonalLink, now: dt.datetime) -> None:
+    """Stop a link from working."""
+    link.revoked_at = link.revoked_at or now
+
+
+def reissue(link: PersonalLink) -> None:
+    """Give a link a new code, which makes the previous one useless."""
+    link.salt, link.revoked_at = secrets.token_hex(16), None

@@ -1,0 +1,75 @@
+"""The tables of personal links, replies and arrivals (invitation_*)."""
+
+from __future__ import annotations
+
+import datetime as dt
+from enum import StrEnum
+
+from sqlalchemy import ForeignKey, UniqueConstraint
+from sqlalchemy.orm import Mapped, mapped_column
+
+from engine import Base
+from workflows.core.database.columns import Key, Moment, Ref, Txt
+from workflows.plans.models import Consultation, Invitation
+
+
+class Reply(StrEnum):
+    """What an invitee says before the meeting."""
+
+    COMING = "coming"
+    REPRESENTED = "represented"
+    DECLINED = "declined"
+
+
+class PersonalLink(Base):
+    """A link for one recipient. Its code cannot be derived without the installation's secret key."""
+
+    __tablename__ = "invitation_link"
+
+    id: Mapped[Key]
+    purpose: Mapped[Txt]
+    salt: Mapped[Txt]
+    expires_at: Mapped[Moment]
+    revoked_at: Mapped[Moment | None]
+
+    def is_valid(self, now: dt.datetime) -> bool:
+        """Tell whether the link is neither revoked nor expired."""
+        return self.revoked_at is None and now < self.expires_at
+
+
+class Participation(Base):
+    """The link, reply and arrival of one invitation. Every invitation has one."""
+
+    __tablename__ = "invitation_participation"
+
+    invitation_id: Mapped[Ref] = mapped_column(ForeignKey(Invitation.id, ondelete="CASCADE"), primary_key=True)
+    link_id: Mapped[Ref] = mapped_column(ForeignKey(PersonalLink.id), index=True, unique=True)  # read on each scan
+    reply: Mapped[Txt | None]
+    presence: Mapped[Txt | None]  # attended or represented
+    arrived_at: Mapped[Moment | None]
+
+
+class InviteeContact(Base):
+    """The personal data of an invitation. The retention job deletes it after the link has expired."""
+
+    __tablename__ = "invitation_contact"
+
+    invitation_id: Mapped[Ref] = mapped_column(ForeignKey(Invitation.id, ondelete="CASCADE"), primary_key=True)
+    representative: Mapped[Txt] = mapped_column(default="")
+    email: Mapped[Txt] = mapped_column(default="")
+    attempts: Mapped[int] = mapped_column(default=0)
+    send_at: Mapped[Moment | None] = mapped_column(index=True)  # the worker looks for due emails
+    sent_at: Mapped[Moment | None]
+
+
+class WalkIn(Base):
+    """Somebody who arrived without an invitation."""
+
+    __tablename__ = "invitation_walk_in"
+    __table_args__ = (UniqueConstraint("consultation_id", "name"),)
+
+    id: Mapped[Key]
+    consultation_id: Mapped[Ref] = mapped_column(ForeignKey(Consultation.id, ondelete="CASCADE"))
+    name: Mapped[Txt]
+    sector: Mapped[Txt]
+    arrived_at: Mapped[Moment]

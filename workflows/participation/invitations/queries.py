@@ -1,0 +1,134 @@
+"""Reads the invitees of a consultation, with their replies and attendance."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Final, NamedTuple
+
+from sqlalchemy import exists, func, select
+from sqlalchemy.orm import Session
+
+from engine import NotFound
+from workflows.core.thai import canonical
+from workflows.organization.structure.abbreviations import in_full
+from workflows.participation.invitations.links import find_link
+from workflows.participation.invitations.models import InviteeContact, Participation, PersonalLink, WalkIn
+from workflows.participation.opinions.rounds import Round
+from workflows.plans.models import Attendance, Consultation, Document, Invitation
+from workflows.plans.states import FINAL_STATES, Presence
+
+PURPOSE: Final = "consultation"
+_INVITEES: Final = (
+    select(Invitation, Participation, PersonalLink, InviteeContact)
+    .join(Participation, Participation.invitation_id == Invitation.id)
+    .join(PersonalLink, PersonalLink.id == Participation.link_id)
+    .outerjoin(InviteeContact, InviteeContact.invitation_id == Invitation.id)
+    .order_by(Invitation.id)
+)
+_ROUNDS: Final = select(Consultation, Document).join(Document, Document.id == Consultation.document_id)
+_MAX_MEETINGS: Final = 100
+_ABBREVIATIONS: Final = {
+    "อบต": "องค์การบริหารส่วนตำบล", "อบจ": "องค์การบริหารส่วนจังหวัด", "ทต.": "เทศบาลตำบล", "ทม.": "เทศบาลเมือง",
+    "ทน.": "เทศบาลนคร", "สนง": "สำนักงาน", ".": "", " ": "",
+}  # fmt: skip
+
+
+class Invitee(NamedTuple):
+    """The rows of one invitation."""
+
+    invitation: Invitation
+    participation: Participation
+    link: PersonalLink
+    contact: InviteeContact | None
+
+    @property
+    def representative(self) -> str:
+        """The name of the person who comes in the invitee's place, if one was given."""
+        return self.contact.representative if self.contact else ""
+
+
+class Headcount(NamedTuple):
+    """The numbers at the door."""
+
+    invited: int
+    arrived: int
+    walk_ins: int
+
+
+def meetings_of(session: Session, unit: str) -> list[Round]:
+    """Return a unit's consultations that have invitees, the newest first."""
+    wanted = _ROUNDS.where(Document.unit == unit, exists().where(Invitation.consultation_id == Consultation.id))
+    return [Round(*row) for row in session.execute(wanted.order_by(Consultation.id.desc()).limit(_MAX_MEETINGS))]
+
+
+def get_meeting(session: Session, unit: str, round_id: int) -> Round:
+    """Return a unit's consultation whose invitation is signed, or raise `NotFound`."""
+    wanted = _ROUNDS.where(Document.unit == unit, Consultation.id == round_id, Consultation.meeting_date.is_not(None))
+    if row := session.execute(wanted).first():
+        return Round(*row)
+    raise NotFound("There is no such consultation meeting.")
+
+
+def is_open(session: Session, round_: Round) -> bool:
+    """Tell whether a meeting still awaits its minutes, and no later round has replaced it."""
+    held = round_.consultation
+    if held.held_on or not round_.takes_opinions or round_.document.state in FINAL_STATES:
+        return False
+    later = exists().where(Consultation.document_id == held.document_id, Consultation.round > held.round)
+    return not session.scalar(select(later))
+
+
+def invitees(session: Session, round_id: int, search: str = "") -> list[Invitee]:
+    """Return the invitees in the order of the signed list. Each word of `search` must be in one of their names."""
+    found = [Invitee(*row) for row in session.execute(_INVITEES.where(Invitation.consultation_id == round_id))]
+    for word in search.split():
+        # The parts of รพ.ปัว also find โรงพยาบาลสมเด็จพระยุพราชปัว.
+        short, dot, rest = word.rpartition(".")
+        whole, parts = name_key(word), (name_key(short + dot), name_key(rest))
+        keys = ((one, name_key(f"{one.invitation.name} {one.representative}")) for one in found)
+        found = [one for one, key in keys if word in key or whole in key or all(part in key for part in parts)]
+    return found
+
+
+def name_key(name: str) -> str:
+    """Return a name without spaces and common abbreviations, for comparing."""
+    name = in_full(canonical(name)).casefold()
+    for short, full in _ABBREVIATIONS.items():
+        name = name.replace(short, full)
+    return name
+
+
+def get_invitee(session: Session, round_id: int, invitation_id: int) -> Invitee:
+    """Return an invitee of a consultation, or raise `NotFound`."""
+    wanted = _INVITEES.where(Invitation.consultation_id == round_id, Invitation.id == invitation_id)
+    if row := session.execute(wanted).first():
+        return Invitee(*row)
+    raise NotFound("There is no such invitation.")
+
+
+def find_by_code(session: Session, code: str, secret: str) -> Invitee | None:
+    """Return the invitee of a genuine code, even if the link is expired or revoked."""
+    link = find_link(session, code, secret, purpose=PURPOSE)
+    row = session.execute(_INVITEES.where(Participation.link_id == link.id)).first() if link else None
+    return Invitee(*row) if row else None
+
+
+def walk_ins(session: Session, round_id: int) -> Sequence[WalkIn]:
+    """Return those who arrived without an invitation, in order of arrival."""
+    return session.scalars(select(WalkIn).filter_by(consultation_id=round_id).order_by(WalkIn.id)).all()
+
+
+def headcount(session: Session, round_id: int) -> Headcount:
+    """Count the invitees and the arrivals."""
+    others = select(func.count()).where(WalkIn.consultation_id == round_id).scalar_subquery()
+    counts = select(func.count(), func.count(Participation.presence), others).join_from(Participation, Invitation)
+    return Headcount(*session.execute(counts.where(Invitation.consultation_id == round_id)).one())
+
+
+def presences(session: Session, round_: Round) -> dict[int | None, str | None]:
+    """Return how each invitee who came was present, by invitation. Recorded minutes override the check-in."""
+    if round_.consultation.held_on:
+        recorded = select(Attendance.invitation_id, Attendance.presence).filter_by(consultation_id=round_.id)
+        return {key: how for key, how in session.execute(recorded) if key and how != Presence.ABSENT}
+    arrived = select(Participation.invitation_id, Participation.presence).join(Invitation)
+    return {key: how for key, how in session.execute(arrived.where(Invitation.consultation_id == round_.id)) if how}

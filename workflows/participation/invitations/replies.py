@@ -1,0 +1,80 @@
+"""What an invitee does with a valid link: reply and comment. Neither records an arrival."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Sequence
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.imports.readers.values.opinion_hashes import digest_of
+from workflows.participation.invitations.errors import TooManyComments
+from workflows.participation.invitations.models import Reply
+from workflows.participation.invitations.queries import Invitee, find_by_code, get_invitee
+from workflows.participation.invitations.rules import (
+    begin_staff_work,
+    checked_choice,
+    checked_name,
+    contact_of,
+    lock_open,
+)
+from workflows.participation.opinions.register import NewOpinion, enter
+from workflows.participation.opinions.rounds import Round, round_of
+from workflows.plans.consultation.consultations import BEFORE
+from workflows.plans.models import Opinion
+from workflows.plans.states import Way
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+MAX_COMMENTS: Final = 50
+
+
+def open_link(session: Session, code: str, secret: str, now: dt.datetime) -> Invitee | None:
+    """Return the invitee of a valid link."""
+    invitee = find_by_code(session, code, secret)
+    return invitee if invitee and invitee.link.is_valid(now) else None
+
+
+def reply(session: Session, invitee: Invitee, answer: str, representative: str = "") -> None:
+    """Store or change a reply. A representative's name may follow later, and no other reply keeps one."""
+    lock_open(session, round_of(session, invitee.invitation.consultation_id))
+    invitee.participation.reply = checked_choice(answer, Reply, "reply")
+    is_named = answer == Reply.REPRESENTED and representative.strip()
+    contact_of(session, invitee).representative = checked_name(representative, "representative") if is_named else ""
+
+
+def record_reply(uow: UnitOfWork, round_: Round, invitation_id: int, answer: str, representative: str = "") -> None:
+    """Store a reply that staff received by telephone or on paper."""
+    begin_staff_work(uow, round_)
+    reply(uow.session, get_invitee(uow.session, round_.id, invitation_id), answer, representative)
+
+
+def comment(session: Session, invitee: Invitee, text: str, subject: str, now: dt.datetime) -> None:
+    """Add a comment to the opinion register in the invitee's name. The same comment sent again counts once."""
+    invitation = invitee.invitation
+    round_ = round_of(session, invitation.consultation_id)
+    lock_open(session, round_)
+    subject = checked_name(subject, "subject") if subject.strip() else ""
+    once, earlier = _prefix(invitee) + digest_of(f"{subject} {text}"), comments_of(session, invitee)
+    if any(one.once == once for one in earlier):
+        return
+    if len(earlier) >= MAX_COMMENTS:
+        raise TooManyComments(field="text")
+    new = NewOpinion(
+        text=text, way=Way.INVITED, channel=BEFORE, given_at=now, sector=invitation.sector, speaker=invitation.name,
+        on_what=subject, once=once,
+    )  # fmt: skip
+    enter(session, round_, [new])
+
+
+def comments_of(session: Session, invitee: Invitee) -> Sequence[Opinion]:
+    """Return the comments that were sent with an invitee's link."""
+    own = (Opinion.consultation_id == invitee.invitation.consultation_id, Opinion.once.startswith(_prefix(invitee)))
+    return session.scalars(select(Opinion).where(*own).order_by(Opinion.id)).all()
+
+
+def _prefix(invitee: Invitee) -> str:
+    return f"invitation/{invitee.invitation.id}/"

@@ -1,0 +1,63 @@
+"""Counts by sector who was invited, replied, came and commented."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Iterable
+from typing import NamedTuple
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.participation.invitations.queries import invitees, name_key, presences, walk_ins
+from workflows.participation.opinions.rounds import Round
+from workflows.participation.stakeholders.coverage import previous_consultation
+from workflows.plans.models import Attendance, Opinion
+from workflows.plans.models.opinion import IS_COUNTED
+from workflows.plans.states import Presence, Sector
+
+
+class Figures(NamedTuple):
+    """The counts of one sector. All but `walk_ins` count invitees."""
+
+    invited: int = 0
+    replied: int = 0
+    came: int = 0
+    commented: int = 0
+    walk_ins: int = 0
+    came_last_year: int | None = None  # None without earlier minutes
+
+
+def by_sector(session: Session, round_: Round) -> dict[str, Figures]:
+    """Return the figures of each sector that has any. Walk-ins without a sector are under the empty key."""
+    counts: defaultdict[str, Counter[str]] = defaultdict(Counter)
+    speakers = select(Opinion.speaker).where(Opinion.consultation_id == round_.id, IS_COUNTED).distinct()
+    came, commented = presences(session, round_), set(map(name_key, session.scalars(speakers)))
+    for invitation, participation, _link, _contact in invitees(session, round_.id):
+        counts[invitation.sector].update(
+            invited=1,
+            replied=int(participation.reply is not None),
+            came=int(invitation.id in came),
+            commented=int(name_key(invitation.name) in commented),
+        )
+    at_door = [one.sector for one in walk_ins(session, round_.id)]
+    for sector in _recorded(session, round_.id, invited=False) if round_.consultation.held_on else at_door:
+        counts[sector]["walk_ins"] += 1
+    if previous := previous_consultation(session, round_.consultation):
+        earlier = Counter(_recorded(session, previous.id, invited=True))
+        for sector in {*counts, *earlier}:
+            counts[sector]["came_last_year"] = earlier[sector]
+    return {sector: Figures(**counts[sector]) for sector in (*Sector, "") if sector in counts}
+
+
+def total_of(sectors: Iterable[Figures]) -> Figures:
+    """Add up the figures of sectors."""
+    return Figures._make(
+        None if None in column else sum(column) for column in zip(*sectors or [Figures()], strict=True)
+    )
+
+
+def _recorded(session: Session, round_id: int, *, invited: bool) -> Iterable[str]:
+    which = Attendance.invitation_id.is_not(None) if invited else Attendance.invitation_id.is_(None)
+    present = (Attendance.consultation_id == round_id, Attendance.presence != Presence.ABSENT, which)
+    return session.scalars(select(Attendance.sector).where(*present)).all()

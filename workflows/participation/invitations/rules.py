@@ -1,0 +1,65 @@
+"""The checks that the commands on invitations share."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy.orm import Session
+
+from workflows.core.thai import tidy
+from workflows.participation.invitations.errors import AlreadyInvited, InvalidEntry, MeetingClosed
+from workflows.participation.invitations.models import InviteeContact
+from workflows.participation.invitations.queries import Invitee, is_open, name_key
+from workflows.participation.opinions.rounds import Round, lock
+from workflows.participation.stakeholders.permissions import access_of
+from workflows.plans.consultation.consultations import invitations_of
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+MAX_NAME: Final = 300
+
+
+def lock_open(session: Session, round_: Round, *, shared: bool = False) -> None:
+    """Lock a meeting against its minutes being recorded, or raise `MeetingClosed`."""
+    lock(session, round_, shared=shared)
+    if not is_open(session, round_):
+        raise MeetingClosed
+
+
+def begin_staff_work(uow: UnitOfWork, round_: Round, *, shared: bool = False) -> None:
+    """Check that the actor keeps the unit's participation records, and lock the open meeting."""
+    access_of(uow).require_write(round_.document.unit)
+    lock_open(uow.session, round_, shared=shared)
+
+
+def checked_name(typed: str, field: str) -> str:
+    """Return a tidy name, or raise `InvalidEntry`."""
+    name = tidy(typed)
+    if not 0 < len(name) <= MAX_NAME:
+        raise InvalidEntry(field=field)
+    return name
+
+
+def checked_choice(typed: str, choices: Iterable[str], field: str) -> str:
+    """Return one of the choices, or raise `InvalidEntry`."""
+    if typed not in set(choices):
+        raise InvalidEntry(field=field)
+    return typed
+
+
+def uninvited_name(session: Session, round_: Round, typed: str) -> str:
+    """Return a tidy name that no invitee has, or raise `InvalidEntry` or `AlreadyInvited`."""
+    name = checked_name(typed, "name")
+    if name_key(name) in {name_key(one.name) for one in invitations_of(session, round_.consultation)}:
+        raise AlreadyInvited(field="name")
+    return name
+
+
+def contact_of(session: Session, invitee: Invitee) -> InviteeContact:
+    """Return an invitee's contact row, which is created if needed. The caller holds the meeting's lock."""
+    contact = session.get(InviteeContact, invitee.invitation.id) or InviteeContact(invitation_id=invitee.invitation.id)
+    session.add(contact)
+    session.flush()
+    return contact

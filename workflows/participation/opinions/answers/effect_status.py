@@ -1,0 +1,179 @@
+"""Decides what has become of a published effect. Pages, files and the hand-over check all use `status_of`."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from enum import StrEnum
+from functools import cached_property
+from typing import Final
+
+import orjson
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from engine import Cache
+from workflows.core.thai import canonical
+from workflows.participation.opinions.answers.changed_lines import Line, differences, lines_of, lost_lines, money_line
+from workflows.participation.opinions.answers.effects import Drafts
+from workflows.participation.opinions.models import LossReason
+from workflows.participation.opinions.public_queries import approved_edition, sealed_hash
+from workflows.participation.opinions.rounds import Round
+from workflows.plans.content.errors import SealBroken
+from workflows.plans.content.live.withdrawals import measures_in
+from workflows.plans.content.objects.tree import Content
+from workflows.plans.handover.seal_on_send import sent_last
+from workflows.plans.models import Document, Effect, Observation, OpinionGroup
+from workflows.plans.states import EffectKind, ObservationState
+
+
+class Standing(StrEnum):
+    """What an edition proves about an effect."""
+
+    STANDS = "stands"
+    REVERTED = "reverted"  # The object reads as it did in the consultation.
+    ALTERED = "altered"  # The change was partly reverted, or changed again.
+    GONE = "gone"
+    REINSTATED = "reinstated"  # A removed object is back.
+    UNCHANGED = "unchanged"  # The project had the same budget in the consultation.
+    PRESENT = "present"  # The object is as promised, but the consultation had only an upload to compare with.
+    SAME_BOOK = "same_book"  # The cited upload is still there. Its text is not checked.
+    OTHER_BOOK = "other_book"  # The editions cannot be compared.
+    AWAITED = "awaited"
+    ANSWERED = "answered"
+
+
+_LOST: Final = frozenset({Standing.REVERTED, Standing.ALTERED, Standing.GONE, Standing.REINSTATED})
+_Finding = tuple[Standing, Sequence[Line]]
+# Sealed editions never change, and three large ones do not fit in the content cache. The weight is roughly in bytes.
+_findings: Final = Cache[tuple[object, ...], _Finding](4_000_000, weigh=lambda one: 500 + 2 * len(str(one[1])))
+
+
+@dataclass(frozen=True, slots=True)
+class EffectStatus:
+    """The status of an effect in one edition."""
+
+    standing: Standing
+    edition: int
+    is_approved: bool
+    lines: Sequence[Line] = ()  # `was` is what the answer promised, `now` what the edition says.
+    loss: str = ""  # A hash that identifies how the effect was lost. It is empty unless the effect is lost.
+    reason: str = ""
+
+    @property
+    def needs_reason(self) -> bool:
+        """Whether the effect is lost and nobody has said why."""
+        return bool(self.loss) and not self.reason
+
+
+def current_edition(session: Session, document: Document) -> int | None:
+    """Return the edition that public pages report on: the approved one, or else the one submitted last."""
+    return approved_edition(session, document) or sent_last(session, document)
+
+
+class EffectCheck:
+    """Compares the edition with which a round was published with another one, by default the current edition."""
+
+    def __init__(self, session: Session, round_: Round, edition: int | None = None) -> None:
+        self._session, self._round = session, round_
+        self.edition = edition or current_edition(session, round_.document) or 0
+        self._is_approved = self.edition == approved_edition(session, round_.document)
+        self._published, self._checked = Drafts(session, round_), Drafts(session, round_, self.edition)
+
+    def status_of(self, effect: Effect) -> EffectStatus | None:
+        """Return the status of a published effect, or None while there is nothing to add to the published answer."""
+        standing, lines = self._compare(effect)
+        status = EffectStatus(standing, self.edition, self._is_approved, lines)
+        if standing in _LOST:
+            loss = hashlib.sha256(orjson.dumps([standing, [one.now for one in lines]])).hexdigest()
+            return replace(status, loss=loss, reason=self._reasons.get((effect.id, loss), ""))
+        is_newer = self.edition != self._published.edition and effect.kind != EffectKind.OBSERVATION
+        return status if self._is_approved or is_newer or standing in {Standing.UNCHANGED, Standing.PRESENT} else None
+
+    @cached_property
+    def _reasons(self) -> dict[tuple[int, str], str]:
+        wanted = select(LossReason).join(Effect).join(OpinionGroup).filter_by(consultation_id=self._round.id)
+        return {(one.effect_id, one.loss): one.text for one in self._session.scalars(wanted)}
+
+    @cached_property
+    def _answered(self) -> set[int]:
+        wanted = select(Effect.id).join(OpinionGroup).filter_by(consultation_id=self._round.id)
+        wanted = wanted.join(Observation, Observation.id == Effect.observation_id)
+        return set(self._session.scalars(wanted.where(Observation.state == ObservationState.CLOSED)))
+
+    @cached_property
+    def _hashes(self) -> tuple[str | None, ...]:
+        numbers = (self._round.consultation.edition_number, self._published.edition, self.edition)
+        hashes = {one: sealed_hash(self._session, self._round.document, one) for one in set(numbers)}
+        return tuple(hashes[one] for one in numbers)
+
+    @cached_property
+    def _contents(self) -> tuple[Content | None, Content, Content] | None:
+        try:
+            heard, promised, checked = self._published.old, self._published.new, self._checked.new
+        except SealBroken:  # A damaged edition proves nothing. The integrity checks report the damage.
+            return None
+        return None if promised is None or checked is None else (heard, promised, checked)
+
+    def _compare(self, effect: Effect) -> _Finding:
+        if effect.kind == EffectKind.OBSERVATION:
+            return Standing.ANSWERED if effect.id in self._answered else Standing.AWAITED, ()
+        if effect.kind == EffectKind.BOOK:
+            return self._compare_books(), ()
+        standing, lines = self._compare_contents(effect)
+        return Standing.PRESENT if standing is Standing.STANDS and self._hashes[0] is None else standing, lines
+
+    def _compare_contents(self, effect: Effect) -> _Finding:
+        if effect.kind == EffectKind.CHANGED and self.edition == self._published.edition:
+            return Standing.STANDS, ()
+        key = (self._hashes, effect.kind, effect.uid, effect.year)
+        if known := _findings.get(key):
+            return known
+        if self._contents is None:
+            is_as_heard = self.edition == self._round.consultation.edition_number != self._published.edition
+            return Standing.REVERTED if is_as_heard else Standing.OTHER_BOOK, ()
+        found = _compare_object(effect, *self._contents)
+        uid = effect.uid or ""
+        may_be_withdrawn = measures_in(one.items[uid] for one in self._contents if one and uid in one.items)
+        if not self._checked.is_unsent and not may_be_withdrawn:
+            _findings.put(key, found)
+        return found
+
+    def _compare_books(self) -> Standing:
+        (heard, promised), checked = self._published.books, self._checked.books[1]
+        if promised - heard <= checked:
+            return Standing.SAME_BOOK
+        replaced = heard - promised
+        is_back = checked == heard or (bool(replaced) and replaced <= checked)
+        return Standing.REVERTED if is_back else Standing.OTHER_BOOK
+
+
+def _compare_object(effect: Effect, heard: Content | None, promised: Content, checked: Content) -> _Finding:
+    uid = effect.uid or ""
+    found = _counterpart(uid, heard, promised, checked)
+    if uid not in promised.items:
+        return Standing.REINSTATED if found else Standing.STANDS, ()
+    if found is None:
+        return Standing.GONE, ()
+    before, after, now = lines_of(heard, uid), lines_of(promised, uid), lines_of(checked, found)
+    if effect.kind == EffectKind.PROJECT:
+        label = money_line(effect.year or 0, 0).label
+        before, after, now = ({label: one.get(label, [])} for one in (before, after, now))
+        lost = differences(after, now)
+    else:
+        lost = lost_lines(before, after, now)
+    if not differences(before, now):
+        undone = differences(after, now)
+        return Standing.REVERTED if undone else Standing.UNCHANGED, undone
+    return Standing.ALTERED if lost else Standing.STANDS, lost
+
+
+def _counterpart(uid: str, heard: Content | None, promised: Content, checked: Content) -> str | None:
+    """Find an object in the checked edition, also if it was deleted and entered again under the same name."""
+    if uid in checked.items:
+        return uid
+    bodies = (one.items[uid].body for one in (promised, heard) if one and uid in one.items)
+    names = {(one.kind, canonical(one.called)) for one in bodies if one.called}
+    added = (one for one in checked.items.values() if one.uid not in promised.items)
+    return next((one.uid for one in added if (one.body.kind, canonical(one.body.called)) in names), None)

@@ -1,0 +1,135 @@
+"""Sorting opinions into groups, and the one answer of a group, which reaches each of them."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import ColumnElement, select, update
+from sqlalchemy.orm import Session
+
+from workflows.core.thai import tidy
+from workflows.participation.opinions.answers.reason_templates import ensure_own_words
+from workflows.participation.opinions.errors import AnswerRefused, AnswersFinal, GroupChanged, GroupRefused
+from workflows.participation.opinions.register import LONGEST
+from workflows.participation.opinions.rounds import Round, begin_work, check_drafter, lock, note
+from workflows.plans.content.storage.working_copy import POLICY
+from workflows.plans.errors import PlanNotFound
+from workflows.plans.models import IS_IN, Opinion, OpinionGroup
+from workflows.plans.states import Disposition
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+LONGEST_NAME: Final = 300
+_NO_ANSWER: Final[Mapping[str, object]] = {"disposition": None, "reason": "", "answered_at": None, "answered_by": None}
+_LARGEST_ID: Final = 2**63 - 1
+
+
+@dataclass(frozen=True, slots=True)
+class Answer:
+    """What is said to a group."""
+
+    disposition: Disposition
+    reason: str
+    passed_to: str = ""
+
+
+def get_group(session: Session, round_: Round, group_id: int) -> OpinionGroup:
+    """Return a group of a round as it stands now.
+
+    Raises:
+        PlanNotFound: The round has none such.
+    """
+    found = session.get(OpinionGroup, group_id, populate_existing=True) if 0 < group_id <= _LARGEST_ID else None
+    if found is None or found.consultation_id != round_.id:
+        raise PlanNotFound(f"Expected a group {group_id} in {round_.key}, but there is none.")
+    return found
+
+
+def as_topic(typed: str) -> str:
+    """Return the name of a group as it is kept.
+
+    Raises:
+        GroupRefused: It is empty or too long.
+    """
+    if not 0 < len(name := tidy(typed)) <= LONGEST_NAME:
+        raise GroupRefused(field="topic")
+    return name
+
+
+def make_group(uow: UnitOfWork, round_: Round, topic: str, *, about: str | None = None) -> OpinionGroup:
+    """Return the group of this name and object, new where there is none; raises as `begin_work` and `as_topic` do."""
+    begin_work(uow, round_)
+    said = {"consultation_id": round_.id, "topic": as_topic(topic), "about": about}
+    group = uow.session.scalar(select(OpinionGroup).filter_by(**said).limit(1)) or OpinionGroup(**said)
+    uow.session.add(group)
+    uow.session.flush()
+    return group
+
+
+def sort_into(uow: UnitOfWork, round_: Round, group_id: int | None, *which: ColumnElement[bool]) -> int:
+    """Put opinions that are in into a group, or into none; returns how many moved. Raises as `begin_work` does."""
+    begin_work(uow, round_)
+    group = None if group_id is None else get_group(uow.session, round_, group_id)
+    if moved := regroup(uow.session, round_, group, IS_IN, *which):
+        note(uow, round_, "sorted" if group else "taken_out", count=moved, group_id=group_id)
+    return moved
+
+
+def regroup(session: Session, round_: Round, group: OpinionGroup | None, *which: ColumnElement[bool]) -> int:
+    """Let opinions have a group with its answer, or neither; for whoever has asked the policy and locked the round."""
+    group_id = group.id if group else None
+    moving = (Opinion.consultation_id == round_.id, Opinion.group_id.is_distinct_from(group_id), *which)
+    moved = _write(session, {"group_id": group_id, **(_answer_of(group) if group else _NO_ANSWER)}, *moving)
+    if moved and group:
+        group.revision += 1
+        session.flush()
+    return moved
+
+
+def answer(uow: UnitOfWork, round_: Round, group_id: int, said: Answer, *, revision: int | None = None) -> int:
+    """Answer a group, as it stood at `revision` where that is given; returns how many opinions it has reached.
+
+    Raises:
+        NotAuthorized: The actor is no drafter, nor its owner before the answers are closed.
+        AnswersFinal: The round has ended.
+        AnswerRefused: The reason lacks, or the office to which it is passed on.
+        GroupChanged: It got another answer or further opinions since.
+    """
+    lock(uow.session, round_)
+    group = get_group(uow.session, round_, group_id)
+    if not round_.takes_opinions or group.owner not in POLICY.positions(uow.session, uow.actor, uow.now):
+        check_drafter(uow, round_)
+    if round_.is_final:
+        raise AnswersFinal
+    is_passed_on = said.disposition == Disposition.PASSED_ON
+    reason, passed_to = said.reason.strip(), tidy(said.passed_to) if is_passed_on else ""
+    if not any(map(str.isalpha, reason)) or len(reason) > LONGEST:
+        raise AnswerRefused(field="reason")
+    if is_passed_on and not 0 < len(passed_to) <= LONGEST_NAME:
+        raise AnswerRefused(field="passed_to")
+    is_new = (group.disposition, group.reason, group.passed_to) != (said.disposition, reason, passed_to)
+    if is_new:
+        if revision not in {None, group.revision}:
+            raise GroupChanged
+        ensure_own_words(uow.session, round_, reason)
+        if passed_to != group.passed_to:
+            group.reply = ""  # it was another office's; the history keeps it
+        group.disposition, group.reason, group.passed_to = said.disposition, reason, passed_to
+        group.answered_at, group.answered_by, group.revision = uow.now, uow.actor.id, group.revision + 1
+    reached = _write(uow.session, _answer_of(group), Opinion.group_id == group.id)
+    if is_new:
+        note(uow, round_, said.disposition, count=reached, text=reason, group_id=group.id)
+    uow.session.flush()
+    return reached
+
+
+def _answer_of(group: OpinionGroup) -> dict[str, object]:
+    return {name: getattr(group, name) for name in _NO_ANSWER}
+
+
+def _write(session: Session, values: dict[str, object], *which: ColumnElement[bool]) -> int:
+    changing = update(Opinion).where(*which).values(values).returning(Opinion.id)
+    return len(session.execute(changing, execution_options={"synchronize_session": "fetch"}).all())

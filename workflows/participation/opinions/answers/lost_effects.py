@@ -1,0 +1,152 @@
+"""Rechecks published effects when an edition is handed over, and records why one was lost."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterable, Iterator, Mapping
+from functools import lru_cache
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from sqlalchemy import ColumnElement, Select, bindparam, delete, exists, select
+from sqlalchemy.orm import Session
+
+from workflows.core.thai import tidy
+from workflows.participation.opinions import contacts
+from workflows.participation.opinions.answers.effect_status import EffectCheck, EffectStatus, current_edition
+from workflows.participation.opinions.answers.effects import LONGEST_TEXT, effects_of
+from workflows.participation.opinions.errors import EffectsLost, LossChanged, LossReasonRefused
+from workflows.participation.opinions.models import LossReason
+from workflows.participation.opinions.rounds import Round, check_drafter, lock, note
+from workflows.plans.editions.lifecycle import get_edition
+from workflows.plans.models import Consultation, Document, Effect, OpinionGroup
+from workflows.plans.states import FINAL_STATES, EffectKind
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+_CAN_BE_LOST: Final = Effect.proof.is_not(None) & (Effect.kind != EffectKind.OBSERVATION)
+_NOT_KNOWN_KEPT: Final = Effect.reported_loss.is_distinct_from("")
+_IN_DOUBT: Final = _NOT_KNOWN_KEPT | (Effect.kind == EffectKind.BOOK)
+
+
+class Loss(NamedTuple):
+    """A published effect that an edition does not keep."""
+
+    effect: Effect
+    status: EffectStatus
+
+    @property
+    def is_editable(self) -> bool:
+        """Whether its reason can be written. A reason is final once deciders and the public can read it."""
+        return self.status.needs_reason or self.effect.reported_loss != self.status.loss
+
+
+def statuses_in(
+    session: Session, round_: Round, *which: ColumnElement[bool], edition: int | None = None
+) -> list[tuple[Effect, EffectStatus]]:
+    """Return the published effects of a round that have a status in an edition, by default the current edition."""
+    if not round_.consultation.published_at or not (effects := effects_of(session, round_, _CAN_BE_LOST, *which)):
+        return []
+    check = EffectCheck(session, round_, edition)
+    return [(one, status) for one in effects if (status := check.status_of(one))]
+
+
+def losses_in(session: Session, round_: Round, *which: ColumnElement[bool], edition: int | None = None) -> list[Loss]:
+    """Return the effects of a round that an edition has lost, by default the current edition."""
+    return [Loss(one, status) for one, status in statuses_in(session, round_, *which, edition=edition) if status.loss]
+
+
+def rounds_with_effects(session: Session, plan_keys: Iterable[str], *which: ColumnElement[bool]) -> list[Round]:
+    """Return the rounds of these plans that have published an effect, the oldest first."""
+    return [Round(*one) for one in session.execute(_rounds(*which), {"keys": list(plan_keys)})]
+
+
+@lru_cache(maxsize=8)
+def _rounds(*which: ColumnElement[bool]) -> Select[Consultation, Document]:
+    has_effect = exists().where(
+        Effect.group_id == OpinionGroup.id, OpinionGroup.consultation_id == Consultation.id, _CAN_BE_LOST, *which
+    )
+    wanted = select(Consultation, Document).join(Document, Document.id == Consultation.document_id)
+    return wanted.where(Document.plan_key.in_(bindparam("keys")), has_effect).order_by(Consultation.id)
+
+
+def rounds_in_doubt(session: Session, editions: Mapping[str, int]) -> list[Round]:
+    """Return the rounds in which these submitted editions may have lost an effect, without reading any content."""
+    rounds = rounds_with_effects(session, editions, _IN_DOUBT)
+    return [one for one in rounds if editions[one.document.plan_key] != one.consultation.amended_number]
+
+
+def unexplained_rounds(session: Session) -> Iterator[tuple[Round, int]]:
+    """Yield each round that stops a running plan for lack of a reason, with the number of topics concerned.
+
+    This happens if the edition was submitted before an upgrade, or before the answers were published.
+    """
+    running = session.scalars(select(Document.plan_key).where(Document.state.not_in(FINAL_STATES)))
+    for round_ in rounds_with_effects(session, running, _NOT_KNOWN_KEPT):
+        if current_edition(session, round_.document) == round_.consultation.amended_number:
+            continue
+        if topics := {one.effect.group_id for one in losses_in(session, round_) if one.status.needs_reason}:
+            yield round_, len(topics)
+
+
+def recheck_effects(session: Session, plan_key: str, *, now: dt.datetime, edition: int | None = None) -> None:
+    """Check an edition that is being handed over, and queue emails about effects that were lost or restored.
+
+    Raises:
+        EffectsLost: The edition has lost an effect, and no reason is recorded for that loss.
+    """
+    for round_ in rounds_with_effects(session, [plan_key]):
+        lock(session, round_)
+        if lacking := [one for one in losses_in(session, round_, edition=edition) if one.status.needs_reason]:
+            raise EffectsLost(round=round_.key, edition=lacking[0].status.edition, effects=len(lacking))
+        _report_changes(session, round_, now)
+
+
+def revision_of(losses: Iterable[Loss]) -> str:
+    """Return a value that changes when the losses that can be explained change."""
+    return " ".join(one.status.loss for one in losses if one.is_editable)
+
+
+def explain_losses(
+    uow: UnitOfWork, round_: Round, group_id: int, reason: str, *, edition: int, revision: str | None = None
+) -> None:
+    """Record why an edition does not keep a topic's effects. The reason is public once that edition is submitted.
+
+    Raises:
+        NotAuthorized: The actor is not a drafter of the plan.
+        LossChanged: There is nothing to explain, or the losses differ from `revision`.
+        LossReasonRefused: The reason is empty or too long.
+    """
+    session, reason = uow.session, tidy(reason)
+    check_drafter(uow, round_)
+    lock(session, round_)
+    number = get_edition(session, round_.document, edition).number
+    losses = [one for one in losses_in(session, round_, OpinionGroup.id == group_id, edition=number) if one.is_editable]
+    if not losses or revision not in {None, revision_of(losses)}:
+        raise LossChanged
+    if not any(map(str.isalpha, reason)) or len(reason) > LONGEST_TEXT:
+        raise LossReasonRefused(field="reason")
+    for effect, status in losses:
+        session.execute(delete(LossReason).filter_by(effect_id=effect.id, loss=status.loss))
+        session.add(LossReason(effect_id=effect.id, loss=status.loss, text=reason))
+    note(uow, round_, "loss_explained", count=0, text=reason, group_id=group_id)
+    session.flush()
+    _report_changes(session, round_, uow.now)
+
+
+def _report_changes(session: Session, round_: Round, now: dt.datetime) -> None:
+    """Queue an email to the senders of each topic whose effects have changed since they were last reported."""
+    lost, changed = {effect.id: status for effect, status in losses_in(session, round_)}, set()
+    for effect in effects_of(session, round_, _CAN_BE_LOST):
+        status = lost.get(effect.id)
+        if status and status.needs_reason:
+            continue
+        loss = status.loss if status else ""
+        if loss != (effect.reported_loss or ""):
+            changed.add(effect.group_id)
+            if effect.reported_loss:  # If the same loss happens again, it needs a new reason.
+                session.execute(delete(LossReason).filter_by(effect_id=effect.id, loss=effect.reported_loss))
+        effect.reported_loss = loss
+    if changed:
+        contacts.queue_update(session, changed, now=now)
+    session.flush()

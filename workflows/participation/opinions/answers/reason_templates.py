@@ -1,0 +1,84 @@
+"""Templates with which a reason may begin: those that are shipped, and a unit's own."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import delete, select
+from sqlalchemy.orm import Session
+
+from workflows.core.errors import DomainError
+from workflows.core.thai import tidy
+from workflows.imports.readers.values.opinion_hashes import compared
+from workflows.participation.opinions.models import ReasonTemplate
+from workflows.participation.opinions.rounds import Round, check_drafter
+from workflows.plans.states import Disposition
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+SHIPPED: Final = {
+    "เห็นด้วย และแก้ร่างแผนตามที่เสนอ โดย": Disposition.ACCEPTED,
+    "รับไว้บางส่วน ส่วนที่ทำได้ในแผนนี้คือ": Disposition.PARTLY,
+    "เรื่องนี้มีหน่วยงานดูแลโดยตรง จึงส่งเรื่องไปเพื่อให้": Disposition.PASSED_ON,
+    "ยังทำไม่ได้ในแผนนี้ เพราะ": Disposition.DECLINED,
+    "เรื่องนี้มีโครงการรองรับอยู่แล้ว คือ": Disposition.DECLINED,
+    "ขอบคุณสำหรับความเห็น จะนำไปใช้ประกอบ": Disposition.NOTED,
+}
+MOST: Final = 30
+LONGEST_TEMPLATE: Final = 500
+_OWN_LETTERS: Final = 4
+_ONLY_A_RESULT: Final = re.compile("(?:ไม่|รับ|ทราบ|บางส่วน|เห็นด้วย|เห็นชอบ|ส่งต่อ|หน่วยงาน|ขอบคุณ|ไว้|พิจารณา|แล้ว|ครับ|ค่ะ|ok)+")
+
+
+class TemplateRefused(DomainError):
+    """Expected words of at most 500 signs for one of 30 templates, but it is not so; correct it, or remove another."""
+
+    code = "reason_template_refused"
+
+
+class OnlyATemplate(DomainError):
+    """Expected a reason about these opinions, but it is a template and no more; go on in your own words."""
+
+    code = "only_a_template"
+
+
+def own_templates(session: Session, round_: Round) -> list[str]:
+    """Return those of the round's unit, which serve in all its rounds."""
+    wanted = select(ReasonTemplate.text).filter_by(unit=round_.document.unit)
+    return list(session.scalars(wanted.order_by(ReasonTemplate.id)))
+
+
+def add_template(uow: UnitOfWork, round_: Round, text: str) -> None:
+    """Keep a template for the unit; the same twice is one. Raises also what `check_drafter` raises.
+
+    Raises:
+        TemplateRefused: It has no words or too many, or the unit has as many as can be.
+    """
+    check_drafter(uow, round_)
+    text, known = tidy(text), own_templates(uow.session, round_)
+    if text in known or text in SHIPPED:
+        return
+    if not any(map(str.isalpha, text)) or len(text) > LONGEST_TEMPLATE or len(known) >= MOST:
+        raise TemplateRefused(field="text")
+    uow.session.add(ReasonTemplate(unit=round_.document.unit, text=text))
+
+
+def remove_template(uow: UnitOfWork, round_: Round, text: str) -> None:
+    """Forget a template of the unit; reasons that began with it stay. Raises as `check_drafter` does."""
+    check_drafter(uow, round_)
+    uow.session.execute(delete(ReasonTemplate).filter_by(unit=round_.document.unit, text=text))
+
+
+def ensure_own_words(session: Session, round_: Round, reason: str) -> None:
+    """See that a reason says more than its templates and the name of its result.
+
+    Raises:
+        OnlyATemplate: It does not.
+    """
+    left = said = compared(reason)
+    for template in sorted(map(compared, [*SHIPPED, *own_templates(session, round_)]), key=len, reverse=True):
+        left = left.replace(template, "")
+    if _ONLY_A_RESULT.fullmatch(left) or (left != said and sum(map(str.isalpha, left)) < _OWN_LETTERS):
+        raise OnlyATemplate(field="reason")

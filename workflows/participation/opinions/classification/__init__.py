@@ -1,0 +1,1 @@
+"""These modules find near-duplicate opinions and sort opinions into topics."""

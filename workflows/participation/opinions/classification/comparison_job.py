@@ -1,0 +1,97 @@
+"""The job that gives each opinion the label of its near copies; it compares only what is new, and sorts nothing."""
+
+from __future__ import annotations
+
+import datetime as dt
+from dataclasses import dataclass
+from typing import Final
+
+from sqlalchemy import bindparam, exists, func, select, update
+from typing_extensions import override
+
+from workflows.core.jobs.models import QueuedJob
+from workflows.core.jobs.queue import Progress, QueueRunner
+from workflows.imports.readers.values.opinion_hashes import digest_of
+from workflows.participation.opinions.classification.similarity import Sets
+from workflows.participation.opinions.rounds import lock, round_of
+from workflows.plans.models import IS_IN, Consultation, Opinion
+
+APART: Final = "-"
+UNCOMPARED: Final = IS_IN & (Opinion.alike == "")
+IN_A_SET: Final = IS_IN & Opinion.alike.not_in(["", APART])
+
+_BATCH: Final = 250
+_INTERVAL: Final = dt.timedelta(seconds=20)  # a stream of opinions is compared in portions
+_AFTER_FAILURE: Final = dt.timedelta(hours=1)
+_DUE: Final = select(Consultation.id).where(
+    Consultation.published_at.is_(None),
+    Consultation.closed_at.is_(None),
+    exists().where(Opinion.consultation_id == Consultation.id, UNCOMPARED),
+)
+_KEEP: Final = (
+    update(Opinion)
+    .where(Opinion.id == bindparam("one"), Opinion.digest == bindparam("seen"), Opinion.alike == "")
+    .values(alike=bindparam("label"))
+)
+
+
+@dataclass(frozen=True, slots=True)
+class CompareOpinions:
+    """The payload of a comparison job."""
+
+    round_id: int
+
+
+class Comparer(QueueRunner[CompareOpinions]):
+    """Compares in batches and stores each at once. Repeating a batch is harmless, so pages may call `compare` too."""
+
+    kind = "compare_opinions"
+    payload_type = CompareOpinions
+    retry_on = (Exception,)
+    failure_event = "comparing_failed"
+
+    @override
+    def __call__(self, now: dt.datetime, /) -> None:
+        """Queue a job for each round with new opinions, which keeps that write out of citizens' requests."""
+        with self._engine.reading() as read:
+            rounds = read.session.scalars(_DUE).all()
+            rounds = [one for one in rounds if _may_repeat(self.find(read.session, str(one)), now)]
+        for round_id in rounds:
+            with self._engine.unit_of_work() as uow:
+                self.enqueue(uow, CompareOpinions(round_id), key=str(round_id))
+        super().__call__(self._engine.clock.now())
+
+    @override
+    def run(self, payload: CompareOpinions, _progress: Progress, /) -> None:
+        self.compare(payload.round_id)
+
+    def compare(self, round_id: int, *, most: int | None = None) -> int:
+        """Compare the new opinions of a round, or about `most` of them; returns how many."""
+        own, sets, done = Opinion.consultation_id == round_id, Sets(), 0
+        firsts = select(func.min(Opinion.id)).where(own, IN_A_SET).group_by(Opinion.alike).correlate(None)
+        known = select(Opinion.text, Opinion.alike).where(Opinion.id.in_(firsts)).order_by(Opinion.id)
+        with self._engine.reading() as read:
+            for text, label in read.session.execute(known.execution_options(yield_per=_BATCH)):
+                sets.add(text, label)
+        new = select(Opinion.id, Opinion.digest, Opinion.text).where(own, UNCOMPARED).order_by(Opinion.id)
+        while not self._stopping.is_set() and (most is None or done < most):
+            with self._engine.reading() as read:
+                rows = read.session.execute(new.limit(_BATCH)).all()
+            found = [
+                {"one": one, "seen": digest, "label": sets.place(text, digest_of(f"{one}/{digest}"))}
+                for one, digest, text in rows
+            ]
+            if found:
+                with self._engine.unit_of_work() as uow:
+                    lock(uow.session, round_of(uow.session, round_id), shared=True)
+                    uow.session.connection().execute(_KEEP, found)
+            done += len(found)
+            if len(found) < _BATCH:
+                break
+        return done
+
+
+def _may_repeat(last: QueuedJob | None, now: dt.datetime) -> bool:
+    if last is None:
+        return True
+    return last.due_at is None and abs(now - last.changed_at) >= (_AFTER_FAILURE if last.error else _INTERVAL)

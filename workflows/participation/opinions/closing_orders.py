@@ -1,0 +1,75 @@
+"""The signer shortens a comment period by an order on paper, and the committee's secretary records the scan."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Final
+
+from typing_extensions import override
+
+from workflows.core.calendar import day_of
+from workflows.organization.approvals.commands import Attachment, Command, Target
+from workflows.organization.approvals.models import ApprovalRequest
+from workflows.participation.opinions.early_closing import Order, check_order, shorten
+from workflows.participation.opinions.rounds import Round, get_round
+from workflows.plans.models import PaperKind
+from workflows.plans.paper_records import recording
+from workflows.plans.paper_records.errors import WetSignaturesOff
+from workflows.plans.paper_records.recording import DATE, Letter
+from workflows.plans.paper_records.wet_signatures import are_allowed, secretary_of
+from workflows.plans.tracking.deputy_notifications import tell_of_paper_order
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+_TITLE: Final = "ลงนามคำสั่งย่นระยะเวลารับความเห็น"
+
+
+@dataclass(frozen=True)
+class RecordClosingOrder(Command):
+    """Record a signed order that moves the last day for public opinions forward."""
+
+    kind = "closing_order"
+
+    round_key: str
+    letter: Letter
+    last_day: dt.date
+    reason: str
+
+    @override
+    def check(self, uow: UnitOfWork) -> Target:
+        round_ = get_round(uow.session, self.round_key)
+        document = round_.document
+        recording.ensure_position(uow, secretary_of(document))
+        if not are_allowed(uow.session, document, uow.now):
+            raise WetSignaturesOff
+        check_order(round_, self._order, uow.now)
+        opened = day_of(round_.consultation.window_opens_at or uow.now)
+        recording.ensure_date(uow, self.letter.dated, earliest=opened, field=DATE)
+        recording.ensure_new(uow, document, self.letter, kind=PaperKind.WET_SIGNATURE, sender=document.unit)
+        return Target(document.unit, subject_of(round_), document.title)
+
+    @override
+    def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
+        round_, letter = get_round(uow.session, self.round_key), self.letter
+        paper = recording.store(
+            uow, request, round_.document, kind=PaperKind.WET_SIGNATURE, stage="consultation", sender=request.unit,
+            reference=letter.number, dated=letter.dated, scan=letter.scan,
+        )  # fmt: skip
+        shorten(uow, round_, self._order, paper=paper)
+        tell_of_paper_order(uow.session, round_.document, paper, title=_TITLE, reason=self.reason)
+
+    @override
+    def attachments(self) -> Sequence[Attachment]:
+        return [self.letter.scan]
+
+    @property
+    def _order(self) -> Order:
+        return Order(self.last_day, self.letter.number, self.reason)
+
+
+def subject_of(round_: Round) -> str:
+    """Return the subject of approval requests about the closing date of a round."""
+    return f"closing-order:{round_.key}"

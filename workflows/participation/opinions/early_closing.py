@@ -1,0 +1,119 @@
+"""The signer's order, which is the only way to end a comment period before its advertised date."""
+
+from __future__ import annotations
+
+import datetime as dt
+from dataclasses import asdict, dataclass
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from engine import Actor, ConcurrentUpdate, NotAuthorized
+from workflows.core.calendar import day_of, end_of
+from workflows.core.thai import tidy
+from workflows.organization.positions.capacities import Directory
+from workflows.organization.roles import group
+from workflows.participation.opinions.comment_period import open_until
+from workflows.participation.opinions.errors import ClosingDateRefused, ClosingOrderIncomplete, WindowClosed
+from workflows.participation.opinions.models import Shortening
+from workflows.participation.opinions.rounds import Round, lock
+from workflows.plans.editions.lifecycle import signer_of
+from workflows.plans.models import Document, PaperKind, PaperRecord
+from workflows.plans.rules.paper_source import audited
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+SHORTENED: Final = "comment_period_shortened"
+LONGEST_NUMBER: Final = 80
+LONGEST_REASON: Final = 2000
+
+
+@dataclass(frozen=True, slots=True)
+class Order:
+    """An order to close at the end of `last_day`. The public reads all of it."""
+
+    last_day: dt.date
+    number: str
+    reason: str
+
+
+def may_order(read: UnitOfWork, document: Document, actor: Actor) -> bool:
+    """Tell whether a person signs for the plan's unit in this capacity. The system never does."""
+    return group(signer_of(document), document.unit) in Directory().groups_of(read.session, actor, read.now)
+
+
+def check_order(round_: Round, order: Order, now: dt.datetime) -> dt.datetime:
+    """Return the closing time that an order would replace.
+
+    Raises:
+        WindowClosed: The comment period is not open.
+        ClosingDateRefused: The new day is in the past, or does not shorten the period.
+        ClosingOrderIncomplete: The number or the reason is empty or too long.
+    """
+    closes = open_until(round_, now)
+    if closes is None or round_.is_final:
+        raise WindowClosed
+    if not day_of(now) <= order.last_day < day_of(closes):
+        raise ClosingDateRefused(field="last_day", limit=day_of(closes))
+    if not 0 < len(tidy(order.number)) <= LONGEST_NUMBER:
+        raise ClosingOrderIncomplete(field="document_number")
+    if not 0 < len(tidy(order.reason)) <= LONGEST_REASON:
+        raise ClosingOrderIncomplete(field="reason")
+    return closes
+
+
+def shorten(uow: UnitOfWork, round_: Round, order: Order, *, paper: PaperRecord | None = None) -> None:
+    """Carry out the actor's own order, or one from a confirmed paper record. Also raises as `check_order` does.
+
+    Raises:
+        NotAuthorized: The actor is not the signer, and has no paper record of this order.
+        ConcurrentUpdate: The closing date has just changed.
+    """
+    session, held = uow.session, round_.consultation
+    if not (_is_record_of(paper, round_, order, uow.now) if paper else may_order(uow, round_.document, uow.actor)):
+        raise NotAuthorized(act="shorten_comment_period")
+    advertised, closes = check_order(round_, order, uow.now), end_of(order.last_day)
+    if held.process_instance_id is not None:  # the instance is locked before the round, as in the service tasks
+        run = str(held.process_instance_id)
+        entry = {"round": held.round, "advertised_day": day_of(advertised), **asdict(order)}
+        entry |= {"paper": audited(session, paper)} if paper else {}
+        uow.history.attest(run, SHORTENED, entry, element_id=None)
+        with uow.as_system():
+            uow.jobs.move_timers(run, due_at=advertised, to=closes)
+    lock(session, round_)
+    if held.window_closes_at != advertised:
+        raise ConcurrentUpdate
+    held.window_closes_at, held.shortened_at = closes, uow.now
+    row = Shortening(
+        consultation_id=held.id, advertised_day=day_of(advertised), last_day=order.last_day,
+        order_number=tidy(order.number), order_date=paper.dated if paper else day_of(uow.now),
+        reason=tidy(order.reason), paper_id=paper.id if paper else None,
+    )  # fmt: skip
+    session.add(row)
+    session.flush()
+
+
+def shortenings_of(session: Session, round_: Round) -> list[Shortening]:
+    """Return how a round's comment period was shortened, oldest first."""
+    if round_.consultation.shortened_at is None:
+        return []
+    return list(session.scalars(select(Shortening).filter_by(consultation_id=round_.id).order_by(Shortening.id)))
+
+
+def restore_advertised_date(session: Session, round_: Round, now: dt.datetime) -> None:
+    """Reopen a period that an earlier release closed without an order, if its advertised date is still ahead."""
+    held = round_.consultation
+    for row in shortenings_of(session, round_)[-1:]:
+        if row.order_number is None and open_until(round_, now) is None and now < end_of(row.advertised_day):
+            held.window_closes_at, held.shortened_at = end_of(row.advertised_day), None
+            session.delete(row)
+    if held.window_closes_at is not None and day_of(held.window_closes_at) == day_of(now):
+        held.window_closes_at = end_of(day_of(now))  # closing during the last day itself left no `Shortening`
+
+
+def _is_record_of(paper: PaperRecord, round_: Round, order: Order, now: dt.datetime) -> bool:
+    """Only an approval command stores a wet signature, and a record of an earlier transaction is used up."""
+    expected = (PaperKind.WET_SIGNATURE, round_.document.id, tidy(order.number), now)
+    return (paper.kind, paper.document_id, paper.reference, paper.entered_at) == expected

@@ -1,0 +1,1 @@
+"""These modules receive, import, moderate and export opinions."""

@@ -1,0 +1,73 @@
+"""Undoes an import of opinions. They stay in the register, withheld as entered by mistake."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, ClassVar
+
+from sqlalchemy.orm import Session
+from typing_extensions import override
+
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.undo import (
+    Dependency,
+    NothingToUndo,
+    OpinionRecord,
+)
+from workflows.organization.approvals.differences import Difference, text
+from workflows.organization.approvals.undo import UndoImport, label, record_of
+from workflows.participation.opinions.intake.importing import dependencies_of, excerpt, imported_by, take_back
+from workflows.participation.opinions.intake.manual_entry import ensure_open
+from workflows.participation.opinions.rounds import Round, check_drafter, lock, round_of
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+
+@dataclass(frozen=True, slots=True)
+class UndoOpinionImport(UndoImport):
+    """Withhold the imported opinions, so that the same rows count as new again."""
+
+    kind: ClassVar[str] = "undo_opinion_import"
+    imports: ClassVar[tuple[ImportKind, ...]] = (ImportKind.OPINIONS,)
+
+    @override
+    def target_key(self, session: Session, stored: StoredImport, /) -> str:
+        return round_of(session, int(stored.scope)).key
+
+    @override
+    def authorize(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        round_ = round_of(uow.session, int(stored.scope))
+        check_drafter(uow, round_)
+        lock(uow.session, round_)
+
+    @override
+    def dependencies(self, uow: UnitOfWork, stored: StoredImport, /) -> Iterable[Dependency]:
+        round_, act = _target(uow, stored)
+        found = list(dependencies_of(uow.session, round_, act))
+        if not found:
+            ensure_open(round_)
+        return found
+
+    @override
+    def written_items(self, uow: UnitOfWork, stored: StoredImport, /) -> dict[str, str]:
+        round_, act = _target(uow, stored)
+        return {one.digest: excerpt(round_, one) for one in uow.session.scalars(imported_by(round_, act)) if one.digest}
+
+    @override
+    def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
+        round_, act = _target(uow, self.stored(uow))
+        opinions = uow.session.scalars(imported_by(round_, act))
+        return [Difference((text(excerpt(round_, one)),), label("added"), label("withheld")) for one in opinions]
+
+    @override
+    def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        take_back(uow, *_target(uow, stored))
+
+
+def _target(uow: UnitOfWork, stored: StoredImport) -> tuple[Round, int]:
+    act = record_of(stored, OpinionRecord).act
+    if act is None:
+        raise NothingToUndo
+    return round_of(uow.session, int(stored.scope)), act

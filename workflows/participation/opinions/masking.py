@@ -1,0 +1,42 @@
+"""Decides who reads the personal numbers in opinions: only the moderators, who are the drafters of the plan."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import replace
+from typing import Final, TypeVar
+
+from sqlalchemy.orm import Session
+
+from workflows.core.personal_data.masking import PUBLIC, STAFF
+from workflows.participation.opinions.models import OpinionAct
+from workflows.participation.opinions.rounds import Round
+from workflows.plans.access.partner_masking import known_names, names_on_record
+from workflows.plans.editions.lifecycle import drafters_of
+from workflows.plans.models import Opinion, OpinionGroup
+
+_Row = TypeVar("_Row", Opinion, OpinionGroup, OpinionAct)
+_FREE_TEXT: Final = frozenset(
+    {"text", "on_what", "speaker", "reason", "ground_note", "public_text", "topic", "passed_to", "reply"}
+)
+
+
+def read_as(session: Session, round_: Round, positions: Collection[str], *, is_partner: bool = False) -> Round:
+    """Return a round with the masking profile for a reader in these positions."""
+    if drafters_of(round_.document) in positions:
+        return replace(round_, profile=None)
+    if is_partner:
+        names = known_names(names_on_record(session, round_.document.id))
+        return replace(round_, profile=replace(PUBLIC, known_names=names))
+    return replace(round_, profile=STAFF)
+
+
+def masked_row(round_: Round, row: _Row) -> _Row:
+    """Return a row as the round's reader may see it. A masked row is a copy that belongs to no session."""
+    if round_.profile is None:
+        return row
+    values = {column.key: getattr(row, column.key) for column in row.__table__.columns}
+    masked = {name: round_.mask(value) if value and name in _FREE_TEXT else value for name, value in values.items()}
+    if "digest" in values and masked["text"] != values["text"]:
+        masked |= {"digest": "", "alike": ""}  # a hash of the text would confirm a guessed number
+    return row if masked == values else type(row)(**masked)

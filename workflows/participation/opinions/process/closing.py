@@ -1,0 +1,149 @@
+"""What a round must have before its answers are closed and published, and a plan before it goes on.
+
+All of it is asked under the lock of the round, in the transaction of the step.
+
+Publishing a round: its proofs are kept as they stand, and what is promised enters the register of remarks.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+import hashlib
+from typing import TYPE_CHECKING, Final
+
+import orjson
+from sqlalchemy import select, update
+from sqlalchemy.orm import Session
+
+from engine import Actor, attest
+from workflows.participation.opinions.answers.effects import Drafts, effects_of, ensure_effects
+from workflows.participation.opinions.answers.report import rows_of, written
+from workflows.participation.opinions.comment_period import ensure_closed
+from workflows.participation.opinions.errors import RoundAtWork
+from workflows.participation.opinions.models import OpinionAct
+from workflows.participation.opinions.process.unanswered_check import ensure_answered
+from workflows.participation.opinions.process.waivers import goes_unpublished, waiver_of
+from workflows.participation.opinions.rounds import Round, check_drafter, lock
+from workflows.plans.consultation.answer_notifications import tell_answered
+from workflows.plans.consultation.consultations import NEEDS_EFFECT
+from workflows.plans.editions.lifecycle import drafters_of
+from workflows.plans.handover.seal_on_send import sent_last
+from workflows.plans.models import HAS_OPINIONS, Consultation, Cycle, Document, Effect, Observation, OpinionGroup
+from workflows.plans.states import EffectKind, ObservationState
+from workflows.plans.tracking.carried_remarks import PROMISED_IN, due_year
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+PUBLISHED: Final = "answers_published"
+
+
+def close_answers(session: Session, round_: Round, now: dt.datetime) -> None:
+    """Let nothing enter a round any more.
+
+    Raises:
+        WindowOpen: The public was promised more time.
+        OpinionsUnanswered: One is held, or lacks its disposition or reason.
+    """
+    lock(session, round_)
+    held = round_.consultation
+    ensure_closed(round_, now)
+    if waiver_of(session, round_) is None:
+        ensure_answered(session, round_, accepts_bare=held.window_opens_at is None)
+    held.answered_at = held.answered_at or now
+    session.flush()
+
+
+def ensure_publishable(session: Session, round_: Round, edition: int | None, now: dt.datetime) -> None:
+    """See that every answer has its reason and all that is accepted its effect; raises what these checks raise."""
+    close_answers(session, round_, now)
+    if round_.consultation.window_opens_at is None and waiver_of(session, round_) is None:
+        ensure_answered(session, round_)
+    ensure_effects(session, round_, edition)
+
+
+def publish_answers(session: Session, round_: Round, edition: int | None, *, actor: Actor, now: dt.datetime) -> None:
+    """Publish a round once and tell the invited offices; raises as `ensure_publishable` does."""
+    if round_.consultation.published_at is None:
+        ensure_publishable(session, round_, edition, now)
+        publish(session, round_, edition=edition, actor=actor, now=now)
+        tell_answered(session, round_.consultation, round_.document, now=now)
+
+
+def publish_later(uow: UnitOfWork, round_: Round) -> None:
+    """Publish a round that has ended without that; raises also what `close_answers` and `ensure_effects` raise.
+
+    Raises:
+        NotAuthorized: The actor is no drafter.
+        RoundAtWork: It has its task for that.
+    """
+    check_drafter(uow, round_)
+    lock(uow.session, round_)
+    held = round_.consultation
+    if not round_.is_final:
+        raise RoundAtWork
+    if held.published_at is None:
+        edition = held.amended_number or held.edition_number
+        close_answers(uow.session, round_, uow.now)
+        ensure_effects(uow.session, round_, edition)
+        publish(uow.session, round_, edition=edition, actor=uow.actor, now=uow.now)
+
+
+def open_rounds(session: Session, plan_key: str) -> list[Round]:
+    """Return the rounds of a plan that have not come to their end, the oldest first."""
+    wanted = select(Consultation, Document).join(Document, Document.id == Consultation.document_id)
+    wanted = wanted.where(Document.plan_key == plan_key, Consultation.closed_at.is_(None))
+    found = session.execute(wanted.where(Consultation.published_at.is_(None)).order_by(Consultation.id))
+    return [Round(*one) for one in found]
+
+
+def settle_plan(session: Session, plan_key: str, *, announces: bool, actor: Actor, now: dt.datetime) -> None:
+    """Ask the same of rounds that were broken off, or whose diagram lacks the steps; raises as those steps do.
+
+    What the public is still owed is published with the plan.
+    """
+    for round_ in open_rounds(session, plan_key):
+        close_answers(session, round_, now)
+        if announces and not goes_unpublished(session, round_):
+            edition = sent_last(session, round_.document)
+            if round_.consultation.window_opens_at is None:
+                ensure_effects(session, round_, edition)
+            else:
+                publish_answers(session, round_, edition, actor=actor, now=now)
+
+
+def publish(session: Session, round_: Round, *, edition: int | None, actor: Actor, now: dt.datetime) -> None:
+    """Make the answers final and public, with the edition that came of them; the caller has asked the gate."""
+    held, drafts = round_.consultation, Drafts(session, round_, edition)
+    for effect in effects_of(session, round_, NEEDS_EFFECT):
+        if proof := drafts.proof_of(effect):
+            effect.proof = written(proof)
+            if effect.kind == EffectKind.OBSERVATION:
+                effect.observation_id = _observe(session, round_, effect, now)
+    # From now on an answer stands even if its last opinion is withdrawn; one that reaches nobody never does.
+    session.execute(
+        update(OpinionGroup).filter_by(consultation_id=round_.id).where(~HAS_OPINIONS).values(disposition=None)
+    )
+    held.published_at, held.amended_number = now, edition if edition != held.edition_number else None
+    session.flush()
+    rows = rows_of(session, round_)
+    count = sum(one.count for one in rows)
+    sha256 = hashlib.sha256(orjson.dumps(sorted((one.id, one.disposition, one.reason) for one in rows))).hexdigest()
+    by = {"actor": actor.id, "capacity": actor.capacity, "at": now}
+    session.add(OpinionAct(consultation_id=round_.id, act="published", count=count, text=sha256, **by))
+    if rows:
+        attest(session, PUBLISHED, {"round": held.round, "opinions": count, "sha256": sha256}, by=actor)
+    session.flush()
+
+
+def _observe(session: Session, round_: Round, effect: Effect, now: dt.datetime) -> int:
+    document, group = round_.document, session.get_one(OpinionGroup, effect.group_id)
+    remark = Observation(
+        document_id=document.id, unit=document.unit, body=PROMISED_IN, owner=drafters_of(document),
+        text=": ".join(filter(None, [group.topic, effect.text])), raised_on=round_.consultation.edition_number,
+        due_fiscal_year=due_year(session.get_one(Cycle, document.cycle_id), None), state=ObservationState.OPEN,
+        raised_at=now, proof="", about=group.about,
+    )  # fmt: skip
+    session.add(remark)
+    session.flush()
+    return remark.id

@@ -1,0 +1,112 @@
+"""Where the gate stands: before the work that lets a plan go on, and at the tasks that lead to it.
+
+Work that fails leaves its task completed and the run stuck, so the task is refused as well, before the commit.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping
+from functools import partial
+from typing import Final
+
+from sqlalchemy.orm import Session
+
+import engine
+from engine import Actor, HandlerContext, TaskHandler
+from workflows.core.form_values import mapping, number, rows, text
+from workflows.organization.bodies import Outcome
+from workflows.participation.opinions.answers.lost_effects import recheck_effects
+from workflows.participation.opinions.comment_period import ensure_closed
+from workflows.participation.opinions.errors import OpinionRefused
+from workflows.participation.opinions.process.closing import close_answers, ensure_publishable, open_rounds, settle_plan
+from workflows.participation.opinions.process.legacy_answers_form import keep_rows
+from workflows.participation.opinions.register import LONGEST
+from workflows.participation.opinions.rounds import find_round_of_run
+from workflows.plans.editions.required_files import (
+    ANNOUNCING,
+    ANSWERING,
+    COMMITTEE,
+    MINUTES,
+    OPINING,
+    PUBLISHING,
+    SENDING_STEPS,
+    SIGNING,
+)
+from workflows.plans.handover.seal_on_send import sent_last
+from workflows.plans.states import Subject
+
+GATED: Final = frozenset({COMMITTEE, SIGNING, ANNOUNCING})
+"""The tasks of a plan itself at which its rounds are asked."""
+_ANNOUNCES: Final = {"plan.record_decision": False, "plan.submit": False, "plan.announce": True}
+_ENDS_PLAN: Final = ("plan.keep_unchanged", "plan.end")
+_SIGNING_UNCHANGED: Final = "sign_unchanged"
+_STAYS: Final = frozenset({Outcome.RETURN, Outcome.DEFER})
+_AMEND_AGAIN: Final = "amend"
+
+
+def guarded(handlers: Mapping[str, TaskHandler]) -> dict[str, TaskHandler]:
+    """Return the handlers of plans, with the gate before those that record a consent, hand in or announce."""
+    gates = {work: partial(_pass, handlers[work], announces=announces) for work, announces in _ANNOUNCES.items()}
+    endings = {work: partial(_end_plan, handlers[work]) for work in _ENDS_PLAN}
+    return {**handlers, **gates, **endings}
+
+
+def guard_rounds(session: Session, event: object, now: dt.datetime) -> None:
+    """Refuse a task that would lead past the gate; let a round follow its run back."""
+    if isinstance(event, engine.events.TaskCompleted):
+        _check(session, event, now)
+        if _hands_over(event):
+            recheck_effects(session, event.business_key or "", now=now)
+    elif isinstance(event, engine.events.TaskCreated | engine.events.TaskReopened):
+        is_back = (event.process_id, event.element_id) in {MINUTES, ANSWERING}
+        if is_back and (round_ := find_round_of_run(session, event.instance_id)) and not round_.is_final:
+            round_.consultation.answered_at = None
+
+
+def _pass(handler: TaskHandler, context: HandlerContext, *, announces: bool) -> Mapping[str, object] | None:
+    outcome = text(mapping(context.variables.get("decision")), "outcome")
+    if context.headers.get("subject", Subject.PLAN) == Subject.PLAN and (announces or outcome not in _STAYS):
+        plan_key = text(context.variables, "plan_key")
+        settle_plan(context.session, plan_key, announces=announces, actor=context.actor, now=context.now)
+        recheck_effects(context.session, plan_key, edition=number(context.variables, "edition"), now=context.now)
+    return handler(context)
+
+
+def _hands_over(event: engine.events.TaskCompleted) -> bool:
+    """Tell whether a task lets an edition go on. `check_submission` has already sealed the edition that it names."""
+    if (text(event.variables, "outcome") or event.outcome) in _STAYS:
+        return (event.process_id, event.element_id) in SENDING_STEPS
+    return event.element_id in GATED or event.variables.get("edition") is not None
+
+
+def _end_plan(handler: TaskHandler, context: HandlerContext) -> Mapping[str, object] | None:
+    _ensure_periods_over(context.session, text(context.variables, "plan_key"), context.now)
+    return handler(context)
+
+
+def _ensure_periods_over(session: Session, plan_key: str, now: dt.datetime) -> None:
+    """A plan that has ended takes no opinions, so it cannot end during a comment period."""
+    for round_ in open_rounds(session, plan_key):
+        ensure_closed(round_, now)
+
+
+def _check(session: Session, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
+    step, outcome = (event.process_id, event.element_id), text(event.variables, "outcome") or event.outcome
+    if event.element_id in GATED and outcome not in _STAYS:
+        actor, announces = Actor(event.actor, event.capacity), event.element_id == ANNOUNCING
+        settle_plan(session, event.business_key or "", announces=announces, actor=actor, now=now)
+    elif event.element_id == _SIGNING_UNCHANGED and outcome not in _STAYS:
+        _ensure_periods_over(session, event.business_key or "", now)
+    elif step in {MINUTES, OPINING}:
+        if any(len(text(row, "text")) > LONGEST for row in rows(event.variables.get("opinions"))):
+            raise OpinionRefused(field="opinions")
+    elif step in {ANSWERING, PUBLISHING} and (round_ := find_round_of_run(session, event.instance_id)):
+        if round_.is_final:
+            return
+        if step == PUBLISHING and outcome != _AMEND_AGAIN:
+            ensure_publishable(session, round_, sent_last(session, round_.document), now)
+        elif step == ANSWERING:
+            if round_.consultation.window_opens_at is None:  # so that only what the form lacks is counted
+                keep_rows(session, round_, event.variables.get("answers"), by=event.actor, now=now)
+            close_answers(session, round_, now)

@@ -1,0 +1,97 @@
+"""Reminds drafters of unread opinions and unexplained lost effects each working day, and of threats on any day."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterator
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session
+
+from workflows.core.calendar import day_of
+from workflows.core.calendar.reader import read_calendar
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Notice, notify
+from workflows.organization.geography import areas_or_nation
+from workflows.organization.positions.capacities import holders_of_any
+from workflows.participation.opinions.answers.lost_effects import unexplained_rounds
+from workflows.participation.opinions.intake.importing import first_entered_at
+from workflows.participation.opinions.intake.moderation_queue import THREATS, UNREAD_THREAT, due_on
+from workflows.participation.opinions.intake.public_text import UNREAD
+from workflows.participation.opinions.rounds import Round, round_of
+from workflows.plans.editions.lifecycle import drafters_of
+from workflows.plans.models import IS_IN, Consultation, Document, Opinion
+from workflows.plans.states import FINAL_STATES, OpinionState
+
+if TYPE_CHECKING:
+    from engine import ProcessEngine
+
+_EVERY: Final = dt.timedelta(minutes=10)
+_LATELY: Final = dt.timedelta(days=7)
+
+
+class Reminder:
+    """A job that the worker calls after each beat; the keys of its messages see that nothing is told twice."""
+
+    def __init__(self, engine: ProcessEngine, days: int, *, is_public: bool) -> None:
+        self._engine, self._days, self._is_public = engine, days, is_public
+        self._next: dt.datetime | None = None
+
+    def __call__(self, now: dt.datetime) -> None:
+        """Look what waits, unless that was done just now."""
+        if self._next and now < self._next:
+            return
+        self._next = now + _EVERY
+        with self._engine.reading() as read:
+            notices = [*_of_threats(read.session, now), *self._of_waiting(read.session, now)]
+            notices += _of_lost_effects(read.session, now)
+        if notices:
+            with self._engine.unit_of_work() as uow:
+                notify(uow.session, notices, now=now)
+
+    def _of_waiting(self, session: Session, now: dt.datetime) -> Iterator[Notice]:
+        ended = func.coalesce(Consultation.published_at, Consultation.closed_at)
+        at_work = (ended.is_(None) | (ended > now - _LATELY), Document.state.not_in(FINAL_STATES))
+        is_held, today = Opinion.state == OpinionState.HELD, day_of(now)
+        for round_id in session.scalars(select(Consultation.id).join(Document).where(*at_work)).all():
+            round_ = round_of(session, round_id)
+            if not _office_has_opened(session, round_, now):
+                continue
+            waits = is_held | (IS_IN & UNREAD) if self._is_public and round_.consultation.window_opens_at else is_held
+            wanted = select(func.count(), func.count().filter(is_held))
+            count, held = session.execute(wanted.where(Opinion.consultation_id == round_id, waits)).one()
+            if count:
+                since = first_entered_at(session, round_, waits) or now
+                due = due_on(session, round_, since, self._days).isoformat()
+                facts = {"count": count, "held": held, "read_by": due}
+                yield from _to_drafters(session, round_, f"opinions:{round_id}:{today}", facts, now)
+
+
+def _office_has_opened(session: Session, round_: Round, now: dt.datetime) -> bool:
+    days_off, today = read_calendar(session, areas_or_nation(round_.document.unit)).days_off, day_of(now)
+    return days_off.is_working(today) and now >= days_off.opening(today)
+
+
+def _of_lost_effects(session: Session, now: dt.datetime) -> Iterator[Notice]:
+    for round_, topics in unexplained_rounds(session):
+        if _office_has_opened(session, round_, now):
+            yield from _to_drafters(session, round_, f"lost:{round_.id}:{day_of(now)}", {"lost": topics}, now)
+
+
+def _of_threats(session: Session, now: dt.datetime) -> Iterator[Notice]:
+    unread = Opinion.state.in_([OpinionState.HELD, OpinionState.NEXT, OpinionState.WITHDRAWN])
+    by_index = (Opinion.consultation_id.in_(select(Consultation.id)), unread)
+    is_news = (Opinion.state == OpinionState.HELD) | (Opinion.given_at > now - _LATELY)
+    wanted = select(Opinion.consultation_id, func.count(), func.max(Opinion.given_at))
+    wanted = wanted.where(*by_index, UNREAD_THREAT, THREATS, is_news).group_by(Opinion.consultation_id)
+    for round_id, count, newest in session.execute(wanted).all():
+        key = f"threats:{round_id}:{day_of(newest)}"
+        yield from _to_drafters(session, round_of(session, round_id), key, {"threats": count}, now)
+
+
+def _to_drafters(session: Session, round_: Round, key: str, said: dict[str, object], now: dt.datetime) -> list[Notice]:
+    position = drafters_of(round_.document)
+    facts = {"business_key": round_.document.plan_key, "group": position, "as": "concerned", "round": round_.key} | said
+    people = sorted({one.person for one in holders_of_any(session, [position], now)})
+    return [Notice(person_id=one, kind=MessageKind.OPINIONS_WAIT, key=key, facts=facts, urgent=True) for one in people]

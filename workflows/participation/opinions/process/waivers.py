@@ -1,0 +1,30 @@
+"""The one way past the gate: a step that two administrators have left out, with their reason and a law or rule."""
+
+from __future__ import annotations
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.participation.opinions.rounds import Round
+from workflows.plans.editions.required_files import ANSWERING, PUBLISHING
+from workflows.plans.models import LeftOutStep
+from workflows.plans.queries.skipped_decisions import CONSULTING, LeftOutView, view_of
+
+
+def waiver_of(session: Session, round_: Round) -> LeftOutView | None:
+    """Return the last repair by which a round went on without all its answers, or without their publication."""
+    wanted = select(LeftOutStep).where(
+        LeftOutStep.business_key == round_.document.plan_key,
+        LeftOutStep.instance_id == round_.consultation.process_instance_id,
+        LeftOutStep.at >= round_.consultation.opened_at,
+        LeftOutStep.element_id.in_((ANSWERING[1], PUBLISHING[1], CONSULTING)),
+        LeftOutStep.legal_basis != "",
+    )
+    found = session.scalar(wanted.order_by(LeftOutStep.id.desc()).limit(1))
+    return view_of(found) if found is not None else None
+
+
+def goes_unpublished(session: Session, round_: Round) -> bool:
+    """Tell whether the publication of a round was left out, alone or with the whole consultation."""
+    waiver = waiver_of(session, round_)
+    return waiver is not None and waiver.element_id != ANSWERING[1]

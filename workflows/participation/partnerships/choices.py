@@ -1,0 +1,61 @@
+"""The issues, projects and offices that a commitment can name."""
+
+from __future__ import annotations
+
+from typing import Final, NamedTuple
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.budget.ledger.models import BudgetYear, YearProject
+from workflows.budget.ledger.states import State
+from workflows.organization.geography import cluster_of, provinces
+from workflows.organization.models import Unit
+from workflows.organization.permissions import OWNER_ROLES
+from workflows.participation.opinions import public_queries
+from workflows.plans.content.objects.kinds import Issue, Project
+from workflows.plans.content.public_editions import find_sealed
+from workflows.plans.content.queries import copy_of
+
+_RECENT: Final = 3  # plans, and budget years
+
+
+class Target(NamedTuple):
+    """An issue or a project. A project in the budget has its latest fiscal year."""
+
+    name: str
+    is_issue: bool = False
+    fiscal_year: int | None = None
+
+
+def targets_of(session: Session, unit: str) -> dict[str, Target]:
+    """Return the issues and projects of a unit's recent budget years and plans by uid, issues first."""
+    found: dict[str, Target] = {}
+    years = select(BudgetYear).filter_by(unit=unit).order_by(BudgetYear.fiscal_year.desc()).limit(_RECENT)
+    for year in session.scalars(years).all():
+        projects = select(YearProject).filter_by(year_id=year.id, state=State.ACTIVE, administration=False)
+        for one in session.scalars(projects.order_by(YearProject.id)):
+            found.setdefault(one.uid, Target(one.name, fiscal_year=year.fiscal_year))
+            found.setdefault(one.issue_uid, Target(one.issue_name, is_issue=True))
+    for plan in list(public_queries.plans_of(session, session.get_one(Unit, unit)).values())[:_RECENT]:
+        content = find_sealed(session, plan, public_queries.approved_edition(session, plan)) or copy_of(session, plan)
+        for item in content.items.values():
+            if isinstance(item.body, Issue | Project):
+                found.setdefault(item.uid, Target(item.body.called, isinstance(item.body, Issue)))
+    return {uid: one for uid, one in sorted(found.items(), key=lambda pair: not pair[1].is_issue) if uid and one.name}
+
+
+def approved_project(session: Session, unit: Unit, uid: str) -> str | None:
+    """Return the name of a project in one of a unit's approved plans."""
+    for plan in public_queries.plans_of(session, unit).values():
+        content = find_sealed(session, plan, public_queries.approved_edition(session, plan))
+        if content and (item := content.items.get(uid)) and isinstance(item.body, Project):
+            return item.body.called
+    return None
+
+
+def owners_of(session: Session, unit: str) -> dict[str, Unit]:
+    """Return the offices that can follow up a commitment, by code."""
+    homes = [code for code in provinces() if unit in {code, cluster_of(code)}]
+    query = select(Unit).where(Unit.parent.in_(homes), Unit.kind.in_(OWNER_ROLES), Unit.closed_at.is_(None))
+    return {one.code: one for one in session.scalars(query.order_by(Unit.name_order))}

@@ -1,0 +1,65 @@
+"""What the commands share: the lock, the proof and the history."""
+
+from __future__ import annotations
+
+import datetime as dt
+from dataclasses import asdict, dataclass
+
+from engine import UnitOfWork
+from workflows.budget.ledger.command_support import checked_text
+from workflows.core.calendar import day_of
+from workflows.core.database.command_context import Context
+from workflows.organization.approvals.commands import Attachment
+from workflows.participation.partnerships.errors import PartnershipChanged, ProofMissing
+from workflows.participation.partnerships.models import Partnership, PartnershipEvent, ProofFile
+from workflows.participation.partnerships.permissions import access_of
+from workflows.participation.partnerships.queries import readable_partnership
+from workflows.plans.paper_records.errors import DateInFuture
+
+
+@dataclass(frozen=True, slots=True)
+class Proof:
+    """The day of a signature or a delivery, with a document's reference, a file or both."""
+
+    day: dt.date
+    reference: str = ""
+    file: Attachment | None = None
+
+
+def locked(uow: UnitOfWork, partnership_id: int, seen: int | None = None) -> Partnership:
+    """Lock a readable partnership after its process instance. `seen` is the revision that a form has shown."""
+    session = uow.session
+    partnership = readable_partnership(session, partnership_id, access_of(uow))
+    uow.instances.hold(partnership.instance_id)
+    session.flush()
+    for one in partnership.all_commitments:
+        session.expire(one)
+    session.expire(partnership)
+    session.refresh(partnership, with_for_update={"key_share": True})
+    if seen not in {None, partnership.revision}:
+        raise PartnershipChanged
+    return partnership
+
+
+def store_proof(uow: UnitOfWork, partnership: Partnership, proof: Proof, *, is_agreement: bool) -> ProofFile | None:
+    """Check a proof and record its file. A corrected agreement keeps its earlier proof."""
+    if proof.day > day_of(uow.now):
+        raise DateInFuture(field="day")
+    has_file = proof.file or (is_agreement and partnership.signed_on and not partnership.reference)
+    if not checked_text(proof.reference, "reference") and not has_file:
+        raise ProofMissing(field="reference")
+    if proof.file is None:
+        return None
+    stored = asdict(proof.file.stored)
+    file = ProofFile(partnership_id=partnership.id, is_agreement=is_agreement, name=proof.file.name, **stored)
+    uow.session.add(file)
+    return file
+
+
+def log(uow: Context, partnership: Partnership, action: str, *lines: str) -> None:
+    """Append to the history, and outdate the forms that are open."""
+    partnership.revision += 1
+    who = {"recorded_by": uow.actor.id, "capacity": uow.actor.capacity or "", "recorded_at": uow.now}
+    detail = "\n".join(filter(None, lines))
+    uow.session.add(PartnershipEvent(partnership_id=partnership.id, action=action, detail=detail, **who))
+    uow.session.flush()

@@ -1,0 +1,159 @@
+"""Records, corrects, signs and closes agreements. A unit's planners do so, and the diagram says who signs."""
+
+from __future__ import annotations
+
+from sqlalchemy import select
+
+from engine import SYSTEM, NotAuthorized, UnitOfWork
+from workflows.budget.ledger.command_support import checked_text
+from workflows.organization.models import Unit
+from workflows.organization.permissions import PlanningOfficeAccess
+from workflows.participation.partnerships import offers, tasks
+from workflows.participation.partnerships.command_support import Proof, locked, log, store_proof
+from workflows.participation.partnerships.errors import PartnershipChanged
+from workflows.participation.partnerships.models import Partnership
+from workflows.participation.partnerships.permissions import access_of
+from workflows.participation.partnerships.process import AGREEMENT, CLOSE, REVISE, SETTLE, SIGN
+from workflows.participation.partnerships.queries import day_text, terms_of
+from workflows.participation.partnerships.states import PENDING, SIGNED, State
+from workflows.participation.partnerships.terms import Terms, require_no_deliveries, write_terms
+from workflows.plans.paper_records.errors import DateOutOfOrder
+
+
+def create(
+    uow: UnitOfWork, unit: str, terms: Terms, signature: Proof | None = None, *, offer_id: int | None = None
+) -> Partnership:
+    """Record a signed agreement, or propose an unsigned one to the committee. Sending it twice makes one."""
+    session = uow.session
+    access_of(uow).require_write(unit)
+    session.get_one(Unit, unit, with_for_update={"key_share": True})
+    same = select(Partnership).filter_by(unit=unit, sha256=terms.sha256, signed_on=signature and signature.day)
+    if found := session.scalar(same.where(Partnership.state.in_((*PENDING, *SIGNED)))):
+        return found
+    offer = offers.undecided_offer(uow, unit, offer_id) if offer_id else None
+    partnership = Partnership(unit=unit, state=State.ACTIVE if signature else State.PROPOSED)
+    write_terms(uow, partnership, terms, {offer.about: offer.about_name} if offer else {})
+    if signature:
+        _write_signature(uow, partnership, signature)
+    log(uow, partnership, "recorded" if signature else "proposed", *_lines(partnership))
+    tasks.start_partnership(uow, partnership)
+    if offer:
+        offers.accept(uow, offer, partnership.id)
+    tasks.update_tasks(uow, partnership)
+    return partnership
+
+
+def resubmit(uow: UnitOfWork, partnership_id: int, terms: Terms, *, seen: int | None = None) -> None:
+    """Change an unsigned agreement. The committee gets a new task, so that it never approves terms unseen."""
+    partnership = _managed(uow, partnership_id, *PENDING, seen=seen)
+    write_terms(uow, partnership, terms, {})
+    partnership.decided_on = None
+    log(uow, partnership, "proposed", *_lines(partnership))
+    if not AGREEMENT.complete(uow, partnership, REVISE, {"sha256": partnership.sha256}, for_anyone=True):
+        partnership.state = State.PROPOSED
+        tasks.start_partnership(uow, partnership)
+
+
+def may_sign(read: UnitOfWork, partnership: Partnership, person: str, access: PlanningOfficeAccess) -> bool:
+    """Tell whether a person may record the signatures: the open step's position may, or else the planners."""
+    task = AGREEMENT.open_task(read, partnership, SIGN)
+    if task is None or person == SYSTEM.id:
+        return access.may_write(partnership.unit)
+    return task.is_offered_to(person, access.groups)
+
+
+def sign(uow: UnitOfWork, partnership_id: int, signature: Proof) -> None:
+    """Record the signature when the process asks for it, and start following the commitments."""
+    partnership = locked(uow, partnership_id)
+    if not may_sign(uow, partnership, uow.actor.id, access_of(uow)):
+        raise NotAuthorized(
+            "Only the position that has this step may record the signatures.",
+            act="sign_partnership",
+            unit=partnership.unit,
+        )
+    if AGREEMENT.open_task(uow, partnership, SIGN) is None:
+        raise PartnershipChanged
+    _write_signature(uow, partnership, signature)
+    log(uow, partnership, "signed", day_text(signature.day), partnership.reference)
+    AGREEMENT.complete(uow, partnership, SIGN)
+    tasks.update_tasks(uow, partnership)
+
+
+def correct(
+    uow: UnitOfWork, partnership_id: int, terms: Terms, signature: Proof, reason: str, *, seen: int | None = None
+) -> None:
+    """Correct or amend a signed agreement. The history keeps the reason and the earlier terms."""
+    partnership = _managed(uow, partnership_id, State.ACTIVE, seen=seen)
+    reason, before = checked_text(reason, "reason", required=True), _lines(partnership)
+    followed = {one: (one.due_on, one.owner_code) for one in partnership.commitments}
+    write_terms(uow, partnership, terms, {})
+    _write_signature(uow, partnership, signature)
+    for one, earlier in followed.items():
+        if earlier != (one.due_on, one.owner_code):
+            tasks.COMMITMENT.stop(uow, one, tasks.NOT_NEEDED)
+    after = _lines(partnership)
+    old, new = (
+        [f"เดิม: {one}" for one in before if one not in after],
+        [f"ใหม่: {one}" for one in after if one not in before],
+    )
+    log(uow, partnership, "corrected", reason, *old, *new)
+    tasks.update_tasks(uow, partnership)
+
+
+def close(uow: UnitOfWork, partnership_id: int, result: str) -> None:
+    """Close an agreement with its result. Open commitments stay in the totals as promised but not delivered."""
+    partnership = _managed(uow, partnership_id, State.ACTIVE)
+    result = checked_text(result, "reason", required=True)
+    if not partnership.is_owed and AGREEMENT.complete(uow, partnership, CLOSE, {"result": result}):
+        return
+    if AGREEMENT.is_running(uow, partnership):
+        if not AGREEMENT.waits_at(uow, partnership, SETTLE):  # closing early must not pass over an open step
+            raise PartnershipChanged
+        with uow.as_system():
+            uow.instances.set_variables(partnership.instance_id, {"is_closed": True, "result": result})
+    partnership.state = State.CLOSED
+    partnership.result = result
+    log(uow, partnership, "closed", result)
+    tasks.update_tasks(uow, partnership)
+
+
+def reopen(uow: UnitOfWork, partnership_id: int, reason: str) -> None:
+    """Reopen a closed agreement, so that it can be corrected."""
+    partnership = _managed(uow, partnership_id, State.CLOSED)
+    partnership.state, partnership.result = State.ACTIVE, ""
+    log(uow, partnership, "reopened", checked_text(reason, "reason", required=True))
+    tasks.start_partnership(uow, partnership)
+    tasks.update_tasks(uow, partnership)
+
+
+def withdraw(uow: UnitOfWork, partnership_id: int, reason: str) -> None:
+    """Withdraw a proposal, or an agreement that was recorded by mistake. It leaves all totals."""
+    partnership = _managed(uow, partnership_id, *PENDING, State.ACTIVE)
+    for one in partnership.commitments:
+        require_no_deliveries(one, "reason")
+    partnership.state = State.WITHDRAWN
+    log(uow, partnership, "withdrawn", checked_text(reason, "reason", required=True))
+    AGREEMENT.stop(uow, partnership, tasks.NOT_NEEDED)
+    tasks.update_tasks(uow, partnership)
+
+
+def _managed(uow: UnitOfWork, partnership_id: int, *states: State, seen: int | None = None) -> Partnership:
+    partnership = locked(uow, partnership_id, seen)
+    access_of(uow).require_write(partnership.unit)
+    if partnership.state not in states:
+        raise PartnershipChanged
+    return partnership
+
+
+def _write_signature(uow: UnitOfWork, partnership: Partnership, signature: Proof) -> None:
+    if partnership.decided_on and signature.day < partnership.decided_on:
+        raise DateOutOfOrder(field="day", limit=partnership.decided_on)
+    if partnership.ends_on and partnership.ends_on < signature.day:
+        raise DateOutOfOrder(field="ends_on", limit=signature.day)
+    store_proof(uow, partnership, signature, is_agreement=True)
+    partnership.signed_on, partnership.reference = signature.day, checked_text(signature.reference, "reference")
+
+
+def _lines(partnership: Partnership) -> list[str]:
+    signature = [f"ลงนาม {day_text(partnership.signed_on)} {partnership.reference}"] if partnership.signed_on else []
+    return [*terms_of(partnership), *signature, "เผยแพร่ต่อสาธารณะ" if partnership.is_public else "ไม่เผยแพร่"]

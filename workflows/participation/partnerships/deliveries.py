@@ -1,0 +1,88 @@
+"""Records what partners deliver. A commitment's owner and the unit's planners may do so."""
+
+from __future__ import annotations
+
+from engine import NotAuthorized, UnitOfWork
+from workflows.budget.ledger.command_support import checked_text
+from workflows.core.money import format_thai_baht
+from workflows.organization.permissions import PlanningOfficeAccess
+from workflows.participation.partnerships.command_support import Proof, locked, log, store_proof
+from workflows.participation.partnerships.errors import PartnershipChanged, PartnershipNotFound
+from workflows.participation.partnerships.models import Commitment, PartnerDelivery, Partnership
+from workflows.participation.partnerships.permissions import access_of
+from workflows.participation.partnerships.queries import day_text, may_deliver
+from workflows.participation.partnerships.states import State
+from workflows.participation.partnerships.tasks import update_tasks
+from workflows.participation.partnerships.terms import check_value, tally
+
+
+def owned_commitment(partnership: Partnership, commitment_id: int, access: PlanningOfficeAccess) -> Commitment:
+    """Return a commitment whose deliveries the person may record."""
+    commitment = next((one for one in partnership.commitments if one.id == commitment_id), None)
+    if commitment is None:
+        raise PartnershipNotFound
+    if not may_deliver(commitment, access):
+        raise NotAuthorized("Only the owner or the planning office may record a delivery.", act="record_delivery")
+    return commitment
+
+
+def commitment_with(
+    partnership: Partnership, delivery_id: int, access: PlanningOfficeAccess
+) -> tuple[Commitment, PartnerDelivery]:
+    """Return a delivery that the person may withdraw, after its commitment."""
+    for commitment in partnership.commitments:
+        for delivery in commitment.deliveries:
+            if delivery.id == delivery_id:
+                return owned_commitment(partnership, commitment.id, access), delivery
+    raise PartnershipNotFound
+
+
+def deliver(
+    uow: UnitOfWork,
+    partnership_id: int,
+    commitment_id: int,
+    proof: Proof,
+    part: int | None = None,
+    *,
+    seen: str | None = None,
+) -> PartnerDelivery:
+    """Record a delivery of `part` satang, or else of all that remains. `seen` is the commitment's mark."""
+    partnership = locked(uow, partnership_id)
+    commitment = owned_commitment(partnership, commitment_id, access_of(uow))
+    if not commitment.is_open or seen not in {None, commitment.mark}:
+        raise PartnershipChanged
+    amount = commitment.amount - commitment.delivered if part is None else part
+    check_value(amount, in_kind=commitment.in_kind)
+    file, reference = (
+        store_proof(uow, partnership, proof, is_agreement=False),
+        checked_text(proof.reference, "reference"),
+    )
+    delivery = PartnerDelivery(
+        delivered_on=proof.day, amount=amount, completes=part is None, reference=reference, file=file
+    )
+    commitment.deliveries.append(delivery)
+    _update(uow, commitment, delivery, "delivered", reference)
+    return delivery
+
+
+def withdraw_delivery(uow: UnitOfWork, partnership_id: int, delivery_id: int, reason: str) -> None:
+    """Withdraw a wrong entry. The commitment's task opens again if something is then owed."""
+    partnership = locked(uow, partnership_id)
+    commitment, delivery = commitment_with(partnership, delivery_id, access_of(uow))
+    if partnership.state != State.ACTIVE or delivery.withdrawn:
+        raise PartnershipChanged
+    delivery.withdrawn = True
+    _update(uow, commitment, delivery, "delivery_withdrawn", checked_text(reason, "reason", required=True))
+
+
+def _update(uow: UnitOfWork, commitment: Commitment, delivery: PartnerDelivery, action: str, note: str) -> None:
+    tally(commitment)
+    value = f" · {format_thai_baht(delivery.amount)}" if delivery.amount else ""
+    log(
+        uow,
+        commitment.partnership,
+        action,
+        f"{commitment.description} · {day_text(delivery.delivered_on)}{value}",
+        note,
+    )
+    update_tasks(uow, commitment.partnership)

@@ -1,0 +1,125 @@
+"""Receives offers of support from the public site, and records the planners' decisions."""
+
+from __future__ import annotations
+
+import datetime as dt
+from typing import Final
+
+from sqlalchemy import ColumnElement, func, select, update
+from sqlalchemy.orm import Session
+
+import engine
+from engine import UnitOfWork
+from workflows.core.database.handler_context import Acting
+from workflows.organization.assignees import SUPPORT_OFFER
+from workflows.organization.models import Unit
+from workflows.organization.permissions import PlanningOfficeAccess
+from workflows.participation.opinions.intake import rate_limits
+from workflows.participation.partnerships.errors import PartnershipChanged, PartnershipNotFound, TooManyOffers
+from workflows.participation.partnerships.models import Offer
+from workflows.participation.partnerships.permissions import access_of
+from workflows.participation.partnerships.states import OfferState
+from workflows.processes.bindings.binding import Binding, Effects
+from workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task
+
+MAX_TASKS: Final = 20
+MAX_HELD: Final = 1000
+REVIEW: Final = Action("offer.review", "review_offer")
+_ANSWER: Final = Reason(
+    Ground.RECORD,
+    "This step accepts or declines the offer. Without it, the sender gets no answer.",
+    "ขั้นตอนนี้ใช้รับหรือไม่รับข้อเสนอ หากไม่มี ผู้เสนอจะไม่ได้รับคำตอบ",
+)
+_CONTACT: Final = Reason(
+    Ground.PRIVACY,
+    "Only the planning office may see the sender's contact details.",
+    "เฉพาะหน่วยจัดทำแผนเท่านั้นที่เห็นข้อมูลติดต่อของผู้เสนอได้",
+)
+
+
+def receive(uow: UnitOfWork, offer: Offer, source: rate_limits.Source, *, words: str, has_ticket: bool) -> Offer:
+    """Store an offer once. It gets a task unless it may be spam, so that a flood cannot fill the inbox."""
+    session = uow.session
+    session.get_one(Unit, offer.unit, with_for_update={"key_share": True})
+    if same := session.scalar(select(Offer).filter_by(key=offer.key)):
+        return same
+    doubt = rate_limits.count(
+        session, source, words=words, doubt=None if has_ticket else rate_limits.Doubt.NO_FORM, now=uow.now
+    )
+    offer.received_at, offer.state = uow.now, OfferState.HELD
+    if not doubt.doubt and count(session, offer.unit, OfferState.WAITING) < MAX_TASKS:
+        offer.state = OfferState.WAITING
+        OFFER.start(uow, offer, offer.unit, offer.about_name, {})
+    elif count(session, offer.unit, OfferState.HELD) >= MAX_HELD:
+        raise TooManyOffers
+    session.add(offer)
+    session.flush()
+    return offer
+
+
+def count(session: Session, unit: str, state: OfferState) -> int:
+    """Count a unit's offers in a state."""
+    return session.scalar(select(func.count(Offer.id)).filter_by(unit=unit, state=state)) or 0
+
+
+def readable_offer(session: Session, unit: str, offer_id: int, access: PlanningOfficeAccess) -> Offer:
+    """Return an offer to the unit's planners."""
+    offer = session.get(Offer, offer_id) if 0 < offer_id < 2**63 else None
+    if offer is None or offer.unit != unit or not access.may_write(unit):
+        raise PartnershipNotFound
+    return offer
+
+
+def undecided_offer(uow: UnitOfWork, unit: str, offer_id: int) -> Offer:
+    """Lock an offer that is neither accepted nor declined, and that waits for no other step."""
+    offer = readable_offer(uow.session, unit, offer_id, access_of(uow))
+    if offer.instance_id:
+        uow.instances.hold(offer.instance_id)
+    uow.session.refresh(offer, with_for_update=True)
+    if offer.decided_at or (OFFER.is_running(uow, offer) and OFFER.open_task(uow, offer, REVIEW) is None):
+        raise PartnershipChanged
+    return offer
+
+
+def accept(uow: UnitOfWork, offer: Offer, partnership_id: int) -> None:
+    """Link a locked offer to the agreement that was made of it, and complete its task."""
+    offer.state, offer.decided_at, offer.partnership_id = OfferState.ACCEPTED, uow.now, partnership_id
+    OFFER.complete(uow, offer, REVIEW, {"comment": "รับข้อเสนอและจัดทำข้อตกลงแล้ว"}, for_anyone=True)
+
+
+def decline_held(uow: UnitOfWork, unit: str, up_to: int) -> None:
+    """Decline the held offers, except those that arrived after the one with the id `up_to`."""
+    access_of(uow).require_write(unit)
+    held = update(Offer).filter_by(unit=unit, state=OfferState.HELD).where(Offer.id <= max(0, min(up_to, 2**63 - 1)))
+    uow.session.execute(held.values(state=OfferState.DECLINED, decided_at=uow.now))
+
+
+def expired_offers(before: dt.datetime) -> ColumnElement[bool]:
+    """Return the condition for the offers that were decided before a moment, or have been held since then."""
+    return (Offer.state != OfferState.WAITING) & (func.coalesce(Offer.decided_at, Offer.received_at) < before)
+
+
+def _await_review(_acting: Acting, offer: Offer, _event: engine.events.TaskEvent) -> None:
+    if offer.state != OfferState.ACCEPTED:
+        offer.state = OfferState.WAITING
+        offer.decided_at = None
+
+
+def _undo_review(_acting: Acting, offer: Offer, _event: engine.events.TaskReopened) -> None:
+    """Keep an accepted offer, because an agreement was made of it."""
+    if offer.state == OfferState.ACCEPTED:
+        raise PartnershipChanged
+
+
+def _decline(acting: Acting, offer: Offer, _event: engine.events.InstanceEnded) -> None:
+    if offer.state != OfferState.ACCEPTED:
+        offer.state = OfferState.DECLINED
+        offer.decided_at = acting.now
+
+
+OFFER: Final[Binding[Offer]] = Binding(
+    single_task(SUPPORT_OFFER, REVIEW, _ANSWER, FixedRole(REVIEW, _CONTACT)),
+    Offer.instance_id,
+    {REVIEW: Effects(opened=_await_review, undone=_undo_review), None: Effects(undone=_await_review)},
+    ended=_decline,
+)

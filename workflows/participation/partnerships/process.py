@@ -1,0 +1,214 @@
+"""The actions and requirements of the process `partnership`. An agreement's state follows from the actions."""
+
+from __future__ import annotations
+
+import datetime as dt
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+import engine
+from engine import InstanceState, UnitOfWork
+from workflows.budget.ledger.command_support import checked_text
+from workflows.core.calendar import day_of
+from workflows.core.database.handler_context import Acting
+from workflows.core.form_values import day, text
+from workflows.organization.assignees import PARTNERSHIP
+from workflows.participation.partnerships.command_support import log
+from workflows.participation.partnerships.errors import InvalidTerms, PartnershipChanged, RecordMissing
+from workflows.participation.partnerships.models import Partnership, PartnershipEvent
+from workflows.participation.partnerships.queries import day_text
+from workflows.participation.partnerships.states import PENDING, State
+from workflows.plans.paper_records.errors import DateInFuture
+from workflows.processes.bindings.binding import Binding, Effects
+from workflows.processes.contracts import Action, Contract, FixedRole, Ground, Reason, Required
+
+DECIDE: Final = Action(
+    "partnership.decide",
+    "committee_decision",
+    answers=("outcome", "document_date", "comment"),
+    outcomes=("approve", "return", "reject"),
+)
+REVISE: Final = Action("partnership.revise", "revise_partnership")
+SIGN: Final = Action("partnership.sign", "record_agreement")
+SETTLE: Final = Action("partnership.settle", "settled")
+CLOSE: Final = Action("partnership.close", "close_partnership", answers=("result",))
+
+_SETTLED: Final = "partnership-settled"
+_RESOLUTIONS: Final = {"approve": State.APPROVED, "return": State.RETURNED, "reject": State.REJECTED}
+_OWN_DECISIONS: Final = {"approve": "step_approved", "return": "step_returned", "reject": "step_rejected"}
+_SIGNATURE: Final = Reason(
+    Ground.MONEY,
+    "The partners' commitments count in the totals only after the signed agreement is on record.",
+    "การสนับสนุนของภาคีจะนับในยอดรวมได้เมื่อบันทึกข้อตกลงที่ลงนามแล้วเท่านั้น",
+)
+_DELIVERY: Final = Reason(
+    Ground.MONEY,
+    "An agreement stays open until its partners have delivered, or until the planners close it early.",
+    "ข้อตกลงต้องเปิดอยู่จนกว่าภาคีจะส่งมอบครบ หรือผู้จัดทำแผนปิดข้อตกลงก่อนกำหนด",
+)
+_TERMS: Final = Reason(
+    Ground.MONEY,
+    "Only the planning office may change an agreement's terms and amounts.",
+    "เฉพาะหน่วยจัดทำแผนเท่านั้นที่แก้ไขเงื่อนไขและจำนวนเงินในข้อตกลงได้",
+)
+CONTRACT: Final = Contract(
+    PARTNERSHIP,
+    (DECIDE, REVISE, SIGN, SETTLE, CLOSE),
+    (
+        Required(SIGN, _SIGNATURE, before=(SETTLE,), when=({"signed": False},)),
+        Required(SETTLE, _DELIVERY, before=(CLOSE,), to_finish=True),
+        FixedRole(REVISE, _TERMS),
+    ),
+)
+
+
+def announce_settlement(uow: UnitOfWork, partnership: Partnership) -> None:
+    """Tell the process that no partner owes anything, if that is so.
+
+    While a task is open, this is called again when it ends. Nothing calls it after a timer, so the message waits then.
+    """
+    if partnership.is_owed or not AGREEMENT.is_running(uow, partnership):
+        return
+    if AGREEMENT.waits_at(uow, partnership, SETTLE):
+        time_to_live: dt.timedelta | None = dt.timedelta()
+    elif (
+        partnership.signed_on
+        and not AGREEMENT.open_tasks(uow, partnership)
+        and not AGREEMENT.has_passed(uow, partnership, SETTLE)
+    ):
+        time_to_live = None
+    else:
+        return
+    once = f"{partnership.instance_id}-{partnership.revision}"
+    with uow.as_system():
+        uow.messages.correlate(_SETTLED, str(partnership.id), message_id=once, time_to_live=time_to_live)
+
+
+def _await_decision(_acting: Acting, partnership: Partnership, _event: engine.events.TaskEvent) -> None:
+    _advance(partnership, State.PROPOSED)
+
+
+def _await_revision(_acting: Acting, partnership: Partnership, _event: engine.events.TaskEvent) -> None:
+    _advance(partnership, State.RETURNED)
+
+
+def _await_signature(_acting: Acting, partnership: Partnership, _event: engine.events.TaskEvent) -> None:
+    _advance(partnership, State.APPROVED)
+
+
+def _advance(partnership: Partnership, state: State) -> None:
+    """Change the state of an unsigned agreement. A signed one stays in force whatever step follows."""
+    if partnership.state in PENDING:
+        partnership.state = state
+
+
+def _record_resolution(acting: Acting, partnership: Partnership, event: engine.events.TaskCompleted) -> None:
+    """Add the resolution to the history. The diagram decides what follows from it."""
+    answers = {"outcome": event.outcome, "comment": event.comment, **event.variables}
+    resolution = _RESOLUTIONS.get(text(answers, "outcome"))
+    dated = day(answers, "document_date")
+    comment = text(answers, "comment")
+    if resolution is None or dated is None:
+        raise InvalidTerms(field="document_date" if resolution else "outcome")
+    if dated > day_of(acting.now):
+        raise DateInFuture(field="document_date")
+    if resolution != State.APPROVED and not comment:
+        raise InvalidTerms(field="comment")
+    if partnership.signed_on is None:  # the date is the earliest day for the signature
+        partnership.decided_on = dated
+    log(acting, partnership, resolution, f"{text(answers, 'document_number')} · {day_text(dated)}", comment)
+
+
+def _undo_resolution(acting: Acting, partnership: Partnership, _event: engine.events.TaskReopened) -> None:
+    if partnership.state not in (*PENDING, State.REJECTED):
+        raise RecordMissing
+    partnership.state = State.PROPOSED
+    partnership.decided_on = None
+    log(acting, partnership, "undone")
+
+
+def _resubmit(_acting: Acting, partnership: Partnership, event: engine.events.TaskCompleted) -> None:
+    """Accept only a completion by the command that stored the new terms. It passes their hash."""
+    if partnership.state in PENDING and text(event.variables, "sha256") != partnership.sha256:
+        raise RecordMissing
+    _advance(partnership, State.PROPOSED)
+
+
+def _bring_into_force(_acting: Acting, partnership: Partnership, _event: engine.events.TaskCompleted) -> None:
+    if partnership.signed_on is None:
+        raise RecordMissing
+    _advance(partnership, State.ACTIVE)
+
+
+def _stop_waiting(_acting: Acting, partnership: Partnership, _event: engine.events.TaskCancelled) -> None:
+    _advance(partnership, State.PROPOSED)
+
+
+def _close(acting: Acting, partnership: Partnership, event: engine.events.TaskCompleted) -> None:
+    if partnership.state == State.CLOSED:  # the planners have closed it early
+        return
+    if partnership.state != State.ACTIVE or partnership.is_owed:
+        raise RecordMissing
+    partnership.state = State.CLOSED
+    partnership.result = checked_text(text(event.variables, "result"), "result", required=True)
+    log(acting, partnership, "closed", partnership.result)
+
+
+def _refuse_undo(_acting: Acting, _partnership: Partnership, _event: engine.events.TaskReopened) -> None:
+    """Keep a step whose record has its own commands for corrections."""
+    raise RecordMissing
+
+
+def _log_own_step(acting: Acting, partnership: Partnership, event: engine.events.TaskCompleted) -> None:
+    """Add the decision of an approval that the office inserted to the history."""
+    if action := _OWN_DECISIONS.get(text(event.variables, "outcome")):
+        log(acting, partnership, action, event.name, text(event.variables, "comment"))
+
+
+def _undo_own_step(acting: Acting, partnership: Partnership, event: engine.events.TaskReopened) -> None:
+    if partnership.state in (State.REJECTED, State.WITHDRAWN):
+        raise PartnershipChanged
+    log(acting, partnership, "step_undone", event.name)
+
+
+def _end(acting: Acting, partnership: Partnership, event: engine.events.InstanceEnded) -> None:
+    is_complete = event.state == InstanceState.COMPLETED
+    if partnership.state in PENDING:
+        if is_complete and _last_resolution(acting.session, partnership) == State.REJECTED:
+            partnership.state = State.REJECTED
+        else:
+            partnership.state = State.WITHDRAWN
+            log(acting, partnership, "withdrawn", event.reason or "")
+    elif partnership.state == State.ACTIVE and is_complete and not partnership.is_owed:
+        partnership.state = State.CLOSED
+        log(acting, partnership, "closed")
+
+
+def _last_resolution(session: Session, partnership: Partnership) -> str | None:
+    actions = select(PartnershipEvent.action).filter_by(partnership_id=partnership.id)
+    actions = actions.where(PartnershipEvent.action.not_in([*_OWN_DECISIONS.values(), "step_undone"]))
+    return session.scalar(actions.order_by(PartnershipEvent.id.desc()).limit(1))
+
+
+def _missing(_session: Session, partnership: Partnership, action: Action) -> Action | None:
+    return SIGN if action is CLOSE and partnership.state in PENDING else None
+
+
+AGREEMENT: Final[Binding[Partnership]] = Binding(
+    CONTRACT,
+    Partnership.instance_id,
+    {
+        DECIDE: Effects(opened=_await_decision, completed=_record_resolution, undone=_undo_resolution),
+        REVISE: Effects(opened=_await_revision, completed=_resubmit, cancelled=_stop_waiting, undone=_refuse_undo),
+        SIGN: Effects(
+            opened=_await_signature, completed=_bring_into_force, cancelled=_stop_waiting, undone=_refuse_undo
+        ),
+        CLOSE: Effects(completed=_close, undone=_refuse_undo),
+        None: Effects(completed=_log_own_step, undone=_undo_own_step),
+    },
+    ended=_end,
+    missing=_missing,
+    moved=announce_settlement,
+)

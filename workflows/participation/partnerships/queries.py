@@ -1,0 +1,122 @@
+"""Reads partnerships for those who may see them, and adds up what partners promised and delivered."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection
+from typing import NamedTuple
+
+from sqlalchemy import ColumnElement, Select, case, extract, func, select
+from sqlalchemy.orm import Session, contains_eager
+
+from workflows.budget.ledger.models import BudgetYear, YearProject
+from workflows.core.fiscal_years import FIRST_FISCAL_MONTH, buddhist_year, to_buddhist_year
+from workflows.core.money import format_thai_baht
+from workflows.organization.permissions import PlanningOfficeAccess
+from workflows.participation.partnerships.errors import PartnershipNotFound
+from workflows.participation.partnerships.models import Commitment, Partnership, PartnershipEvent, ProofFile
+from workflows.participation.partnerships.states import SIGNED, State
+
+
+class Total(NamedTuple):
+    """The satang of either the cash commitments or those in kind. The two are never added."""
+
+    in_kind: bool
+    promised: int
+    delivered: int
+    commitments: int
+    kept: int
+
+
+def readable_partnership(session: Session, partnership_id: int, access: PlanningOfficeAccess) -> Partnership:
+    """Return a partnership to the unit's staff, those above it, and the offices that own one of its commitments."""
+    found = session.get(Partnership, partnership_id) if 0 < partnership_id < 2**63 else None
+    if found is None or not may_read(found, access):
+        raise PartnershipNotFound
+    return found
+
+
+def may_read(partnership: Partnership, access: PlanningOfficeAccess) -> bool:
+    """Tell whether a person may open a partnership."""
+    return access.may_read(partnership.unit) or any(one.owner_code in access.offices for one in partnership.commitments)
+
+
+def may_deliver(commitment: Commitment, access: PlanningOfficeAccess) -> bool:
+    """Tell whether a person may record and withdraw a commitment's deliveries."""
+    return access.may_write(commitment.partnership.unit) or commitment.owner_code in access.offices
+
+
+def signed(unit: str, about: Collection[str] | None = None, *, public: bool = False) -> ColumnElement[bool]:
+    """Return the condition for the commitments that count: those of signed agreements."""
+    wanted = (Partnership.unit == unit) & Partnership.state.in_(SIGNED) & ~Commitment.removed
+    if about is not None:
+        wanted &= Commitment.about.in_(about)
+    return wanted & Partnership.is_public if public else wanted
+
+
+def in_year(unit: str, fiscal_year: int) -> ColumnElement[bool]:
+    """Return the condition that a commitment is due in a fiscal year, or supports one of that year's projects.
+
+    If the project is also in the budget of the year in which the commitment is due, it counts only there.
+    """
+    carry = case((extract("month", Commitment.due_on) >= FIRST_FISCAL_MONTH, 1), else_=0)
+    due_year = to_buddhist_year(extract("year", Commitment.due_on) + carry)
+    project = (
+        select(YearProject.id).join(BudgetYear).where(BudgetYear.unit == unit, YearProject.uid == Commitment.about)
+    )
+    in_this, in_due = (project.where(BudgetYear.fiscal_year == one).exists() for one in (fiscal_year, due_year))
+    return (due_year == fiscal_year) | (in_this & ~in_due)
+
+
+def approval_of(session: Session, partnership: Partnership) -> str:
+    """Return the number, date and conditions of the resolution by which an agreement awaits its signature."""
+    if partnership.state != State.APPROVED:
+        return ""
+    details = select(PartnershipEvent.detail).filter_by(partnership_id=partnership.id, action=State.APPROVED)
+    return session.scalar(details.order_by(PartnershipEvent.id.desc()).limit(1)) or ""
+
+
+def is_late(today: dt.date) -> ColumnElement[bool]:
+    """Return the condition that a commitment is still open after its date."""
+    return (Partnership.state == State.ACTIVE) & Commitment.kept_on.is_(None) & (Commitment.due_on < today)
+
+
+def commitments(wanted: ColumnElement[bool]) -> Select[Commitment]:
+    """Return the query for some commitments, the newest first."""
+    query = select(Commitment).join(Partnership).options(contains_eager(Commitment.partnership))
+    return query.where(wanted).order_by(Commitment.id.desc())
+
+
+def totals_of(session: Session, wanted: ColumnElement[bool]) -> list[Total]:
+    """Return the totals of some commitments, cash first."""
+    sums = func.sum(Commitment.amount), func.sum(Commitment.delivered), func.count(), func.count(Commitment.kept_on)
+    query = select(Commitment.in_kind, *sums).join(Partnership).where(wanted).group_by(Commitment.in_kind)
+    return sorted(Total(row[0], *map(int, row[1:])) for row in session.execute(query))
+
+
+def late_count(session: Session, unit: str, today: dt.date) -> int:
+    """Count a unit's late commitments of all years."""
+    return sum(one.commitments for one in totals_of(session, signed(unit) & is_late(today)))
+
+
+def unused_by_partnerships(session: Session, hashes: frozenset[str]) -> frozenset[str]:
+    """Return those of some hashes that no agreement or delivery has as its proof."""
+    return hashes.difference(session.scalars(select(ProofFile.sha256).where(ProofFile.sha256.in_(hashes))))
+
+
+def terms_of(partnership: Partnership) -> list[str]:
+    """Return the terms as Thai lines, for the committee's pack and the history."""
+    lines = [partnership.title, partnership.purpose]
+    if partnership.ends_on:
+        lines.append(f"สิ้นสุด {day_text(partnership.ends_on)}")
+    for one in partnership.commitments:
+        value = f"{'มูลค่าประมาณ' if one.in_kind else 'เงิน'} {format_thai_baht(one.amount)}" if one.amount else ""
+        owner = f"ติดตามโดย{one.owner.name_th}" if one.owner else ""
+        parts = (one.partner.name_th, one.description, value, one.about_name, f"ภายใน {day_text(one.due_on)}", owner)
+        lines.append(" · ".join(filter(None, parts)))
+    return list(filter(None, lines))
+
+
+def day_text(day: dt.date) -> str:
+    """Return a day for a stored Thai text."""
+    return f"{day.day}/{day.month}/{buddhist_year(day)}"

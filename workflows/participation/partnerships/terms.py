@@ -1,0 +1,127 @@
+"""Checks the terms of an agreement and writes them to its rows."""
+
+from __future__ import annotations
+
+import datetime as dt
+import hashlib
+from collections.abc import Mapping, Sequence
+from dataclasses import astuple, dataclass
+from typing import Final
+
+from engine import UnitOfWork
+from workflows.budget.ledger.command_support import checked_text
+from workflows.core.errors import DomainError
+from workflows.core.money import MAX_SATANG
+from workflows.organization.models import Unit
+from workflows.participation.partnerships.choices import owners_of, targets_of
+from workflows.participation.partnerships.errors import HasDeliveries, InvalidAmount, InvalidTerms, MoreThanPromised
+from workflows.participation.partnerships.models import Commitment, Partnership
+from workflows.participation.partnerships.states import Kind
+from workflows.participation.stakeholders.commands import find_or_add
+
+MAX_COMMITMENTS: Final = 50
+
+
+@dataclass(frozen=True, slots=True)
+class Pledge:
+    """A commitment as it is entered. `id` names the stored one that it corrects."""
+
+    partner: str
+    description: str
+    amount: int
+    due_on: dt.date
+    in_kind: bool = False
+    about: str = ""
+    owner: str = ""
+    sector: str = ""  # of a new partner
+    id: int | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Terms:
+    """An agreement as it is entered."""
+
+    title: str
+    kind: str
+    pledges: Sequence[Pledge]
+    purpose: str = ""
+    ends_on: dt.date | None = None
+    is_public: bool = False
+
+    @property
+    def sha256(self) -> str:
+        """The hash that identifies these terms."""
+        return hashlib.sha256(ascii(astuple(self)).encode()).hexdigest()
+
+
+def write_terms(uow: UnitOfWork, partnership: Partnership, terms: Terms, offered: Mapping[str, str]) -> None:
+    """Replace the terms. `offered` adds an offer's project to the choices. An error in a pledge has the fact `row`."""
+    session = uow.session
+    if terms.kind not in tuple(Kind):
+        raise InvalidTerms(field="kind")
+    if not 0 < len(terms.pledges) <= MAX_COMMITMENTS:
+        raise InvalidTerms(field="commitments")
+    partnership.title = checked_text(terms.title, "title", required=True)
+    partnership.purpose = checked_text(terms.purpose, "purpose")
+    partnership.kind, partnership.ends_on, partnership.is_public = terms.kind, terms.ends_on, terms.is_public
+    partnership.sha256 = terms.sha256
+    session.add(partnership)
+    stored = {one.id: one for one in partnership.commitments}
+    names = {"": "", **offered} | {one.about: one.about_name for one in stored.values()}
+    if any(one.about not in names for one in terms.pledges):
+        names |= {uid: one.name for uid, one in targets_of(session, partnership.unit).items()}
+    owners = owners_of(session, partnership.unit) | {one.owner.code: one.owner for one in stored.values() if one.owner}
+    for row, pledge in enumerate(terms.pledges):
+        is_stored = pledge.id in stored
+        one = stored.pop(pledge.id or 0, None) or Commitment()
+        try:
+            name = checked_text(pledge.partner, "partner", required=True)
+            is_same = is_stored and one.partner.name_th == name
+            code = one.partner_code if is_same else find_or_add(uow, partnership.unit, name, sector=pledge.sector).code
+            _write_pledge(one, pledge, names, owners)
+        except DomainError as error:
+            error.facts["row"] = row
+            raise
+        one.partner = session.get_one(Unit, code)
+        if not is_stored:
+            partnership.all_commitments.append(one)
+    for one in stored.values():
+        require_no_deliveries(one, "commitments")
+        one.removed = True
+    session.flush()
+
+
+def require_no_deliveries(commitment: Commitment, field: str) -> None:
+    """Raise `HasDeliveries` if anything is recorded as delivered."""
+    if any(not one.withdrawn for one in commitment.deliveries):
+        raise HasDeliveries(field=field)
+
+
+def check_value(amount: int, *, in_kind: bool) -> None:
+    """Raise `InvalidAmount` unless an amount is positive. Help in kind needs no value."""
+    if not (0 if in_kind else 1) <= amount <= MAX_SATANG:
+        raise InvalidAmount(field="amount")
+
+
+def tally(commitment: Commitment) -> None:
+    """Derive from the deliveries how much has arrived, and when the commitment was kept."""
+    valid = [one for one in commitment.deliveries if not one.withdrawn]
+    commitment.delivered = sum(one.amount for one in valid)
+    if commitment.delivered > commitment.amount:
+        raise MoreThanPromised(field="amount")
+    is_kept = any(one.completes for one in valid) if commitment.in_kind else commitment.delivered == commitment.amount
+    commitment.kept_on = max(one.delivered_on for one in valid) if is_kept else None
+
+
+def _write_pledge(one: Commitment, pledge: Pledge, names: Mapping[str, str], owners: Mapping[str, Unit]) -> None:
+    check_value(pledge.amount, in_kind=pledge.in_kind)
+    if pledge.about not in names:
+        raise InvalidTerms(field="about")
+    if pledge.owner and pledge.owner not in owners:
+        raise InvalidTerms(field="owner")
+    if one.in_kind != pledge.in_kind:
+        require_no_deliveries(one, "gives")
+    one.description = checked_text(pledge.description, "description", required=True)
+    one.in_kind, one.amount, one.due_on = pledge.in_kind, pledge.amount, pledge.due_on
+    one.about, one.about_name, one.owner = pledge.about, names[pledge.about], owners.get(pledge.owner)
+    tally(one)

@@ -1,0 +1,1 @@
+"""These modules read lists of opinions and stakeholders."""

@@ -1,0 +1,142 @@
+"""Removes from an opinion list what identifies its senders, before the sheet is stored or shown.
+
+Decides by its cells whether a column that is not imported could identify the senders.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from contextlib import suppress
+from dataclasses import replace
+from typing import Final
+
+from workflows.imports.readers.errors import FileUnreadable
+from workflows.imports.readers.interpretation.choices import Aspect, Choices, chosen
+from workflows.imports.readers.masking import hidden_text, mask_sheet
+from workflows.imports.readers.personal_numbers import mask_numbers
+from workflows.imports.readers.pipeline.validation import validated
+from workflows.imports.readers.sheets import Opened, Row, Sheet, letters, shown
+from workflows.imports.readers.tables import Column, Table
+from workflows.imports.readers.values.dates import read_date
+from workflows.imports.readers.values.opinion_hashes import digest_of
+from workflows.imports.readers.values.person_names import split_name
+from workflows.participation.readers.opinions.headings import (
+    CONTACT,
+    IMPORTED,
+    MARK,
+    NAME,
+    OTHER,
+    PLACEHOLDERS,
+    TEXT,
+    is_option,
+    sender_tables,
+)
+from workflows.participation.readers.opinions.ratings import is_no_comment
+from workflows.participation.readers.opinions.reader import digest_key, read_opinions
+from workflows.participation.readers.opinions.rows import is_label, sender_in
+from workflows.participation.readers.opinions.sender_names import Names, without_full_names
+
+_ADDRESS: Final = re.compile(r"(?:บ้านเลขที่|เลขที่)?\s*\d[\d/]*\s*(?:ม\.|หมู่|ถ\.|ถนน|ซ\.|ซอย|ต\.|moo)", re.IGNORECASE)
+_NAME: Final = re.compile(r"(?:\S{2,12}|[!-~]{2,80})(?: \S{1,22}){0,3}")
+_REMARK: Final = re.compile(r"^\d+[.)]\s*|\s*[(,\n].*", re.DOTALL)
+_BORN_BEFORE: Final = 2015
+_ONE_IN: Final = 3
+
+_SUSPECT: Final = "suspect"
+_EMAIL: Final = re.compile(r"[\w.+-]{1,64}@[\w-]+\.[\w.-]+", re.ASCII)
+
+
+def mask_opinions(opened: Opened, choices: Choices | None = None) -> Opened:
+    """Mask names, contact details, phone and ID numbers and hidden columns. No choice prevents that.
+
+    A number inside an opinion's text stays, because the opinion is imported with it and held for moderation.
+    """
+    choices = validated(choices or {}, opened)
+    tables = [[_with_chosen(one, choices) for one in sender_tables(sheet)] for sheet in opened.sheets]
+    names = Names(sender_in(table, row) for found in tables for table in found for row in table.rows)
+    digests = dict(opened.digests)
+    if any(column.field == NAME for found in tables for table in found for column in table.columns):
+        with suppress(FileUnreadable):
+            for line in read_opinions(opened, choices=choices).lines:
+                if (masked := names.struck(line.nameless)) != line.text:
+                    digests[digest_key(line.at, masked)] = line.digest or digest_of(line.text)
+    has_text = any(table.of_field(TEXT) for found in tables for table in found)
+    tables = [[_with_suspects(table, has_text=has_text) for table in found] for found in tables]
+    sheets = [_masked(sheet, found, names) for sheet, found in zip(opened.sheets, tables, strict=True)]
+    return replace(opened, sheets=sheets, digests=digests)
+
+
+def _with_chosen(table: Table, choices: Choices) -> Table:
+    def column(one: Column) -> Column:
+        subjects = (f"{letters(one.at)}{suffix}" for suffix in (*table.header_rows[:1], ""))
+        field = next(filter(None, (chosen(choices, Aspect.COLUMN, key, table.sheet.name) for key in subjects)), None)
+        if field in IMPORTED:
+            return replace(one, is_chosen=True)
+        return replace(one, field=field) if field in PLACEHOLDERS and one.field != NAME else one
+
+    return replace(table, columns=[*map(column, table.columns)])
+
+
+def _with_suspects(table: Table, *, has_text: bool) -> Table:
+    """Mark the unused columns that may identify senders. `has_text` tells whether the file has known opinions."""
+
+    def is_suspect(column: Column) -> bool:
+        if column.field not in {None, OTHER} or column.is_chosen or column.is_hidden:
+            return False
+        texts = [shown(row.values[column.at]).strip() for row in table.rows if column.at < len(row.values)]
+        return may_identify(texts, may_be_opinions=not has_text)
+
+    return replace(table, columns=[replace(one, field=_SUSPECT) if is_suspect(one) else one for one in table.columns])
+
+
+def _masked(sheet: Sheet, tables: Sequence[Table], names: Names) -> Sheet:
+    fields: dict[int, dict[int, str]] = {}
+    senders: dict[int, str] = {}
+    for table in tables:
+        kept = {at: field for field in (TEXT, MARK) for at in table.of_field(field)}
+        personal = {one.at: one.field for one in table.columns if one.field in PLACEHOLDERS}
+        suspects = dict.fromkeys(table.of_field(_SUSPECT), _SUSPECT)
+        for row in table.rows:
+            if not is_label(row):
+                is_heading = kept and len(row.values) == 1
+                fields[row.number] = ({} if is_heading else suspects) | kept | fields.get(row.number, {}) | personal
+                senders[row.number] = senders.get(row.number) or sender_in(table, row)
+
+    def special(row: Row, at: int, text: str) -> str | None:
+        field = fields.get(row.number, {}).get(at)
+        if field in PLACEHOLDERS:
+            return PLACEHOLDERS[field]
+        if field == _SUSPECT:
+            return hidden_text(text)
+        if field is not None:
+            return names.struck(text, senders[row.number])
+        if at in sheet.hidden_columns:
+            return None
+        nameless = without_full_names(names.struck(text))
+        if "@" in nameless:
+            nameless = _EMAIL.sub(PLACEHOLDERS[CONTACT], nameless)
+        return None if nameless == text else mask_numbers(nameless)
+
+    return mask_sheet(sheet, tables, special)
+
+
+def may_identify(texts: Sequence[str], *, may_be_opinions: bool) -> bool:
+    """Tell whether a third of a column's cells look like names, accounts, addresses or dates of birth.
+
+    Sentences do not. Neither do single words that repeat, or that may be the opinions of a file without any others.
+    """
+    answers = [text for text in texts if any(map(str.isalnum, text)) and not is_no_comment(text)]
+    distinct = set(answers)
+    found = [text for text in distinct if _looks_personal(text)]
+    if may_be_opinions or 2 * len(distinct) <= len(answers):
+        found = [text for text in found if " " in text or split_name(text)[0]]
+    return _ONE_IN * len(found) >= len(distinct) > 0
+
+
+def _looks_personal(text: str) -> bool:
+    if day := read_date(text) or read_date(text, month_first=True):
+        return day.year < _BORN_BEFORE
+    if is_option(text) or not any(map(str.isalpha, text)):
+        return False
+    return bool(_ADDRESS.match(text) or _NAME.fullmatch(split_name(_REMARK.sub("", text))[1]))

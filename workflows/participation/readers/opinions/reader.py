@@ -1,0 +1,135 @@
+"""Lists of opinions: what was said, when, by which sector, on what, and how it came; never by whom."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass, field, replace
+from typing import Final
+
+from workflows.core.thai import canonical
+from workflows.imports.readers.columns import IGNORE
+from workflows.imports.readers.errors import no_table
+from workflows.imports.readers.findings import Finding, Place
+from workflows.imports.readers.interpretation.choices import Aspect, Choice, Choices, chosen
+from workflows.imports.readers.interpretation.interpreter import Interpreter
+from workflows.imports.readers.interpretation.model import Interpretation, Question
+from workflows.imports.readers.masking import HIDDEN, without_chosen_numbers
+from workflows.imports.readers.pipeline.driver import Reading, interpret
+from workflows.imports.readers.pipeline.layouts import TableKind, sheet_tables
+from workflows.imports.readers.pipeline.repeated_sheets import OF_ALL, repeated_sheets, without_sheets
+from workflows.imports.readers.pipeline.row_roles import RowTally, check_grand_totals
+from workflows.imports.readers.sheets import Opened, Sheet, letters, shown
+from workflows.imports.readers.tables import Table
+from workflows.imports.readers.values.opinion_hashes import digest_of
+from workflows.participation.readers.opinions.headings import (
+    COUNT,
+    FIELDS,
+    IMPORTED,
+    OTHER,
+    PLACEHOLDERS,
+    TEXT,
+    field_of,
+    is_enough,
+    sender_tables,
+    tables_of,
+)
+from workflows.participation.readers.opinions.rows import OpinionLine, OpinionReader, sender_in
+from workflows.participation.readers.opinions.sender_names import Names
+
+__all__ = ["OpinionLine", "OpinionList", "digest_key", "read_opinions"]
+_JSON: Final = re.compile(r'[\s\[]*\{\s*(?:"|\n)')  # such as an export, whose keys pass for headings
+_COUNTED: Final = "ข้อ|รายการ|ความคิดเห็น|ความเห็น"
+_COUNTED_IN_TOTAL: Final = f"{_COUNTED}|เรื่อง|คน|ราย"  # In a title, people are those who attended.
+_KIND: Final = TableKind(
+    field_of=field_of, is_enough=is_enough, detect=tables_of, fields=FIELDS, required=TEXT, ignored=OTHER
+)
+
+
+@dataclass(frozen=True, slots=True)
+class OpinionList:
+    """What a file says."""
+
+    lines: Sequence[OpinionLine]
+    findings: Sequence[Finding]
+    interpretation: Interpretation = field(default_factory=Interpretation)
+
+
+def read_opinions(content: bytes | Opened, *, choices: Choices | None = None) -> OpinionList:
+    """Read a list of opinions.
+
+    Raises:
+        FileUnreadable: It is no such list; `reason` says why.
+    """
+    reading = interpret(content, choices, _read)
+    return OpinionList(reading.lines, reading.findings, reading.interpretation)
+
+
+def digest_key(at: Place, masked_text: str) -> str:
+    """Return the key of an opinion in `Opened.digests`."""
+    return f"{at.sheet}:{at.row}:{digest_of(masked_text)}"
+
+
+def _tables(sheet: Sheet, interpreter: Interpreter) -> list[Table]:
+    """Return the tables as the user chose them, except that a column of personal data stays one."""
+    if _JSON.match("\n".join(shown(row.values[0]) for row in sheet.rows[:3])):
+        return []
+    # A summary that counts opinions has the same headings as a list of them, so headings alone need a user's choice.
+    has_header = chosen(interpreter.given, Aspect.HEADER_ROWS, sheet=sheet.name)
+    tables = sheet_tables(sheet, interpreter, _KIND if has_header else replace(_KIND, is_enough=lambda _fields: False))
+    if not interpreter.given:
+        return tables
+    personal: dict[int, dict[int, str | None]] = {}
+    for detected in sender_tables(sheet):
+        fields = {one.at: one.field for one in detected.columns if one.field in PLACEHOLDERS}
+        personal |= {row.number: {**personal.get(row.number, {}), **fields} for row in detected.rows}
+
+    def protected(table: Table) -> Table:
+        kept = next((personal[row.number] for row in table.rows if row.number in personal), {})
+        return replace(table, columns=[replace(one, field=kept.get(one.at, one.field)) for one in table.columns])
+
+    return [_without_masked(protected(without_chosen_numbers(table)), interpreter) for table in tables]
+
+
+def _without_masked(table: Table, interpreter: Interpreter) -> Table:
+    """Ask the user to withdraw the choice of a column whose cells were not stored."""
+    picked = (one.at for one in table.columns if one.is_chosen and one.field in IMPORTED and not one.is_hidden)
+    masked = [at for at in picked if any(HIDDEN in row.values[at : at + 1] for row in table.rows)]
+    for at in masked:
+        choice = Choice(
+            aspect=Aspect.COLUMN,
+            subject=table.subject(at),
+            sheet=table.sheet.name,
+            value=IGNORE,
+            source=table.heading_cell(at),
+            options=(IGNORE,),
+        )
+        interpreter.add_question(Question(choice=choice, reason="masked_column", facts={"column": letters(at)}))
+    return replace(table, columns=[replace(one, field=OTHER) if one.at in masked else one for one in table.columns])
+
+
+def _read(opened: Opened, interpreter: Interpreter) -> Reading[OpinionLine]:
+    sheets = [(RowTally(sheet, interpreter), _tables(sheet, interpreter)) for sheet in opened.sheets]
+    names = Names(sender_in(table, row) for _tally, tables in sheets for table in tables for row in table.rows)
+    readers = [OpinionReader(table, names, tally) for tally, tables in sheets for table in tables]
+    lines = [line for reader in readers for line in reader.lines()]
+    if not any(line.text or line.mark for line in lines):
+        raise no_table("opinions", [])
+    for tally, tables in sheets:
+        has_frequencies = any(table.of_field(COUNT) for table in tables)
+        tally.check(tables, _COUNTED, _COUNTED if has_frequencies else _COUNTED_IN_TOTAL)
+    check_grand_totals(interpreter, [tally for tally, _tables in sheets])
+    if opened.digests:
+        lines = [replace(line, digest=opened.digests.get(digest_key(line.at, line.text), "")) for line in lines]
+    used = {line.at.sheet for line in lines}
+    findings = list(dict.fromkeys(finding for reader in readers for finding in reader.findings))
+    repeated = _repeated(lines) if len(used) > 1 else set()
+    lines = [line for line in lines if line.at.sheet not in repeated]
+    return Reading(lines, without_sheets(findings, repeated))
+
+
+def _repeated(lines: Sequence[OpinionLine]) -> set[str]:
+    """Two villages may say the same: sheets repeat each other only where one is called that of all, or a copy."""
+    if not any(OF_ALL.search(name) or name.endswith("(2)") for name in {line.at.sheet or "" for line in lines}):
+        return set()
+    return repeated_sheets((line.at, (canonical(line.text), line.received)) for line in lines)

@@ -1,0 +1,80 @@
+"""Sectors, and the ways by which opinions come, as lists call them."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from typing import Final
+
+from workflows.imports.readers.tables import plain_heading
+
+_LONGEST: Final = 150
+
+
+class Vocabulary:
+    """Codes, each with a pattern of its names and one of words that point to it; the first that fits tells."""
+
+    def __init__(self, before: str, words: Mapping[str, tuple[str, str]]) -> None:
+        self._names = {code: re.compile(f"(?:{before})*(?:{code}|{said[0]})") for code, said in words.items()}
+        self._signs = {code: re.compile(said[1]) for code, said in words.items()}
+
+    def named(self, text: str) -> str | None:
+        """Return the code of a text that is one of its names and nothing else."""
+        plain = plain_heading(text).lstrip("0123456789") if len(text) <= _LONGEST else ""
+        return next((code for code, names in self._names.items() if names.fullmatch(plain)), None)
+
+    def meant(self, text: str) -> str | None:
+        """Return the code that a cell of their column means; what stands first in it counts most."""
+        first = re.split("[(/,;]", text)[0]
+        return self.named(text) or self.named(first) or next(iter(self.within(first) or self.within(text)), None)
+
+    def within(self, text: str) -> list[str]:
+        """Return all codes to which words of a text point."""
+        plain = plain_heading(text[:_LONGEST])
+        return [code for code, signs in self._signs.items() if signs.search(plain)]
+
+
+SECTORS: Final = Vocabulary(
+    "ภาคส่วน|ภาค|ผู้แทน|ตัวแทน|กลุ่ม|ความ(?:คิด)?เห็น|ของ|จาก",
+    {
+        "central": ("(?:ส่วน)?(?:ราชการ)?ส่วนกลาง|central(?:agencies|government)", "ส่วนกลาง|^กระทรวง|^กรม"),
+        "local": (
+            "(?:องค์กรปกครอง|ราชการ)?(?:ส่วน)?ท้องถิ่น|อปท|อบต|อบจ|เทศบาล|localgovernments?",
+            "ท้องถิ่น(?!จังหวัด|อำเภอ)|อปท|อบต|อบจ|เทศบาล|เทศมนตรี|องค์การบริหารส่วน|เมืองพัทยา",
+        ),
+        "state": (
+            "รัฐวิสาหกิจ|รสก|หน่วยงานอื่นของรัฐ|otherbodiesofthestate|othergovernmentbodies|stateenterprises?",
+            "รัฐวิสา|อื่นของรัฐ|องค์การมหาชน|การไฟฟ้า|การประปา|มหาวิทยาลัย|สถาบันการศึกษา|สถานศึกษา",
+        ),
+        "civil": (
+            "ประชาสังคม|ปชส|civilsociety|ngos?",
+            "ประชาสังคม|พัฒนาเอกชน|เอ็นจีโอ|^ngo|มูลนิธิ|องค์กรชุมชน|เครือข่าย|ชมรม|สมาคม(?!ธุรกิจ|การค้า|ผู้ประกอบ)",
+        ),
+        "business": (
+            "(?:ธุรกิจ)?เอกชน|ธุรกิจ|private(?:business|sector)?",
+            "เอกชน|ธุรกิจ|การค้า|สภาอุตสาหกรรม|ผู้ประกอบการ|บริษัท|หจก|ร้านค้า",
+        ),
+        "regional": (
+            "(?:ส่วน|หน่วยงาน)?ราชการ(?:(?:ใน|ประจำ)?จังหวัด)?|(?:ราชการ)?(?:ส่วน)?ภูมิภาค|รัฐ|agenciesintheprovince",
+            "ภูมิภาค|ราชการ|(?:ภาค|ของ|หน่วยงาน)รัฐ|^(?:สำนักงาน|สนง|ที่ทำการ|ที่ว่าการ).*(?:จังหวัด|อำเภอ)",
+        ),
+        "citizen": (
+            "ประชาชน(?:ทั่วไป)?|ปชช|ชาวบ้าน|citizens",
+            "ประชาชน|ชาวบ้าน|ราษฎร|บุคคลทั่วไป|เกษตรกร|นักเรียน|นักศึกษา|เยาวชน|ผู้สูงอายุ",
+        ),
+    },
+)
+WAYS: Final = Vocabulary(
+    "ช่องทาง|ทาง|ผ่าน|ความ(?:คิด)?เห็น|รับ|จาก",
+    {
+        "invited": ("(?:แบบตอบ(?:ของ)?)?ผู้ได้รับเชิญ|แบบตอบ(?:รับ|กลับ)?|replyofaninvitedparty", "เชิญ"),
+        "line": ("ไลน์|line(?:oa)?|messageinline", "(?<!ออน)(?<!ออฟ)ไลน์|(?<!on)(?<!off)(?<!hot)line"),
+        "meeting": ("เวที(?:ประชุม|ประชาคม)?|(?:ที่|การ)?ประชุม|saidatameeting", "เวที|ประชุม|ประชาคม|วาจา|forum|zoom"),
+        "public": (
+            "เว็[บป](?:ไซ[ตท]์)?|ออนไลน์|(?:public)?web(?:site)?|online",
+            "เว็?[บป]|ออนไลน์|web|online|google|กูเกิ|qr|คิวอาร์|อินเ[ทต]อร์เน็ต",
+        ),
+        "agency": ("หนังสือ(?:ราชการ|ของหน่วยงาน)|letter(?:of|from)anagency", "หนังสือ(?:ราชการ|(?:ของ|จาก)?หน่วยงาน|$)"),
+        "paper": ("(?:แบบ)?กระดาษ|paperform", "กระดาษ|^แบบสอบถาม$|^แบบฟอร์ม$|^เอกสาร$|จดหมาย$|ไปรษณีย์$|(?:กล่อง|ตู้)รับ"),
+    },
+)

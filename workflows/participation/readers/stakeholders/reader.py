@@ -1,0 +1,272 @@
+"""Reads organisations from a table in which heading rows can give the sector or the district.
+
+Recognises the tables and columns of a stakeholder list.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterator
+from dataclasses import dataclass, replace
+from decimal import Decimal
+from typing import Final
+
+from workflows.core.personal_data.numbers import Kind, find_numbers, keyboard_form
+from workflows.core.spreadsheets import unescape
+from workflows.core.thai import canonical, tidy
+from workflows.imports.readers.cells.editing import values_at, with_values
+from workflows.imports.readers.errors import no_table
+from workflows.imports.readers.figures import Cells, Rows, unused_row
+from workflows.imports.readers.findings import Code, Finding, Place
+from workflows.imports.readers.interpretation.choices import CellRef, Choices
+from workflows.imports.readers.interpretation.interpreter import Interpreter
+from workflows.imports.readers.interpretation.model import Check, CheckKind, RowRole
+from workflows.imports.readers.masking import mask_cells
+from workflows.imports.readers.pipeline.counts import check_numbers, stated_count
+from workflows.imports.readers.pipeline.driver import Reading, interpret
+from workflows.imports.readers.pipeline.layouts import TableKind, sheet_tables
+from workflows.imports.readers.sheets import Opened, Row, Sheet, Value, letters, shown
+from workflows.imports.readers.tables import FieldOf, Table, find_tables, table_below
+from workflows.imports.readers.values.emails import find_addresses
+from workflows.imports.readers.values.name_titles import split_title
+from workflows.participation.readers.opinions.vocabulary import SECTORS
+
+_BODY: Final = (
+    "(?:หน่วยงาน|องค์กร|ส่วนราชการ|อปท|องค์กรปกครองส่วนท้องถิ่น|ภาคี|ผู้มีส่วนได้(?:ส่วน)?เสีย|ผู้รับเชิญ|สังกัด"
+    "|สถานประกอบการ|บริษัท|สมาคม|มูลนิธิ|ชมรม|เครือข่าย|สหกรณ์|วิสาหกิจชุมชน|สถานศึกษา)"
+)
+_HEADINGS: Final = {
+    "number": "(?:ลำดับ)?ที่|ลำดับ|no",
+    "name": f"(?:(?:ราย)?ชื่อ)?(?:กลุ่ม)?{_BODY}(?:{_BODY}|หรือ|และ|กลุ่ม|ผู้แทน|ที่เชิญ)*|ชื่อกลุ่ม|organi[sz]ation(?:name)?",
+    "position": f"ตำแหน่ง{_BODY}*|{_BODY}ตำแหน่ง|position",
+    "sector": "ภาค(?:ส่วน)?|(?:ประเภท|กลุ่ม)ภาคส่วน|sector",
+    "kind": f"ประเภท(?:{_BODY}|กลุ่ม)*|กลุ่ม(?:เป้าหมาย)?|ด้าน|kind(?:oforganisation)?|type",
+    "district": "(?:เขต|พื้นที่)?อำเภอ(?:เขต|ที่ตั้ง)?|พื้นที่|district",
+    "address": "ที่อยู่|(?:สถาน)?ที่ตั้ง|address",
+    "contact": "(?:ชื่อ)?(?:ผู้ประสาน(?:งาน)?|ผู้ติดต่อ|ผู้แทน|ผู้บริหาร|ประธาน)|ชื่อ(?:นาม)?สกุล(?:ผู้.*)?|contact(?:person)?",
+    "phone": r"(?:เบอร์|หมายเลข|โทร(?!สาร|คม)|มือถือ|ช่องทาง(?:การ)?ติดต่อ|(?:tele)?phone|tel$)(?!โทรสาร|บัตร|ประจำตัว)\D*",
+    "email": "(?:ที่อยู่)?อีเมล(?:ล?์)?(?:email|หน่วยงาน|ติดต่อ|ผู้ประสานงาน)?|email(?:address)?|ไปรษณีย์อิเล็กทรอนิกส์",
+}
+_GENERAL_NAME: Final = re.compile("(?:บัญชี)?(?:ราย)?(?:ชื่อ|นาม)(?:ผู้(?:เข้า(?:ร่วม)?(?:ประชุม)?|ได้รับเชิญ)|ที่เชิญ)?|names?")
+
+_BULLET: Final = re.compile(r"^(?:\(?\d{1,4}(?:\.\d+)*[.)]|\d+\.\d+ |[ก-จ][.)] |[-–•] |(?:กลุ่ม|ส่วน|หมวด)ที่ ?\d+ ?:?) ?")
+_COUNT: Final = re.compile(r" ?\(?(?:จำนวน|รวม)? ?\d+ ?(?:แห่ง|หน่วย(?:งาน)?|องค์กร|คน|ราย)\)?$| ?\(ต่อ\)$")
+_TOTAL: Final = re.compile(r"(?:รวม(?:ทั้งสิ้น|ทั้งหมด|จำนวน)*|total)(?![ก-๏a-z])", re.IGNORECASE)
+_EXTENSION: Final = re.compile(r"(?:-\d{1,2}\b)?(?: ?ต่อ ?\d+)?")
+_LOCAL_TYPE: Final = re.compile(r"(?:อบต|อบจ|ท[ตมน])\.?|เทศบาล(?:ตำบล|เมือง|นคร)|องค์การบริหารส่วน(?:ตำบล|จังหวัด)")
+_GROUP: Final = re.compile(
+    "(?:หัวหน้า|ผู้บริหาร|ผู้แทน)?(?:ภาค(?!ี)|ส่วนราชการ|ราชการ|หน่วยงาน|องค์กรปกครอง|รัฐวิสาหกิจ|สถาบันการศึกษา)"
+)
+_DISTRICT: Final = re.compile(r"(?:เขต)?(?:อำเภอ|อ\.) ?\S+$")
+
+
+@dataclass(frozen=True, slots=True)
+class StakeholderLine:
+    """One row in the file's own words. `group` is the heading above it."""
+
+    at: Place
+    name: str
+    group: str
+    sector: str
+    kind: str
+    district: str
+    address: str
+    contact: str
+    phone: str
+    email: str
+
+
+def read_stakeholders(content: bytes | Opened, choices: Choices | None = None) -> Reading[StakeholderLine]:
+    """Read all tables of a file, or raise `FileUnreadable`."""
+
+    def read(opened: Opened, interpreter: Interpreter) -> Reading[StakeholderLine]:
+        findings: list[Finding] = []
+        tables = (one for sheet in opened.sheets for one in sheet_tables(sheet, interpreter, TABLE_KIND))
+        lines = [line for table in tables for line in _TableRows(table, interpreter, findings).lines()]
+        if not lines:
+            raise no_table("stakeholders", [])
+        return Reading(lines, list(dict.fromkeys(findings)))
+
+    return interpret(content, choices, read)
+
+
+def mask_except_phones(opened: Opened) -> Opened:
+    """Mask personal numbers, but keep the phone numbers below a phone heading, which the register stores."""
+    sheets = []
+    for sheet, masked in zip(opened.sheets, mask_cells(opened).sheets, strict=True):
+        cells = [
+            (row.number, at) for one in TABLE_KIND.detect(sheet) for at in one.of_field("phone") for row in one.rows
+        ]
+        kept = {
+            cell: ", ".join([*phones, *find_addresses(shown(value))])
+            for cell, value in values_at(sheet, cells).items()
+            if (phones := _phones(value))
+        }
+        sheets.append(with_values(masked, kept))
+    return replace(opened, sheets=sheets)
+
+
+def _phones(value: Value) -> list[str]:
+    text = canonical(shown(value)).replace("(", "").replace(")", "")
+    text = keyboard_form(f"0{text}" if re.fullmatch(r"[1-9]\d{7,8}", text) else text)  # Excel drops the zero.
+    phones, reached = [], 0
+    for start, end, kind in sorted(find_numbers(text, mistyped=True)):
+        if start >= reached:
+            reached = extension.end() if (extension := _EXTENSION.match(text, end)) else end
+            phones += [text[start:reached]] if kind is Kind.PHONE else []
+    return phones
+
+
+def _phone_cells(table: Table) -> dict[int, list[Value]]:
+    """Return the phone cells by row. A row with nothing else continues the row above it."""
+    found: dict[int, list[Value]] = {row.number: [] for row in table.rows}
+    columns, owner = table.of_field("phone"), None
+    for row in table.rows:
+        if owner is None or any(value for at, value in enumerate(row.values) if at not in columns):
+            owner = row.number
+        found[owner] += [row.values[at] for at in columns if at < len(row.values)]
+    return found
+
+
+def _bare(text: str) -> str:
+    return _COUNT.sub("", _BULLET.sub("", tidy(text[:300])))
+
+
+def _names_sector(text: str) -> bool:
+    return bool(SECTORS.named(text) or (_GROUP.match(text) and SECTORS.meant(text)))
+
+
+class _TableRows:
+    def __init__(self, table: Table, interpreter: Interpreter, findings: list[Finding]) -> None:
+        self._table, self._interpreter, self._findings = table, interpreter, findings
+        self._columns = {field: table.of_field(field) for field in TABLE_KIND.fields}
+        self._phone_cells = _phone_cells(table)
+        self._rows, start = Rows(table.sheet, findings, interpreter), len(findings)
+        taken = [at for columns in self._columns.values() for at in columns]
+        self._cells = self._rows.of(table, taken, (), lambda _text: not self._columns["number"] and len(taken) == 1)
+        phones = set(map(letters, self._columns["phone"]))
+        findings[start:] = [one for one in findings[start:] if one.column not in phones]
+        self._is_numbered = 2 * sum(map(self._has_number, self._cells)) >= len(self._cells)
+
+    def lines(self) -> Iterator[StakeholderLine]:
+        titles = map(_bare, [*reversed(self._table.above), self._table.sheet.name or ""])
+        group = next(filter(_names_sector, titles), "")
+        district = next(
+            filter(_DISTRICT.match, map(_bare, [*self._table.above[-1:], self._table.sheet.name or ""])), ""
+        )
+        starts: list[int] = []
+        is_district_outer = False
+        for cells in self._cells:
+            words = list(dict.fromkeys(text for text in cells.texts.values() if any(map(str.isalpha, text))))
+            name = _BULLET.sub("", self._text(cells, "name") or self._text(cells, "position"))
+            role = self._interpreter.chosen_role(cells.at) or self._role(cells, words, name)
+            if role is RowRole.DATA and name:
+                starts.append(cells.at.row)
+                yield self._line(cells, name, group, district)
+            elif role is RowRole.HEADING and _DISTRICT.match(text := _bare(" ".join(words))):
+                district, is_district_outer = text.removeprefix("เขต"), is_district_outer or not group
+            elif role is RowRole.HEADING:
+                group, district = _bare(" ".join(words)), district if is_district_outer else ""
+            elif role is RowRole.TOTAL:
+                self._check_total(cells, len(starts))
+            elif role is not RowRole.NOTE:
+                self._findings.append(unused_row(cells.at, words))
+                role = RowRole.REJECTED
+            self._interpreter.roles[cells.at] = role
+        for column in self._columns["number"][:1]:
+            check_numbers(self._interpreter, self._table, column, starts)
+
+    def _role(self, cells: Cells, words: list[str], name: str) -> RowRole:
+        if not words and not name:
+            return RowRole.NOTE
+        if words and _TOTAL.match(words[0]):
+            return RowRole.TOTAL
+        if len(words) != 1:
+            return RowRole.DATA
+        text = _bare(words[0])
+        stands_out = not self._has_number(cells) and (self._is_numbered or not name)
+        if _names_sector(text) or (stands_out and _DISTRICT.match(text)):
+            return RowRole.HEADING
+        if stands_out and not name and min(cells.texts) <= self._table.columns[0].at:
+            self._findings.append(unused_row(cells.at, words, Code.HEADING_GUESSED))
+            return RowRole.HEADING
+        return RowRole.DATA
+
+    def _has_number(self, cells: Cells) -> bool:
+        return any(cells.texts.get(at, "").strip("()").replace(".", "").isdecimal() for at in self._columns["number"])
+
+    def _check_total(self, cells: Cells, count: int) -> None:
+        text = " ".join(cells.texts.values())
+        if "ทั้ง" in text and (stated := stated_count(text, "แห่ง|หน่วย|องค์กร|ราย")):
+            source = CellRef(cells.at.sheet, cells.at.row, min(cells.texts))
+            check = Check(kind=CheckKind.COUNT, source=source, stated=Decimal(stated), read=Decimal(count))
+            self._interpreter.checks.append(check)
+
+    def _text(self, cells: Cells, field: str) -> str:
+        return unescape(next(filter(None, (self._rows.text(cells, at, field) for at in self._columns[field])), ""))
+
+    def _line(self, cells: Cells, name: str, group: str, district: str) -> StakeholderLine:
+        phone_cells = self._phone_cells[cells.at.row]
+        for value in phone_cells:
+            if not _phones(value) and "@" not in shown(value) and any(map(str.isdigit, shown(value))):
+                self._findings.append(replace(unused_row(cells.at, [shown(value)], Code.UNREADABLE), field="phone"))
+        email = self._text(cells, "email")
+        addresses = find_addresses(email or " ".join(map(shown, phone_cells)))
+        kind = self._text(cells, "kind")
+        if _LOCAL_TYPE.fullmatch(kind):  # Lists of local governments often split อบต.อวน into a type and a name.
+            prefix = kind if kind.startswith(("เทศบาล", "องค์การ")) else f"{kind.rstrip('.')}."
+            name, kind = name if _LOCAL_TYPE.search(name) or "เทศมนตรี" in name else prefix + name, ""
+        return StakeholderLine(
+            at=cells.at, name=name, group=group, district=self._text(cells, "district") or district,
+            phone=", ".join(one for value in phone_cells for one in _phones(value)), kind=kind,
+            email=", ".join(addresses) or email,
+            **{field: self._text(cells, field) for field in ("sector", "address", "contact")},
+        )  # fmt: skip
+
+
+def _field_of(heading: str) -> str | None:
+    if re.match(r"\d+(?:ชื่อ|เบอร์|อีเมล|ตำแหน่ง|ภาคส่วน|อำเภอ$)", heading):  # a numbered question of an online form
+        heading = heading.lstrip("0123456789")
+    return next((field for field, words in _HEADINGS.items() if re.fullmatch(words, heading)), None)
+
+
+def _general_field_of(heading: str) -> str | None:
+    return "name" if _GENERAL_NAME.fullmatch(heading) else _field_of(heading)
+
+
+def _is_enough(fields: Collection[str]) -> bool:
+    return "name" in fields or "position" in fields
+
+
+def _is_numbered(row: Row) -> bool:
+    return any(shown(value).strip(" .").isdecimal() for value in row.values[:2])
+
+
+def _detect(sheet: Sheet) -> list[Table]:
+    """Find the tables. รายชื่อ heads the organisations only if no other column does and it does not list people."""
+    tables = _tables(sheet, _field_of)
+    general = [one for one in _tables(sheet, _general_field_of) if not _lists_people(one)]
+    if tables and general and general[0].header_rows[-1] >= tables[0].header_rows[-1]:
+        return tables
+    return general or tables
+
+
+def _tables(sheet: Sheet, field_of: FieldOf) -> list[Table]:
+    """A group heading such as ส่วนราชการ also names a column, so only the first lone one counts."""
+    tables = find_tables(sheet, field_of, lambda fields: _is_enough(fields) and len(fields) > 1, _is_numbered)
+    if tables:
+        return tables
+    alone = (one.header_rows for one in find_tables(sheet, field_of, _is_enough, _is_numbered)[:1])
+    return [table_below(sheet, field_of, range(rows[0], rows[-1] + 1)) for rows in alone]
+
+
+def _lists_people(table: Table) -> bool:
+    names = [
+        shown(one) for at in table.of_field("name") for row in table.rows for one in row.values[at : at + 1] if one
+    ]
+    return 2 * sum(bool(title and " " in rest) for title, rest in map(split_title, names)) > len(names)
+
+
+TABLE_KIND: Final = TableKind(
+    field_of=_field_of, is_enough=_is_enough, detect=_detect, fields=tuple(_HEADINGS), required="name"
+)

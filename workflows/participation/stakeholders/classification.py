@@ -1,0 +1,99 @@
+"""Derives an organisation's sector, kind and district from Thai text."""
+
+from __future__ import annotations
+
+import re
+from functools import cache
+from typing import Final
+
+from workflows.core.thai import tidy
+from workflows.imports.readers.values.areas import Areas
+from workflows.organization.geography import provinces
+from workflows.organization.roles import UnitKind
+from workflows.organization.structure.abbreviations import in_full
+from workflows.organization.structure.districts import districts_of
+from workflows.organization.structure.office_names import read_office
+from workflows.organization.structure.offices import SECTORS
+from workflows.participation.readers.opinions.vocabulary import SECTORS as SECTOR_WORDS
+
+KINDS: Final = {
+    "women": "สตรี|แม่บ้าน|ผู้หญิง|women",
+    "youth": "เยาวชน|สภาเด็ก|youth",
+    "older": "ผู้สูงอายุ|ผู้สูงวัย|older people",
+    "disabled": "พิการ|คนตาบอด|คนหูหนวก|disabilit",
+    "farmers": "เกษตร|ชาวนา|ชาวสวน|ชาวไร่|ประมง|ผู้เลี้ยง|ผู้ปลูก|farmers",
+    "workers": "แรงงาน|ลูกจ้าง|workers",
+    "ethnic": "ชาติพันธุ์|ชนเผ่า|ethnic",
+    "environment": "สิ่งแวดล้อม|ลุ่มน้ำ|ป่าชุมชน|environment",
+    "culture": "ศาสนา|วัฒนธรรม|คณะสงฆ์|อิสลาม|culture",
+    "education": "การศึกษา|วิทยาลัย|วิชาการ|education",
+    "media": "สื่อมวลชน|นักข่าว|ผู้สื่อข่าว|media",
+    "tourism": "ท่องเที่ยว|โรงแรม|tourism",
+    "trade": "การค้า|อุตสาหกรรม|ธนาคาร|trade",
+    "community": "ชุมชน|communit",
+    "other": "^อื่น ?ๆ$|^other$",
+}
+"""Whom an organisation speaks for, with the words that indicate it. A kind never describes a person."""
+PUBLIC_SECTORS: Final = ("central", "regional", "local", "state")
+_TAMBON_DIGITS: Final = 6
+
+
+def kind_in(text: str) -> str:
+    """Return the kind that a text indicates, or an empty string."""
+    return next((kind for kind, words in KINDS.items() if re.search(words, text, re.IGNORECASE)), "")
+
+
+def sector_of(name: str, province: str) -> str:
+    """Return the sector that a name indicates, or an empty string."""
+    words = read_office(name, province)
+    if words.kind is UnitKind.AGENCY and SECTOR_WORDS.meant(words.name) == "state":
+        return "state"
+    if words.kind and words.kind in SECTORS:
+        return SECTORS[words.kind]
+    return "civil" if name.startswith(("กลุ่ม", "สภา", "สหกรณ์")) and kind_in(name) else ""
+
+
+def unit_kind(name: str, sector: str, province: str) -> UnitKind:
+    """Return the kind of office that a new organisation becomes."""
+    if read_office(name, province).kind is UnitKind.DISTRICT:
+        return UnitKind.DISTRICT
+    if sector in {"local", "business"}:
+        return UnitKind(sector)
+    return UnitKind.AGENCY if sector in PUBLIC_SECTORS else UnitKind.CIVIL
+
+
+def is_unique(name: str, province: str) -> bool:
+    """Tell whether a name states its own place, so that no other district can have a namesake."""
+    name = in_full(name)
+    if local := re.match("องค์การบริหารส่วน(ตำบล.+)", name):
+        return len(_areas(province).in_text(local[1]).area or "") == _TAMBON_DIGITS
+    if re.search("ตำบล|อำเภอ|สาขา|(?:โรงเรียน|กลุ่ม|ชุมชน).*บ้าน", name):
+        return False
+    return (
+        "จังหวัด" in name or provinces()[province].name_th in name or name.endswith((*district_names(province).values(),))
+    )
+
+
+@cache
+def _areas(province: str) -> Areas:
+    return Areas("", (province,))
+
+
+@cache
+def district_names(province: str) -> dict[str, str]:
+    """Return the Thai names of a province's districts by code, without the word for district."""
+    return {one.code: one.name_th.removeprefix("ที่ว่าการอำเภอ") for one in districts_of(province)}
+
+
+def district_named(text: str, province: str) -> str:
+    """Return the code of the district that a text names and nothing else, or an empty string."""
+    name = re.sub(r"^(?:อำเภอ|อ\.)|\s", "", tidy(text))
+    if name in {"เมือง", "เมืองฯ"}:
+        name = f"เมือง{provinces()[province].name_th}"
+    return next((code for code, known in district_names(province).items() if known == name), "")
+
+
+def district_in(text: str, province: str) -> str:
+    """Return the code of the district that a name or address mentions, or an empty string."""
+    mentions = re.findall(r"(?:อำเภอ|อ\.)\s*([ก-๙]+)", text)
+    return next(filter(None, (district_named(name, province) for name in mentions)), "")

@@ -1,0 +1,109 @@
+"""Adds, changes and removes the entries of the stakeholder register."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Mapping
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from engine import NotFound
+from workflows.core.database.command_context import Context
+from workflows.core.thai import tidy
+from workflows.organization.models import Holding, Position, Unit
+from workflows.organization.structure.offices import correct_office
+from workflows.participation.stakeholders.classification import sector_of
+from workflows.participation.stakeholders.errors import (
+    InvalidStakeholder,
+    OfficeManaged,
+    StakeholderChanged,
+    StakeholderExists,
+)
+from workflows.participation.stakeholders.permissions import access_of
+from workflows.participation.stakeholders.queries import Stakeholder, by_code, provinces_of
+from workflows.participation.stakeholders.register import CONTACT_FIELDS, Register, validate
+
+
+def find_or_add(uow: Context, unit: str, name: str, *, sector: str = "", **details: str) -> Stakeholder:
+    """Return the organisation with this name in any spelling, or add it with these details."""
+    access_of(uow).require_write(unit)
+    homes, name = provinces_of(uow.session, unit, uow.now), tidy(name)
+    validate({"name": name}, homes[0])
+    for province in homes:
+        register = Register(uow.session, province, lock=True)
+        if found := register.matches(name):
+            return register.entry(found[0])
+    return add(uow, unit, {"name": name, "sector": sector or sector_of(name, homes[0]) or "civil", **details})
+
+
+def add(uow: Context, unit: str, values: Mapping[str, str]) -> Stakeholder:
+    """Add an organisation, or list a removed one again. In a cluster, the district decides its province."""
+    access_of(uow).require_write(unit)
+    values = {field: tidy(value) for field, value in {"name": "", "sector": "", **values}.items()}
+    homes = provinces_of(uow.session, unit, uow.now)
+    province = next((one for one in homes if values.get("district", "").startswith(one)), homes[0])
+    validate(values, province)
+    register = Register(uow.session, province, lock=True)
+    office = next(iter(register.matches(values["name"])), None)
+    if office and office.closed_at:
+        raise OfficeManaged(field="name")
+    if office and (office.sector or not register.entry(office).is_kept_by(unit)):
+        raise StakeholderExists(field="name")
+    office = office or register.add(uow, values["name"], values["sector"], added_for=unit)
+    register.write(uow, office, {field: value for field, value in values.items() if value})
+    uow.session.flush()
+    return register.entry(office)
+
+
+def edit(uow: Context, unit: str, code: str, values: Mapping[str, str], *, shown: str) -> None:
+    """Change an entry. `shown` is the `version` of the entry that the user saw."""
+    register, office = _lock(uow, unit, code)
+    values, entry = {field: tidy(value) for field, value in values.items()}, register.entry(office)
+    validate(values, register.province)
+    if shown != version(entry) and any(getattr(entry, field) != value for field, value in values.items()):
+        raise StakeholderChanged
+    if (name := values.get("name", entry.name)) != entry.name:
+        if not may_rename(uow.session, entry):
+            raise OfficeManaged(field="name")
+        if any(other is not office for other in register.matches(name)):
+            raise StakeholderExists(field="name")
+        correct_office(
+            uow.session, code, name_th=name, name_en="" if office.name_en == office.name_th else office.name_en,
+            sector=office.sector, owes_data=office.owes_data, actor=uow.actor, now=uow.now,
+        )  # fmt: skip
+    register.write(uow, office, values)
+
+
+def remove(uow: Context, unit: str, code: str, *, reason: str) -> None:
+    """Stop inviting an organisation and erase its contact details. Its staff, tasks and history stay."""
+    register, office = _lock(uow, unit, code)
+    validate({"reason": reason}, register.province)
+    if not reason.strip():
+        raise InvalidStakeholder(field="reason")
+    register.write(uow, office, dict.fromkeys(("sector", *CONTACT_FIELDS), ""), reason=reason)
+
+
+def version(entry: Stakeholder) -> str:
+    """Return a fingerprint that changes with any value of an entry."""
+    return hashlib.sha256(repr(entry).encode()).hexdigest()[:16]
+
+
+def may_rename(session: Session, entry: Stakeholder) -> bool:
+    """Tell whether the register controls a name: it added the office, and nobody has ever worked there."""
+    staff = select(Holding.id).join(Position).where(Position.unit == entry.code).limit(1)
+    return bool(entry.added_for) and session.scalar(staff) is None
+
+
+def editable(session: Session, unit: str, code: str) -> Stakeholder:
+    """Return an open office whose entry a unit may change, or raise `NotFound`."""
+    entry = by_code(session, [code]).get(code)
+    if entry is None or not entry.is_kept_by(unit) or session.get_one(Unit, code).closed_at:
+        raise NotFound("The register has no such organisation.")
+    return entry
+
+
+def _lock(uow: Context, unit: str, code: str) -> tuple[Register, Unit]:
+    access_of(uow).require_write(unit)
+    register = Register(uow.session, editable(uow.session, unit, code).province, lock=True)
+    return register, register.offices[code]

@@ -1,0 +1,130 @@
+"""Finds who is missing from a consultation, against section 53/1, the quotas and the previous plan's consultation."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import NamedTuple
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.core.database.read_cache import once_per_reading
+from workflows.organization.models import Correction
+from workflows.organization.structure.office_names import key_of, read_office
+from workflows.participation.stakeholders.classification import (
+    KINDS,
+    PUBLIC_SECTORS,
+    district_in,
+    district_names,
+    kind_in,
+)
+from workflows.participation.stakeholders.queries import Stakeholder, provinces_of, stakeholders
+from workflows.participation.stakeholders.quotas import quotas_of
+from workflows.plans.consultation.consultations import invitations_of
+from workflows.plans.models import Consultation, Cycle, Document, Invitation
+from workflows.plans.states import Sector, uninvited
+
+
+class Count(NamedTuple):
+    """The invitees of one sector or kind."""
+
+    key: str
+    invited: int
+    registered: int
+    minimum: int
+    previous: int
+
+
+@dataclass(frozen=True, slots=True)
+class Coverage:
+    """How complete a list of invitees is. None of this blocks a consultation."""
+
+    counts: Sequence[Count]
+    empty_sectors: Sequence[str]
+    required: Sequence[str]  # the public bodies in the register that are not invited
+    districts: Sequence[str]  # those from which nobody is invited
+    previous_year: int | None
+    dropped: Sequence[str]  # invited last time, but not now
+
+    @property
+    def below_quota(self) -> list[Count]:
+        """The sectors and kinds with too few invitees, except for sectors that have none."""
+        return [one for one in self.counts if one.invited < one.minimum and one.key not in self.empty_sectors]
+
+
+class Names:
+    """Resolves the names on an invitation list, including other spellings and former names."""
+
+    def __init__(self, session: Session, unit: str, at: dt.datetime) -> None:
+        self.unit, self.provinces = unit, provinces_of(session, unit, at)
+        self.entries = stakeholders(session, unit, at)
+        codes = {one.code: one for one in self.entries}
+        renamed = select(Correction).where(Correction.what == "name_th", Correction.unit.in_(codes))
+        self._by_key = {self._key(one.before): codes[one.unit or ""] for one in session.scalars(renamed)}
+        self._by_key |= {self._key(one.name): one for one in self.entries}
+
+    def find(self, name: str) -> Stakeholder | None:
+        """Return the entry with a name."""
+        return self._by_key.get(self._key(name))
+
+    def identity(self, name: str) -> str:
+        """Return a key that all names of an invitee share, whether or not it is registered."""
+        return entry.code if (entry := self.find(name)) else self._key(name)
+
+    def tally(self, invited: Mapping[str, str]) -> Counter[str]:
+        """Count invitees, given as sectors by name, by sector, kind and district."""
+        counts: Counter[str] = Counter()
+        for name in {self.identity(name): name for name in invited}.values():
+            sector = invited[name]
+            if entry := self.find(name):
+                counts.update((sector, entry.kind, entry.district))
+            else:
+                counts.update((sector, "" if sector in PUBLIC_SECTORS else kind_in(name)))
+                counts.update(district_in(name, province) for province in self.provinces)
+        return counts
+
+    def _key(self, name: str) -> str:
+        return f"{key_of(name, self.provinces[0])}/{read_office(name, self.provinces[0]).district}"
+
+
+def previous_consultation(session: Session, consultation: Consultation) -> Consultation | None:
+    """Return the unit's latest held round with invitees on a plan of an earlier fiscal year."""
+    document = session.get_one(Document, consultation.document_id)
+    held = (
+        select(Consultation)
+        .join(Document)
+        .join(Cycle, Cycle.id == Document.cycle_id)
+        .where(
+            Document.unit == document.unit,
+            Cycle.fiscal_year < _year_of(session, consultation),
+            Consultation.held_on.is_not(None),
+            select(Invitation.id).where(Invitation.consultation_id == Consultation.id).exists(),
+        )
+    )
+    return session.scalar(held.order_by(Cycle.fiscal_year.desc(), Consultation.id.desc()).limit(1))
+
+
+def coverage_of(session: Session, names: Names, invited: Mapping[str, str], previous: Consultation | None) -> Coverage:
+    """Check invitees, given as sectors by name. Only a province must invite every public body."""
+    earlier = {one.name: one.sector for one in invitations_of(session, previous)} if previous else {}
+    now, before = names.tally(invited), names.tally(earlier)
+    registered = names.tally({one.name: one.sector for one in names.entries})
+    quotas, present = quotas_of(session, names.unit), set(map(names.identity, invited))
+    counts = (Count(key, now[key], registered[key], quotas.get(key, 0), before[key]) for key in (*Sector, *KINDS))
+    public = (one.name for one in names.entries if one.sector in PUBLIC_SECTORS and one.province == names.unit)
+    return Coverage(
+        counts=[one for one in counts if any(one[1:]) or one.key in PUBLIC_SECTORS],
+        empty_sectors=uninvited(set(invited.values())),
+        required=[name for name in public if names.identity(name) not in present],
+        districts=[name for code, name in district_names(names.unit).items() if not now[code]],
+        previous_year=_year_of(session, previous) if previous else None,
+        dropped=[name for name in earlier if names.identity(name) not in present],
+    )
+
+
+@once_per_reading
+def _year_of(session: Session, consultation: Consultation) -> int:
+    return session.get_one(Cycle, session.get_one(Document, consultation.document_id).cycle_id).fiscal_year

@@ -1,0 +1,153 @@
+"""Compares the rows of a stakeholder list with the register, without changing anything."""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from collections import Counter, defaultdict
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from workflows.imports.readers.findings import Code, Finding, Place
+from workflows.organization.roles import UnitKind
+from workflows.organization.structure.abbreviations import in_full
+from workflows.organization.structure.office_names import key_of, read_office
+from workflows.participation.readers.opinions.vocabulary import SECTORS
+from workflows.participation.readers.stakeholders.reader import StakeholderLine
+from workflows.participation.stakeholders import classification
+from workflows.participation.stakeholders.errors import InvalidStakeholder
+from workflows.participation.stakeholders.queries import Stakeholder
+from workflows.participation.stakeholders.register import Register, validate
+
+REJECTED: Final = ("invalid", "ambiguous", "closed", "own_office")
+STATUSES: Final = (*REJECTED, "no_sector", "changed", "new", "repeated", "same")
+_HEADS: Final = (
+    ("^(?:นาย)?อำเภอ ?", "ที่ว่าการอำเภอ"),
+    ("^นายกเทศมนตรี ?(?:เทศบาล)?", "เทศบาล"),
+    ("^(?:นายก|ประธาน(?:กรรมการ)?|ผู้อำนวยการ|ผู้จัดการ|อธิการบดี|ผู้บังคับการ|ผู้แทน|หัวหน้า) ?(?=.{6})", ""),
+    ("^พัฒนาการ(?=จังหวัด)", "สำนักงานพัฒนาชุมชน"),
+    ("^ท้องถิ่น(?=จังหวัด)", "สำนักงานส่งเสริมการปกครองท้องถิ่น"),
+    ("^ปลัด(?=จังหวัด)", "ที่ทำการปกครอง"),
+    ("^(?:รอง)?ผู้ว่าราชการ|^นายแพทย์(?=สาธารณสุข)|^เจ้าพนักงาน(?=ที่ดิน)", "สำนักงาน"),
+    (
+        (
+            "^(?=(?:เกษตร(?:และสหกรณ์)?|ประมง|ปศุสัตว์|สหกรณ์|พาณิชย์|อุตสาหกรรม|พลังงาน|แรงงาน|จัดหางาน|คลัง|ขนส่ง|สถิติ|วัฒนธรรม"
+            "|ศึกษาธิการ|สาธารณสุข|ประชาสัมพันธ์|โยธาธิการและผังเมือง|พัฒนาสังคมและความมั่นคงของมนุษย์)จังหวัด)"
+        ),
+        "สำนักงาน",
+    ),
+)
+"""Invitation lists often name the head of an office. These replacements give the office."""
+
+
+@dataclass(slots=True)
+class ReviewedRow:
+    """What an import does with one row. For an existing entry, `values` holds only the changes."""
+
+    at: Place
+    name: str
+    status: str
+    values: dict[str, str]
+    entry: Stakeholder | None = None
+
+
+class Review:
+    """The result of each row. An empty cell never erases a value, and the first of repeated rows counts."""
+
+    def __init__(self, register: Register, lines: Sequence[StakeholderLine]) -> None:
+        self._register, self._province = register, register.province
+        self.findings: list[Finding] = []
+        self._seen: set[str] = set()
+        named = [(line, self._name(line.name), self._values(line)) for line in lines]
+        self._districts: dict[str, dict[str, None]] = defaultdict(dict)
+        for _, name, values in named:
+            if district := values.get("district") or register.district_of(name):
+                known = self._districts[key_of(name, self._province)]
+                if known and classification.is_unique(name, self._province):
+                    values["district"] = next(iter(known))
+                else:
+                    known[district] = None
+        self.rows = [self._row(*one) for one in named]
+        self.counts = Counter(row.status for row in self.rows)
+        self.fingerprint = hashlib.sha256(repr(self.rows).encode()).hexdigest()
+
+    def _name(self, typed: str) -> str:
+        name = typed[:301]
+        if self._register.matches(name):
+            return name
+        name = in_full(name)
+        for head, office in _HEADS:
+            name = re.sub(head, office, name)
+        return name
+
+    def _values(self, line: StakeholderLine) -> dict[str, str]:
+        district = classification.district_named(line.district, self._province)
+        district = district or classification.district_in(f"{line.district} {line.address}", self._province)
+        is_whole_province = re.search("จังหวัด|ทุกอำเภอ", line.district)
+        values = {
+            "sector": SECTORS.meant(line.sector) or line.sector,
+            "kind": "" if SECTORS.named(line.kind) else classification.kind_in(line.kind) or line.kind,
+            "district": district or ("" if is_whole_province else line.district),
+            "contact": line.contact, "phone": line.phone, "email": line.email,
+        }  # fmt: skip
+        for field, value in values.items():
+            if value and not self._is_valid(field, value):
+                self.findings.append(Finding(code=Code.UNREADABLE, at=line.at, field=field, text=value[:80]))
+                values[field] = ""
+        return {field: value for field, value in values.items() if value and field != "sector"}
+
+    def _is_valid(self, field: str, value: str) -> bool:
+        try:
+            validate({field: value}, self._province)
+        except InvalidStakeholder:
+            return False
+        return True
+
+    def _sector(self, line: StakeholderLine, name: str, present: str) -> str:
+        """Prefer the file's word, unless it only says "government" or names several sectors."""
+        derived = present or classification.sector_of(name, self._province)
+        for text in (line.sector, line.kind if SECTORS.named(line.kind) else "", line.group):
+            if stated := SECTORS.meant(text):
+                is_vague = stated == "regional" and "ภูมิภาค" not in text and derived in classification.PUBLIC_SECTORS
+                is_mixed = re.search("และ|/", text) and derived in SECTORS.within(text)
+                is_kind = stated == "citizen" and not SECTORS.named(text)
+                return (derived or "civil") if is_vague or is_mixed or is_kind else stated
+        return derived
+
+    def _row(self, line: StakeholderLine, name: str, values: dict[str, str]) -> ReviewedRow:
+        if not self._is_valid("name", name):
+            return ReviewedRow(line.at, name, "invalid", {})
+        key, named = key_of(name, self._province), self._register.district_of(name)
+        first = next(iter(self._districts[key]), "")
+        district = values.get("district") or named or first
+        found = self._register.matches(name, district)
+        if district != first:  # An entry without a district can stand for only one of several namesakes.
+            found = [
+                one for one in found if self._register.entry(one).district or self._register.district_of(one.name_th)
+            ]
+        namesakes = self._register.matches(name)
+        if not found and len(self._districts[key]) == 1:  # Only local governments and groups share their names.
+            is_unique = bool(namesakes) and classification.is_unique(name, self._province)
+            found = [one for one in namesakes if is_unique or one.kind not in (UnitKind.LOCAL, UnitKind.CIVIL)]
+        if len(found) > 1 or (found and found[0].closed_at):
+            return ReviewedRow(line.at, name, "closed" if found[0].closed_at else "ambiguous", {})
+        if not found and read_office(name, self._province).kind is UnitKind.PROVINCE:
+            return ReviewedRow(line.at, name, "own_office", {})
+        identity = found[0].code if found else f"{key}/{district}"
+        if identity in self._seen:
+            return ReviewedRow(line.at, name, "repeated", {})
+        self._seen.add(identity)
+        entry = self._register.entry(found[0]) if found else None
+        values = values | {"sector": self._sector(line, name, entry.sector if entry else "")}
+        if entry:
+            values = {field: value for field, value in values.items() if value != getattr(entry, field)}
+            status = "changed" if values else "same"
+            return ReviewedRow(
+                line.at, entry.name, status if entry.sector or "sector" in values else "no_sector", values, entry
+            )
+        if district:
+            values["district"] = district
+        if district and not named and (namesakes or len(self._districts[key]) > 1):
+            name = self._register.with_district(name, district)
+        return ReviewedRow(line.at, name, "new" if values["sector"] else "no_sector", values)

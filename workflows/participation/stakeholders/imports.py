@@ -1,0 +1,106 @@
+"""Imports a province's list of stakeholders in one transaction."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from typing_extensions import override
+
+from engine import UnitOfWork
+from workflows.imports.codec import build, dump, parse
+from workflows.imports.errors import PreviewOutdated
+from workflows.imports.models import StoredImport
+from workflows.imports.readers.findings import Finding
+from workflows.imports.readers.interpretation.choices import Choices
+from workflows.imports.readers.sheets import Opened
+from workflows.imports.reading import TableReader
+from workflows.imports.store import Parsed, mark_applied, require_ready
+from workflows.participation.readers.stakeholders.reader import StakeholderLine, mask_except_phones, read_stakeholders
+from workflows.participation.stakeholders.commands import version
+from workflows.participation.stakeholders.import_review import REJECTED, Review
+from workflows.participation.stakeholders.permissions import access_of
+from workflows.participation.stakeholders.register import Register, validate
+
+MAX_ROWS: Final = 1_000
+
+
+@dataclass(frozen=True, slots=True)
+class ListFile:
+    """What an import stores of a file."""
+
+    lines: Sequence[StakeholderLine]
+    findings: Sequence[Finding]
+
+
+@dataclass(frozen=True, slots=True)
+class WrittenEntry:
+    """An entry's version after the import, and the values that the import replaced. A new entry has none."""
+
+    code: str
+    version: str
+    before: Mapping[str, str]
+
+
+@dataclass(frozen=True, slots=True)
+class ListRecord:
+    """What an import has written."""
+
+    entries: Sequence[WrittenEntry]
+
+
+class ListReader(TableReader):
+    """Reads a list of stakeholders."""
+
+    kinds = ("stakeholders",)
+
+    @override
+    def read(self, opened: Opened, _kind: str, choices: Choices, /) -> Parsed:
+        found = read_stakeholders(opened, choices)
+        content = dump(ListFile(found.lines, found.findings))
+        return Parsed(content, found.interpretation, self.mask(opened, choices), rows=len(found.lines))
+
+    @override
+    def mask(self, opened: Opened, _choices: Choices, /) -> Opened:
+        return mask_except_phones(opened)
+
+
+def file_of(stored: StoredImport) -> ListFile:
+    """Return the rows and findings of an import."""
+    return build(parse(stored.content), ListFile)
+
+
+def locked_register(uow: UnitOfWork, province: str) -> Register:
+    """Check that the actor keeps a province's register, and lock it."""
+    access_of(uow).require_write(province)
+    return Register(uow.session, province, lock=True)
+
+
+def apply_list(uow: UnitOfWork, stored: StoredImport, *, shown: str, default_sector: str) -> None:
+    """Import a previewed list. `shown` is the fingerprint of the review that the user saw."""
+    register = locked_register(uow, stored.scope)
+    require_ready(stored)
+    file = file_of(stored)
+    review = Review(register, file.lines)
+    if review.fingerprint != shown:
+        raise PreviewOutdated(target=True)
+    if review.counts["no_sector"]:
+        validate({"sector": default_sector}, stored.scope)
+    written = []
+    for row in review.rows:
+        if values := row.values | ({"sector": default_sector} if row.status == "no_sector" else {}):
+            if row.entry:
+                office, before = register.offices[row.entry.code], {key: getattr(row.entry, key) for key in values}
+            else:
+                office, before = register.add(uow, row.name, values["sector"], added_for=stored.scope), {}
+            register.write(uow, office, values, reason=stored.name)
+            written.append(WrittenEntry(office.code, version(register.entry(office)), before))
+    changed = sum(bool(one.before) for one in written)
+    rejected = [line for line, row in zip(file.lines, review.rows, strict=True) if row.status in REJECTED]
+    mark_applied(
+        stored, outcome={"new": len(written) - changed, "changed": changed}, now=uow.now,
+        rejected=dump(ListFile(rejected, [*file.findings, *review.findings])),
+        item_keys=[*(one.code for one in written), *(row.entry.code for row in review.rows if row.entry)],
+    )  # fmt: skip
+    stored.undo = dump(ListRecord(written))

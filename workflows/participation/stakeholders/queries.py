@@ -1,0 +1,83 @@
+"""Reads the stakeholder register, which consists of the open offices that have a sector."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection
+from dataclasses import dataclass
+
+from sqlalchemy import ColumnElement, select
+from sqlalchemy.orm import Session
+
+from workflows.organization.geography import provinces
+from workflows.organization.models import Unit
+from workflows.organization.units import members_at
+from workflows.participation.stakeholders.classification import PUBLIC_SECTORS, district_in, kind_in
+from workflows.participation.stakeholders.models import Profile
+from workflows.plans.states import Sector
+
+
+@dataclass(frozen=True, slots=True)
+class Stakeholder:
+    """An office or organisation. One that was removed from the register has no sector."""
+
+    code: str
+    province: str
+    name: str
+    sector: str
+    kind: str
+    district: str
+    contact: str
+    phone: str
+    email: str
+    added_for: str
+
+    def is_kept_by(self, unit: str) -> bool:
+        """Tell whether a unit may change the entry. A cluster changes only those that it added."""
+        return unit in {self.province, self.added_for}
+
+
+def provinces_of(session: Session, unit: str, at: dt.datetime) -> list[str]:
+    """Return a province itself, or a cluster's provinces with the leading one first."""
+    return [unit] if unit in provinces() else members_at(session, unit, at)
+
+
+def stakeholders(session: Session, unit: str, at: dt.datetime, *, removed: bool = False) -> list[Stakeholder]:
+    """Return the register of a province or cluster by sector and name, or with `removed` its other open offices."""
+    listed = Unit.sector == "" if removed else Unit.sector != ""
+    found = _read(session, Unit.parent.in_(provinces_of(session, unit, at)) & Unit.closed_at.is_(None) & listed)
+    order = {sector.value: number for number, sector in enumerate(Sector)}
+    return sorted(found, key=lambda one: order.get(one.sector, len(order)))
+
+
+def by_code(session: Session, codes: Collection[str]) -> dict[str, Stakeholder]:
+    """Return organisations by code, including removed and closed ones."""
+    return {one.code: one for one in _read(session, Unit.code.in_(codes) & Unit.parent.in_(provinces()))}
+
+
+def describe(office: Unit, profile: Profile | None) -> Stakeholder:
+    """Combine an office with its profile. Without a profile, the name supplies the kind and the district."""
+    name, province = office.name_th, office.parent or ""
+    if profile:
+        details = (profile.kind, profile.district, profile.contact, profile.phone, profile.email, profile.added_for)
+    else:
+        details = (
+            "" if office.sector in PUBLIC_SECTORS else kind_in(name),
+            district_in(name, province),
+            "",
+            "",
+            "",
+            "",
+        )
+    return Stakeholder(office.code, province, name, office.sector, *details)
+
+
+def has_unused_contact() -> ColumnElement[bool]:
+    """Return the condition for profiles with contact details whose office is closed or no longer invited."""
+    unused = select(Unit.code).where(Unit.closed_at.is_not(None) | (Unit.sector == ""))
+    return Profile.unit.in_(unused) & (Profile.contact + Profile.phone + Profile.email != "")
+
+
+def _read(session: Session, condition: ColumnElement[bool]) -> list[Stakeholder]:
+    wanted = select(Unit, Profile).outerjoin(Profile).where(condition).order_by(Unit.name_order, Unit.code)
+    return [describe(office, profile) for office, profile in session.execute(wanted)]

@@ -1,0 +1,37 @@
+"""The least numbers of invitees. They are provisional, because section 53/1 states no numbers."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.core.database.command_context import Context
+from workflows.organization.models import Unit
+from workflows.participation.stakeholders.classification import KINDS
+from workflows.participation.stakeholders.errors import InvalidStakeholder
+from workflows.participation.stakeholders.models import Quota
+from workflows.participation.stakeholders.permissions import access_of
+
+MAX_QUOTA: Final = 999
+DEFAULTS: Final = {
+    **dict.fromkeys(("civil", "business", *(kind for kind in KINDS if kind != "other")), 0),
+    **dict.fromkeys(("civil", "business", "women", "youth", "older", "disabled", "farmers"), 1),
+}
+
+
+def quotas_of(session: Session, unit: str) -> dict[str, int]:
+    """Return a unit's quotas by sector or kind."""
+    return DEFAULTS | {one.key: one.minimum for one in session.scalars(select(Quota).filter_by(unit=unit))}
+
+
+def set_quotas(uow: Context, unit: str, quotas: Mapping[str, int]) -> None:
+    """Store quotas. Zero turns one off."""
+    access_of(uow).require_write(unit)
+    uow.session.get(Unit, unit, with_for_update={"key_share": True})
+    for key, minimum in quotas.items():
+        if key not in DEFAULTS or not 0 <= minimum <= MAX_QUOTA:
+            raise InvalidStakeholder(field=key)
+        uow.session.merge(Quota(unit=unit, key=key, minimum=minimum))

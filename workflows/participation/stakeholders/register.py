@@ -1,0 +1,124 @@
+"""Finds organisations by name and writes their entries. The callers check permissions."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Mapping
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.core.database.command_context import Context
+from workflows.organization.models import Unit
+from workflows.organization.positions.corrections import correct
+from workflows.organization.structure.office_names import key_of, read_office
+from workflows.organization.structure.offices import office_code
+from workflows.organization.structure.undone_imports import is_undone_office
+from workflows.organization.units import add_unit
+from workflows.participation.stakeholders.classification import (
+    KINDS,
+    district_in,
+    district_named,
+    district_names,
+    unit_kind,
+)
+from workflows.participation.stakeholders.errors import InvalidStakeholder
+from workflows.participation.stakeholders.models import Profile
+from workflows.participation.stakeholders.queries import Stakeholder, describe
+from workflows.plans.states import Sector
+
+CONTACT_FIELDS: Final = ("contact", "phone", "email")
+PROFILE_FIELDS: Final = ("kind", "district", *CONTACT_FIELDS)
+MAX_LENGTH: Final = 300
+EMAIL: Final = re.compile(r"[\w.+'-]{1,64}@[\w-]+(?:\.[\w-]+)+", re.ASCII)
+
+
+def validate(values: Mapping[str, str], province: str) -> None:
+    """Raise `InvalidStakeholder` for the first value that cannot be stored."""
+    allowed = {"sector": set[str](Sector), "kind": {"", *KINDS}, "district": {"", *district_names(province)}}
+    for field, value in values.items():
+        if (
+            len(value) > MAX_LENGTH
+            or value not in allowed.get(field, {value})
+            or (field == "name" and not any(map(str.isalpha, value)))
+            or (field == "email" and value and not all(EMAIL.fullmatch(one.strip()) for one in value.split(",")))
+        ):
+            raise InvalidStakeholder(field=field)
+
+
+class Register:
+    """The offices of one province, loaded once. Lock it before writing, because codes are given in turn."""
+
+    def __init__(self, session: Session, province: str, *, lock: bool = False) -> None:
+        if lock:
+            session.execute(select(Unit.code).where(Unit.code == province).with_for_update())
+        self.province = province
+        self.offices: dict[str, Unit] = {}
+        self._profiles: dict[str, Profile | None] = {}
+        self._by_key: dict[str, list[Unit]] = defaultdict(list)
+        self._undone: dict[str, Unit] = {}
+        wanted = select(Unit, Profile, is_undone_office()).outerjoin(Profile).where(Unit.parent == province)
+        for office, profile, is_undone in session.execute(wanted.order_by(Unit.closed_at.is_not(None), Unit.code)):
+            self.offices[office.code], self._profiles[office.code] = office, profile
+            if is_undone:
+                self._undone[office.name_th] = office
+            else:
+                self._by_key[key_of(office.name_th, province)].append(office)
+
+    def entry(self, office: Unit) -> Stakeholder:
+        """Return an office with its details."""
+        return describe(office, self._profiles.get(office.code))
+
+    def matches(self, name: str, district: str = "") -> list[Unit]:
+        """Return the offices with this name in any spelling. A district tells namesakes apart."""
+        found = self._by_key.get(key_of(name, self.province), [])
+        if district:
+            found = self._by_key.get(key_of(self.with_district(name, district), self.province), found)
+        found = [one for one in found if one.closed_at is None] or found
+        if district := district or self.district_of(name):
+            places = [(one, self.entry(one).district or self.district_of(one.name_th)) for one in found]
+            found = [one for one, at in places if at == district] or [one for one, at in places if not at]
+        return [one for one in found if one.name_th == name][:1] or found
+
+    def add(self, uow: Context, name: str, sector: str, *, added_for: str) -> Unit:
+        """Add an office that owes no data, so that it gets no tasks and counts as no vacancy."""
+        kind = unit_kind(name, sector, self.province)
+        office = self._undone.pop(name, None)
+        if office and office.kind == kind:
+            office.closed_at, office.sector, office.owes_data = None, sector, False
+        else:
+            code, english = office_code(self.offices, self.province, kind, name)
+            office = self.offices[code] = add_unit(
+                uow.session, code, kind=kind, name_th=name, name_en=english or name, parent=self.province, sector=sector
+            )
+        self._by_key[key_of(name, self.province)].append(office)
+        self._profile(uow.session, office).added_for = added_for
+        return office
+
+    def write(self, uow: Context, office: Unit, values: Mapping[str, str], *, reason: str = "") -> None:
+        """Store a sector and details. A change of sector enters the office's history."""
+        profile = self._profile(uow.session, office)
+        for field in values.keys() & PROFILE_FIELDS:
+            setattr(profile, field, values[field])
+        if values.get("sector", office.sector) != office.sector:
+            correct(uow.session, office, {"sector": values["sector"]}, reason=reason, actor=uow.actor, now=uow.now)
+
+    def with_district(self, name: str, district: str) -> str:
+        """Return the name that tells an organisation from its namesakes in other districts."""
+        return f"{name} อำเภอ{district_names(self.province)[district]}"
+
+    def district_of(self, name: str) -> str:
+        """Return the code of the district that a name states, or an empty string."""
+        named = read_office(name, self.province).district
+        return district_named(named, self.province) or district_in(name, self.province)
+
+    def _profile(self, session: Session, office: Unit) -> Profile:
+        profile = self._profiles.get(office.code)
+        if profile is None:
+            derived = self.entry(office)
+            details = {field: getattr(derived, field) for field in PROFILE_FIELDS}
+            profile = self._profiles[office.code] = Profile(unit=office.code, added_for="", **details)
+            session.add(profile)
+        return profile

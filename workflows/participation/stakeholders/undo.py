@@ -1,0 +1,99 @@
+"""Undoes the import of a stakeholder list."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import dataclass
+from typing import ClassVar
+
+from sqlalchemy import delete, select
+from typing_extensions import override
+
+from engine import Base, UnitOfWork
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.undo import UNDO_REASON, Dependency, NothingToUndo, Use
+from workflows.organization.approvals.differences import Difference, text
+from workflows.organization.approvals.undo import UndoImport, label, record_of
+from workflows.organization.geography import cluster_of
+from workflows.organization.models import ActingOrder, Holding, Position, Unit
+from workflows.organization.positions.corrections import correct
+from workflows.organization.staffing.undo_dependencies import used_offices
+from workflows.organization.structure.undone_imports import is_undone_term
+from workflows.participation.stakeholders.commands import version
+from workflows.participation.stakeholders.imports import ListRecord, locked_register
+from workflows.participation.stakeholders.models import Profile
+from workflows.participation.stakeholders.queries import by_code
+from workflows.plans.models import Consultation, Document, Invitation
+
+
+@dataclass(frozen=True, slots=True)
+class UndoStakeholderImport(UndoImport):
+    """Close the added offices and restore the changed entries."""
+
+    kind: ClassVar[str] = "undo_stakeholder_import"
+    imports: ClassVar[tuple[ImportKind, ...]] = (ImportKind.STAKEHOLDERS,)
+
+    @override
+    def authorize(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        locked_register(uow, stored.scope)
+
+    @override
+    def dependencies(self, uow: UnitOfWork, stored: StoredImport, /) -> Iterable[Dependency]:
+        written = record_of(stored, ListRecord).entries
+        if not written:
+            raise NothingToUndo
+        present = by_code(uow.session, [one.code for one in written])
+        added = {one.code for one in written if not one.before}
+        uses = [(Use.EDITED, one.code) for one in written if version(present[one.code]) != one.version]
+        uses += [*used_offices(uow, stored.scope, added), *((Use.TAKES_PART, one) for one in _used(uow, stored, added))]
+        return [Dependency(use, present[code].name) for use, code in uses]
+
+    @override
+    def written_items(self, uow: UnitOfWork, stored: StoredImport, /) -> dict[str, str]:
+        codes = [one.code for one in record_of(stored, ListRecord).entries]
+        return {code: one.name for code, one in by_code(uow.session, codes).items()}
+
+    @override
+    def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
+        stored = self.stored(uow)
+        names = self.written_items(uow, stored)
+        return [
+            Difference(
+                (text(names[one.code]),),
+                label("changed" if one.before else "added"),
+                label("restored" if one.before else "unlisted"),
+            )
+            for one in record_of(stored, ListRecord).entries
+        ]
+
+    @override
+    def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        register, written = locked_register(uow, stored.scope), record_of(stored, ListRecord).entries
+        for one in written:
+            office = register.offices[one.code]
+            if one.before:
+                register.write(uow, office, one.before, reason=UNDO_REASON)
+            else:
+                closing = {"closed_at": uow.now}
+                correct(uow.session, office, closing, reason=UNDO_REASON, actor=uow.actor, now=uow.now, by_list=True)
+        uow.session.execute(delete(Profile).where(Profile.unit.in_([one.code for one in written if not one.before])))
+
+
+def _used(uow: UnitOfWork, stored: StoredImport, codes: set[str]) -> Iterator[str]:
+    """Yield the offices that have staff, were invited since the import, or appear in another feature's records."""
+    session, positions = uow.session, select(Position.unit).where(Position.unit.in_(codes))
+    yield from session.scalars(positions.join(Holding).where(~is_undone_term()))
+    yield from session.scalars(positions.join(ActingOrder))
+    invited = (
+        select(Invitation.name)
+        .join(Consultation)
+        .join(Document)
+        .where(Document.unit.in_([stored.scope, cluster_of(stored.scope)]), Invitation.invited_at >= stored.applied_at)
+    )
+    yield from session.scalars(
+        select(Unit.code).where(Unit.code.in_(codes), Unit.name_th.in_(invited) | Unit.owes_data)
+    )
+    for table in Base.metadata.tables.values():
+        for key in table.foreign_keys:
+            if key.target_fullname == "org_unit.code" and not table.name.startswith(("org_", "stakeholder_")):
+                yield from session.scalars(select(key.parent).where(key.parent.in_(codes)).distinct())

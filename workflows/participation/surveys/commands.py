@@ -1,0 +1,147 @@
+"""How staff create, edit, open and close a survey."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import Final
+
+from sqlalchemy import delete, select, update
+
+from engine import UnitOfWork
+from workflows.core.calendar import day_of, end_of
+from workflows.core.fiscal_years import buddhist_year
+from workflows.core.thai import tidy
+from workflows.imports.codec import dump
+from workflows.participation.invitations.models import PersonalLink
+from workflows.participation.stakeholders.permissions import access_of
+from workflows.participation.surveys.errors import (
+    AlreadyAnswered,
+    LastDayPassed,
+    SettingsInvalid,
+    SurveyChanged,
+    SurveyNotFound,
+)
+from workflows.participation.surveys.models import Invitee, Reply, Survey
+from workflows.participation.surveys.queries import get_question, get_survey
+from workflows.participation.surveys.questions import (
+    DEFAULT_INTRODUCTION,
+    DEFAULT_QUESTIONS,
+    DEFAULT_TITLE,
+    FIVE_LEVELS,
+    MAX_ANSWER,
+    Question,
+    QuestionKind,
+    validate,
+)
+
+MAX_TITLE: Final = 200
+SMALLEST_GROUP: Final = 5
+GROUP_SIZES: Final = range(3, 101)
+
+
+def lock_survey(uow: UnitOfWork, survey_id: int, revision: int | None = None) -> Survey:
+    """Lock a survey for somebody who may change it."""
+    survey = get_survey(uow.session, survey_id)
+    access = access_of(uow)
+    if not access.may_read(survey.unit):
+        raise SurveyNotFound
+    access.require_write(survey.unit)
+    uow.session.flush()
+    uow.session.refresh(survey, with_for_update=True)
+    if revision not in (None, survey.revision):
+        raise SurveyChanged
+    return survey
+
+
+def create_survey(
+    uow: UnitOfWork, unit: str, title: str = "", questions: Sequence[Question] = DEFAULT_QUESTIONS
+) -> Survey:
+    """Create a survey that is not open yet."""
+    access_of(uow).require_write(unit)
+    survey = Survey(unit=unit, revision=0)
+    describe(
+        survey, title or f"{DEFAULT_TITLE} พ.ศ. {buddhist_year(day_of(uow.now))}", DEFAULT_INTRODUCTION, SMALLEST_GROUP
+    )
+    set_questions(survey, questions)
+    uow.session.add(survey)
+    uow.session.flush()
+    return survey
+
+
+def describe(survey: Survey, title: str, introduction: str, smallest_group: int) -> None:
+    """Change the settings of a locked survey."""
+    if not 0 < len(tidy(title)) <= MAX_TITLE or len(introduction) > MAX_ANSWER or smallest_group not in GROUP_SIZES:
+        raise SettingsInvalid
+    survey.title, survey.introduction, survey.smallest_group = tidy(title), introduction.strip(), smallest_group
+    survey.revision += 1
+
+
+def set_questions(survey: Survey, questions: Sequence[Question]) -> None:
+    """Replace the questions of a locked survey."""
+    validate(questions)
+    survey.questionnaire = dump(questions)
+    survey.revision += 1
+
+
+def save_question(uow: UnitOfWork, survey_id: int, new: Question, *, position: int, revision: int) -> None:
+    """Change a question, or add one if its key is 0. An answered question can be reworded and get more options."""
+    survey = lock_survey(uow, survey_id, revision)
+    if new.kind is QuestionKind.TEXT:
+        new = replace(new, options=(), has_other=False)
+    elif new.kind is QuestionKind.RATING:
+        new = replace(new, options=new.options or FIVE_LEVELS)
+    questions = [one for one in survey.questions if one.key != new.key]
+    if new.key:
+        old = get_question(survey, new.key)
+        moved = any(
+            after != before and after in old.options for before, after in zip(old.options, new.options, strict=False)
+        )
+        moved |= not set(old.options).isdisjoint(new.options[len(old.options) :])
+        if moved or new.kind is not old.kind or len(new.options) < len(old.options):
+            _require_unanswered(uow, survey, old.key)
+        new = replace(new, heading=old.heading)
+    else:
+        new = replace(new, key=max(one.key for one in questions) + 1)
+    questions.insert(min(max(position - 1, 0), len(questions)), new)
+    set_questions(survey, questions)
+
+
+def remove_question(uow: UnitOfWork, survey_id: int, key: int, *, revision: int) -> None:
+    """Remove a question that nobody has answered."""
+    survey = lock_survey(uow, survey_id, revision)
+    _require_unanswered(uow, survey, key)
+    set_questions(survey, [one for one in survey.questions if one.key != key])
+
+
+def open_until(uow: UnitOfWork, survey_id: int, last_day: dt.date | None) -> None:
+    """Open a survey until the end of a day, or close it now if there is none. Its personal links follow."""
+    survey = lock_survey(uow, survey_id)
+    if last_day is not None and last_day < day_of(uow.now):
+        raise LastDayPassed(field="last_day")
+    if last_day or survey.is_open(uow.now):
+        survey.closes_at = end_of(last_day) if last_day else uow.now
+        links = PersonalLink.id.in_(select(Invitee.link_id).filter_by(survey_id=survey.id))
+        uow.session.execute(update(PersonalLink).where(links).values(expires_at=survey.closes_at))
+
+
+def has_replies(uow: UnitOfWork, survey: Survey) -> bool:
+    """Tell whether a survey has any reply, including held ones."""
+    return uow.session.scalar(select(Reply.id).filter_by(survey_id=survey.id).limit(1)) is not None
+
+
+def delete_survey(uow: UnitOfWork, survey_id: int) -> None:
+    """Delete a survey without replies, and its personal links."""
+    survey = lock_survey(uow, survey_id)
+    if has_replies(uow, survey):
+        raise AlreadyAnswered
+    links = uow.session.scalars(delete(Invitee).filter_by(survey_id=survey.id).returning(Invitee.link_id)).all()
+    uow.session.execute(delete(PersonalLink).where(PersonalLink.id.in_(links)))
+    uow.session.delete(survey)
+
+
+def _require_unanswered(uow: UnitOfWork, survey: Survey, key: int) -> None:
+    answered = (" " + Reply.choices + " ").contains(f" {key} ")
+    if uow.session.scalar(select(Reply.id).filter_by(survey_id=survey.id).where(answered).limit(1)):
+        raise AlreadyAnswered(field="options")

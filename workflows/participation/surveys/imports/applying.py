@@ -1,0 +1,127 @@
+"""Previews and applies a stored file of replies."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from engine import UnitOfWork
+from workflows.imports.codec import build, dump, parse
+from workflows.imports.drafts import draft_of, update_draft
+from workflows.imports.models import StoredImport
+from workflows.imports.store import Parsed, mark_applied, options_of
+from workflows.participation.surveys.commands import create_survey, lock_survey, set_questions
+from workflows.participation.surveys.imports.mapping import (
+    DISTRICT,
+    SECTOR,
+    ColumnUse,
+    convert,
+    require_distinct,
+    suggest_uses,
+)
+from workflows.participation.surveys.imports.reading import ReplyFile, read_replies
+from workflows.participation.surveys.models import Reply, Survey
+from workflows.participation.surveys.queries import get_survey, surveys_of
+from workflows.participation.surveys.replies import NewReply, store_replies
+
+_SAMPLE: Final = 200
+
+
+@dataclass(frozen=True, slots=True)
+class ReplyRecord:
+    """What an import added, for its result page and its undo."""
+
+    survey_id: int
+    created: bool
+    added: int
+
+
+class Preview:
+    """What importing a stored file would do."""
+
+    def __init__(self, session: Session, stored: StoredImport) -> None:
+        survey_id = options_of(stored)["survey"]
+        self.file = build(parse(stored.content), ReplyFile)
+        self.survey = get_survey(session, survey_id) if survey_id else None
+        self.uses = build(draft_of(stored)["uses"], list[ColumnUse])
+        self.converted = convert(self.file, stored.scope, self.survey.questions if self.survey else [], self.uses)
+        known = set(session.scalars(select(Reply.key).filter_by(survey_id=survey_id)))
+        missing = Counter(key.rpartition(":")[0] for key in known.difference(self.file.keys))
+        self.new: list[NewReply] = []
+        self.edited: list[NewReply] = []  # They have the time of an imported row that the file no longer contains.
+        for one in self.converted.replies:
+            if one.key not in known:
+                minute = one.key.rpartition(":")[0]
+                (self.edited if minute and missing[minute] > 0 else self.new).append(one)
+                missing[minute] -= 1
+        self.known = len(self.converted.replies) - len(self.new)
+
+
+def read_file(session: Session, content: bytes, unit: str, survey: Survey | None) -> Parsed:
+    """Read an upload. Without a survey, it continues the one that has its timestamped rows, or starts a new one."""
+    file = read_replies(content)
+    if survey is None and file.has_timestamps:
+        sample = file.keys[:_SAMPLE] + file.keys[-_SAMPLE:]
+        survey = session.scalar(surveys_of(unit).join(Reply).where(Reply.key.in_(sample)).limit(1))
+    earlier = select(Reply.invited).where(Reply.key.in_(file.keys[:_SAMPLE])).limit(1)
+    draft = {
+        "uses": _repeated_uses(session, file, survey) if survey else suggest_uses(file, unit, []),
+        "invited": bool(survey and session.scalar(earlier.filter_by(survey_id=survey.id))),
+    }
+    return Parsed(dump(file), options={"survey": survey and survey.id, "draft": draft}, rows=len(file.keys))
+
+
+def save_choices(stored: StoredImport, uses: Sequence[ColumnUse], *, title: str, invited: bool) -> None:
+    """Store the user's choices on a preview."""
+    require_distinct(uses)
+    update_draft(stored, uses=uses, title=title, invited=invited)
+
+
+def apply_replies(
+    uow: UnitOfWork, stored: StoredImport, *, revision: int | None = None, with_known: bool = False
+) -> ReplyRecord:
+    """Import the new replies. `with_known` also adds rows that only look like earlier ones."""
+    if survey_id := options_of(stored)["survey"]:
+        lock_survey(uow, survey_id, revision)
+    preview, draft = Preview(uow.session, stored), draft_of(stored)
+    questions, replies = preview.converted.questions, preview.new
+    if with_known and preview.file.has_timestamps:
+        replies += preview.edited
+    elif with_known:
+        new = {one.key for one in replies}
+        replies = [
+            one if one.key in new else replace(one, key=f"{one.key}.{stored.id}") for one in preview.converted.replies
+        ]
+    survey = preview.survey or create_survey(uow, stored.scope, draft.get("title", ""), questions)
+    if replies:
+        set_questions(survey, questions)
+    store_replies(uow, survey, replies, invited=draft["invited"], import_id=stored.id)
+    record = ReplyRecord(survey.id, preview.survey is None, len(replies))
+    pairs = zip(preview.file.columns, preview.uses, strict=True)
+    targets = {column.heading: use.target for column, use in pairs if use.target in ("", DISTRICT, SECTOR)}
+    stored.undo, stored.options = dump(record), dump({"targets": targets})
+    outcome = {"survey": survey.id, "added": len(replies), "invited": draft["invited"]}
+    outcome["other_sheets"] = preview.file.other_sheets
+    keys = (f"{survey.id}/{one.key}" for one in (replies if with_known else preview.converted.replies))
+    mark_applied(stored, outcome=outcome, rejected="", now=uow.now, item_keys=keys)
+    return record
+
+
+def _repeated_uses(session: Session, file: ReplyFile, survey: Survey) -> list[ColumnUse]:
+    """Suggest uses, keeping the skipped, district and sector columns of the survey's stored imports."""
+    query = select(StoredImport.options).where(
+        StoredImport.id.in_(select(Reply.import_id).filter_by(survey_id=survey.id))
+    )
+    targets: dict[str, str] = {}
+    for options in session.scalars(query.order_by(StoredImport.id)):
+        targets |= parse(options)["targets"]
+    pairs = zip(file.columns, suggest_uses(file, survey.unit, survey.questions), strict=True)
+    return [
+        use if use.target.isdecimal() else replace(use, target=targets.get(one.heading, use.target))
+        for one, use in pairs
+    ]

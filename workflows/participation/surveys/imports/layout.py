@@ -1,0 +1,148 @@
+"""Turns a sheet, as an online form exports it or a person types it, into columns with one cell for each reply."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass
+from functools import cache
+from itertools import groupby
+from typing import Final
+
+from workflows.core.spreadsheets import unescape
+from workflows.core.thai import arabic, tidy
+from workflows.imports.readers.cells.ditto import is_ditto
+from workflows.imports.readers.merged_cells import filled_down
+from workflows.imports.readers.sheets import Sheet, Value, letters, shown
+from workflows.imports.readers.tables import plain_heading
+
+TIME_COLUMN: Final = re.compile(
+    r"(?:การ)?ประทับเวลา|timestamp|(?:start|completion)time|เวลา(?:ที่)?(?:เริ่มต้น|เสร็จ(?:สมบูรณ์|สิ้น))|วันที่(?:ตอบ|กรอก)?|date"
+)
+NUMBER_COLUMN: Final = re.compile(r"ลำดับ(?:ที่)?|ที่|เลขที่(?:แบบ.*)?|(?:ชุด|คน)ที่|no|id")
+SUMMARY: Final = re.compile(
+    r"(?:ผล|คะแนน)?รวม(?:ทั้งสิ้น|ทั้งหมด|คะแนน)?|(?:ค่า|คะแนน)?เฉลี่ย(?:รวม)?|(?:คิดเป็น)?ร้อยละ|(?:การ)?แปลผล"
+    r"|(?:ส่วน|ค่า)เบี่ยงเบนมาตรฐาน|total|sum|mean|average|sd"
+)
+"""The plain label of a row or column that is calculated from the replies."""
+_DISTRICT_ROW: Final = re.compile(r"(?:อำเภอ|อ\.) ?\S+")
+_MARKS: Final = frozenset("✓✔√☑✅/xXüP")  # The last two are ticks in the Wingdings fonts.
+TICKED: Final = _MARKS | {"1", "TRUE", "True", "true"}
+TICK_OPTIONS: Final[tuple[str, ...]] = ("เลือก", "ไม่เลือก")
+_CROSSES: Final = frozenset("xX×✗✘")
+_UNTICKED: Final = frozenset({"", "0", "☐", "FALSE", "False"})
+_HEADER_WITHIN: Final = 10
+
+
+@dataclass(frozen=True, slots=True)
+class Column:
+    """A heading with one cell for each reply."""
+
+    heading: str
+    cells: list[str]
+
+
+def marked_header(sheet: Sheet) -> int | None:
+    """Return the index of the fullest row that has the heading of timestamps or form numbers."""
+    widths = {}
+    for index, row in enumerate(sheet.rows[:_HEADER_WITHIN]):
+        plain = [plain_heading(shown(one)) for one in row.values if one]
+        if plain[1:] and (any(map(TIME_COLUMN.fullmatch, plain)) or NUMBER_COLUMN.fullmatch(plain[0])):
+            widths[index] = (bool(NUMBER_COLUMN.fullmatch(plain[0])), len(plain))
+    return max(widths, key=widths.__getitem__, default=None)
+
+
+def columns_of(sheet: Sheet) -> list[Column]:
+    """Return the replies without titles, repeated headings and totals."""
+    width, text = max(len(row.values) for row in sheet.rows), cache(_text)
+    rows = [[*map(text, row.values), *[""] * (width - len(row.values))] for row in sheet.rows]
+    start, end = _header(sheet, rows)
+    names = _names(rows[start], rows[start + 1] if end > start + 1 else [""] * width)
+    is_numbered = bool(NUMBER_COLUMN.fullmatch(plain_heading(names[0][0])))
+    merged, repeats = filled_down(sheet), cache(lambda cell: is_ditto(cell, words=False))
+    replies: list[list[str]] = []
+    districts, district = [], ""
+    for source, row in zip(sheet.rows[end:], rows[end:], strict=True):
+        if is_numbered and _DISTRICT_ROW.fullmatch(row[0]) and not any(row[1:]):
+            district = row[0]
+        elif row not in rows[start:end] and not SUMMARY.fullmatch(plain_heading(next(filter(None, row), ""))):
+            for at, value in enumerate(source.values):
+                if row[at] and isinstance(value, str) and (lines := value.splitlines())[1:]:
+                    row[at] = "\n".join(filter(None, map(text, lines)))
+            for at, above in enumerate(replies[-1] if replies else ()):
+                if repeats(row[at]) or (source.number, at) in merged:
+                    row[at] = above
+            replies.append(row)
+            districts.append(district)
+    if is_numbered and _ends_with_sums(replies):
+        del replies[-1], districts[-1]
+    columns = [Column("อำเภอ", districts)] if district else []
+    has_answers = [any(row[is_numbered:]) for row in replies]
+    for heading, indexes in groupby(range(width), lambda at: names[at][0]):
+        parts = [Column(names[at][1], [row[at] for row in replies]) for at in indexes]
+        columns += _below(heading, parts, has_answers)
+    return columns
+
+
+def tick_answers(cells: Sequence[str], has_answers: Sequence[bool]) -> list[str]:
+    """Turn ticks and blanks into answers. Counting only the ticks would always give 100%."""
+    yes, no = TICK_OPTIONS
+    return [yes if cell else no if answered else "" for cell, answered in zip(cells, has_answers, strict=True)]
+
+
+def _header(sheet: Sheet, rows: Sequence[Sequence[str]]) -> tuple[int, int]:
+    """Return the range of the one or two heading rows."""
+    marked, filled = marked_header(sheet), [sum(map(bool, row)) for row in rows[:_HEADER_WITHIN]]
+    start = next((at for at, count in enumerate(filled) if 2 * count > max(filled)), 0) if marked is None else marked
+    if start + 1 == len(rows):
+        return start, start + 1
+    upper, lower, number = rows[start], rows[start + 1], sheet.rows[start].number
+    has_spans = any(one.first_row == number and one.last_column > one.first_column for one in sheet.merged)
+    fills_gaps = any(below and not above for above, below in zip(upper, lower, strict=True))
+    starts_later = bool(upper[0]) and not lower[0] and any(row[0] for row in rows[start + 2 : start + 3])
+    return start, start + (2 if fills_gaps and (has_spans or starts_later) else 1)
+
+
+def _names(upper: Sequence[str], lower: Sequence[str]) -> list[tuple[str, str]]:
+    """Return each column's heading and subheading. A heading extends over the subheadings to its right."""
+    names, heading = [], ""
+    for at, (above, below) in enumerate(zip(upper, lower, strict=True)):
+        heading = above or (heading if below else "")
+        names.append((heading, below) if heading else (below or letters(at), ""))
+    return names
+
+
+def _below(heading: str, parts: Sequence[Column], has_answers: Sequence[bool]) -> Iterator[Column]:
+    """Yield the columns below one heading. Options that each have a column of ticks become one question."""
+    marks = {cell for one in parts for cell in one.cells if cell} - _CROSSES
+    if marks and marks <= _MARKS:  # Next to ticks, a cross means "no".
+        parts = [Column(one.heading, ["" if cell in _CROSSES else cell for cell in one.cells]) for one in parts]
+    options = [one for one in parts if one.heading and set(one.cells) <= TICKED | _UNTICKED]
+    rest = [one for one in parts if one not in options]
+    if options[1:] and all(re.match("อื่น|(?:โปรด)?ระบุ|Other|other", one.heading) for one in rest):
+        ticked = ([one.heading if cell in TICKED else "" for cell in one.cells] for one in options)
+        yield Column(heading, [";".join(filter(None, row)) for row in zip(*ticked, strict=True)])
+        parts = rest
+    for one in parts:
+        cells = one.cells
+        if any(cells) and set(filter(None, cells)) <= _MARKS:
+            cells = tick_answers(cells, has_answers)
+        yield Column(f"{heading} [{one.heading}]" if one.heading else heading, cells)
+
+
+def _ends_with_sums(rows: Sequence[Sequence[str]]) -> bool:
+    """Tell whether numbered rows are followed by their totals without a label."""
+    if not rows[2:] or rows[-1][0] or not rows[-2][0]:
+        return False
+    return all(
+        arabic(cell) == str(sum(int(row[at]) for row in rows[:-1] if re.fullmatch(r"\d{1,9}", row[at])))
+        for at, cell in enumerate(rows[-1])
+        if cell
+    )
+
+
+def _text(value: Value) -> str:
+    text = tidy(unescape(shown(value)))
+    if re.fullmatch(r"\d\d?(?:\.0+)?(?:[eE]\+?0+)?", text):
+        return str(int(float(text)))
+    return text if text.strip("-–—. ") else ""

@@ -1,0 +1,326 @@
+"""Matches the columns of a file with a survey's questions, and turns its rows into replies.
+
+Infers a question from its answers, and reads answers by a question's options.
+
+Google Forms joins ticked options with ";" and Google Sheets with ", ". Neither escapes a comma inside an option.
+In a typed cell, a line break can separate two options or wrap one.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter, defaultdict
+from collections.abc import Callable, Sequence
+from dataclasses import dataclass, field, replace
+from functools import lru_cache
+from itertools import pairwise
+from typing import Final
+
+from workflows.core.thai import arabic, canonical, shortened
+from workflows.imports.readers.tables import plain_heading
+from workflows.imports.readers.values.areas import DISTRICT as DISTRICT_DIGITS
+from workflows.imports.readers.values.areas import Areas
+from workflows.participation.readers.opinions.ratings import is_no_comment
+from workflows.participation.readers.opinions.vocabulary import SECTORS
+from workflows.participation.surveys.errors import ColumnRepeated
+from workflows.participation.surveys.imports.layout import SUMMARY, TICK_OPTIONS, TICKED, Column, tick_answers
+from workflows.participation.surveys.imports.reading import ReplyFile, unnumbered
+from workflows.participation.surveys.queries import districts_of, provinces_in
+from workflows.participation.surveys.questions import (
+    FIVE_LEVELS,
+    MAX_LABEL,
+    MAX_OPTIONS,
+    OTHER,
+    Answer,
+    Question,
+    QuestionKind,
+)
+from workflows.participation.surveys.replies import NewReply
+from workflows.plans.states import Sector
+
+_SCALES: Final = (
+    FIVE_LEVELS,
+    *(tuple(word + level for level in FIVE_LEVELS) for word in ("พอใจ", "พึงพอใจ", "เห็นด้วย", "สำคัญ")),
+    *(("ไม่เห็นด้วยอย่างยิ่ง", "ไม่เห็นด้วย", middle, "เห็นด้วย", "เห็นด้วยอย่างยิ่ง") for middle in ("ไม่แน่ใจ", "เฉย ๆ")),
+    ("ควรปรับปรุง", "พอใช้", "ดี", "ดีมาก"),
+    ("ควรปรับปรุง", "พอใช้", "ปานกลาง", "ดี", "ดีมาก"),
+    ("Strongly disagree", "Disagree", "Neutral", "Agree", "Strongly agree"),
+    *(tuple(map(str, range(low, high + 1))) for high in (5, 10) for low in (1, 0)),
+)
+_NOT_RATED: Final = frozenset({"ไม่ทราบ", "ไม่มีความเห็น", "ไม่ตอบ", "ไม่เคยใช้บริการ", "n/a"})
+_MISSING_CODES: Final = frozenset({"9", "99"})  # what typists enter for an unanswered question
+_SCORE: Final = re.compile(r"^\d ?[-=.]? ?(?=[^\d\W])|(?<=\D) ?\(\d\)$")
+_SEPARATOR: Final = re.compile(r"([;,]?\n|;|,(?!\d{3}))")
+_CODES: Final = re.compile(r"\d[\d\s,;.]*+$|(?:\d\d?[\s,;]+){2,}")
+_OTHER: Final = re.compile(r"^(?:อื่น ?ๆ|others?(?=:|$))(?: ?\(?(?:โปรด)?ระบุ\)?)?[: ]*", re.IGNORECASE)
+_FREE_TEXT: Final = re.compile(r"เสนอแนะ|เพิ่มเติม|อธิบาย|comment|suggest", re.IGNORECASE)
+_NO_SCALE: Final = re.compile(r"จำนวน|กี่(?!ย|คะแนน)|หมู่ที่|^เพศ|^อายุ|^อาชีพ|how many", re.IGNORECASE)
+_SMALL_FILE: Final = 30
+_SHORT: Final = 40
+_MAX_WRAPS: Final = 3  # line breaks within one option
+
+DISTRICT: Final = "district"
+SECTOR: Final = "sector"
+SECTOR_ORDER: Final = tuple(one.value for one in reversed(Sector))
+"""The order of the sectors on the forms, which gives them their numbers on paper."""
+_HEADINGS: Final = {DISTRICT: "อำเภอ|district", SECTOR: "ภาคส่วน|sector"}
+_HINTS: Final = {DISTRICT: "พื้นที่|อาศัย|ภูมิลำเนา", SECTOR: "ในฐานะ|สถานะ|ประเภท|กลุ่มผู้|สังกัด"}
+_KINDS: Final = frozenset(one.value for one in QuestionKind)
+
+
+def infer_question(heading: str, cells: Sequence[str]) -> tuple[QuestionKind, tuple[str, ...]]:
+    """Return the likely kind and options. In a larger file, what only one person chose counts as "other"."""
+    answers = Counter(filter(None, cells))
+    is_small = answers.total() < _SMALL_FILE
+    stray = {one for one, count in answers.items() if count == 1 and one not in _SCALES[-1]}
+    on_scale = answers.keys() - (stray if _SMALL_FILE * len(stray) <= answers.total() else set())
+    levels = {_plain(_SCORE.sub("", one)) for one in on_scale} - _NOT_RATED
+    if set("345") <= levels - _MISSING_CODES <= set("12345"):
+        levels -= _MISSING_CODES
+    for scale in _SCALES if levels - {"0", "1"} and not asks_for_number(heading) else ():
+        if levels <= set(map(_plain, scale)):
+            return QuestionKind.RATING, scale
+    counts = _count_options(answers)
+    options = tuple(
+        one
+        for one, count in counts.most_common(MAX_OPTIONS)
+        if len(one) <= MAX_LABEL and not _OTHER.match(one) and (count > 1 or (is_small and len(one) <= _SHORT))
+    )
+    repeated = sum(counts[one] for one in options if counts[one] > 1 and not is_no_comment(one))
+    unique = sum(count for one, count in counts.items() if count == 1 or one not in options)
+    if _FREE_TEXT.search(heading) or unique > repeated * (2 if is_small else 1):
+        return QuestionKind.TEXT, options
+    return QuestionKind.MULTIPLE if counts.total() > answers.total() else QuestionKind.SINGLE, options
+
+
+def asks_for_number(heading: str) -> bool:
+    """Tell whether a question's numbers are counts or codes, and so neither scores nor ticks."""
+    return bool(_NO_SCALE.search(heading))
+
+
+class AnswerReader:
+    """Reads cells that hold the texts of options, or their numbers on the paper form."""
+
+    def __init__(self, question: Question) -> None:
+        self._kind = question.kind
+        numbered = list(enumerate(question.options, 1))
+        self._numbers = {_plain(text): number for number, text in numbered}
+        self._uses_codes = question.has_codes
+        if self._uses_codes:
+            self._numbers |= {str(number): number for number, _text in numbered}
+        self._longest = max((len(_SEPARATOR.split(one)) for one in question.options), default=1)
+
+    def read(self, cell: str) -> Answer | None:
+        """Return the answer in a cell. Whatever matches no option becomes "other" with its text."""
+        if self._kind is not QuestionKind.MULTIPLE:
+            cell = cell.replace("\n", " ")
+        if self._kind is QuestionKind.TEXT or not cell:
+            return Answer(text=cell) if cell and not is_no_comment(cell) else None
+        if number := self._find(cell) or (self._kind is QuestionKind.RATING and self._find(_SCORE.sub("", cell))):
+            return Answer((number,))
+        if self._kind is not QuestionKind.MULTIPLE:
+            return Answer((OTHER,), _OTHER.sub("", cell))
+        if self._uses_codes and (codes := _CODES.match(cell)):
+            cell = ";".join([*re.findall(r"\d+", codes[0]), cell[codes.end() :]])
+        parts, chosen, rest, start = _SEPARATOR.split(cell), set(), [], 0
+        longest = self._longest + 2 * min(cell.count("\n"), _MAX_WRAPS)
+        while start < len(parts):  # The odd parts are separators. The longest matching option wins.
+            ends = range(min(len(parts), start + longest), start, -2)
+            end = next((one for one in ends if self._find("".join(parts[start:one]))), start + 1)
+            if text := "".join(parts[start:end]).strip():
+                chosen.add(number := self._find(text))
+                rest += [text] if number == OTHER else []
+            start = end + 1
+        return Answer(tuple(sorted(chosen)), _OTHER.sub("", ", ".join(rest))) if chosen else None
+
+    def _find(self, text: str) -> int:
+        return self._numbers.get(_plain(text)) or self._numbers.get(_plain(unnumbered(text.strip())), OTHER)
+
+
+@lru_cache(maxsize=1_024)
+def _plain(text: str) -> str:
+    return canonical(text).casefold().replace(" ", "")
+
+
+def _count_options(answers: Counter[str]) -> Counter[str]:
+    has_semicolons = 10 * sum(count for cell, count in answers.items() if re.search(r";(?!\s)", cell)) > answers.total()
+    separator = r"[;,]?\n|" + (";" if has_semicolons else r";(?! )|, |,(?=[ก-ไ])")
+    split = {cell: [one.strip() for one in re.split(separator, cell) if one.strip()] for cell in answers}
+    joined = _inseparable(list(split.values()))
+    unwrapped = {_plain(one) for parts in split.values() for one in parts}
+    counts, spellings = Counter[str](), dict[str, str]()
+    for cell, parts in split.items():
+        options, lines = parts[:1], (re.split(separator, line) for line in cell.splitlines())
+        breaks = {(above[-1].strip(), below[0].strip()) for above, below in pairwise(lines)}
+        for pair in pairwise(parts):
+            if is_break := pair in breaks:
+                continues = pair in joined or _plain("".join(pair)) in unwrapped
+            else:
+                continues = pair in joined and not has_semicolons
+            if len(options[-1]) <= MAX_LABEL and (continues or options[-1].count("(") > options[-1].count(")")):
+                options[-1] += (" " if is_break else ", ") + pair[1]
+            else:
+                options.append(pair[1])
+        for one in options:
+            counts[spellings.setdefault(_plain(one), one)] += answers[cell]
+    return counts
+
+
+def _inseparable(rows: Sequence[Sequence[str]]) -> set[tuple[str, str]]:
+    """Return the neighbouring fragments that never occur apart, and so belong to one option."""
+    after: dict[str, set[str]] = defaultdict(set)
+    before: dict[str, set[str]] = defaultdict(set)
+    for row in rows:
+        for first, second in pairwise(["", *row, ""]):
+            after[first].add(second)
+            before[second].add(first)
+    endings = {end for end, starts in before.items() if all(one and after[one] == {end} for one in starts)}
+    beginnings = {start for start, ends in after.items() if all(one and before[one] == {start} for one in ends)}
+    return {(start, end) for start, ends in after.items() for end in ends if start in beginnings or end in endings}
+
+
+@dataclass(frozen=True, slots=True)
+class ColumnUse:
+    """How a column is imported."""
+
+    target: str  # `district`, `sector`, a question's key, the kind of a new question, or empty to skip it
+    options: tuple[str, ...] = ()  # those to add to the question
+
+
+@dataclass(slots=True)
+class Converted:
+    """The questionnaire after an import, the file's replies, and each column's values that matched nothing."""
+
+    questions: list[Question]
+    replies: list[NewReply] = field(default_factory=list)
+    unmatched: list[Counter[str]] = field(default_factory=list)
+
+
+def suggest_uses(file: ReplyFile, unit: str, questions: Sequence[Question]) -> list[ColumnUse]:
+    """Return the likely use of each column."""
+    uses: list[ColumnUse] = []
+    has_ticks = any(_holds_ticks(one.cells) and not all(one.cells) for one in file.columns)
+    has_answers = _has_answers(file)
+    for column in file.columns:
+        taken, name = {one.target for one in uses}, _name(column.heading)
+        same = [one for one in questions if str(one.key) not in taken and name in (_name(one.text), _name(one.heading))]
+        if same:
+            exact = next((one for one in same if column.heading in (one.heading, one.text)), same[0])
+            uses.append(ColumnUse(str(exact.key), _new_options(exact, _for_question(exact, column, has_answers))))
+        elif group := next((one for one in _HEADINGS if one not in taken and _holds(column, one, unit)), None):
+            uses.append(ColumnUse(group))
+        elif SUMMARY.fullmatch(name) and not file.has_timestamps:
+            uses.append(ColumnUse(""))
+        else:
+            stem = column.heading.rpartition("[")[0]  # The rows of a grid share their options.
+            grid = [one for one in file.columns if one is column or (stem and one.heading.startswith(f"{stem}["))]
+            heading, cells = unnumbered(column.heading), [cell for one in grid for cell in one.cells]
+            if has_ticks and _holds_ticks(cells) and not asks_for_number(heading):
+                kind, options = QuestionKind.SINGLE, TICK_OPTIONS
+            else:
+                kind, options = infer_question(heading, cells)
+            uses.append(ColumnUse(kind.value, options))
+    return uses
+
+
+def require_distinct(uses: Sequence[ColumnUse]) -> None:
+    """Raise `ColumnRepeated` if two columns have the same target."""
+    targets = [one.target for one in uses if one.target and one.target not in _KINDS]
+    if len(set(targets)) < len(targets):
+        raise ColumnRepeated
+
+
+def convert(file: ReplyFile, unit: str, questions: Sequence[Question], uses: Sequence[ColumnUse]) -> Converted:
+    """Read all rows. A row without any answer is not a reply."""
+    result = Converted(list(questions))
+    answers: list[dict[int, Answer]] = [{} for _key in file.keys]
+    groups = {name: [""] * len(file.keys) for name in _HEADINGS}
+    has_answers = _has_answers(file)
+    for column, use in zip(file.columns, uses, strict=True):
+        unmatched = Counter[str]()
+        if use.target in groups:
+            groups[use.target] = codes = _codes(column, use.target, unit, by_number=bool(questions))
+            unmatched.update(cell for cell, code in zip(column.cells, codes, strict=True) if cell and not code)
+        elif question := _merge_question(result.questions, column, use):
+            reader, cells = AnswerReader(question), _for_question(question, column, has_answers).cells
+            by_cell = {cell: reader.read(cell) for cell in set(cells)}
+            for row, cell in zip(answers, cells, strict=True):
+                if answer := by_cell[cell]:
+                    row[question.key] = answer
+                    if OTHER in answer.options:
+                        unmatched[answer.text or cell] += 1
+        result.unmatched.append(unmatched)
+    rows = zip(file.keys, answers, groups[DISTRICT], groups[SECTOR], strict=True)
+    result.replies = [NewReply(*row) for row in rows if row[1]]
+    return result
+
+
+def _has_answers(file: ReplyFile) -> list[bool]:
+    return [any(row) for row in zip(*(one.cells for one in file.columns), strict=True)]
+
+
+def _holds_ticks(cells: Sequence[str]) -> bool:
+    return set(filter(None, cells)) <= TICKED
+
+
+def _for_question(question: Question, column: Column, has_answers: Sequence[bool]) -> Column:
+    """Read 1 as a tick if the question expects ticks. Elsewhere it is a score or the number of an option."""
+    is_ticked = TICK_OPTIONS[0] in question.options and _holds_ticks(column.cells)
+    return Column(column.heading, tick_answers(column.cells, has_answers)) if is_ticked else column
+
+
+def _merge_question(questions: list[Question], column: Column, use: ColumnUse) -> Question | None:
+    """Add or extend the column's question in the list, and return it."""
+    if use.target in _KINDS:
+        kind, key = QuestionKind(use.target), max((one.key for one in questions), default=0) + 1
+        text = shortened(unnumbered(column.heading), MAX_LABEL - 10)
+        text += f" ({key})" if any(one.text == text for one in questions) else ""
+        questions.append(
+            Question(key, text, kind, FIVE_LEVELS if kind is QuestionKind.RATING and not use.options else ())
+        )
+        use = replace(use, target=str(key))
+    for index, one in enumerate(questions):
+        if str(one.key) == use.target:
+            options = () if one.kind is QuestionKind.TEXT else tuple(dict.fromkeys(one.options + use.options))
+            questions[index] = replace(one, options=options, heading=column.heading)
+            return questions[index]
+    return None
+
+
+def _new_options(question: Question, column: Column) -> tuple[str, ...]:
+    """Return the options that a longer export shows for the first time."""
+    if question.has_other or question.kind in (QuestionKind.TEXT, QuestionKind.RATING):
+        return ()
+    reader = AnswerReader(question)
+    found = (one for one in infer_question("", column.cells)[1] if not one.isdecimal())
+    return tuple(one for one in found if reader.read(one) == Answer((OTHER,), one))[
+        : MAX_OPTIONS - len(question.options)
+    ]
+
+
+def _name(heading: str) -> str:
+    return plain_heading(re.sub(r"\((?:เลือก|ตอบ)ได้[^()]*\)", "", unnumbered(heading))) or heading
+
+
+def _holds(column: Column, group: str, unit: str) -> bool:
+    name = _name(column.heading)
+    if re.fullmatch(_HEADINGS[group], name):
+        return True
+    if not re.search(f"{_HEADINGS[group]}|{_HINTS[group]}", name):
+        return False
+    sample = [cell for cell in column.cells if cell][:200]
+    return 3 * sum(map(bool, _codes(Column("", sample), group, unit))) > 2 * len(sample)
+
+
+def _codes(column: Column, group: str, unit: str, *, by_number: bool = False) -> list[str]:
+    """Return each row's district or sector. Numbers have a meaning only on an existing survey's paper form."""
+    areas = Areas(unit, provinces_in(unit))
+
+    def district(cell: str) -> str:
+        return (areas.by_name(cell, (DISTRICT_DIGITS,)).area or "")[:DISTRICT_DIGITS]
+
+    find: Callable[[str], str | None] = district if group == DISTRICT else SECTORS.meant
+    known = tuple(districts_of(unit)) if group == DISTRICT else SECTOR_ORDER
+    numbered = {str(number): code for number, code in enumerate(known, 1) if by_number}
+    codes = {cell: numbered.get(arabic(cell)) or find(cell) or "" for cell in set(column.cells) if cell}
+    return [codes[cell] if codes.get(cell) in known else "" for cell in column.cells]

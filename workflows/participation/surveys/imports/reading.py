@@ -1,0 +1,135 @@
+"""Reads a table with one reply in each row. Personal columns are dropped before anything is stored."""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from collections import Counter
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from functools import cache
+from typing import Final
+
+from workflows.core.personal_data.masking import PUBLIC
+from workflows.core.thai import canonical, tidy
+from workflows.imports.readers.errors import no_table
+from workflows.imports.readers.formats.format_detection import open_file
+from workflows.imports.readers.formats.zip_archives import Package
+from workflows.imports.readers.tables import plain_heading
+from workflows.imports.readers.values.dates import read_date
+from workflows.participation.readers.opinions.ratings import is_closed_question
+from workflows.participation.surveys.imports.layout import NUMBER_COLUMN, TIME_COLUMN, Column, columns_of, marked_header
+
+NUMBER_HEADING: Final = "ลำดับ"
+_PERSONAL_WORDS: Final = (
+    r"(?<!เ)ชื่อ(?!เสียง|โครงการ|อำเภอ)|(?:นาม)?สกุล|คำนำหน้า|อีเมล์?|e?mail|name|ที่อยู่|บ้านเลขที่|address|เบอร์|โทร(?:ศัพท์)?|มือถือ"
+    r"|phone|ติดต่อ|contact|ไลน์|line|facebook|(?:บัตร|ประจำตัว)ประชาชน|วัน(?:เดือนปี)?เกิด|birth|ผู้(?:ตอบ|กรอก|ให้ข้อมูล)|ตำแหน่ง"
+)
+_PERSONAL: Final = re.compile(
+    rf"(?>{_PERSONAL_WORDS}|เลข|หมาย|และ|ของ|ท่าน|ผู้ใช้|เล่น|user|full|first|last|sur|your|id|number)+"
+)
+_MAYBE_PERSONAL: Final = re.compile(_PERSONAL_WORDS)
+_OPINION: Final = re.compile(r"ปัญหา|เสนอแนะ|คิดเห็น|อำเภอ|ภาคส่วน|suggest|comment|problem")
+_PLACEHOLDER: Final = re.compile(r"\[ไม่แสดง[^\]]*\]\S*(?: \S+)?")
+_NUMBERING: Final = re.compile(r"^(?:ข้อ ?)?\d+(?:(?:\.\d+)+\.?|[.)]) ?")
+_TIME: Final = re.compile(r"(?:,? |T)(\d{1,2})[:.](\d\d)(?:[:.]\d\d)? ?([AP]M|ก่อนเที่ยง|หลังเที่ยง)?", re.IGNORECASE)
+
+
+@dataclass(slots=True)
+class ReplyFile:
+    """What is stored of a file until it is imported."""
+
+    columns: list[Column] = field(default_factory=list)
+    keys: list[str] = field(default_factory=list)
+    dropped: list[str] = field(default_factory=list)  # the headings of personal columns
+    other_sheets: list[str] = field(default_factory=list)
+    has_timestamps: bool = False
+
+
+def unnumbered(label: str) -> str:
+    """Return a question or an option without its leading number."""
+    return _NUMBERING.sub("", label) or label
+
+
+def read_replies(content: bytes) -> ReplyFile:
+    """Read the sheet with timestamps or form numbers, or else the longest. Raises `FileUnreadable`."""
+    opened = open_file(_unzipped(content))
+    sheet = max(opened.sheets, key=lambda one: (marked_header(one) is not None, len(one.rows)), default=None)
+    if sheet is None or not sheet.rows:
+        raise no_table("replies", ())
+    columns = columns_of(sheet)
+    count = len(columns[0].cells)
+    unread = [one.name or "" for one in opened.sheets if one is not sheet and one.rows]
+    file = ReplyFile(other_sheets=[*unread, *opened.hidden])
+    times, numbers, mask = [""] * count, [""] * count, cache(_masked)
+    for index, column in enumerate(columns):
+        heading, cells, plain = column.heading, column.cells, plain_heading(unnumbered(column.heading))
+        if not any(cells):
+            continue
+        if TIME_COLUMN.fullmatch(plain) or (index == 0 and _TIME.search(cells[0]) and _minute(cells[0]) != cells[0]):
+            times, file.has_timestamps = [_minute(one) for one in cells], any(map(_TIME.search, cells))
+        elif NUMBER_COLUMN.fullmatch(plain):
+            numbers = [plain_heading(one) for one in cells]
+        elif _PERSONAL.fullmatch(plain) or _is_personal(heading, masked := [mask(one) for one in cells]):
+            file.dropped.append(heading)
+        else:
+            file.columns.append(Column(mask(heading), masked))
+    if not file.columns:
+        raise no_table("replies", ())
+    seen, plain_cell = Counter[str](), cache(_letters_only)
+    # A timestamp identifies a row well enough that the form's questions may be reworded between two exports.
+    names = ["" if file.has_timestamps else plain_heading(unnumbered(one.heading)) for one in file.columns]
+    marks = times if file.has_timestamps else map(" ".join, zip(times, numbers, strict=True))
+    for index, mark in enumerate(marks):
+        cells = [plain_cell(one.cells[index]) for one in file.columns]
+        identity = ascii([mark, *sorted(pair for pair in zip(names, cells, strict=True) if pair[1])])
+        digest = hashlib.sha256(identity.encode()).hexdigest()[:24]
+        seen[digest] += 1
+        minute = hashlib.sha256(mark.encode()).hexdigest()[:10] if file.has_timestamps and mark else ""
+        file.keys.append(f"{minute}:{digest}.{seen[digest]}")
+    return file
+
+
+def _unzipped(content: bytes) -> bytes:
+    """Google Forms downloads its CSV file inside a ZIP archive."""
+    if content.startswith(b"PK\x03\x04"):
+        package = Package(content)
+        if len(package.names) == 1 and package.names[0].endswith(".csv"):
+            return package.read(package.names[0])
+    return content
+
+
+def _masked(cell: str) -> str:
+    """Mask a cell, unless it lists option numbers in rising order. Many of those look like an ID number."""
+    if "\n" in cell:  # The line breaks stay unless a name or a number runs across one.
+        whole, by_line = _masked(tidy(cell)), "\n".join(map(_masked, cell.splitlines()))
+        return by_line if tidy(by_line) == whole else whole
+    numbers = [int(one) for one in cell.split()] if re.fullmatch(r"\d\d?(?: \d\d?)+", cell) else []
+    return cell if numbers and numbers == sorted(set(numbers)) else PUBLIC.mask(cell)
+
+
+def _letters_only(cell: str) -> str:
+    return plain_heading(cell.replace(";", "").replace(",", ""))
+
+
+def _minute(timestamp: str) -> str:
+    """Return the same text for a moment in any era, date order and clock. Excel drops the seconds from a CSV file."""
+    time = _TIME.search(text := canonical(timestamp))
+    date = text[: time.start()] if time else text
+    day = read_date(date) or read_date(date, month_first=True)
+    if day is None:
+        return timestamp
+    hour, minute = (int(time[1]), time[2]) if time else (0, "00")
+    if time and time[3]:
+        hour = hour % 12 + 12 * (time[3][0] in "Ppห")
+    return f"{day.year} {sorted((day.month, day.day))} {hour}:{minute}"
+
+
+def _is_personal(heading: str, masked: Sequence[str]) -> bool:
+    """Tell whether a column identifies people. A question about phone coverage, for example, does not."""
+    cells, plain = [one.replace("\n", " ") for one in masked if one], plain_heading(heading)
+    if 2 * sum(bool(_PLACEHOLDER.fullmatch(one)) for one in cells) > len(cells):
+        return True
+    subheading = plain_heading(heading.rpartition("[")[2])
+    is_suspect = bool(_PERSONAL.fullmatch(subheading) or (_MAYBE_PERSONAL.search(plain) and not _OPINION.search(plain)))
+    return is_suspect and 2 * len(set(cells)) > len(cells) and not is_closed_question(heading, cells)

@@ -1,0 +1,76 @@
+"""Invites stakeholders to a survey. Each personal link accepts one reply."""
+
+from __future__ import annotations
+
+import datetime as dt
+import secrets
+from collections.abc import Collection
+from dataclasses import replace
+from typing import Final
+
+from sqlalchemy import Select, select
+from sqlalchemy.orm import Session, contains_eager, joinedload
+
+from engine import UnitOfWork
+from workflows.organization.models import Unit
+from workflows.participation.invitations import links
+from workflows.participation.stakeholders.queries import stakeholders
+from workflows.participation.surveys.commands import lock_survey
+from workflows.participation.surveys.errors import SurveyClosed, SurveyNotFound
+from workflows.participation.surveys.models import Invitee, Survey
+from workflows.participation.surveys.replies import NewReply, store_replies
+
+_PURPOSE: Final = "survey"
+
+
+def invite(uow: UnitOfWork, survey_id: int, sectors: Collection[str]) -> int:
+    """Create the missing links for the registered stakeholders of some sectors, and return their number."""
+    survey = lock_survey(uow, survey_id)
+    invited = set(uow.session.scalars(select(Invitee.unit).filter_by(survey_id=survey.id)))
+    new = [
+        Invitee(
+            survey_id=survey.id,
+            unit=one.code,
+            link=links.new_link(_PURPOSE, survey.closes_at or uow.now),
+            has_replied=False,
+        )
+        for one in stakeholders(uow.session, survey.unit, uow.now)
+        if one.sector in sectors and one.code not in invited
+    ]
+    uow.session.add_all(new)
+    return len(new)
+
+
+def change_link(uow: UnitOfWork, survey_id: int, invitee_id: int, *, revoke: bool) -> None:
+    """Revoke an invitee's link, or replace it with a new one."""
+    invitee = uow.session.scalar(invitees_of(lock_survey(uow, survey_id)).where(Invitee.id == invitee_id))
+    if invitee is None:
+        raise SurveyNotFound
+    if revoke:
+        links.revoke(invitee.link, uow.now)
+    else:
+        links.reissue(invitee.link)
+
+
+def invitees_of(survey: Survey) -> Select[Invitee]:
+    """Return the query for a survey's invitees by sector and name."""
+    query = select(Invitee).filter_by(survey_id=survey.id).join(Unit).order_by(Unit.sector, Unit.name_order, Unit.code)
+    return query.options(contains_eager(Invitee.office), joinedload(Invitee.link))
+
+
+def find_invitee(session: Session, code: str, secret: str) -> Invitee | None:
+    """Return the invitee of a genuine link that is not revoked. It may have expired."""
+    link = links.find_link(session, code, secret, purpose=_PURPOSE)
+    return session.scalar(select(Invitee).filter_by(link_id=link.id)) if link and not link.revoked_at else None
+
+
+def send_invited_reply(uow: UnitOfWork, survey: Survey, invitee: Invitee, reply: NewReply, grace: dt.timedelta) -> None:
+    """Store an invitee's first reply to a locked survey, under the sector that the register gives."""
+    uow.session.refresh(invitee)
+    if not invitee.link.is_valid(uow.now - grace):
+        raise SurveyClosed
+    if not invitee.has_replied:
+        invitee.has_replied = True
+        store_replies(
+            uow, survey, [replace(reply, key=secrets.token_hex(16), sector=invitee.office.sector)], invited=True
+        )

@@ -1,0 +1,101 @@
+"""Brings a survey's results into the plan: as a need, and as the answers to the survey task."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Sequence
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from engine import UnitOfWork
+from workflows.core.thai import shortened, tidy
+from workflows.participation.surveys.commands import lock_survey
+from workflows.participation.surveys.errors import NoDraftPlan, SurveyNotFound
+from workflows.participation.surveys.models import Survey
+from workflows.participation.surveys.queries import districts_of, get_question
+from workflows.participation.surveys.questions import OTHER
+from workflows.participation.surveys.results import Results, Tally
+from workflows.plans.content.objects.kinds import Need
+from workflows.plans.content.objects.tree import Item
+from workflows.plans.content.objects.values import NeedSource, Place
+from workflows.plans.content.storage.working_copy import uid_of, writing
+from workflows.plans.models import Document
+from workflows.plans.rules.plan_types import DEVELOPMENT_PLAN
+from workflows.plans.states import FINAL_STATES
+
+_AUDIENCES: Final = {False: "ผู้ตอบทั่วไป", True: "ผู้ได้รับเชิญ"}
+_SUMMARY_QUESTIONS: Final = 36  # with shortened labels, they fit the task's field
+
+
+def plan_for_needs(session: Session, unit: str) -> Document | None:
+    """Return the unit's newest development plan that has started and has not ended."""
+    query = (
+        select(Document).filter_by(unit=unit).where(Document.state.not_in(FINAL_STATES)).order_by(Document.id.desc())
+    )
+    return session.scalar(query.where(DEVELOPMENT_PLAN, Document.process_instance_id.is_not(None)).limit(1))
+
+
+def add_need(
+    uow: UnitOfWork, survey_id: int, key: int, option: int | None, *, invited: bool, district: str = "", name: str = ""
+) -> tuple[str, str]:
+    """Add a visible result as a need, once, and return the plan's key and the need's id.
+
+    Without `option`, the result is a rating's average or the written answers.
+    """
+    survey = lock_survey(uow, survey_id)
+    question, results = get_question(survey, key), Results(uow.session, survey, invited=invited)
+    tally = results.breakdown(question).districts.get(district) if district else results.total(question)
+    if tally is None or (option is not None and option not in tally.counts):
+        raise SurveyNotFound
+    if (plan := plan_for_needs(uow.session, survey.unit)) is None:
+        raise NoDraftPlan
+    subject = question.text if option is None else question.label(option)
+    figure = _average(tally) if option is None else f"เลือก “{shortened(subject, 80)}” ร้อยละ {tally.percent(option)}"
+    area = f"อ.{districts_of(survey.unit)[district]}" if district else ""
+    asked = f"{survey.title} ข้อ “{shortened(question.text, 120)}”"
+    source = f"{asked} {_AUDIENCES[invited]} {area} {tally.answered:,} คน {figure}"
+    need = Need(
+        name=f"{tidy(name) or subject} (ที่มา: {tidy(source)})",
+        place=Place(text=area, area=district) if district else None,
+        source=NeedSource.SURVEY,
+    )
+    uid = uid_of("survey", survey.id, key, option, invited, district, tidy(name))
+    with writing(uow, plan.plan_key) as copy:
+        if copy.find(uid) is None:
+            copy.add(Item(uid=uid, body=need))
+    return plan.plan_key, uid
+
+
+def answered_results(session: Session, surveys: Sequence[Survey]) -> list[tuple[str, Results]]:
+    """Return a heading and the results for each survey's open and invited replies, where there are any."""
+    return [
+        (f"{shortened(survey.title, 150)}: {audience} {results.replies:,} คน", results)
+        for survey in surveys
+        for invited, audience in _AUDIENCES.items()
+        if (results := Results(session, survey, invited=invited)).replies
+    ]
+
+
+def task_answers(session: Session, surveys: Sequence[Survey]) -> dict[str, object]:
+    """Return the answers to the survey task. The number is that of all open replies, or else of the invited ones."""
+    sections, lines, replies = answered_results(session, surveys), [], Counter[bool]()
+    for heading, results in sections:
+        replies[results.invited] += results.replies
+        tallies = [tally for one in results.questions if one.options and (tally := results.total(one))]
+        shown = tallies[: _SUMMARY_QUESTIONS // len(sections)]
+        lines.append(heading)
+        lines += [f"- {shortened(one.question.text, 150)}: {_average(one) or _leading(one)}" for one in shown]
+        if more := len(tallies) - len(shown):
+            lines.append(f"- และคำถามอื่นอีก {more} ข้อ")
+    return {"respondents": replies[False] or replies[True], "summary": "\n".join(lines)}
+
+
+def _average(tally: Tally) -> str:
+    return "" if tally.average is None else f"คะแนนเฉลี่ย {tally.average} จาก {max(tally.question.scores)}"
+
+
+def _leading(tally: Tally) -> str:
+    chosen = [one for one in tally.ranked if tally.counts[one] and one != OTHER][:3] or [OTHER]
+    return " ".join(f"{shortened(tally.question.label(one), 80)} (ร้อยละ {tally.percent(one)})" for one in chosen)

@@ -1,0 +1,102 @@
+"""Finds surveys, and counts and lists their replies."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Sequence
+from functools import cache
+from typing import Final
+
+from sqlalchemy import ColumnElement, Select, func, select
+from sqlalchemy.orm import Session
+
+from workflows.organization.geography import cluster_of, provinces
+from workflows.participation.surveys.errors import SurveyNotFound
+from workflows.participation.surveys.models import Reply, Survey, WrittenAnswer
+from workflows.participation.surveys.questions import Question
+from workflows.plans.models import Document, Step
+from workflows.plans.states import StepState
+
+_MAX_LISTED: Final = 20
+_MAX_CURRENT: Final = 10
+_RECENT: Final = dt.timedelta(days=365)
+
+
+def get_survey(session: Session, survey_id: int) -> Survey:
+    """Return a survey, or raise `SurveyNotFound`."""
+    survey = session.get(Survey, survey_id) if 0 < survey_id < 2**63 else None
+    if survey is None:
+        raise SurveyNotFound
+    return survey
+
+
+def get_question(survey: Survey, key: int) -> Question:
+    """Return a question, or raise `SurveyNotFound`."""
+    for one in survey.questions:
+        if one.key == key:
+            return one
+    raise SurveyNotFound
+
+
+def surveys_of(unit: str) -> Select[Survey]:
+    """Return the query for a unit's surveys, newest first."""
+    return select(Survey).filter_by(unit=unit).order_by(Survey.id.desc())
+
+
+def open_surveys(session: Session, unit: str, now: dt.datetime) -> Sequence[Survey]:
+    """Return the surveys that the public can answer."""
+    return session.scalars(surveys_of(unit).where(Survey.closes_at > now).limit(_MAX_LISTED)).all()
+
+
+def current_surveys(session: Session, plan: Document, now: dt.datetime) -> Sequence[Survey]:
+    """Return the surveys with replies in the past year. Newer ones replace those that an earlier plan has used."""
+
+    def answered_since(start: dt.datetime) -> Sequence[Survey]:
+        replies = select(Reply.id).where(Reply.survey_id == Survey.id, Reply.held == "", Reply.recorded_at > start)
+        return session.scalars(surveys_of(plan.unit).where(replies.exists()).limit(_MAX_CURRENT)).all()
+
+    earlier = select(Document.id).where(Document.unit == plan.unit, Document.id != plan.id)
+    recorded = (Step.document_id.in_(earlier), Step.element_id == "survey", Step.state == StepState.DONE)
+    used = session.scalar(select(func.max(Step.done_at)).where(*recorded, Step.done_at > now - _RECENT))
+    return (answered_since(used) if used else ()) or answered_since(now - _RECENT)
+
+
+def counted(survey: Survey, *, invited: bool) -> ColumnElement[bool]:
+    """Return the condition for either the open or the invited replies that count."""
+    return (Reply.survey_id == survey.id) & (Reply.invited == invited) & (Reply.held == "")
+
+
+def reply_counts(session: Session, survey_ids: Sequence[int]) -> dict[tuple[int, bool], int]:
+    """Return the numbers of replies by survey and by whether they were invited."""
+    query = select(Reply.survey_id, Reply.invited, func.count()).where(
+        Reply.survey_id.in_(survey_ids), Reply.held == ""
+    )
+    rows = session.execute(query.group_by(Reply.survey_id, Reply.invited))
+    return {(survey_id, invited): count for survey_id, invited, count in rows}
+
+
+def held_batches(session: Session, survey: Survey) -> list[tuple[str, int, dt.datetime]]:
+    """Return the label, size and start of the largest suspected floods."""
+    query = select(Reply.held, func.count(), func.min(Reply.recorded_at)).group_by(Reply.held)
+    query = query.where(Reply.survey_id == survey.id, Reply.held != "").order_by(func.count().desc(), Reply.held)
+    return [(label, count, start) for label, count, start in session.execute(query.limit(_MAX_LISTED))]
+
+
+def written_answers(survey: Survey, key: int, *, invited: bool) -> Select[str, int]:
+    """Return the query for a question's texts with their frequency. Their order does not tell who wrote them."""
+    query = select(WrittenAnswer.text, func.count()).join(Reply).group_by(WrittenAnswer.text)
+    query = query.where(counted(survey, invited=invited), WrittenAnswer.question == key)
+    return query.order_by(func.count().desc(), WrittenAnswer.text)
+
+
+def provinces_in(unit: str) -> list[str]:
+    """Return a province itself, or the provinces of a cluster."""
+    return [code for code in sorted(provinces()) if unit in (code, cluster_of(code))]
+
+
+@cache
+def districts_of(unit: str) -> dict[str, str]:
+    """Return the Thai names of a unit's districts by code."""
+    from geothai import districts
+
+    return {one.code: one.name_th for code in provinces_in(unit) for one in districts(code.removeprefix("TH-"))}

@@ -1,0 +1,96 @@
+"""Stores replies, and holds those that look like a flood."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from functools import cache
+from typing import Final
+
+from sqlalchemy import ColumnElement, delete, insert, select, update
+
+from engine import UnitOfWork
+from workflows.core.personal_data.masking import PUBLIC
+from workflows.participation.opinions.intake import rate_limits
+from workflows.participation.surveys.commands import lock_survey
+from workflows.participation.surveys.errors import SurveyClosed
+from workflows.participation.surveys.models import Reply, Survey, WrittenAnswer
+from workflows.participation.surveys.questions import Answer
+
+TEXTS_KEPT: Final = dt.timedelta(days=5 * 365)
+"""Written answers are deleted after one plan period. The counts stay."""
+
+
+@dataclass(frozen=True, slots=True)
+class NewReply:
+    """A reply with its answers by question key."""
+
+    key: str
+    answers: Mapping[int, Answer]
+    district: str = ""
+    sector: str = ""
+
+
+def store_replies(
+    uow: UnitOfWork, survey: Survey, replies: Sequence[NewReply], *, invited: bool = False, held: str = "",
+    import_id: int | None = None,
+) -> None:  # fmt: skip
+    """Store new replies, with personal data masked in their texts."""
+    if not replies:
+        return
+    shared = {"survey_id": survey.id, "invited": invited, "held": held, "import_id": import_id, "recorded_at": uow.now}
+    rows = [
+        shared | {"key": one.key, "district": one.district, "sector": one.sector, "choices": _choices(one)}
+        for one in replies
+    ]
+    ids = {row.key: row.id for row in uow.session.execute(insert(Reply).returning(Reply.key, Reply.id), rows)}
+    mask = cache(PUBLIC.mask)
+    texts = [
+        {"reply_id": ids[one.key], "question": key, "text": mask(answer.text), "recorded_at": uow.now}
+        for one in replies
+        for key, answer in one.answers.items()
+        if answer.text
+    ]
+    if texts:
+        uow.session.execute(insert(WrittenAnswer), texts)
+
+
+def send_reply(
+    uow: UnitOfWork,
+    survey: Survey,
+    reply: NewReply,
+    source: rate_limits.Source,
+    *,
+    has_ticket: bool,
+    grace: dt.timedelta,
+) -> None:
+    """Store an open reply to a locked survey, once. Many people choose the same options, so that is not suspicious."""
+    if uow.session.scalar(select(Reply.id).filter_by(survey_id=survey.id, key=reply.key)):
+        return
+    if not survey.is_open(uow.now - grace):
+        raise SurveyClosed
+    doubt = None if has_ticket else rate_limits.Doubt.NO_FORM
+    counted = rate_limits.count(uow.session, source, words=reply.key, doubt=doubt, now=uow.now)
+    store_replies(uow, survey, [reply], held=counted.label if counted.doubt else "")
+
+
+def review_held(uow: UnitOfWork, survey_id: int, label: str, *, accept: bool) -> None:
+    """Count or delete the replies of a suspected flood."""
+    batch = (Reply.survey_id == lock_survey(uow, survey_id).id) & (Reply.held == label) & (Reply.held != "")
+    if accept:
+        uow.session.execute(update(Reply).where(batch).values(held=""))
+    else:
+        delete_replies(uow, batch)
+
+
+def delete_replies(uow: UnitOfWork, condition: ColumnElement[bool]) -> None:
+    """Delete replies with their texts."""
+    uow.session.execute(delete(WrittenAnswer).where(WrittenAnswer.reply_id.in_(select(Reply.id).where(condition))))
+    uow.session.execute(delete(Reply).where(condition))
+
+
+def _choices(reply: NewReply) -> str:
+    return " ".join(
+        " ".join([str(key), *(f"{key}.{option}" for option in answer.options)]) for key, answer in reply.answers.items()
+    )

@@ -1,0 +1,126 @@
+"""The results of either the open or the invited replies. Nothing here adds the two together.
+
+Decides which districts and sectors can be shown without revealing the answers of a small group.
+"""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass
+from decimal import ROUND_HALF_UP, Decimal
+from itertools import combinations
+from typing import NamedTuple
+
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session
+
+from workflows.participation.surveys.models import Reply, Survey
+from workflows.participation.surveys.queries import counted
+from workflows.participation.surveys.questions import OTHER, Question, QuestionKind
+
+Sizes = Mapping[tuple[str, str], int]
+"""The number of answers by district and sector. An empty code means "not stated"."""
+
+
+@dataclass(frozen=True, slots=True)
+class Tally:
+    """How one group answered one question."""
+
+    question: Question
+    answered: int
+    counts: Mapping[int, int]
+
+    def percent(self, option: int) -> Decimal:
+        """Return an option's share of those who answered the question."""
+        return (Decimal(100 * self.counts[option]) / self.answered).quantize(Decimal("0.1"), ROUND_HALF_UP)
+
+    @property
+    def ranked(self) -> list[int]:
+        """The options from the most chosen down, or a rating's from the highest down. "Other" comes last."""
+        listed = range(len(self.question.options), 0, -1)
+        is_rating = self.question.kind is QuestionKind.RATING
+        ranked = list(listed) if is_rating else sorted(listed, key=lambda one: (-self.counts[one], one))
+        return ranked + ([OTHER] if self.counts[OTHER] else [])
+
+    @property
+    def average(self) -> Decimal | None:
+        """The mean of a rating, without the answers that are not on its scale."""
+        rated = self.answered - self.counts[OTHER]
+        if self.question.kind is not QuestionKind.RATING or not rated:
+            return None
+        points = sum(score * self.counts[option] for option, score in enumerate(self.question.scores, 1))
+        return (Decimal(points) / rated).quantize(Decimal("0.01"), ROUND_HALF_UP)
+
+
+class Breakdown(NamedTuple):
+    """Tallies by code. The empty code holds the hidden groups and the replies that state none."""
+
+    districts: dict[str, Tally]
+    sectors: dict[str, Tally]
+
+
+class Results:
+    """Counts the replies in one query, and gives out only tallies that are safe to show."""
+
+    def __init__(self, session: Session, survey: Survey, *, invited: bool) -> None:
+        query = select(Reply.district, Reply.sector, func.count(), func.aggregate_strings(Reply.choices, " "))
+        rows = session.execute(
+            query.where(counted(survey, invited=invited)).group_by(Reply.district, Reply.sector)
+        ).all()
+        self.invited, self.questions, self._smallest = invited, survey.questions, survey.smallest_group
+        self.replies: int = sum(row[2] for row in rows)
+        self._cells = {(district, sector): Counter(choices.split()) for district, sector, _size, choices in rows}
+
+    def total(self, question: Question) -> Tally | None:
+        """Return how everybody answered, or None if too few did."""
+        tally = _tally(question, self._cells.values())
+        return tally if tally.answered >= self._smallest else None
+
+    def breakdown(self, question: Question) -> Breakdown:
+        """Return the tallies by district and by sector. A table in which no group can be shown is empty."""
+        sizes = {cell: size for cell, counts in self._cells.items() if (size := counts[str(question.key)])}
+        tables = []
+        for axis, shown in enumerate(visible_groups(sizes, self._smallest)):
+            groups = defaultdict(list)
+            for cell in sizes if shown else ():
+                groups[cell[axis] if cell[axis] in shown else ""].append(self._cells[cell])
+            tables.append({code: _tally(question, groups[code]) for code in (*sorted(shown), "") if code in groups})
+        return Breakdown(*tables)
+
+
+def _tally(question: Question, cells: Collection[Counter[str]]) -> Tally:
+    tokens = [str(question.key), *(f"{question.key}.{option}" for option in range(len(question.options) + 1))]
+    answered, *counts = (sum(cell.get(token, 0) for cell in cells) for token in tokens)
+    return Tally(question, answered, dict(enumerate(counts)))
+
+
+def visible_groups(sizes: Sizes, smallest: int) -> tuple[list[str], list[str]]:
+    """Return the districts and the sectors that get their own row. All others share one row in each table."""
+    districts, sectors = _large_groups(sizes, 0, smallest), _large_groups(sizes, 1, smallest)
+    while sectors and _tables_reveal(sizes, districts, sectors, smallest):
+        sectors.pop()
+    return districts, sectors
+
+
+def _large_groups(sizes: Sizes, axis: int, smallest: int) -> list[str]:
+    """Return groups from the largest down, leaving a remainder that is either empty or large enough."""
+    totals = Counter[str]()
+    for cell, size in sorted(sizes.items()):
+        totals[cell[axis]] += size
+    shown = [code for code, size in totals.most_common() if code and size >= smallest]
+    remainder = totals.total() - sum(totals[code] for code in shown)
+    return shown[:-1] if 0 < remainder < smallest else shown
+
+
+def _tables_reveal(sizes: Sizes, districts: list[str], sectors: list[str], smallest: int) -> bool:
+    """Tell whether some district rows and some sector rows cover the same people except for a few."""
+    rows: dict[str, Counter[str]] = defaultdict(Counter)
+    for (district, sector), size in sizes.items():
+        rows[district if district in districts else ""][sector] += size
+    for count in range(1, len(sectors) + 1):
+        for chosen in combinations(sectors, count):
+            inside = ((sum(row[one] for one in chosen), row.total()) for row in rows.values())
+            if 0 < sum(min(size, total - size) for size, total in inside) < smallest:
+                return True
+    return False

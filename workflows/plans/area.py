@@ -1,0 +1,128 @@
+"""What the plans area contributes to the engine."""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import TYPE_CHECKING, Final
+
+from workflows.core.ordering import Ordered
+from workflows.data.releases.listeners import RELEASE_LISTENER
+from workflows.notifications.new_tasks import Arrivals
+from workflows.organization.authority import Authority
+from workflows.organization.directory.position_holders import OrganizationPositions
+from workflows.organization.safeguards.barred_signers import PLAN_AUTHORS
+from workflows.organization.staffing.undo_dependencies import OFFICES_IN_PLANS
+from workflows.plans.consultation.parties import Parties
+from workflows.plans.content.assignments.ended_plans import PartsOfEndedPlans, leave_parts_of_stopped
+from workflows.plans.content.assignments.submit_parts import PART
+from workflows.plans.content.history.undo_import import UndoContentImport
+from workflows.plans.content.history.undo_reference_import import UndoTreeImport
+from workflows.plans.content.live.draft_hash import follow_release, refresh_draft
+from workflows.plans.content.live.resolving import resolve_rows
+from workflows.plans.content.named_offices import offices_in_plans
+from workflows.plans.content.projects.project_index import seal_and_index
+from workflows.plans.content.queries import changed_by
+from workflows.plans.content.storage.sealing import LIVE_BLOCK_RESOLVER
+from workflows.plans.data_requests.expiry_tasks import ExpiryTasks
+from workflows.plans.data_requests.process import PLAN_REQUESTS, UPDATE_REQUEST
+from workflows.plans.declarations import HandlerTable, PlanningArea
+from workflows.plans.documents.form_commands import AddFormVersion
+from workflows.plans.documents.print_orders import Orders
+from workflows.plans.editions.generated_files import FILE_REFRESHERS, FILE_WRITERS
+from workflows.plans.editions.printed_documents import CONTENT_PRINTER
+from workflows.plans.handover.legacy_unsealed import seal_what_was_sent
+from workflows.plans.paper_records import external_decisions
+from workflows.plans.paper_records.before_adoption import RecordEarlierWork
+from workflows.plans.paper_records.external_decisions import RecordDecisions
+from workflows.plans.paper_records.options import expire_requests
+from workflows.plans.paper_records.task_letters import RecordClusterLetter, RecordReply
+from workflows.plans.paper_records.wet_signatures import RecordSignature
+from workflows.plans.process.custom_step_returns import tell_of_returns
+from workflows.plans.process.handlers import Handlers
+from workflows.plans.process.plan_endings import wind_up_stopped
+from workflows.plans.process.step_rule_commands import ChangeBlockingFindings, ChangeRequiredFiles
+from workflows.plans.process.task_validation import check_submission
+from workflows.plans.process.undo_handlers import INVERSES
+from workflows.plans.registration import audit
+from workflows.plans.registration.commands import RegisterPlan
+from workflows.plans.review.contracts import EXTERNAL_REVIEW, NATIONAL_REVIEW
+from workflows.plans.review.remark_answers import keep_answers
+from workflows.plans.rules.letter_search import keep_letter_number
+from workflows.plans.rules.process_contracts import CLUSTER_PLAN
+from workflows.plans.schedule.contract import PLANNING_CYCLE
+from workflows.plans.signing.authorship import authors_among
+from workflows.plans.states import FileRole
+from workflows.plans.tracking.deputy_notifications import tell_of_signing
+from workflows.plans.tracking.progress import Progress, WorkingDays
+from workflows.processes.definitions import stage_of
+
+if TYPE_CHECKING:
+    from engine import Duty, EventListener
+
+
+def _handlers(lower: HandlerTable, parties: Parties) -> HandlerTable:
+    return {**lower, **Handlers(parties).table(), external_decisions.WORK: external_decisions.store_decisions}
+
+
+def _planning_listeners(working_days: WorkingDays) -> list[Ordered[EventListener]]:
+    return [
+        Ordered(10, check_submission),
+        Ordered(30, keep_answers),
+        Ordered(40, keep_letter_number),
+        Ordered(50, wind_up_stopped),
+        Ordered(60, leave_parts_of_stopped),
+        Ordered(90, Progress(working_days=working_days, stage_of=stage_of)),
+        Ordered(100, tell_of_signing),
+        Ordered(110, expire_requests),
+    ]
+
+
+def _scheduled_jobs(_authority: Authority) -> list[Ordered[Duty]]:
+    return [
+        Ordered(40, Arrivals(positions=OrganizationPositions(), returns=tell_of_returns)),
+        Ordered(90, PartsOfEndedPlans()),
+        Ordered(110, ExpiryTasks()),
+    ]
+
+
+AREA: Final = PlanningArea(
+    handlers=_handlers,
+    inverses=INVERSES,
+    planning_listeners=_planning_listeners,
+    bindings=(
+        Ordered(10, PLAN_REQUESTS),
+        Ordered(20, PART),
+        Ordered(160, UPDATE_REQUEST),
+    ),
+    contracts=(
+        Ordered(20, CLUSTER_PLAN),
+        Ordered(30, EXTERNAL_REVIEW),
+        Ordered(40, NATIONAL_REVIEW),
+        Ordered(50, PLANNING_CYCLE),
+        Ordered(80, audit.CONTRACT),
+    ),
+    commands=(
+        RecordDecisions,
+        RecordClusterLetter,
+        RecordReply,
+        RecordSignature,
+        RecordEarlierWork,
+        RegisterPlan,
+        AddFormVersion,
+        ChangeBlockingFindings,
+        ChangeRequiredFiles,
+        UndoContentImport,
+        UndoTreeImport,
+    ),
+    provides=(
+        PLAN_AUTHORS.provided_by(partial(authors_among, changed_by=changed_by)),
+        OFFICES_IN_PLANS.provided_by(offices_in_plans),
+        RELEASE_LISTENER.provided_by(follow_release),
+        FILE_WRITERS.provided_by({FileRole.CONTENT: seal_and_index}),
+        FILE_REFRESHERS.provided_by({FileRole.CONTENT: refresh_draft}),
+        LIVE_BLOCK_RESOLVER.provided_by(resolve_rows),
+        CONTENT_PRINTER.provided_by(Orders()),
+    ),
+    scheduled_jobs=_scheduled_jobs,
+    start_up=(Ordered(10, seal_what_was_sent),),
+)

@@ -1,0 +1,54 @@
+"""Tells who gave opinions on a draft that these have their answers: one message for a round."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections import Counter
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Notice, notify
+from workflows.notifications.muting import withdraw
+from workflows.organization.positions.capacities import holders_of_any
+from workflows.plans.access.partner_masking import Veil, veil_of
+from workflows.plans.consultation.consultations import invitations_of, offices_among
+from workflows.plans.models import Consultation, Document, Opinion
+
+
+def tell_answered(session: Session, consultation: Consultation, document: Document, *, now: dt.datetime) -> None:
+    """Tell each invited office with an inbox here in whose name opinions stand, given before or in the meeting."""
+    offices = offices_among(invitations_of(session, consultation))
+    given: dict[str, list[Opinion]] = {}
+    theirs = select(Opinion).where(Opinion.consultation_id == consultation.id, Opinion.speaker.in_(offices))
+    for opinion in session.scalars(theirs.where(Opinion.disposition.is_not(None)).order_by(Opinion.id)):
+        given.setdefault(offices[opinion.speaker], []).append(opinion)
+    veil = veil_of(session, document.id)
+    notices = {
+        holder.person: Notice(
+            person_id=holder.person,
+            kind=MessageKind.OPINION_ANSWERED,
+            key=_key(consultation),
+            facts={"business_key": document.plan_key, "group": holder.position, "as": "concerned"}
+            | _answers(given[holder.position], veil),
+        )
+        for holder in holders_of_any(session, given, now)
+    }
+    notify(session, list(notices.values()), now=now)
+
+
+def withdraw_answered(session: Session, consultation: Consultation, *, now: dt.datetime) -> None:
+    """Withdraw what was told of answers that are taken back; those that are given then are told anew."""
+    offices = offices_among(invitations_of(session, consultation)).values()
+    people = {holder.person for holder in holders_of_any(session, offices, now)}
+    withdraw(session, people, _key(consultation), now=now)
+
+
+def _key(consultation: Consultation) -> str:
+    return f"answered:{consultation.id}"
+
+
+def _answers(opinions: list[Opinion], veil: Veil) -> dict[str, object]:
+    counted = Counter(str(opinion.disposition) for opinion in opinions)
+    return {"answers": dict(counted), "reason": veil.over(opinions[0].reason) if len(opinions) == 1 else ""}

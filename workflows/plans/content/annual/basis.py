@@ -1,0 +1,19 @@
+"""Writes the plan-level fields of an action plan."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Any
+
+from workflows.plans.content.objects.annual_values import BASIS_UID
+from workflows.plans.content.objects.kinds import AnnualBasis
+from workflows.plans.content.objects.tree import Item
+from workflows.plans.content.storage.working_copy import WorkingCopy
+
+
+def update_basis(copy: WorkingCopy, **fields: Any) -> None:
+    """Set some fields of the basis, which is added if the plan has none yet."""
+    if found := copy.find(BASIS_UID):
+        copy.change(BASIS_UID, replace(found.body, **fields))
+    else:
+        copy.add(Item(uid=BASIS_UID, body=AnnualBasis(name="ที่มาและกรอบวงเงิน", **fields)))

@@ -1,0 +1,85 @@
+"""Giving a part of a plan to an office as a task with a due date, and taking it back."""
+
+from __future__ import annotations
+
+import datetime as dt
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy.orm import Session
+
+from workflows.core.thai import shortened
+from workflows.organization.custom_cases import LONGEST_SUBJECT
+from workflows.organization.roles import group
+from workflows.plans.consultation.organization_parties import KnownParties
+from workflows.plans.content.assignments.submit_parts import PART, tell_of_part
+from workflows.plans.content.errors import ContentRefused, ContentTooLarge
+from workflows.plans.content.models import ContentAssignment
+from workflows.plans.content.ownership.assigned_parts import MOST_ASSIGNED, Assigned, assigned_parts, take_back_parts
+from workflows.plans.content.storage.working_copy import WorkingCopy, writing
+from workflows.plans.errors import PlanClosed, PlanNotFound
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+_TAKEN_BACK: Final = "ผู้จัดทำแผนเรียกส่วนนี้คืน"
+_GIVEN_ANEW: Final = "ผู้จัดทำแผนมอบหมายส่วนนี้ใหม่"
+_GIVEN_TO_ANOTHER: Final = "ผู้จัดทำแผนมอบหมายส่วนนี้ให้หน่วยงานอื่น"
+
+
+def offices_to_ask(session: Session, unit: str, at: dt.datetime) -> dict[str, str]:
+    """Return by their position the names of the offices of a province or cluster at which somebody would answer."""
+    return {
+        group(one.role, one.unit): one.name for one in KnownParties().of_consultation(session, unit, at) if one.unit
+    }
+
+
+def assign(uow: UnitOfWork, plan_key: str, uid: str, *, position: str, due: dt.date, note: str = "") -> None:
+    """Give an object with all below it to an office; whoever had it is told. The same twice is done once.
+
+    Raises:
+        NotAuthorized: The actor is none of the plan's writers.
+        PlanNotFound: The plan has no such object.
+        PlanClosed: Its run was stopped.
+        ContentRefused: The position is none of `offices_to_ask`.
+        ContentTooLarge: As many parts are given away as can be.
+    """
+    with writing(uow, plan_key) as copy:
+        document, item = copy.document, copy.find(uid)
+        if item is None:
+            raise PlanNotFound(f"Expected an object {uid!r} in {plan_key}, but there is none.", uid=uid)
+        with uow.as_system():
+            if document.process_instance_id and uow.instances.get(str(document.process_instance_id)).ended_at:
+                raise PlanClosed(f"Expected a plan at work, but the run of {plan_key} is over.", state=document.state)
+        if position not in offices_to_ask(uow.session, document.unit, uow.now):
+            raise ContentRefused(f"Expected an office of {document.unit}, but got {position!r}.", field="position")
+        given = assigned_parts(uow, document)
+        had = given.pop(uid, None)
+        asked = {"position": position, "due": due.isoformat(), "request": note}
+        if had and had.task and asked.items() <= uow.tasks.get(had.task.id).variables.items():
+            return
+        if len(given) >= MOST_ASSIGNED:
+            raise ContentTooLarge(f"Expected at most {MOST_ASSIGNED} parts at offices, but there would be more.")
+        if had and had.position != position:
+            _tell_loss(uow, copy, had, _GIVEN_TO_ANOTHER)
+        take_back_parts(uow, document, {uid}, reason=_GIVEN_ANEW)
+        subject = shortened(item.body.name, LONGEST_SUBJECT) or plan_key
+        assignment = ContentAssignment(document_id=document.id, uid=uid, position=position)
+        PART.start(uow, assignment, document.unit, subject, {"plan": document.plan_key, "part": uid, **asked})
+
+
+def take_back(uow: UnitOfWork, plan_key: str, uid: str) -> None:
+    """Let an office have a part no longer; what it wrote stays.
+
+    Raises:
+        NotAuthorized: The actor is none of the plan's writers.
+    """
+    with writing(uow, plan_key) as copy:
+        if had := assigned_parts(uow, copy.document).get(uid):
+            _tell_loss(uow, copy, had, _TAKEN_BACK)
+        take_back_parts(uow, copy.document, {uid}, reason=_TAKEN_BACK)
+
+
+def _tell_loss(uow: UnitOfWork, copy: WorkingCopy, had: Assigned, reason: str) -> None:
+    item = copy.find(had.uid)
+    facts = {"name": item.body.name if item else "", "reason": reason}
+    tell_of_part(uow.session, copy.document, had.position, facts, run=had.run, now=uow.now)

@@ -1,0 +1,110 @@
+"""Links indicators to catalogue values. Each command raises what `writing_parts` raises."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import replace
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy.orm import Session
+
+from workflows.data.errors import DataChanged, MeasureNotFound
+from workflows.data.models import Series, Value
+from workflows.data.permissions import access_of, readable_measure
+from workflows.data.queries.series import parts_named
+from workflows.data.states import Level
+from workflows.organization.geography import NATION, clusters, regions
+from workflows.organization.models import Unit
+from workflows.plans.content.baselines.catalogue import CatalogueValue, catalogues_for, current_values
+from workflows.plans.content.objects.citations import baseline_from, without_reasons
+from workflows.plans.content.objects.kinds import Indicator
+from workflows.plans.content.objects.tree import Item
+from workflows.plans.content.objects.values import Direction, MeasureLink, Party, Place
+from workflows.plans.content.storage.working_copy import WorkingCopy, writing_parts
+from workflows.plans.errors import PlanNotFound
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+_KEY: Final = re.compile(r"(\d{1,9}):([\dQ-]{4,10}):\d{1,9}", re.ASCII)
+_PLACES: Final = frozenset({Level.PROVINCE, Level.DISTRICT, Level.TAMBON})
+
+
+def take_baseline(uow: UnitOfWork, plan_key: str, uid: str, value_key: str) -> None:
+    """Give an indicator the baseline, year, unit, area and source of the value with a `CatalogueValue.key`.
+
+    Raises:
+        MeasureNotFound: The value is not in a catalogue that both the plan and the actor may use.
+        DataChanged: The value was revised or withdrawn after the writer saw it.
+    """
+    with writing_parts(uow, plan_key) as copy:
+        copy.change(uid, _linked(uow, copy, _indicator(copy, uid), value_key))
+
+
+def add_indicator(uow: UnitOfWork, plan_key: str, uid: str, value_key: str, *, parent: str | None = None) -> None:
+    """Add an indicator that starts from a catalogue value, unless `uid` exists. Raises as `take_baseline` does."""
+    with writing_parts(uow, plan_key) as copy:
+        if copy.find(uid) is None:
+            copy.add(Item(uid=uid, body=_linked(uow, copy, Indicator(), value_key), parent=parent))
+
+
+def unlink(uow: UnitOfWork, plan_key: str, uid: str) -> None:
+    """End an indicator's link. Its baseline stays as a typed number, without the catalogue's source."""
+    with writing_parts(uow, plan_key) as copy:
+        copy.change(uid, replace(_indicator(copy, uid), measure=None))
+
+
+def _indicator(copy: WorkingCopy, uid: str) -> Indicator:
+    item = copy.find(uid)
+    if item is None or not isinstance(item.body, Indicator):
+        raise PlanNotFound(f"The plan {copy.frame.plan} has no such indicator.", uid=uid)
+    return item.body
+
+
+def _chosen(uow: UnitOfWork, unit: str, key: str) -> CatalogueValue:
+    parts = _KEY.fullmatch(key)
+    if parts is None or (series := uow.session.get(Series, int(parts[1]))) is None:
+        raise MeasureNotFound
+    measure = readable_measure(uow.session, series.measure_id, access_of(uow.session, uow.actor, uow.now))
+    if measure.catalogue not in catalogues_for(unit):
+        raise MeasureNotFound
+    found = current_values(uow.session, Series.id == series.id, Value.period == parts[2])
+    if not found or found[0].key != key:
+        raise DataChanged
+    return found[0]
+
+
+def _linked(uow: UnitOfWork, copy: WorkingCopy, body: Indicator, key: str) -> Indicator:
+    value = _chosen(uow, copy.frame.unit, key)
+    measure, series = value.measure, value.series
+    is_elsewhere = series.area != copy.frame.unit
+    area = series.area if is_elsewhere and series.level in _PLACES else ""
+    details = series.dimensions.values() if parts_named(series.dimensions) else ()
+    name = " · ".join(filter(None, (measure.name, *details, _area_name(series) if is_elsewhere and not area else "")))
+    link = MeasureLink(
+        catalogue=measure.catalogue, id=measure.id, series=series.id, name=name, unit=measure.unit, area=area
+    )
+    keeps_name = body.name.strip() and (body.measure is None or body.name != body.measure.name)
+    body = body if body.citation == value.citation else without_reasons(body)
+    return replace(
+        body.keeping("baseline", "").keeping("baseline_year", ""),
+        name=body.name if keeps_name else name,
+        measure=link,
+        baseline=baseline_from(value.citation),
+        unit=measure.unit or body.unit,
+        source=value.citation.source,
+        place=body.place if body.area == area else Place(area=area) if area else None,
+        direction=body.direction or next((one for one in Direction if one == measure.direction), None),
+        formula=body.formula or measure.method,
+        owner=body.owner or _owner(uow.session, value),
+    )
+
+
+def _area_name(series: Series) -> str:
+    known = clusters().get(series.area) or regions().get(series.area)
+    return series.place or (known.name_th if known else "ทั้งประเทศ" if series.area == NATION else series.area)
+
+
+def _owner(session: Session, value: CatalogueValue) -> Party | None:
+    code = value.measure.owner
+    return None if code == value.measure.catalogue else Party(name=session.get_one(Unit, code).name_th, unit=code)

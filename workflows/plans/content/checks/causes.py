@@ -1,0 +1,63 @@
+"""Separate the causes of findings from their consequences, and rank the causes."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from typing import Final
+
+from workflows.plans.content.checks.finding_types import OF_THE_PLAN, ON_THE_TOTAL, Finding, Gap
+from workflows.plans.content.objects.kinds import Activity
+from workflows.plans.content.objects.tree import Content
+from workflows.plans.content.objects.unmatched_names import MEANT
+
+_UNRESOLVED: Final = (Gap.UNMATCHED, Gap.LINK_BROKEN)
+_NO_ISSUES: Final = (Gap.PLAN_ONLY_PROJECTS, Gap.PLAN_WITHOUT_ISSUE)
+_CAUSED_IN_FIELD: Final[Mapping[Gap, tuple[Gap, ...]]] = {
+    Gap.PROJECT_WITHOUT_ISSUE: _UNRESOLVED,
+    Gap.PROJECT_WITHOUT_GUIDELINE: _UNRESOLVED,
+    Gap.PROJECT_WITHOUT_INDICATOR: _UNRESOLVED,
+    Gap.NO_BASELINE: (Gap.UNREADABLE,),
+    Gap.NO_TARGET: (Gap.UNREADABLE,),
+    Gap.NO_MONEY: (Gap.SUM_MISMATCH, Gap.UNREADABLE, Gap.SMALL_AMOUNT),
+}
+_CAUSED_IN_ITEM: Final[Mapping[Gap, tuple[Gap, ...]]] = {
+    Gap.PROJECT_WITHOUT_GUIDELINE: (Gap.PROJECT_WITHOUT_ISSUE,),
+    Gap.PROJECT_WITHOUT_ACTIVITY: (Gap.NO_MONEY,),  # entering a budget creates the activity
+}
+_CAUSED_IN_PLAN: Final[Mapping[Gap, tuple[Gap, ...]]] = {
+    Gap.NEED_WITHOUT_ISSUE: _NO_ISSUES,
+    Gap.PROJECT_WITHOUT_GUIDELINE: _NO_ISSUES,
+    Gap.PROJECT_WITHOUT_INDICATOR: (Gap.PLAN_ONLY_PROJECTS,),
+}
+_ORDER: Final = (*ON_THE_TOTAL, Gap.UNREADABLE, *OF_THE_PLAN, Gap.TARGET_SURPASSED, *Gap)
+
+
+def mark_consequences(content: Content, findings: Sequence[Finding]) -> list[Finding]:
+    """Flag the open findings that another open finding explains. They remain listed, because rules may block them."""
+    in_field = {(one.code, *_location(content, one)) for one in findings if one.is_open}
+    in_item = {(code, uid) for code, uid, _field in in_field}
+    in_plan = {code for code, _uid in in_item}
+
+    def is_explained(one: Finding) -> bool:
+        return (
+            any((code, one.uid, one.field) in in_field for code in _CAUSED_IN_FIELD.get(one.code, ()))
+            or any((code, one.uid) in in_item for code in _CAUSED_IN_ITEM.get(one.code, ()))
+            or not in_plan.isdisjoint(_CAUSED_IN_PLAN.get(one.code, ()))
+        )
+
+    return [replace(one, is_consequence=True) if one.is_open and is_explained(one) else one for one in findings]
+
+
+def by_seriousness(finding: Finding) -> tuple[bool, int, int]:
+    """Return a sort key: the total, the plan as a whole, other matters for deciders, then clerical gaps."""
+    is_name = finding.code is Gap.UNMATCHED and finding.field in MEANT
+    return not finding.bears_on_decision, _ORDER.index(finding.code), [*MEANT].index(finding.field) if is_name else 0
+
+
+def _location(content: Content, finding: Finding) -> tuple[str, str]:
+    """Return the item and field of a finding, attributing any yearly amount to its project's total."""
+    if not finding.field.startswith("money."):
+        return finding.uid, finding.field
+    item = content.items[finding.uid]
+    return (item.parent if item.parent and isinstance(item.body, Activity) else item.uid), "total"

@@ -1,0 +1,82 @@
+"""Compares cited baselines with the data catalogue."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterator
+from dataclasses import replace
+
+from sqlalchemy.orm import Session
+
+from workflows.core.calendar import day_of
+from workflows.data.periods import last_day
+from workflows.plans.content.baselines.catalogue import CatalogueValue, catalogues_for, cited_values, latest_values
+from workflows.plans.content.checks.finding_types import Finding, Gap
+from workflows.plans.content.objects.citations import FIELD
+from workflows.plans.content.objects.kinds import Indicator
+from workflows.plans.content.objects.tree import Content
+from workflows.plans.content.objects.values import Citation
+
+Updates = dict[Finding, CatalogueValue | None]
+"""Findings, each with the value that would replace its baseline."""
+
+
+def baseline_findings(session: Session, content: Content, *, sealed: bool = False) -> list[Finding]:
+    """Return the findings about cited baselines.
+
+    Later data never changes or blocks a sealed edition, which has only the findings that its writers explained.
+    """
+    if not sealed:
+        return list(baseline_updates(session, content))
+    return [
+        Finding(Gap(answer.code), item.uid, FIELD, answer.about)
+        for item in content.every(Indicator)
+        for answer in item.body.answers
+        if answer.field == FIELD
+    ]
+
+
+def baseline_updates(session: Session, content: Content) -> Updates:
+    """Check a working copy. A citation copied from a catalogue that the unit cannot read is not checked."""
+    readable = catalogues_for(content.frame.unit)
+    cited = {
+        item.uid: item.body.citation
+        for item in content.every(Indicator)
+        if item.body.citation and item.body.measure and item.body.measure.catalogue in readable
+    }
+    if not cited:
+        return {}
+    current = cited_values(session, cited.values())
+    latest = latest_values(session, {one.series for one in cited.values()})
+    today, updates = day_of(session.info["now"]), Updates()
+    for uid, old in cited.items():
+        for code, new in _compare(old, current.get((old.series, old.period)), latest.get(old.series), today):
+            about = new.citation if new and code in {Gap.BASELINE_NEWER, Gap.BASELINE_REVISED} else old
+            updates[Finding(code, uid, FIELD, f"{about.period} v{about.version}")] = new
+    return updates
+
+
+def has_expired(value: CatalogueValue, today: dt.date) -> bool:
+    """Tell whether a value's successor was due before today. Earlier periods expired correspondingly earlier."""
+    measure, kind = value.measure, value.series.period_kind
+    if measure.expires_on is None:
+        return False
+    if measure.latest_period is None or kind != measure.period_kind:
+        return measure.expires_on < today
+    age = last_day(measure.latest_period, kind) - last_day(value.citation.period, kind)
+    return measure.expires_on - age < today
+
+
+def _compare(
+    cited: Citation, current: CatalogueValue | None, latest: CatalogueValue | None, today: dt.date
+) -> Iterator[tuple[Gap, CatalogueValue | None]]:
+    if current is None:
+        yield Gap.BASELINE_WITHDRAWN, latest
+        return
+    if replace(current.citation, version=cited.version) != cited:
+        yield Gap.BASELINE_REVISED, current
+    newer = latest if latest and latest.citation.period > cited.period else None
+    if newer:
+        yield Gap.BASELINE_NEWER, newer
+    if has_expired(current, today):
+        yield Gap.BASELINE_EXPIRED, newer

@@ -1,0 +1,88 @@
+"""Apply a filled-in table to the working copy, as one change that its author can undo."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy.orm import Session
+
+from workflows.core.errors import DomainError
+from workflows.plans.content.checks.blocking_rules import blocking, rules_on_the_way
+from workflows.plans.content.checks.finding_responses import FindingGone
+from workflows.plans.content.checks.findings import OF_A_BRIEF, Gap, all_findings
+from workflows.plans.content.checks.fixes.edits import Editor, InvalidValue, Problem
+from workflows.plans.content.checks.fixes.table import Cell, Row, Tables
+from workflows.plans.content.objects.codec import clean
+from workflows.plans.content.objects.tree import Content
+from workflows.plans.content.offers.merged import strays_in
+from workflows.plans.content.storage.working_copy import writing
+from workflows.plans.models import Document
+from workflows.plans.references.trees import Trees
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+LONGEST: Final = 10_000
+_PAIRS: Final = frozenset({Gap.DUPLICATE, Gap.ALIKE})
+
+
+class FixRefused(DomainError):
+    """Some values of a bulk fix are invalid. Correct them and save again."""
+
+    code = "fix_refused"
+
+    def __init__(self, problems: Mapping[tuple[str, str], Problem]) -> None:
+        super().__init__(count=len(problems))
+        self.problems = problems
+        """The problems by row key and column."""
+
+
+def rows_to_fix(session: Session, document: Document, content: Content, cause: str) -> list[Row]:
+    """Return the table for a cause. Links to regional and national targets have their own page and no table."""
+    checks = frozenset(Gap) if cause in _PAIRS else frozenset(Gap) - _PAIRS  # the search for pairs is slow
+    strays = strays_in(session, content) if cause == Gap.LEFT_OF_OFFER else ()
+    found = [one for one in all_findings(content, Trees(), of_projects=checks, strays=strays) if one.cause == cause]
+    blocked = set(blocking(found, rules_on_the_way(session, document)))
+    return Tables(session, content).rows(one for one in found if one.is_reported or one in blocked)
+
+
+def fix(
+    uow: UnitOfWork, plan_key: str, cause: str, values: Mapping[str, Mapping[str, str]], *, seen: Collection[str]
+) -> int:
+    """Apply values, given by row key and column, and return the number of rows saved.
+
+    `seen` holds the versions of the rows that the writer was shown. Columns that a row does not have are ignored.
+    After an error, the caller must roll back the unit of work.
+
+    Raises:
+        NotAuthorized: The actor is not one of the plan's writers.
+        PlanClosed: The plan has ended.
+        FindingGone: Somebody has fixed or changed one of the rows since it was shown.
+        FixRefused: A value is invalid.
+    """
+    with writing(uow, plan_key) as copy:
+        rows = {row.key: row for row in rows_to_fix(uow.session, copy.document, copy.content(), cause)}
+        if not values.keys() <= rows.keys() or not {rows[key].version for key in values}.issubset(seen):
+            raise FindingGone
+        saved, problems = set(), {}
+        for key, entered in values.items():
+            editor = Editor(uow, copy, rows[key].findings[0].uid)
+            for column, cell in rows[key].cells.items():
+                if text := clean(entered.get(column, "")).strip():
+                    saved.add(key)
+                    try:
+                        cell.edit(editor, _validated(cell, text))
+                    except InvalidValue as invalid:
+                        problems[key, column] = invalid.problem
+        if problems:
+            raise FixRefused(problems)
+    return len(saved)
+
+
+def _validated(cell: Cell, text: str) -> str:
+    if cell.choices is not None and text not in cell.choices:
+        raise InvalidValue(Problem.CHOICE)
+    if len(text) > LONGEST:
+        raise InvalidValue(Problem.LENGTH)
+    return text if cell.column in OF_A_BRIEF else " ".join(text.split())

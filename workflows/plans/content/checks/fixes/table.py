@@ -1,0 +1,205 @@
+"""Build the table that fixes one cause: a row for each affected item, and a cell for each value to enter."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Callable, Iterable, Iterator, Mapping
+from dataclasses import dataclass
+from functools import cache, partial
+from typing import Final
+
+from sqlalchemy.orm import Session
+
+from workflows.core.fiscal_years import to_buddhist_year
+from workflows.core.money import to_baht
+from workflows.core.numbers import format_number
+from workflows.plans.content.checks.findings import Finding, Gap, misplaced_guidelines
+from workflows.plans.content.checks.fixes import edits
+from workflows.plans.content.checks.fixes.edits import Action, Editor
+from workflows.plans.content.checks.indicator_targets import surpassed_targets
+from workflows.plans.content.editing.name_resolution import meanings
+from workflows.plans.content.objects.kinds import BODIES, Activity, Indicator, Project
+from workflows.plans.content.objects.name_matching import is_of_the_plan
+from workflows.plans.content.objects.tree import Content
+from workflows.plans.content.objects.unmatched_names import OFFICE, PLACE
+from workflows.plans.content.objects.values import Kind, Likeness, Stage
+
+CORRECTION, DISMISSAL, LIKENESS = "correction", "dismissal", "likeness"
+"""The columns that are not a field of the item."""
+_MISSING_LINKS: Final = {
+    Gap.NEED_WITHOUT_ISSUE: Kind.ISSUE,
+    Gap.ISSUE_WITHOUT_NEED: Kind.NEED,
+    Gap.PROJECT_WITHOUT_ISSUE: Kind.ISSUE,
+    Gap.PROJECT_WITHOUT_GUIDELINE: Kind.GUIDELINE,
+    Gap.PROJECT_WITHOUT_INDICATOR: Kind.INDICATOR,
+}
+_MISSING_PARTS: Final = {
+    Gap.ISSUE_WITHOUT_GUIDELINE: Kind.GUIDELINE,
+    Gap.ISSUE_WITHOUT_INDICATOR: Kind.INDICATOR,
+    Gap.PROJECT_WITHOUT_ACTIVITY: Kind.ACTIVITY,
+}
+_UNSERVED: Final = (Gap.GUIDELINE_WITHOUT_PROJECT, Gap.INDICATOR_WITHOUT_PROJECT)
+_NUMBERS: Final = (Gap.UNREADABLE, Gap.SMALL_AMOUNT, Gap.NO_BASELINE, Gap.NO_TARGET, Gap.TARGET_GOES_BACK)
+
+
+@dataclass(frozen=True, slots=True)
+class Cell:
+    """One value to enter, and the edit that applies it."""
+
+    column: str
+    edit: Callable[[Editor, str], None]
+    choices: Mapping[str, str] | None = None  # names by value; actions, years and likenesses have an empty name
+    present: str = ""  # the value that the edit overwrites, unless the finding quotes it
+
+
+@dataclass(frozen=True, slots=True)
+class Row:
+    """One item with its findings. Without cells, it can be fixed only on its own page."""
+
+    key: str
+    findings: list[Finding]
+    cells: dict[str, Cell]
+
+    @property
+    def version(self) -> str:
+        """A digest that changes with the findings and the values to overwrite, but not with unrelated edits."""
+        state = [(one.key, one.computed) for one in self.findings], [(k, v.present) for k, v in self.cells.items()]
+        return hashlib.sha256(ascii(state).encode()).hexdigest()[:12]
+
+
+class Tables:
+    """Builds the tables for one state of a plan's content."""
+
+    def __init__(self, session: Session, content: Content) -> None:
+        self._content = content
+        self._register = cache(partial(meanings, session, content))
+        self._items = cache(self._names_of)
+
+    def rows(self, findings: Iterable[Finding]) -> list[Row]:
+        """Return the rows for the findings of one cause."""
+        rows: dict[str, Row] = {}
+        for finding in findings:
+            key = finding.key if finding.other or finding.code is Gap.UNMATCHED else finding.uid
+            row = rows.setdefault(key, Row(key, [], {}))
+            row.findings.append(finding)
+            row.cells.update((str(cell.column), cell) for cell in self.cells(finding))
+        return list(rows.values())
+
+    def cells(self, finding: Finding) -> list[Cell]:
+        """Return the values that repair a finding, except choices without any option."""
+        groups = (self._texts, self._links, self._locations, self._figures, self._years, self._answers)
+        return [cell for group in groups for cell in group(finding) if cell.choices is None or cell.choices]
+
+    def _texts(self, finding: Finding) -> Iterator[Cell]:
+        if finding.code in {Gap.NO_NAME, Gap.NO_SOURCE, Gap.BRIEF_INCOMPLETE}:
+            for field in finding.text.split() or [finding.field]:
+                yield Cell(field, partial(edits.set_text, field))
+        elif kind := _MISSING_PARTS.get(finding.code):
+            yield Cell(kind, partial(edits.add_part, kind))
+
+    def _links(self, finding: Finding) -> Iterator[Cell]:
+        content, item = self._content, self._content.items[finding.uid]
+        if kind := _MISSING_LINKS.get(finding.code):
+            yield Cell(kind, partial(edits.set_link, frozenset()), self._items(kind))
+        elif finding.code is Gap.SET_WITHOUT_PROJECT:
+            sets = {one.uid for one in content.every(BODIES[Kind.PROJECT_SET])}
+            free = {
+                uid: name for uid, name in self._items(Kind.PROJECT).items() if content.items[uid].parent not in sets
+            }
+            yield Cell(Kind.PROJECT, edits.assign_project, free)
+        elif finding.code in _UNSERVED:
+            yield Cell(Kind.PROJECT, edits.assign_project, self._items(Kind.PROJECT))
+        elif finding.code is Gap.LINK_BROKEN:
+            kind = Kind(finding.field)
+            linked = (one.uid for one in item.body.links if one.kind is kind and one.uid)
+            broken = frozenset(uid for uid in linked if uid not in content.items)
+            yield Cell(kind, partial(edits.set_link, broken), _options(Action.REMOVE) | self._items(kind))
+        elif finding.code is Gap.GUIDELINE_OF_OTHER_ISSUE:
+            issues = {one.uid for part in content.around(item) for one in part.body.links if one.kind is Kind.ISSUE}
+            fit = {
+                uid: name for uid, name in self._items(Kind.GUIDELINE).items() if content.items[uid].parent in issues
+            }
+            edit = partial(edits.reconcile_issue, frozenset(misplaced_guidelines(content, item)))
+            present = ", ".join(name for uid, name in self._items(Kind.ISSUE).items() if uid in issues)
+            above = (one for part in content.around(item) if part.uid != item.uid for one in part.body.links)
+            is_inherited = any(one.kind is Kind.ISSUE for one in above)  # the project's own links cannot change that
+            yield Cell(CORRECTION, edit, fit if is_inherited else _options(Action.FOLLOW_GUIDELINE) | fit, present)
+
+    def _locations(self, finding: Finding) -> Iterator[Cell]:
+        if finding.code in {Gap.NO_PLACE, Gap.ONE_PROVINCE}:
+            yield Cell(PLACE, edits.add_place, self._register(PLACE))
+        elif finding.code is Gap.NO_OFFICE:
+            yield Cell(OFFICE, partial(edits.set_office, self._register(OFFICE)), self._register(OFFICE))
+        elif finding.code is Gap.POINT_SWAPPED and isinstance(
+            self._content.items[finding.uid].body, Project | Activity
+        ):
+            yield Cell(CORRECTION, edits.swap_coordinates, _options(Action.SWAP))
+
+    def _figures(self, finding: Finding) -> Iterator[Cell]:
+        content, uid = self._content, finding.uid
+        if finding.code in _NUMBERS:
+            yield from self._number(uid, finding.field)
+        elif finding.code is Gap.NO_MONEY:
+            yield from (cell for year in content.frame.years for cell in self._number(uid, f"money.{year}"))
+        elif finding.code is Gap.TARGET_SURPASSED and isinstance(body := content.items[uid].body, Indicator):
+            for year, target in surpassed_targets(body).items():
+                yield Cell(f"targets.{year}", partial(edits.set_figure, f"targets.{year}"), present=f"{target:,f}")
+        elif finding.difference is not None:
+            money, years = content.money(uid), [year for year in content.frame.years if self._is_single(uid, year)]
+            choices = _options(*(year for year in years if money.get(year, 0) + finding.difference >= 0))
+            if finding.computed:
+                choices = _options(Action.USE_SUM) | choices
+            elif len(years) == len(content.frame.years):
+                choices |= _options(Action.SPREAD)
+            yield Cell(CORRECTION, partial(edits.reconcile_total, finding.difference), choices)
+
+    def _number(self, uid: str, field: str) -> Iterator[Cell]:
+        body, (name, _, year) = self._content.items[uid].body, field.partition(".")
+        if isinstance(body, Indicator):
+            if name in {"targets", "values"}:
+                yield Cell(field, partial(edits.set_figure, field))
+            elif name == "baseline":
+                yield Cell(field, edits.set_baseline)
+            elif name == "baseline_year" and body.baseline:
+                yield Cell(field, partial(edits.set_year, field))
+        elif name == "money" and self._is_single(uid, int(year)):
+            yield Cell(field, partial(edits.set_amount, int(year)))
+        elif isinstance(body, Project) and name in {"total", "first_year", "last_year"}:
+            yield Cell(field, edits.set_total if name == "total" else partial(edits.set_year, field))
+
+    def _years(self, finding: Finding) -> Iterator[Cell]:
+        body, (name, _, year) = self._content.items[finding.uid].body, finding.field.partition(".")
+        if finding.code is Gap.PERIOD_REVERSED:
+            yield Cell(CORRECTION, edits.swap_period, _options(Action.SWAP))
+        elif finding.code is Gap.YEAR_OUTSIDE and name == "money":
+            choices = _options(*self._content.frame.years, Action.REMOVE)
+            baht = to_baht(self._content.money(finding.uid)[int(year)])
+            yield Cell(finding.field, partial(edits.move_amounts, int(year)), choices, format_number(baht))
+        elif finding.code is Gap.YEAR_OUTSIDE and isinstance(body, Indicator):
+            present = "".join(f"{one.target or 0:,f}" for one in body.values if one.year == int(year))
+            yield Cell(finding.field, partial(edits.remove_target, finding.field), _options(Action.REMOVE), present)
+        elif finding.code is Gap.YEAR_OUTSIDE and isinstance(body, Project) and body.last_year:
+            yield Cell(name, partial(edits.set_year, name), present=str(to_buddhist_year(body.last_year)))
+
+    def _answers(self, finding: Finding) -> Iterator[Cell]:
+        """Offer dismissal only for what writers cannot edit: the registers of offices and areas, and an offer."""
+        if finding.answer is not None:
+            return
+        if finding.other:
+            yield Cell(LIKENESS, partial(edits.classify_pair, finding), _options(*Likeness))
+        elif finding.code is Gap.LEFT_OF_OFFER or (finding.code is Gap.UNMATCHED and finding.field in {OFFICE, PLACE}):
+            yield Cell(DISMISSAL, partial(edits.dismiss, finding))
+
+    def _is_single(self, uid: str, year: int) -> bool:
+        """Tell whether a year's amount has one place to go, rather than several activities or funding sources."""
+        activities = [one.body for one in self._content.within(uid) if isinstance(one.body, Activity)]
+        amounts = sum((one.year, one.stage) == (year, Stage.ASKED) for body in activities for one in body.money)
+        return len(activities) <= 1 and amounts <= 1
+
+    def _names_of(self, kind: Kind) -> dict[str, str]:
+        items = (one for one in self._content.every(BODIES[kind]) if is_of_the_plan(self._content, one))
+        return {one.uid: one.body.called for one in items if one.body.name.strip()}
+
+
+def _options(*values: str | int) -> dict[str, str]:
+    return dict.fromkeys(map(str, values), "")

@@ -1,0 +1,17 @@
+"""Reports the lessons that a draft has neither used nor declined."""
+
+from __future__ import annotations
+
+from sqlalchemy.orm import Session
+
+from workflows.plans.content.checks.finding_types import Finding, Gap
+from workflows.plans.content.new_plan.previous_results import open_lessons, results_chapter
+from workflows.plans.content.objects.tree import Content
+
+
+def lesson_findings(session: Session, content: Content) -> list[Finding]:
+    """Return one finding with their number. It omits their texts, because a dismissal is sealed with the plan."""
+    if not content.items or not (count := open_lessons(session, content.frame.plan)):
+        return []
+    item = results_chapter(content) or next(iter(content.beside_projects or content.items.values()))
+    return [Finding(Gap.LESSONS_UNANSWERED, item.uid, text=str(count))]

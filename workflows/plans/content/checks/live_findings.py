@@ -1,0 +1,50 @@
+"""Finds live blocks that an edition would not show as the editor does."""
+
+from __future__ import annotations
+
+from sqlalchemy.orm import Session
+
+from workflows.core.calendar import BANGKOK
+from workflows.core.richtext.blocks import Live
+from workflows.plans.content.checks.finding_types import Finding, Gap
+from workflows.plans.content.live.building import UNAVAILABLE, period_text
+from workflows.plans.content.live.datasets import Cited, cited_measures
+from workflows.plans.content.live.plan_blocks import PLAN_QUERIES, has_lost_issue
+from workflows.plans.content.live.resolving import measure_of, released_result
+from workflows.plans.content.objects.kinds import Section
+from workflows.plans.content.objects.tree import Content
+
+
+def live_findings(session: Session, content: Content, *, sealed: bool = False) -> list[Finding]:
+    """Return one finding for each chapter and measure. A sealed edition has only those that its writers explained."""
+    chapters = content.every(Section)
+    if sealed:
+        answers = ((item.uid, one) for item in chapters for one in item.body.answers if one.code == Gap.LIVE_BEHIND)
+        return [Finding(Gap.LIVE_BEHIND, uid, one.field, one.about) for uid, one in answers]
+    queries = [(item.uid, block.live) for item in chapters for block in item.body.blocks if block.live]
+    cited = cited_measures(session, content.frame.unit, {measure_of(live) for _uid, live in queries})
+    found = []
+    for uid, live in queries:
+        own = cited.get(measure_of(live))
+        if gap := live_gap(session, content, live, own):
+            found.append(Finding(gap, uid, "blocks", _about(gap, own) if own else ""))
+    return list(dict.fromkeys(found))
+
+
+def live_gap(session: Session, content: Content, live: Live, cited: Cited | None) -> Gap | None:
+    """Return what is wrong with one query, if anything."""
+    if live.query in PLAN_QUERIES:
+        return Gap.LIVE_BROKEN if has_lost_issue(content, live) else None
+    if cited is None:
+        return Gap.LIVE_BROKEN
+    if released_result(session, content.frame.unit, live, cited) is UNAVAILABLE:
+        return Gap.LIVE_BROKEN if cited.is_current or cited.measure.archived_at else Gap.LIVE_UNRELEASED
+    return None if cited.is_current else Gap.LIVE_BEHIND
+
+
+def _about(gap: Gap, cited: Cited) -> str:
+    """Name the measure. The time of its last change makes a dismissed finding return after the next change."""
+    if gap is not Gap.LIVE_BEHIND or cited.release is None:
+        return cited.measure.name
+    changed = cited.measure.updated_at.astimezone(BANGKOK)
+    return f"{cited.release.title} ({period_text(changed.date().isoformat())} {changed:%H:%M})"

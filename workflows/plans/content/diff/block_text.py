@@ -1,0 +1,38 @@
+"""The plain text of tables and figures, as comparisons and searches read it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from typing import Final
+
+from workflows.core.charts import from_json, render
+from workflows.core.richtext.blocks import Block, Cell, Table
+from workflows.core.richtext.grid import table_of
+from workflows.core.richtext.walk import cell_text, images, texts
+
+SHORT_HASH: Final = 8
+
+
+def table_in(block: Block) -> Table | None:
+    """Return the table of a block, or the values of its frozen chart as one."""
+    if not block.chart:
+        return block.table
+    figure = render(from_json(block.chart), "th")
+    rows = ([f"{cell.text} {cell.note}".strip() for cell in (row.heading, *row.cells)] for row in figure.rows)
+    return table_of([figure.headings, *rows], header_rows=1)
+
+
+def row_text(cells: Iterable[Cell]) -> str:
+    """Return a row as one line. An empty cell keeps its place, unless the whole row is empty."""
+    parts = [" ".join(cell_text(cell).split()) for cell in cells]
+    return " | ".join(parts) if any(parts) else ""
+
+
+def block_lines(block: Block) -> list[str]:
+    """Return all that a block says: a line for each of its texts, table rows and images."""
+    table = table_in(block)
+    return [
+        *(one.text for one in texts(block) if not (one.row and one.role == "text")),
+        *(row_text(row.cells) for row in (table.rows if table else ())),
+        *(f"ภาพ {image.sha256[:SHORT_HASH]}" for image in images([block])),
+    ]

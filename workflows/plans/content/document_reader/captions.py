@@ -1,0 +1,121 @@
+"""Attaches captions and source lines to their tables and figures. The plan numbers them, so typed numbers go."""
+
+from __future__ import annotations
+
+import re
+from collections import deque
+from collections.abc import Collection, Iterable
+from dataclasses import replace
+from typing import Final
+
+from workflows.core.richtext.blocks import Align, Block, BlockKind, Cell
+from workflows.core.richtext.walk import images, map_cells, run_text
+from workflows.core.thai import tidy
+from workflows.imports.readers.formats.docx.chart_data import FROM_CHART
+from workflows.imports.readers.formats.docx.passages import CAPTION_STYLE, MISSING_FIGURE, flat_text
+
+CAPTION: Final = re.compile(
+    r"(?:(?P<table>ตาราง(?:ภาคผนวก|ผนวก)?|table)|(?:รูป|แผน)?ภาพ(?:ประกอบ)?|รูป|แผนภูมิ|แผนที่|แผนผัง|กราฟ|figure|fig\.)"
+    r"(?:ที่ [ก-ฮ](?= )| ?(?:ที่)? ?(?:[ก-ฮ][-.]?)?\d{1,3}(?:[-–.]\d{1,3})*(?![\d,]|:\d))\.? ?[:–-]? ?",
+    re.IGNORECASE,
+)
+_SOURCE: Final = re.compile(r"(?:(?:แหล่ง)?ที่มา(?:ของข้อมูล|ข้อมูล)?|แหล่งข้อมูล|source)(?: ?: ?| )(?=[^\s:])", re.IGNORECASE)
+_UNIT: Final = re.compile(r"\(?หน่วย(?: ?:| ).{1,40}")
+_LONGEST: Final = 300
+
+
+def with_captions(blocks: Iterable[Block], paragraphs: Collection[str] = ()) -> list[Block]:
+    """Return a chapter's blocks. The texts in `paragraphs` are already in the plan, and keep their roles.
+
+    The provisional ID of a block with a caption is its typed label, such as "ตารางที่ 2.1".
+    """
+    return _Captions(blocks, paragraphs).attach()
+
+
+def is_unit_line(block: Block) -> bool:
+    """Return whether a block is a line such as "หน่วย: บาท", which is printed between a caption and its table."""
+    return block.kind is BlockKind.PARAGRAPH and _UNIT.fullmatch(tidy(run_text(block))) is not None
+
+
+class _Captions:
+    def __init__(self, blocks: Iterable[Block], paragraphs: Collection[str]) -> None:
+        self._coming, self._done, self._paragraphs = deque(blocks), list[Block](), paragraphs
+        self._free_from = 0  # earlier paragraphs belong to another figure
+
+    def attach(self) -> list[Block]:
+        while self._coming:
+            block = self._coming.popleft()
+            if block.kind not in {BlockKind.TABLE, BlockKind.IMAGE}:
+                self._done.append(block)
+                continue
+            if block.table and images([block]):
+                block = replace(block, table=map_cells(block.table, self._in_cell))
+            unit = [self._done.pop()] if len(self._done) > self._free_from and is_unit_line(self._done[-1]) else []
+            caption, source = self._above(block), self._source()
+            caption = caption or self._below(block)
+            source = source or self._source()
+            title = " ".join(map(self._text, caption))
+            title = title[found.end() :] if (found := CAPTION.match(title)) else title
+            if block == MISSING_FIGURE:
+                self._done += [*caption, *unit, *source]
+            elif not title or (title.endswith("(ต่อ)") and title not in self._paragraphs):  # it gets no number
+                self._done += [*caption, *unit, replace(block, source=_source_text(source))]
+            else:
+                title += f" ({block.caption})" if block.caption not in title else ""
+                label = found[0] if found else ""
+                self._done += [*unit, replace(block, id=label, caption=title, source=_source_text(source, caption))]
+            self._free_from = len(self._done)
+        return self._done
+
+    def _in_cell(self, cell: Cell) -> Cell:
+        return replace(cell, blocks=tuple(replace(one, id="") for one in with_captions(cell.blocks, self._paragraphs)))
+
+    def _text(self, block: Block) -> str:
+        is_free = block.id == CAPTION_STYLE or tidy(run_text(block)) not in self._paragraphs
+        return tidy(flat_text(block.runs)) if is_free and block.kind is BlockKind.PARAGRAPH else ""
+
+    def _is_caption(self, line: Block, of: Block, *, is_above: bool) -> bool:
+        text = self._text(line)
+        found, is_styled = CAPTION.match(text), line.id == CAPTION_STYLE
+        if not found:
+            return is_styled and bool(text) and not _SOURCE.match(text)
+        is_figure = not of.table or of.id == FROM_CHART or bool(images([of]))
+        fits = (is_above or of.table is not None) if found["table"] else is_figure
+        return fits and (is_styled or len(text) <= _LONGEST)
+
+    def _above(self, block: Block) -> list[Block]:
+        """A caption may have up to three lines."""
+        for start in reversed(range(max(self._free_from, len(self._done) - 3), len(self._done))):
+            first, *rest = lines = self._done[start:]
+            if self._is_caption(first, block, is_above=True) and all(self._continues(first, one) for one in rest):
+                del self._done[start:]
+                return lines
+        return []
+
+    def _continues(self, first: Block, line: Block) -> bool:
+        if is_unit_line(line):
+            return True
+        text = self._text(line)
+        if not 0 < len(text) <= _LONGEST or CAPTION.match(text) or _SOURCE.match(text):
+            return False
+        is_alike = first.align is line.align is Align.CENTER or all(run.bold for run in (*first.runs, *line.runs))
+        return is_alike or bool(CAPTION.fullmatch(self._text(first)))
+
+    def _below(self, block: Block) -> list[Block]:
+        if not self._coming or not self._is_caption(self._coming[0], block, is_above=False):
+            return []
+        found = CAPTION.match(self._text(self._coming[0]))
+        ahead = (self._coming[at] for at in range(1, min(3, len(self._coming))))
+        following = next((one for one in ahead if not self._continues(self._coming[0], one)), None)
+        return [] if found and found["table"] and following and following.table else [self._coming.popleft()]
+
+    def _source(self) -> list[Block]:
+        text = self._text(self._coming[0]) if self._coming else ""
+        return [self._coming.popleft()] if _SOURCE.match(text) else []
+
+
+def _source_text(source: Collection[Block], caption: Collection[Block] = ()) -> str:
+    """Captions and sources are plain text, so their footnotes and link targets are added to the source."""
+    text = "".join(_SOURCE.sub("", tidy(flat_text(one.runs)), count=1) for one in source)
+    more = dict.fromkeys(run.footnote or run.link for one in (*source, *caption) for run in one.runs)
+    return " ".join([text, *(f"({one})" for one in more if one.rstrip("/") not in text)]).strip()

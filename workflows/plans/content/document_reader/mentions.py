@@ -1,0 +1,67 @@
+"""Finds where a text mentions a table or figure by its number, and changes that number."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import replace
+from typing import Final, NamedTuple
+
+from workflows.core.richtext.blocks import Block, NumberFormat
+from workflows.core.richtext.numbering import CAPTION_LABELS, Caption, format_number
+from workflows.core.richtext.walk import run_text
+from workflows.core.thai import canonical
+
+_NUMBER: Final = r"(?P<number>(?:[ก-ฮ][-.]?)?\d{1,3}(?:[-–.]\d{1,3}){0,3})(?!\d|[-–.:]\d|,\d{3})"
+_MENTION: Final = re.compile(
+    r"(?:(?<![ก-๎a-z])|(?<=ดัง|ตาม|จาก|และ|ถึง|ของ|กับ)|(?<=ใน|ดู)|(?=(?:ตาราง|แผนภูมิ|แผนภาพ|รูปภาพ)ที่))"  # not in สุขภาพ
+    r"(?P<word>ตาราง(?:ภาคผนวก|ผนวก)?|table|(?:รูป|แผน)?ภาพ(?:ประกอบ)?|รูป|แผนภูมิ|แผนที่|แผนผัง|กราฟ|figure|fig\.)"
+    rf" ?(?:ที่)? ?{_NUMBER}(?! ?(?:ปี|มิติ|ภาพ|รูป|ตาราง|แผ่น|ชุด|ช่อง)(?: |$))",
+    re.IGNORECASE,
+)
+_NEXT: Final = re.compile(rf" ?(?:,|และ|ถึง|[-–]) ?{_NUMBER}(?= ?(?:$|[,)]|และ|พบ|แสดง|ตามลำดับ))")
+_SYNONYMS: Final = {"รูป": "ภาพ", "รูปภาพ": "ภาพ", "ภาพประกอบ": "ภาพ", "fig.": "figure"}
+
+Label = tuple[str, str]
+"""A word and a number as a document has them, such as ("ตาราง", "2.1")."""
+
+
+class Mention(NamedTuple):
+    """A label and its place in a text. The second number of "tables 3 and 4" has no word of its own."""
+
+    label: Label
+    start: int
+    end: int
+    has_word: bool
+
+
+def mentions_in(text: str) -> Iterator[Mention]:
+    """Yield the mentions in reading order."""
+    for first in _MENTION.finditer(text):
+        word = first["word"].lower()
+        found: re.Match[str] | None = first
+        while found:
+            label = _SYNONYMS.get(word, word), re.sub("[-–]", ".", canonical(found["number"]))
+            yield Mention(label, found.start(0 if found is first else "number"), found.end(), found is first)
+            found = _NEXT.match(text, found.end())
+
+
+def doubtful(mentions: Sequence[Mention], known: Collection[Label], following: Collection[Label]) -> list[Mention]:
+    """Return a paragraph's mentions that match no caption, or that introduce a caption with another number."""
+    other = {word for word, _number in {*following} - {one.label for one in mentions}}
+    return [one for one in mentions if one.label not in known or one.label[0] in other]
+
+
+def renumbered(block: Block, captions: Mapping[Label, Caption]) -> Block:
+    """Return a paragraph whose mentions have the numbers of their captions, in the digits that were typed."""
+    text = run_text(block)
+    if not (mentions := [one for one in mentions_in(text) if one.label in captions]):
+        return block
+    characters = list(text)  # a mention may span several runs
+    for label, start, end, has_word in mentions:
+        digits = NumberFormat.DECIMAL if text[end - 1].isascii() else NumberFormat.THAI_DIGITS
+        new = f"{CAPTION_LABELS[captions[label].kind]} " * has_word + format_number(captions[label].number, digits)
+        characters[start:end] = [new, *[""] * (end - start - 1)]
+    remaining = iter(characters)
+    runs = (replace(run, text="".join(next(remaining) for _character in run.text)) for run in block.runs)
+    return replace(block, runs=tuple(run for run in runs if run.text or run.footnote))

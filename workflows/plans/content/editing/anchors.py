@@ -1,0 +1,56 @@
+"""Finds the table, figure or cell to which a comment refers. An anchor follows it when rows or blocks move."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from workflows.core.errors import DomainError
+from workflows.core.richtext.blocks import Block
+from workflows.core.richtext.grid import cell_key, grid
+from workflows.plans.content.diff.blocks import Axis, TableIndex
+from workflows.plans.content.objects.kinds import Body, Section
+
+
+class AnchorRefused(DomainError):
+    """Expected a table, figure or cell of the chapter, but it has no such one."""
+
+    code = "anchor_refused"
+
+
+class Anchored(NamedTuple):
+    """A table or figure, and the row and column of a cell in it."""
+
+    block: Block
+    row: Axis | None = None
+    column: Axis | None = None
+
+
+def figures_in(body: Body) -> dict[str, Block]:
+    """Return the tables and figures of a chapter by id."""
+    blocks = body.blocks if isinstance(body, Section) else ()
+    return {one.id: one for one in blocks if one.table or one.image or one.live}
+
+
+def find_anchor(body: Body, anchor: str) -> Anchored | None:
+    """Return what a block id or cell key names, or None if it is not in the chapter."""
+    block_id, _slash, cell = anchor.partition("/")
+    block = figures_in(body).get(block_id)
+    if block is None or not cell:
+        return Anchored(block) if block else None
+    index, (row_id, _slash, column_id) = TableIndex(block.table), cell.partition("/")
+    row = next((index.rows[at] for at, one in enumerate(index.table.rows) if one.id == row_id), None)
+    column = next((index.columns[at] for at, one in enumerate(index.table.columns) if one.id == column_id), None)
+    return Anchored(block, row, column) if row and column else None
+
+
+def cell_anchor(body: Body, block_id: str, row: int, column: int) -> str:
+    """Return the key of the cell that covers a row and column, which count from 1.
+
+    Raises:
+        AnchorRefused: The chapter has no such cell.
+    """
+    table = figures_in(body).get(block_id, Block()).table
+    if table is None or not (0 < row <= len(table.rows) and 0 < column <= len(table.columns)):
+        raise AnchorRefused(field="row")
+    found = grid(table)[row - 1][column - 1]
+    return cell_key(block_id, found.row_id, found.cell.column)

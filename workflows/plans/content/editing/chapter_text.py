@@ -1,0 +1,103 @@
+"""The text of a chapter in a form: as JSON for the editor, and as lines with simple marks for a plain field."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
+from functools import lru_cache
+from itertools import groupby
+from operator import attrgetter
+from typing import Final
+
+import orjson
+
+from engine import mended
+from workflows.core.richtext.blocks import Block, Cell, Row, Run
+from workflows.core.richtext.plain_text import as_lines, describe, read_lines
+from workflows.core.richtext.validation import is_safe_link
+from workflows.core.richtext.walk import once_per_row
+from workflows.plans.content.diff.word_diff import redline
+from workflows.plans.content.errors import ChapterTooLarge, ContentRefused
+from workflows.plans.content.objects.codec import MAX_BYTES, checked_blocks, clean, read, to_json
+from workflows.plans.content.objects.kinds import Section
+
+Version = Block | tuple[Block, ...] | str | None
+_FORMAT: Final = attrgetter("bold", "italic", "underline", "superscript", "subscript", "link", "footnote")
+_EMPTY_CELL: Final = (Block(),)
+
+
+def as_json(blocks: Iterable[Block]) -> str:
+    """Return blocks as the editor gets them."""
+    return to_json(tuple(blocks)).decode()
+
+
+def from_json(text: str) -> list[Block]:
+    """Return the tidied blocks that the editor has sent.
+
+    Raises:
+        ContentRefused: They are not of the schema of a chapter, or exceed a limit.
+    """
+    if len(text) > 3 * MAX_BYTES:  # escapes and default values make the sent text longer than the stored one
+        raise ChapterTooLarge(field="blocks")
+    try:
+        said = orjson.loads(text)
+    except orjson.JSONDecodeError as error:
+        raise ContentRefused("Expected paragraphs as JSON, but got another text.", field="blocks") from error
+    return list(checked_blocks(tidied(read(Section, {"blocks": said}).blocks)))
+
+
+def tidied(blocks: Iterable[Block]) -> list[Block]:
+    """Normalise blocks, so that those which look the same are equal. An unsafe link becomes plain text."""
+    return list(map(_tidy_block, blocks))
+
+
+def from_lines(text: str, base: Sequence[Block]) -> list[Block]:
+    """Return the blocks of a plain field that began with `base`; those that stay or change keep their ids."""
+    text = clean(text).rstrip()
+    return tidied(base if text == as_lines(base).rstrip() else read_lines(text.split("\n") if text else [], base))
+
+
+def as_text(version: Version) -> str:
+    """Return all text of some blocks, including their tables."""
+    if version is None or isinstance(version, str):
+        return version or ""
+    return "\n".join(line for one in (version if isinstance(version, tuple) else [version]) for line in describe(one))
+
+
+def differences(version: Version, other: Version) -> list[tuple[str, bool]]:
+    """Return a version in pieces, each with whether its words differ from the other."""
+    own, others = as_text(version), as_text(other)
+    return _compared(own, others)[0] if own <= others else _compared(others, own)[1]
+
+
+_compared: Final = lru_cache(maxsize=1)(redline)  # a page shows both sides of one comparison in turn
+
+
+def _tidy_block(block: Block) -> Block:
+    if block.table:
+        return replace(block, table=replace(block.table, rows=tuple(map(_tidy_row, block.table.rows))))
+    runs = tuple(_joined(block.runs))
+    return block if runs == block.runs else replace(block, runs=runs)
+
+
+@once_per_row
+def _tidy_row(row: Row) -> Row:
+    cells = tuple(map(_tidy_cell, row.cells))
+    return row if cells == row.cells else replace(row, cells=cells)
+
+
+def _tidy_cell(cell: Cell) -> Cell:
+    blocks = tuple(_tidy_block(replace(one, id="") if one.id else one) for one in cell.blocks)
+    if blocks == _EMPTY_CELL:
+        return replace(cell, blocks=())
+    return cell if blocks == cell.blocks else replace(cell, blocks=blocks)
+
+
+def _joined(runs: Iterable[Run]) -> Iterator[Run]:
+    safe = (replace(one, link="") if one.link and not is_safe_link(one.link) else one for one in runs)
+    for _format, group in groupby((one for one in safe if one.text or one.footnote), _FORMAT):
+        same = list(group)
+        if same[0].footnote:
+            yield from (Run(text=one.text, footnote=one.footnote) for one in same)
+        elif text := mended("".join([one.text for one in same])):
+            yield same[0] if text == same[0].text else replace(same[0], text=text)

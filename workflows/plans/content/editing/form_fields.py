@@ -1,0 +1,169 @@
+"""The fields of an object as the texts of a form and back; what a field cannot hold is kept as it was typed."""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from collections.abc import Callable, Mapping
+from dataclasses import replace
+from decimal import Decimal
+from typing import Any, Final
+
+from engine import mended
+from workflows.core.fiscal_years import to_buddhist_year
+from workflows.core.money import to_baht
+from workflows.core.numbers import format_trimmed
+from workflows.core.thai import tidy
+from workflows.imports.readers.values.amounts import read_money, read_number, says_nothing, says_times
+from workflows.imports.readers.values.areas import full_name
+from workflows.imports.readers.values.years import read_typed_year
+from workflows.plans.content.imports.lines import TARGETS, VALUES
+from workflows.plans.content.objects.citations import without_source
+from workflows.plans.content.objects.codec import clean, is_figure, plain, read
+from workflows.plans.content.objects.kinds import Body, Indicator, Need
+from workflows.plans.content.objects.name_matching import Surroundings
+from workflows.plans.content.objects.values import YEARS, Baseline, Kind, Link, Party, YearValue
+
+BLOCKS: Final = "blocks"
+BASELINE: Final = ("baseline", "baseline_year", "baseline_provisional")
+OWN: Final[Mapping[Kind, tuple[str, ...]]] = {
+    Kind.SECTION: ("name", BLOCKS),
+    Kind.NEED: ("name", "place", "urgency", "who_can_act", "source"),
+    Kind.TARGET: ("name", "horizon"),
+    Kind.ISSUE: ("name", "objectives"),
+    Kind.GUIDELINE: ("name",),
+    Kind.PROGRAMME: ("name",),
+    Kind.INDICATOR: ("name", "unit", "direction", *BASELINE, "source", "owner", "place", "formula"),
+}
+"""The kinds that are written here, with their fields beside years and links."""
+LINKS_TO: Final = {Kind.NEED: Kind.ISSUE, Kind.ISSUE: Kind.NEED}
+LONG: Final = frozenset({"objectives", "formula"})
+TICKED: Final = "1"
+
+_OF_YEAR: Final = re.compile(rf"({TARGETS}|{VALUES})\.(19|20|21)[0-9][0-9]")
+_LINK: Final = "link."
+_RANKS: Final = range(1, 10_000)
+
+
+def is_field(body: Body, key: str) -> bool:
+    """Tell whether an object has such a field here."""
+    if key.startswith(_LINK):
+        return body.kind in LINKS_TO
+    return key in OWN.get(body.kind, ()) or (isinstance(body, Indicator) and _OF_YEAR.fullmatch(key) is not None)
+
+
+def link_key(link: Link) -> str:
+    """Return the field that is ticked while an object has a link."""
+    return _LINK + (link.uid or hashlib.sha256(link.typed.encode()).hexdigest()[:16])
+
+
+def normal(key: str, text: str) -> str:
+    """Return what was typed as it is shown back: `๒,๕๐๐` is `2,500`, `-` in a number is nothing."""
+    if key in LONG:
+        return mended(clean(text)).strip()
+    text = tidy(clean(text))
+    if key.startswith(_LINK) or key == "baseline_provisional":
+        return TICKED if text else ""
+    if key not in {"urgency", *BASELINE} and not _OF_YEAR.fullmatch(key):
+        return text
+    if says_nothing(text):
+        return ""
+    return (_year_text(_year(text)) if key == "baseline_year" else figure_text(_figure(text))) or text
+
+
+def without_unit(key: str, text: str, unit: str) -> str:
+    """Return a figure without the unit of its indicator before or behind it: `15000 ไร่`, `ร้อยละ 5`, `2 แสนไร่`."""
+    if not unit or not (key == "baseline" or _OF_YEAR.fullmatch(key)):
+        return text
+    bare = tidy(clean(text)).removesuffix(unit).removeprefix(unit).strip()
+    if says_times(bare) and not says_times(unit) and "บาท" not in bare and (satang := read_money(bare)):
+        bare = figure_text(to_baht(satang))
+    return bare if _figure(bare) is not None else text
+
+
+def shown(body: Body, key: str) -> str:
+    """Return what a field says."""
+    typed = next((one.text for one in body.typed if one.field == key and key != "source"), None)
+    if typed is not None:
+        return typed
+    if key.startswith(_LINK):
+        return TICKED if any(link_key(one) == key for one in body.links) else ""
+    if isinstance(body, Indicator) and key in BASELINE:
+        base = body.baseline
+        said = (figure_text(base.value), _year_text(base.year), TICKED * base.provisional) if base else ("", "", "")
+        return said[BASELINE.index(key)]
+    if isinstance(body, Indicator) and _OF_YEAR.fullmatch(key):
+        row, value = _of_year(body, key)
+        return figure_text(value.target if row == TARGETS else value.actual)
+    held: Any = getattr(body, key)
+    if held is not None and key == "place":
+        return str(held.text or full_name(held.area or ""))
+    return str(held.name or held.unit or "") if isinstance(held, Party) else str(held or "")
+
+
+def taken(body: Body, key: str, text: str, around: Callable[[], Surroundings]) -> Body:
+    """Return an object with a normal text in one of its fields.
+
+    Raises:
+        ContentRefused: The field is a choice, and the text is none of its values.
+    """
+    if key.startswith(_LINK):
+        added = (Link(kind=LINKS_TO[body.kind], uid=key.removeprefix(_LINK)),) if text else ()
+        return replace(body, links=(*(one for one in body.links if link_key(one) != key), *added))
+    if isinstance(body, Indicator) and key in BASELINE:
+        return _with_baseline(body, {one: shown(body, one) for one in BASELINE} | {key: text})
+    if isinstance(body, Indicator) and _OF_YEAR.fullmatch(key):
+        return _with_figure(body, key, text)
+    if isinstance(body, Need) and key == "urgency":
+        figure = _figure(text)
+        rank = int(figure) if figure is not None and figure == int(figure) and int(figure) in _RANKS else None
+        return replace(body, urgency=rank).keeping(key, text if rank is None else "")
+    value: object = text
+    if text and key == "place":
+        value = around().sure_place(text)
+    elif text and key == "owner":
+        value = Party(name=text, unit=around().office(text))
+    others = {name: one for name, one in plain(body).items() if name != key}
+    return read(type(body), {**others, key: plain(value)} if text else others)
+
+
+def figure_text(figure: Decimal | None) -> str:
+    """Return a number as a field shows it."""
+    return "" if figure is None else format_trimmed(figure)
+
+
+def _with_baseline(body: Indicator, said: Mapping[str, str]) -> Indicator:
+    value, year, provisional = (said[one] for one in BASELINE)
+    figure = _figure(value)
+    if body.citation:
+        body = without_source(body, body.citation)
+    base = None if figure is None else Baseline(value=figure, year=_year(year), provisional=bool(provisional))
+    body = replace(body, baseline=base).keeping("baseline", "" if base else value)
+    return body.keeping("baseline_year", "" if base and base.year else year)
+
+
+def _with_figure(body: Indicator, key: str, text: str) -> Indicator:
+    (row, value), figure = _of_year(body, key), _figure(text)
+    value = replace(value, target=figure) if row == TARGETS else replace(value, actual=figure)
+    own = () if value.target is None and value.actual is None else (value,)
+    values = (*(one for one in body.values if one.year != value.year), *own)
+    return replace(body, values=values).keeping(key, text if figure is None else "")
+
+
+def _of_year(body: Indicator, key: str) -> tuple[str, YearValue]:
+    row, _, year = key.partition(".")
+    return row, next((one for one in body.values if one.year == int(year)), YearValue(year=int(year)))
+
+
+def _figure(text: str) -> Decimal | None:
+    number = read_number(text)
+    return number if number is not None and is_figure(number) else None
+
+
+def _year(text: str) -> int | None:
+    year = read_typed_year(text)
+    return year if year is not None and year in YEARS else None
+
+
+def _year_text(year: int | None) -> str:
+    return "" if year is None else str(to_buddhist_year(year))

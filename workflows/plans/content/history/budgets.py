@@ -1,0 +1,66 @@
+"""Treats a project's budget as one unit in undo. Restoring single years would count money twice after it has moved."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Mapping, Sequence
+from typing import Any, Final
+
+from workflows.plans.content.history.change_units import Pieces, body_of, pieces_of
+from workflows.plans.content.models import ContentChange
+from workflows.plans.content.objects.codec import plain
+from workflows.plans.content.objects.kinds import Activity, Body, Project
+from workflows.plans.content.objects.tree import Content
+from workflows.plans.content.objects.values import Stage
+from workflows.plans.content.storage.change_log import Entry, Log
+from workflows.plans.content.storage.working_copy import Act
+
+_AMOUNTS: Final = ("money", "typed")
+_DEPENDENT: Final = ("stated_total", "first_year", "last_year")
+
+
+def budget_of(fields: Mapping[str, Any]) -> Pieces:
+    """Return the requested amounts, including unreadable ones, with the stated total and the period."""
+    return {
+        key: value
+        for key, value in pieces_of(fields).items()
+        if key in _DEPENDENT
+        or key.startswith("typed/money.")
+        or (key.startswith("money/") and value.get("stage", Stage.ASKED) == Stage.ASKED)
+    }
+
+
+def with_budget(body: Body, budget: Pieces) -> Body:
+    """Return a project or an activity with another budget."""
+    fields = plain(body)
+    if (old := budget_of(fields)) == budget:
+        return body
+    return body_of(body.kind, budget | {key: one for key, one in pieces_of(fields).items() if key not in old})
+
+
+def conflicting_projects(content: Content, entries: Sequence[Entry]) -> dict[str, str]:
+    """Return the projects in which a step's amounts were changed again, each with one of the affected objects."""
+    changes: defaultdict[tuple[str, str], list[list[Pieces]]] = defaultdict(list)
+    for entry in entries:
+        if entry.act is Act.CHANGED and entry.field in _AMOUNTS and entry.uid in content.items:
+            changes[entry.uid, entry.field].append([budget_of(side) for side in entry.said])
+    found = {}
+    for (uid, field), own in changes.items():
+        item, (olds, news) = content.items[uid], zip(*own, strict=True)
+        if olds != news and isinstance(item.body, Project | Activity):
+            present = budget_of({field: plain(item.body).get(field)})
+            if present != olds[0] and (*olds[1:], present) != news:
+                found[uid if isinstance(item.body, Project) else item.parent or ""] = uid
+    return found
+
+
+def budgets_before(log: Log, line: int, bodies: Mapping[str, Body]) -> dict[str, Pieces]:
+    """Return the budgets that some objects had before a line of the log."""
+    fields = {uid: dict(plain(body)) for uid, body in bodies.items()}
+    is_relevant = ContentChange.uid.in_(fields) & ContentChange.field.in_(("", *_AMOUNTS, *_DEPENDENT))
+    for entry in log.latest(ContentChange.id >= line, is_relevant):
+        if entry.act is Act.CHANGED:
+            fields[entry.uid][entry.field] = entry.old
+        elif entry.act is not Act.MOVED:
+            fields[entry.uid] = dict(entry.said[0])
+    return {uid: budget_of(one) for uid, one in fields.items()}

@@ -1,0 +1,180 @@
+"""Undoes an import of projects, indicators or text from the plan's change log."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, ClassVar, Final
+
+from sqlalchemy import Executable, func, null, select
+from sqlalchemy.orm import Session
+from typing_extensions import override
+
+from engine import NotAuthorized
+from workflows.imports.codec import dump
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.undo import (
+    ContentRecord,
+    Dependency,
+    NothingToUndo,
+    Use,
+)
+from workflows.organization.approvals.differences import Difference, text
+from workflows.organization.approvals.undo import UndoImport, label, record_of
+from workflows.plans.content.history.undo import Obstacle, Reversal, Since
+from workflows.plans.content.models import ContentChange, ContentComment, Offer
+from workflows.plans.content.objects.rows import frame_of, item_in
+from workflows.plans.content.objects.values import Kind
+from workflows.plans.content.offers.queries import State as OfferState
+from workflows.plans.content.ownership.assigned_parts import assigned_parts
+from workflows.plans.content.storage.cache import content_of
+from workflows.plans.content.storage.change_log import Entry, Log, does
+from workflows.plans.content.storage.working_copy import Act, WorkingCopy, writable_share, writing_parts
+from workflows.plans.models import Consultation, Document, Edition, Effect, OpinionGroup
+from workflows.plans.states import EditionState
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+_LABELS: Final = {Act.ADDED: ("added", "removed"), Act.REMOVED: ("deleted", "restored")}
+
+
+@contextmanager
+def recording_content(uow: UnitOfWork, stored: StoredImport, plan_key: str) -> Iterator[None]:
+    """Lock a plan, and record in an import what the block writes to it."""
+    document = writable_share(uow, plan_key, holds=True)[0]
+    newest = select(func.max(ContentChange.id)).where(ContentChange.document_id == document.id)
+    after = uow.session.scalar(newest) or 0
+    yield
+    stored.undo = dump(ContentRecord(after, uow.session.scalar(newest) or 0))
+
+
+@dataclass(frozen=True, slots=True)
+class UndoContentImport(UndoImport):
+    """Remove the imported items and restore the changed ones. An office's writer can only undo their own import."""
+
+    kind: ClassVar[str] = "undo_content_import"
+    imports: ClassVar[tuple[ImportKind, ...]] = (ImportKind.CONTENT, ImportKind.TEXT)
+
+    @override
+    def target_key(self, session: Session, stored: StoredImport, /) -> str:
+        return frame_of(session, session.get_one(Document, int(stored.scope))).plan
+
+    @override
+    def authorize(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        share = writable_share(uow, self.target_key(uow.session, stored), holds=True)[1]
+        if share is not None and stored.person_id != uow.actor.id:
+            raise NotAuthorized("Expected the person who imported the file, or a drafter.", act="write_content")
+
+    @override
+    def dependencies(self, uow: UnitOfWork, stored: StoredImport, /) -> Iterator[Dependency]:
+        entries = _entries(uow, stored)
+        document, share = writable_share(uow, self.target_key(uow.session, stored))
+        number = uow.session.get_one(ContentChange, entries[0].id).edition
+        if (
+            uow.session.scalar(select(Edition.state).filter_by(document_id=document.id, number=number))
+            != EditionState.DRAFT
+        ):
+            yield Dependency(Use.SEALED, str(number))
+            return
+        copy = WorkingCopy(uow, document, share=share)
+        reversal, names = Reversal(uow, copy, entries), _names(uow, document, entries)
+        assigned, present = assigned_parts(uow, document), copy.content().items
+        for one in reversal.obstacles:
+            is_assigned = (
+                one.uid in assigned if one.since is Since.USED else one.since is Since.GONE and one.uid in present
+            )
+            yield Dependency(Use.ASSIGNED if is_assigned else _use_of(one), names[one.uid])
+        if not reversal.obstacles and not reversal.does_anything:
+            raise NothingToUndo
+        added = {one.uid for one in entries if one.act is Act.ADDED}
+        parents = {present[uid].parent for uid in names if uid in present}
+        for use, uid, at in _references(uow.session, document):
+            is_affected = uid in names or (use is Use.OFFERED and uid in parents)  # an offer includes the activities
+            if is_affected and uid in present and (uid in added or (at is not None and at >= entries[0].at)):
+                yield Dependency(use, present[uid].body.called)
+
+    @override
+    def written_items(self, uow: UnitOfWork, stored: StoredImport, /) -> dict[str, str]:
+        items = content_of(uow.session, uow.session.get_one(Document, int(stored.scope))).items
+        written = (items[one.uid] for one in _entries(uow, stored) if one.uid in items)
+        listed = (items[one.parent] if one.parent and one.body.kind is Kind.ACTIVITY else one for one in written)
+        return {one.uid: one.body.called for one in listed}
+
+    @override
+    def differences(self, uow: UnitOfWork, /) -> Sequence[Difference]:
+        stored = self.stored(uow)
+        entries = _entries(uow, stored)
+        acts = {one.uid: one.act for one in reversed(entries)}
+        whole = (one for one in entries if one.act in _LABELS)
+        parts = {
+            one.uid
+            for one in whole
+            if acts.get((one.new or one.old).get("parent")) is one.act
+            and item_in(one.new or one.old).body.kind is Kind.ACTIVITY
+        }
+        return [
+            Difference((text(name),), *map(label, _LABELS.get(acts[uid], ("changed", "restored"))))
+            for uid, name in _names(uow, uow.session.get_one(Document, int(stored.scope)), entries).items()
+            if uid not in parts
+        ]
+
+    @override
+    def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        """Log restored values as imported, unless a person had typed them. The next import protects only those."""
+        entries = _entries(uow, stored)
+        earlier = (ContentChange.document_id == int(stored.scope), ContentChange.id < entries[0].id, does(Act.CHANGED))
+        last = select(func.max(ContentChange.id)).where(*earlier).group_by(ContentChange.uid, ContentChange.field)
+        by_hand = select(ContentChange.uid, ContentChange.field).where(ContentChange.act == Act.CHANGED)
+        added = {one.uid for one in entries if one.act is Act.ADDED}
+        typed = {
+            (uid, field)
+            for uid, field in uow.session.execute(by_hand.where(ContentChange.id.in_(last)))
+            if uid not in added
+        }
+        with writing_parts(uow, self.target_key(uow.session, stored)) as copy:
+            for is_typed in (False, True):
+                copy.by_list = not is_typed
+                own = [one for one in entries if ((one.uid, one.field) in typed) is is_typed]
+                Reversal(uow, copy, own, overrules=True).carry_out()
+
+
+def _entries(uow: UnitOfWork, stored: StoredImport) -> list[Entry]:
+    record = record_of(stored, ContentRecord)
+    if record.after == record.last:
+        raise NothingToUndo
+    return Log(uow.session, int(stored.scope)).latest(ContentChange.id.between(record.after + 1, record.last))[::-1]
+
+
+def _names(uow: UnitOfWork, document: Document, entries: Sequence[Entry]) -> dict[str, str]:
+    """Return the names of the imported items, including removed ones. An unnamed item has its parent's name."""
+    removed = Log(uow.session, document.id).latest(does(Act.REMOVED), ContentChange.id >= entries[0].id)
+    items = {**{one.uid: item_in(one.old) for one in removed}, **content_of(uow.session, document).items}
+    touched = (items[one.uid] for one in entries)
+    return {one.uid: one.body.called or items.get(one.parent or "", one).body.called for one in touched}
+
+
+def _use_of(obstacle: Obstacle) -> Use:
+    if obstacle.since is Since.USED and (obstacle.parts or obstacle.is_linked):
+        return Use.LINKED
+    return {Since.GONE: Use.REMOVED, Since.ANSWERED: Use.OFFERED}.get(obstacle.since, Use.EDITED)
+
+
+def _references(session: Session, document: Document) -> Iterator[tuple[Use, str, dt.datetime | None]]:
+    """Yield the items to which records outside the plan's content refer, and since when."""
+    in_plan = OpinionGroup.consultation_id.in_(select(Consultation.id).filter_by(document_id=document.id))
+    offered = Offer.province == document.unit, Offer.state != OfferState.WITHDRAWN
+    queries: Sequence[tuple[Use, Executable]] = (
+        (
+            Use.COMMENTED,
+            select(ContentComment.uid, ContentComment.asked_at).filter_by(document_id=document.id, settled_at=None),
+        ),
+        (Use.OFFERED, select(Offer.uid, Offer.sent_at).where(*offered)),
+        (Use.OFFERED, select(Offer.into, Offer.answered_at).filter_by(document_id=document.id)),
+        (Use.CITED, select(Effect.uid, OpinionGroup.answered_at).join_from(Effect, OpinionGroup).where(in_plan)),
+        (Use.CITED, select(OpinionGroup.about, null()).where(in_plan)),
+    )
+    for use, query in queries:
+        yield from ((use, uid, at) for uid, at in session.execute(query))

@@ -1,0 +1,125 @@
+"""Activities as rows of an exported workbook: their cells, and what an edited row does to the plan."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import replace
+from typing import Final
+
+from workflows.plans.content.imports.lines import MONEY, TOTAL, Doubt, Line, ListKind, Outcome, Value, compared
+from workflows.plans.content.imports.project_money import EXPENSE, money_cells, with_money
+from workflows.plans.content.imports.projects import ProjectLines, place_name
+from workflows.plans.content.objects.kinds import Activity, Project
+from workflows.plans.content.objects.name_matching import key_of
+from workflows.plans.content.objects.tree import Content, Item
+from workflows.plans.content.objects.values import Stage
+from workflows.plans.content.projects.amounts import requested, total_of
+from workflows.plans.content.projects.lead_offices import leads_in, office_name
+from workflows.plans.content.storage.working_copy import new_uid
+
+PROJECT: Final = "project"
+
+
+def activity_cells(content: Content, activity: Item[Activity]) -> dict[str, Value]:
+    """Return an activity as the cells of its row."""
+    body = activity.body
+    expenses = [one.expense for one in requested([activity])] or [it.text for it in body.typed if it.field == EXPENSE]
+    money = money_cells(Project(typed=body.typed), [activity])
+    del money[TOTAL]
+    return {
+        PROJECT: content.items[activity.parent or ""].body.name,
+        "name": body.name,
+        "unit": "\n".join(map(office_name, leads_in(body))),
+        "place": "\n".join(map(place_name, body.places)),
+        EXPENSE: "\n".join(dict.fromkeys(filter(None, expenses))),
+        **money,
+    }
+
+
+class ActivityLines:
+    """Compares rows with the activities of a plan."""
+
+    def __init__(self, content: Content, projects: ProjectLines, lines: Sequence[Line], owners: Sequence[Line]) -> None:
+        """Take all `lines` of the file, and as `owners` those whose ID is their own rather than a copy."""
+        self._content, self._projects = content, projects
+        self._copied_from = {
+            one.at: content.items[one.uid].parent for one in lines if one.uid and one.uid in content.items
+        }
+        self._named: defaultdict[str, set[str]] = defaultdict(set)
+        for project in content.every(Project):
+            self._named[key_of(project.body.name)].add(project.uid)
+        uids = {one.uid for one in content.every(Project)}
+        own = {one.at: one for one in owners if one.kind is ListKind.PROJECTS and one.uid in uids}
+        for line in own.values():  # the file may rename a project
+            self._named[key_of(line.text("name"))].add(line.uid or "")
+        self._new = {key_of(one.text("name")) for one in lines if one.kind is ListKind.PROJECTS and one.at not in own}
+        self._repeated = self._new & {key_of(one.text("name")) for one in own.values()}
+
+    def is_of_new_project(self, line: Line) -> bool:
+        """Tell whether a row names a project that the same file adds."""
+        key = key_of(line.text(PROJECT))
+        return key in self._new and not self._named[key]
+
+    def meant(self, line: Line) -> list[Item[Activity]]:
+        """Return the activities that have the row's project and name."""
+        siblings = self._content.parts(self._project_of(line) or "", Activity)
+        return [one for one in siblings if compared(one.body.name) == compared(line.text("name"))]
+
+    def outcome(self, line: Line, known: Item[Activity] | None) -> Outcome:
+        """Return what a row does to an activity, or the activity that it adds."""
+        item = known or Item(uid=new_uid(), body=Activity())
+        outcome = Outcome(item.uid, activity_cells(self._content, known) if known else {})
+        if (parent := self._project_of(line)) is None:
+            return Outcome(known.uid if known else "", outcome.before, doubts={PROJECT: (Doubt.NO_PROJECT, "")})
+        if parent != item.parent:
+            outcome.changed.add(PROJECT)
+        body = self._projects.with_office_and_place(line, item.body, outcome)
+        if line.text("name") and compared(line.text("name")) != compared(body.name):
+            body = replace(body, name=line.text("name"))
+            outcome.changed.add("name")
+        unread, body = with_money(line, Project(typed=body.typed), [replace(item, body=body)], outcome)
+        body = _with_expense(line, replace(body, typed=unread.typed), outcome)
+        outcome.items.append(replace(item, body=body, parent=parent))
+        return outcome
+
+    def _project_of(self, line: Line) -> str | None:
+        key, own = key_of(line.text(PROJECT)), self._copied_from.get(line.at)
+        named = self._named[key]
+        if own in named or (line.uid and not key):
+            return own
+        return next(iter(named)) if key and len(named) == 1 and key not in self._repeated else None
+
+
+def other_lines(lines: Sequence[Line]) -> Iterator[Line]:
+    """Yield all rows but those of activities. A new project may leave its money to the rows of its activities."""
+    detailed = {key_of(one.text(PROJECT)) for one in lines if one.kind is ListKind.ACTIVITIES}
+    for line in lines:
+        if line.kind is ListKind.PROJECTS and not line.uid and key_of(line.text("name")) in detailed:
+            cells = {name: one for name, one in line.cells.items() if one is not None or not name.startswith(MONEY)}
+            yield replace(line, cells=cells)
+        elif line.kind is not ListKind.ACTIVITIES:
+            yield line
+
+
+def remainders(budgets: Collection[Item[Activity]], content: Content) -> Iterator[Item[Activity]]:
+    """Yield what is left of new projects' budgets after their listed activities, so that nothing counts twice."""
+    for budget in budgets:
+        listed = content.parts(budget.parent, Activity)
+        left = (replace(one, satang=one.satang - total_of(listed, one.year)) for one in budget.body.money)
+        if money := tuple(one for one in left if one.satang > 0 or not listed):
+            yield replace(budget, body=replace(budget.body, money=money))
+
+
+def _with_expense(line: Line, body: Activity, outcome: Outcome) -> Activity:
+    before = str(outcome.before.get(EXPENSE) or "")
+    text, kinds = line.text(EXPENSE) or before, {one.expense for one in body.money if one.stage is Stage.ASKED}
+    differs = compared(text) != compared(before)
+    if len(kinds) > 1:
+        if differs:
+            outcome.doubts[EXPENSE] = (Doubt.DIVIDED, "")
+        return body
+    if differs:
+        outcome.changed.add(EXPENSE)
+    money = tuple(replace(one, expense=text) if one.stage is Stage.ASKED else one for one in body.money)
+    return replace(body, money=money, typed=outcome.keep_typed(body.typed, EXPENSE, None if kinds else text))

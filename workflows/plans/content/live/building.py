@@ -1,0 +1,92 @@
+"""Builds live blocks and the parts of their results. The texts are Thai, like the plan."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from enum import StrEnum
+from typing import Final, NamedTuple
+
+from workflows.core.fiscal_years import to_buddhist_year
+from workflows.core.richtext.blocks import Align, Block, Cell, Live, Parameter, Run, Table
+from workflows.core.richtext.grid import cell_of, table_of
+from workflows.data.periods import is_fiscal
+
+MAX_ROWS: Final = 500
+MAX_BARS: Final = 35
+_MONTHS: Final = ("ม.ค.", "ก.พ.", "มี.ค.", "เม.ย.", "พ.ค.", "มิ.ย.", "ก.ค.", "ส.ค.", "ก.ย.", "ต.ค.", "พ.ย.", "ธ.ค.")
+_ID_DIGITS: Final = 18
+
+
+class View(StrEnum):
+    """How a live block is drawn."""
+
+    LINE = "line"
+    MAP = "map"
+    BARS = "bars"
+    TABLE = "table"
+
+
+class Result(NamedTuple):
+    """What a query gives: a table or a chart, with its automatic caption and source."""
+
+    caption: str
+    source: str = ""
+    table: Table | None = None
+    chart: str = ""
+
+
+UNAVAILABLE: Final = Result("ข้อมูลที่ยังแสดงไม่ได้", table=table_of([["ข้อมูลนี้ยังไม่ได้เผยแพร่หรือไม่มีในระบบแล้ว"]]))
+
+
+def live_of(query: str, view: str, **parameters: object) -> Live:
+    """Return a query, without its empty parameters."""
+    given = (Parameter(name=name, value=str(value)) for name, value in sorted(parameters.items()) if value)
+    return Live(query=str(query), view=str(view), parameters=tuple(given))
+
+
+def parameter(live: Live, name: str) -> str:
+    """Return a parameter, or an empty string."""
+    return next((one.value for one in live.parameters if one.name == name), "")
+
+
+def id_parameter(live: Live, name: str) -> int:
+    """Return a parameter as a database id, or 0."""
+    value = parameter(live, name)
+    return int(value) if value.isdecimal() and len(value) <= _ID_DIGITS else 0
+
+
+def text_cell(text: str, align: Align = Align.LEFT, *, bold: bool = False, rowspan: int = 1, colspan: int = 1) -> Cell:
+    """Return a cell with one paragraph."""
+    blocks = [Block(runs=(Run(text=text, bold=bold),), align=align)] if text else []
+    return cell_of(blocks, rowspan=rowspan, colspan=colspan)
+
+
+def number_row(labels: Sequence[str], numbers: Sequence[str], *, bold: bool = False) -> list[Cell]:
+    """Return a row of labels followed by right-aligned numbers."""
+    return [
+        *(text_cell(one, bold=bold) for one in labels),
+        *(text_cell(one, Align.RIGHT, bold=bold) for one in numbers),
+    ]
+
+
+def number_table(labels: Sequence[str], group: str, columns: Sequence[str], rows: Sequence[Sequence[Cell]]) -> Table:
+    """Return a table whose number columns share the heading `group`."""
+    top = [text_cell(one, Align.CENTER, rowspan=2) for one in labels]
+    top.append(text_cell(group, Align.CENTER, colspan=len(columns)))
+    return table_of([top, [text_cell(one, Align.CENTER) for one in columns], *rows], header_rows=2)
+
+
+def period_text(period: str) -> str:
+    """Return "2565", "ไตรมาส 4/2565", "ธ.ค. 2565" or "5 ธ.ค. 2565"."""
+    year, part, day = to_buddhist_year(int(period[:4])), period[5:7], period[8:]
+    if part.isdecimal():
+        return f"{day.lstrip('0')} {_MONTHS[int(part) - 1]} {year}".strip()
+    return f"ไตรมาส {part[1]}/{year}" if part else str(year)
+
+
+def span_text(periods: Sequence[str], kind: str) -> str:
+    """Name the range of some sorted periods for a caption."""
+    ends = dict.fromkeys(map(period_text, (periods[0], periods[-1])))
+    if periods[0].isdecimal():
+        return f"{'ปีงบประมาณ ' if is_fiscal(kind) else ''}พ.ศ. {'–'.join(ends)}"
+    return " – ".join(ends) + (" (ปีงบประมาณ)" if is_fiscal(kind) else "")

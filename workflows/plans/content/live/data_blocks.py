@@ -1,0 +1,151 @@
+"""Draws a catalogue measure as a chart, map or table."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from decimal import Decimal
+from typing import Final
+
+from workflows.core.charts import Area, AreaMap, Bar, BarChart, Break, Chart, Line, LineChart, Point, to_json
+from workflows.core.numbers import format_trimmed
+from workflows.core.richtext.blocks import Live, Table
+from workflows.data.imports.conversion import REPEAT
+from workflows.data.periods import first_day, last_day
+from workflows.data.releases.models import ReleasedSeries
+from workflows.data.releases.queries import PublicValue
+from workflows.data.releases.suppression import HIDDEN
+from workflows.data.states import Missing, Status
+from workflows.plans.content.live.building import (
+    MAX_ROWS,
+    UNAVAILABLE,
+    Result,
+    View,
+    id_parameter,
+    number_row,
+    number_table,
+    parameter,
+    period_text,
+    span_text,
+)
+from workflows.plans.content.live.datasets import Dataset
+from workflows.plans.content.live.series import compared, main_series, views_for
+
+_PERIODS: Final[Mapping[str, int]] = {View.LINE: 36, View.TABLE: 5}
+_SCOPES: Final = {"districts": "รายอำเภอ", "nearby": "เปรียบเทียบกับพื้นที่อื่น", "provinces": "รายจังหวัด"}
+_HEADINGS: Final = {"districts": "อำเภอ", "nearby": "พื้นที่", "provinces": "จังหวัด"}
+_NOTES: Final[Mapping[str, str]] = {
+    Status.FINAL: "",
+    Status.PROVISIONAL: "เบื้องต้น",
+    Status.ESTIMATE: "ประมาณการ",
+    Missing.NOT_COLLECTED: "ไม่ได้จัดเก็บ",
+    HIDDEN: "ปกปิด",
+}
+_BREAKS: Final = {"method": "เปลี่ยนวิธีวัด", "area": "เปลี่ยนเขตพื้นที่"}
+
+
+def data_result(dataset: Dataset, unit: str, live: Live) -> Result:
+    """Run a query up to its `period`, or else the latest one. A chart with too many series becomes a table."""
+    main = main_series(dataset, unit, id_parameter(live, "series"))
+    if main is None or not (every := compared(dataset, unit, main, live.query)):
+        return UNAVAILABLE
+    view = live.view if live.view in views_for(live.query, unit, len(every)) else View.TABLE
+    series = every[:MAX_ROWS]
+    values = list(dataset.values(series))
+    last = parameter(live, "period") or _latest(values, main)
+    periods = sorted({one.period for one in values if one.period <= last})[-_PERIODS.get(view, 1) :]
+    if last not in periods:
+        return UNAVAILABLE
+    shown = {(one.series, one.period): one for one in values if one.period in periods}
+    selection = _Selection(live.query, unit, dataset.description.unit, main, series, periods, shown)
+    caption = f"{dataset.description.title} {selection.scope()} {span_text(periods, main.period_kind)}"
+    notes = [", ".join(dict.fromkeys(one.source.name for one in shown.values())), *selection.notes()]
+    if len(every) > len(series):
+        notes.append(f"แสดง {len(series)} จาก {len(every):,} รายการ")
+    if view == View.TABLE:
+        return Result(caption, "; ".join(notes), table=selection.table())
+    return Result(caption, "; ".join(notes), chart=to_json(selection.chart(view, caption)))
+
+
+def _latest(values: Sequence[PublicValue], main: ReleasedSeries) -> str:
+    """Prefer the latest period in which the main series and another one can be compared."""
+    known = [one for one in values if one.number is not None or one.status == HIDDEN]
+    own, others = ({one.period for one in known if (one.series is main) == wanted} for wanted in (True, False))
+    return max(own & others or own or others, default="")
+
+
+@dataclass(frozen=True, slots=True)
+class _Selection:
+    query: str
+    home: str
+    unit: str  # of measure
+    main: ReleasedSeries
+    series: Sequence[ReleasedSeries]
+    periods: Sequence[str]
+    values: Mapping[tuple[ReleasedSeries, str], PublicValue]
+
+    def scope(self) -> str:
+        if self.query == "groups":
+            columns = (name for one in self.series for name in sorted({*one.dimensions} - {REPEAT}))
+            # A column code such as "Attribute" does not belong in a Thai caption.
+            names = "และ".join(dict.fromkeys("รายการ" if name.isascii() else name for name in columns))
+            return f"{self.main.area_name} จำแนกตาม{names or 'รายการ'}"
+        return " ".join((*self.main.dimensions.values(), _SCOPES.get(self.query, self.main.area_name)))
+
+    def notes(self) -> Iterator[str]:
+        if any(one.status == HIDDEN for one in self.values.values()):
+            yield "ปกปิดบางค่าเพื่อมิให้ระบุตัวบุคคลได้"
+        for one in self._breaks():
+            yield f"{one.label}เมื่อ {period_text(one.at.isoformat())} ค่าก่อนและหลังจึงเปรียบเทียบกันไม่ได้"
+
+    def table(self) -> Table:
+        rows = [
+            number_row([self._label(one)], [self._text(one, when) for when in self.periods], bold=self._stands_out(one))
+            for one in self.series
+        ]
+        group = f"หน่วยนับ: {self.unit}" if self.unit else "ช่วงเวลา"
+        return number_table([_HEADINGS.get(self.query, "รายการ")], group, list(map(period_text, self.periods)), rows)
+
+    def chart(self, view: str, title: str) -> Chart:
+        if view == View.LINE:
+            lines = (Line(self._label(one), tuple(self._points(one))) for one in self.series)
+            return LineChart(title, tuple(lines), self.unit, self._breaks())
+        latest = [(one, *self._value(one, self.periods[-1])) for one in self.series]
+        areas = [Area(it.area, self._label(it), number, self._stands_out(it), note) for it, number, note in latest]
+        if view == View.MAP:
+            return AreaMap(title, tuple(areas), self.unit, self.home if self.query == "districts" else "")
+        if self.query == "districts":
+            areas.sort(key=lambda one: (one.value is None, -(one.value or 0)))
+        bars = tuple(Bar(one.label, one.value, one.highlighted, one.note) for one in areas)
+        return BarChart(title, bars, self.unit, _HEADINGS.get(self.query, "รายการ"))
+
+    def _points(self, series: ReleasedSeries) -> Iterator[Point]:
+        for period in self.periods:
+            number, note = self._value(series, period)
+            is_provisional = number is not None and bool(note)
+            yield Point(first_day(period, series.period_kind), period_text(period), number, is_provisional, note)
+
+    def _breaks(self) -> tuple[Break, ...]:
+        kind = self.main.period_kind
+        start, end = first_day(self.periods[0], kind), last_day(self.periods[-1], kind)
+        found = {(dt.date.fromisoformat(day), cause) for one in self.series for day, cause in one.breaks.items()}
+        return tuple(Break(day, _BREAKS[cause]) for day, cause in sorted(found) if start < day <= end)
+
+    def _label(self, series: ReleasedSeries) -> str:
+        if self.query == "groups":
+            return " · ".join(series.dimensions.values()) or "รวม"
+        return series.label if self.query == "trend" else series.area_name
+
+    def _stands_out(self, series: ReleasedSeries) -> bool:
+        if self.query == "groups":
+            return series.is_total or not series.dimensions
+        return self.query != "trend" and series.area == self.home
+
+    def _value(self, series: ReleasedSeries, period: str) -> tuple[Decimal | None, str]:
+        value = self.values.get((series, period))
+        return (value.number, _NOTES.get(value.status, "ไม่มีข้อมูล")) if value else (None, "ไม่มีข้อมูล")
+
+    def _text(self, series: ReleasedSeries, period: str) -> str:
+        number, note = self._value(series, period)
+        return note if number is None else format_trimmed(number) + (f" ({note})" if note else "")

@@ -1,0 +1,41 @@
+"""Keeps the hash of a draft in step with releases, so that a page opened before a release cannot seal it unnoticed."""
+
+from __future__ import annotations
+
+import datetime as dt
+import hashlib
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.organization.geography import provinces_around
+from workflows.plans.content.models import ContentObject
+from workflows.plans.content.objects.values import Kind
+from workflows.plans.content.storage.sealing import LIVE_MARK, bytes_of, file_of
+from workflows.plans.editions.lifecycle import files_changed, hold, last_edition
+from workflows.plans.models import Document, Edition, PlanFile
+from workflows.plans.states import FINAL_STATES, EditionState
+
+
+def follow_release(session: Session, catalogue: str, now: dt.datetime) -> None:
+    """Update the drafts that may use a catalogue in which a measure was just released or withdrawn."""
+    units = [catalogue, *provinces_around(catalogue)]
+    plans = select(Document).where(Document.unit.in_(units), Document.state.not_in(FINAL_STATES))
+    for document in session.scalars(plans.order_by(Document.id).with_for_update(key_share=True)).all():
+        if (edition := last_edition(session, document)) is not None:
+            hold(session, edition)
+            if edition.state == EditionState.DRAFT and (file := file_of(session, edition)):
+                refresh_draft(session, file, now)
+
+
+def refresh_draft(session: Session, file: PlanFile, now: dt.datetime) -> None:
+    """Hash a draft's content again if it has live blocks or results of decision tables. Its author stays the same."""
+    chapters = select(ContentObject.uid).filter_by(document_id=file.document_id, kind=Kind.SECTION)
+    is_live = session.scalar(chapters.where(ContentObject.body.contains(LIVE_MARK)).limit(1)) is not None
+    if not is_live and not session.get_one(Document, file.document_id).is_action_plan:
+        return
+    written = bytes_of(session, file)
+    if (sha256 := hashlib.sha256(written).hexdigest()) != file.sha256:
+        file.sha256, file.size, file.copied = sha256, len(written), False
+        session.flush()
+        files_changed(session, session.get_one(Edition, file.edition_id), now=now)

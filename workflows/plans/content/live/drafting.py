@@ -1,0 +1,113 @@
+"""Drafts chapters from the data catalogue and from task answers. It only appends, and skips what the plan has."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from sqlalchemy import ColumnElement, func, select
+
+from workflows.core.richtext.blocks import Block, BlockKind
+from workflows.data.models import Measure, Series, Value, is_current
+from workflows.imports.readers.values.areas import PROVINCE
+from workflows.organization.geography import provinces_around
+from workflows.plans.content.live.building import View, live_of
+from workflows.plans.content.live.datasets import Dataset, cited_measures, current_dataset, list_measures
+from workflows.plans.content.live.resolving import measure_of
+from workflows.plans.content.live.series import main_series, offered
+from workflows.plans.content.live.task_answers import waiting_answers
+from workflows.plans.content.new_plan.dated_tables import rows_for
+from workflows.plans.content.objects.kinds import Section
+from workflows.plans.content.objects.tree import Content, Frame, Item
+from workflows.plans.content.storage.working_copy import WorkingCopy, uid_of, writing
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+MAX_MEASURES: Final = 40
+_TREND_POINTS: Final = 3
+
+
+class Drafted(NamedTuple):
+    """The chapters that a draft changed, with their titles by id, and whether further measures remain."""
+
+    chapters: dict[str, str]
+    has_more: bool
+
+
+def draft_data_chapter(uow: UnitOfWork, plan_key: str) -> Drafted:
+    """Add live blocks for up to `MAX_MEASURES` measures that the plan does not show yet, released ones first."""
+    with writing(uow, plan_key) as copy:
+        session, unit = uow.session, copy.frame.unit
+        measures = list_measures(session, not_shown(copy.content()), limit=MAX_MEASURES + 1)
+        cited = cited_measures(session, unit, [one.id for one in measures])
+        blocks: dict[str, list[Block]] = {"profile": [], "comparison": []}
+        for measure in measures[:MAX_MEASURES]:
+            if dataset := current_dataset(session, cited[measure.id]):
+                for holds, block in _blocks(measure.id, dataset, unit):
+                    blocks[holds].append(block)
+        return Drafted(_append(copy, blocks), len(measures) > MAX_MEASURES)
+
+
+def add_task_answers(uow: UnitOfWork, plan_key: str) -> dict[str, str]:
+    """Copy the analysis and the survey into their chapters as ordinary text. Return the changed chapters."""
+    with writing(uow, plan_key) as copy:
+        return _append(copy, waiting_answers(uow, copy.document, copy.content()))
+
+
+def not_shown(content: Content) -> ColumnElement[bool]:
+    """Return the condition that a measure of the unit describes its area, has several numbers and is in no block."""
+    shown = {measure_of(block.live) for one in content.every(Section) for block in one.body.blocks}
+    unit = content.frame.unit
+    areas = [unit, *provinces_around(unit)]
+    in_district = func.substr(Series.within, 1, PROVINCE).in_([one.removeprefix("TH-") for one in areas])
+    series = select(Series.id).where(Series.measure_id == Measure.id, Series.latest_period.is_not(None))
+    own = series.where(Series.area.in_(areas) | Series.within.in_(areas) | in_district)
+    numbers = series.join(Value, Value.series_id == Series.id).where(Value.number.is_not(None), is_current())
+    second = numbers.offset(1).limit(1).scalar_subquery()
+    return (Measure.catalogue == unit) & Measure.id.not_in(shown) & own.exists() & second.is_not(None)
+
+
+def purpose_of(frame: Frame, chapter: Section) -> str:
+    """Return what a standard chapter holds according to `chapters.csv`, or an empty string."""
+    rows = rows_for("chapters.csv", frame, level=frame.level)
+    return next((row["holds"] for row in rows if row["holds"] and row["title"] in chapter.name), "")
+
+
+def _blocks(measure_id: int, dataset: Dataset, unit: str) -> Iterator[tuple[str, Block]]:
+    main = main_series(dataset, unit)
+    assert main is not None
+    views = {query: views[0] for query, views in offered(dataset, unit, main).items() if query != "provinces"}
+    if (points := sum(one.number is not None for one in dataset.values([main]))) < _TREND_POINTS:
+        views["trend"] = View.TABLE
+    if main.area != unit and views.keys() & {"districts", "nearby"}:
+        views = {query: view for query, view in views.items() if query in {"districts", "nearby"}}
+    elif "groups" in views or (points <= 1 and len(views) > 1):
+        del views["trend"]
+    for query, view in views.items():
+        live = live_of(query, view, measure=measure_id, series=main.series_id)
+        yield "comparison" if query == "nearby" else "profile", Block(kind=BlockKind.LIVE, live=live)
+
+
+def _append(copy: WorkingCopy, blocks: Mapping[str, Sequence[Block]]) -> dict[str, str]:
+    changed = {}
+    for holds in filter(blocks.get, blocks):
+        number = rows_for("chapters.csv", copy.frame, level=copy.frame.level, holds=holds)[0]["number"]
+        chapter = _chapter(copy, copy.content(), number)
+        key = uid_of(chapter.uid, *(one.id for one in chapter.body.blocks))
+        added = (replace(one, id=one.id or uid_of(key, index)) for index, one in enumerate(blocks[holds]))
+        copy.change(chapter.uid, replace(chapter.body, blocks=(*chapter.body.blocks, *added)))
+        changed[chapter.uid] = chapter.body.name
+    return changed
+
+
+def _chapter(copy: WorkingCopy, content: Content, number: str) -> Item[Section]:
+    """Find a standard chapter by its title or its original id, or else add it."""
+    title = rows_for("chapters.csv", copy.frame, level=copy.frame.level, number=number)[0]["title"]
+    uid, above = uid_of(copy.frame.plan, number), number.rpartition(".")[0]
+    if found := [one for one in content.every(Section) if title in one.body.name or one.uid == uid]:
+        return min(found, key=lambda one: (title not in one.body.name, len(one.body.name)))
+    new = Item(uid=uid, body=Section(name=title), parent=_chapter(copy, content, above).uid if above else None)
+    copy.add(new)
+    return new

@@ -1,0 +1,222 @@
+"""Draws the plan's own projects and requested money. Each amount counts once, so every table adds up to the total."""
+
+from __future__ import annotations
+
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from decimal import Decimal
+from typing import Final
+
+from workflows.core.charts import Area, AreaMap, Bar, BarChart, to_json
+from workflows.core.fiscal_years import to_buddhist_year
+from workflows.core.money import format_baht, to_baht
+from workflows.core.richtext.blocks import Align, Live, Table
+from workflows.core.richtext.grid import table_of
+from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, full_name
+from workflows.organization.geography import provinces
+from workflows.plans.content.live.building import (
+    MAX_BARS,
+    MAX_ROWS,
+    UNAVAILABLE,
+    Result,
+    View,
+    number_row,
+    number_table,
+    parameter,
+    span_text,
+    text_cell,
+)
+from workflows.plans.content.objects.kinds import Activity, Issue, Project
+from workflows.plans.content.objects.tree import Content, Item
+from workflows.plans.content.objects.values import Part, Stage
+from workflows.plans.content.projects.budget_totals import unread_amounts
+from workflows.plans.content.projects.project_issues import issue_ids_of, issues_of
+
+PLAN_QUERIES: Final[Mapping[str, tuple[View, ...]]] = {
+    "money_by_issue": (View.TABLE, View.BARS),
+    "money_by_year": (View.BARS, View.TABLE),
+    "money_by_office": (View.TABLE, View.BARS),
+    "money_by_district": (View.MAP, View.BARS, View.TABLE),
+    "projects": (View.TABLE,),
+}
+_HEADINGS: Final = {
+    "money_by_issue": "ประเด็นการพัฒนา",
+    "money_by_year": "ปีงบประมาณ",
+    "money_by_office": "หน่วยดำเนินการ",
+    "money_by_district": "อำเภอ",
+}
+_SOURCE: Final = "คำนวณจากโครงการในแผนฉบับนี้"
+_TOTAL: Final = "รวมทั้งสิ้น"
+_UNDATED: Final = 99_999  # stands for a missing year, and sorts after all others
+_NO_YEAR: Final = "ไม่ระบุปี"
+
+
+@dataclass(slots=True)
+class _Group:
+    label: str = ""
+    area: str = ""
+    money: Counter[int] = field(default_factory=Counter)  # satang by year
+    projects: set[str] = field(default_factory=set)
+
+    @property
+    def baht(self) -> Decimal:
+        return to_baht(self.money.total())
+
+
+def plan_views(query: str, unit: str) -> list[View]:
+    """Return the views of a query. Only a province has a map of districts."""
+    return [view for view in PLAN_QUERIES[query] if view != View.MAP or unit in provinces()]
+
+
+def has_lost_issue(content: Content, live: Live) -> bool:
+    """Tell whether a query is limited to an issue that the plan no longer has."""
+    return parameter(live, "issue") not in {"", *(one.uid for one in content.every(Issue))}
+
+
+def plan_result(content: Content, live: Live) -> Result:
+    """Run a query on all projects, or on those of its `issue`."""
+    if has_lost_issue(content, live):
+        return UNAVAILABLE
+    issue, frame = parameter(live, "issue"), content.frame
+    projects = [one for one in content.every(Project) if not issue or issue in issue_ids_of(content, one)]
+    groups, heading = _groups(content, projects, live.query), _HEADINGS.get(live.query, "")
+    total = _sum(_TOTAL, groups)
+    years = sorted({*frame.years, *total.money})
+    subject = f"งบประมาณที่เสนอขอ จำแนกตาม{heading}" if heading else "บัญชีโครงการและงบประมาณ"
+    scope = f" ({content.items[issue].body.name})" if issue else ""
+    caption = f"{subject}{scope} {span_text([str(year) for year in years if year != _UNDATED], 'year')}"
+    source = "; ".join((_SOURCE, *_notes(content, projects, total.money)))
+    if live.view == View.TABLE or live.view not in plan_views(live.query, frame.unit):
+        rows = [*_at_most(groups, MAX_ROWS), total]
+        return Result(
+            caption, source, _by_year(rows) if live.query == "money_by_year" else _table(heading, rows, years)
+        )
+    if live.view == View.BARS:
+        bars = tuple(Bar(one.label, one.baht) for one in _at_most(groups, MAX_BARS))
+        return Result(caption, source, chart=to_json(BarChart(caption, bars, "บาท", heading)))
+    if rest := sum(one.money.total() for one in groups if not one.area):
+        source += f"; แผนที่ไม่รวม {_amount_cell(rest)} บาท ที่ดำเนินการหลายอำเภอ นอกจังหวัด หรือไม่ระบุอำเภอ"
+    return Result(caption, source, chart=to_json(AreaMap(caption, _districts(frame.unit, groups), "บาท", frame.unit)))
+
+
+def _money(content: Content, project: Item[Project]) -> Counter[int]:
+    """Return a project's satang by year, or its stated total if it has no yearly amounts."""
+    money, stated = content.money(project.uid), project.body.stated_total
+    return Counter({_UNDATED: stated} if stated and not any(money.values()) else money)
+
+
+def _notes(content: Content, projects: Sequence[Item[Project]], total: Counter[int]) -> Iterator[str]:
+    if undated := total[_UNDATED]:
+        yield f"ยอดรวมนับเงินที่ไม่ระบุปี {_amount_cell(undated)} บาท ซึ่งยังไม่อยู่ในวงเงินรายปีของแผน"
+    if outside := sum(total[year] for year in total.keys() - {_UNDATED, *content.frame.years}):
+        yield f"ยอดรวมนับเงินนอกช่วงปีของแผน {_amount_cell(outside)} บาท"
+    money = {one.uid: _money(content, one) for one in projects}
+    if excess := sum(max(it.body.stated_total - money[it.uid].total(), 0) for it in projects if it.body.stated_total):
+        yield f"ไม่รวม {_amount_cell(excess)} บาท ที่ยอดรวมของโครงการระบุไว้เกินผลรวมรายปี"
+    if unread := sum(unread_amounts(content, uid) for uid in money if _UNDATED not in money[uid]):
+        yield f"ไม่รวมจำนวนเงินที่อ่านไม่ได้ {unread} รายการ"
+
+
+def _groups(content: Content, projects: Sequence[Item[Project]], query: str) -> list[_Group]:
+    if query == "projects":
+        return [_Group(one.body.name, "", _money(content, one), {one.uid}) for one in projects]
+    if query == "money_by_year":
+        return _years(content, projects)
+    groups: defaultdict[str, _Group] = defaultdict(_Group)
+    for project in projects:
+        for names, money in _shares(content, project, query):
+            other = ("หลาย" if names else "ไม่ระบุ") + _HEADINGS[query]
+            key, label = names.popitem() if len(names) == 1 else (other, other)
+            group = groups[key]
+            group.label, group.area = group.label or label, key if f"TH-{key[:PROVINCE]}" == content.frame.unit else ""
+            group.projects.add(project.uid)
+            group.money.update(money)
+    order = sorted(groups, key=lambda key: (content.places.get(key, len(content.items)), -groups[key].baht))
+    return [groups[key] for key in order]
+
+
+def _shares(content: Content, project: Item[Project], query: str) -> Iterator[tuple[dict[str, str], Counter[int]]]:
+    """Yield the names and money of each activity. A total without a year belongs to all activities together."""
+    activities = [one.body for one in content.parts(project.uid, Activity)] or [Activity()]
+    if _UNDATED in (whole := _money(content, project)):
+        yield {key: name for one in activities for key, name in _names(content, project, one, query).items()}, whole
+        return
+    for activity in activities:
+        money: Counter[int] = Counter()
+        for amount in activity.money:
+            if amount.stage is Stage.ASKED:
+                money[amount.year] += amount.satang
+        yield _names(content, project, activity, query), money
+
+
+def _years(content: Content, projects: Sequence[Item[Project]]) -> list[_Group]:
+    groups = defaultdict(_Group, {year: _Group() for year in content.frame.years})
+    for project in projects:
+        for year, satang in _money(content, project).items():
+            groups[year].money[year] += satang
+            groups[year].projects.update([project.uid] if satang else [])
+    return [_sum(_year_text(year, "พ.ศ. "), [groups[year]]) for year in sorted(groups)]
+
+
+def _names(content: Content, project: Item[Project], activity: Activity, query: str) -> dict[str, str]:
+    """Return by key the issues, leading offices or districts of an activity, which default to its project's."""
+    if query == "money_by_issue":
+        issues = dict((it, it) if isinstance(it, str) else (it.uid, it.body.name) for it in issues_of(content, project))
+        return {" ".join(sorted(issues)): " + ".join(sorted(issues.values()))} if issues else {}
+    if query == "money_by_office":
+        own, inherited = ([it for it in body.parties if it.part is Part.LEADS] for body in (activity, project.body))
+        return {one.unit or one.name: one.name or one.unit or "" for one in own or inherited}
+    codes = {(one.area or "")[:DISTRICT] for one in activity.places or project.body.places}
+    return {code: full_name(code) for code in codes} if any(map(str.isdecimal, codes)) else {}
+
+
+def _districts(unit: str, groups: Iterable[_Group]) -> tuple[Area, ...]:
+    from geothai import districts
+
+    money = {one.area: one.baht for one in groups}
+    codes = sorted(one.code for one in districts(unit.removeprefix("TH-")))
+    return tuple(Area(code, full_name(code), money.get(code, Decimal(0))) for code in codes)
+
+
+def _sum(label: str, groups: Iterable[_Group]) -> _Group:
+    total = _Group(label)
+    for one in groups:
+        total.money.update(one.money)
+        total.projects |= one.projects
+    return total
+
+
+def _at_most(groups: list[_Group], limit: int) -> list[_Group]:
+    rest = groups[limit - 1 :]
+    return [*groups[: limit - 1], _sum(f"อื่น ๆ อีก {len(rest):,} รายการ", rest)] if len(rest) > 1 else groups
+
+
+def _table(heading: str, groups: Sequence[_Group], years: Sequence[int]) -> Table:
+    rows = []
+    for position, one in enumerate(groups, 1):
+        is_total = position == len(groups)
+        amounts = [*(_amount_cell(one.money[year]) for year in years), _amount_cell(one.money.total())]
+        if heading:
+            rows.append(number_row([one.label], [f"{len(one.projects):,}", *amounts], bold=is_total))
+        else:
+            rows.append(number_row(["" if is_total else str(position), one.label], amounts, bold=is_total))
+    columns = [*map(_year_text, years), "รวม"]
+    return number_table([heading, "จำนวนโครงการ"] if heading else ["ที่", "โครงการ"], "งบประมาณ (บาท)", columns, rows)
+
+
+def _by_year(groups: Sequence[_Group]) -> Table:
+    header = [text_cell(one, Align.CENTER) for one in ("ปีงบประมาณ", "จำนวนโครงการ", "งบประมาณ (บาท)")]
+    rows = (
+        number_row([one.label], [f"{len(one.projects):,}", _amount_cell(one.money.total())], bold=one is groups[-1])
+        for one in groups
+    )
+    return table_of([header, *rows], header_rows=1)
+
+
+def _year_text(year: int, prefix: str = "") -> str:
+    return _NO_YEAR if year == _UNDATED else f"{prefix}{to_buddhist_year(year)}"
+
+
+def _amount_cell(satang: int) -> str:
+    return format_baht(satang) if satang else "–"

@@ -1,0 +1,115 @@
+"""Fills live blocks with their charts and tables, from released data and the plan's own projects only."""
+
+from __future__ import annotations
+
+import datetime as dt
+import hashlib
+from collections.abc import Callable, Iterable, Sequence
+from dataclasses import replace
+from functools import cache
+from typing import Final, cast
+
+import orjson
+from sqlalchemy.orm import Session
+
+from engine import Cache
+from workflows.core.richtext.blocks import Block, Live
+from workflows.plans.content.live.building import UNAVAILABLE, Result, View, id_parameter
+from workflows.plans.content.live.data_blocks import data_result
+from workflows.plans.content.live.datasets import Cited, cited_measures, released_dataset
+from workflows.plans.content.live.plan_blocks import PLAN_QUERIES, plan_result
+from workflows.plans.content.live.series import DATA_QUERIES
+from workflows.plans.content.models import ContentObject
+from workflows.plans.content.objects.codec import dumps, plain, read
+from workflows.plans.content.objects.kinds import Body, Section
+from workflows.plans.content.objects.rows import Stored, item_of
+from workflows.plans.content.objects.tree import Content, Frame, Item
+from workflows.plans.content.objects.values import Kind
+from workflows.plans.content.storage.sealing import has_live_blocks
+
+# Every save hashes the resolved file. The keys contain the hash of the data, so no entry can become stale.
+_results: Final = Cache[tuple[str, str, Live], Result](5_000, weigh=lambda it: len(it.table.rows) if it.table else 10)
+_frozen: Final = Cache[tuple[str, Frame, Block], str](4_000_000, weigh=len)
+_items: Final = Cache[tuple[str, str | None, str], tuple[int, Item[Body]]](4_000_000, weigh=lambda one: one[0])
+
+
+def measure_of(live: Live | None) -> int:
+    """Return the id of the measure that a query reads, or 0."""
+    return id_parameter(live, "measure") if live and live.query in DATA_QUERIES else 0
+
+
+def resolve(session: Session, content: Content, blocks: Iterable[Block]) -> tuple[Block, ...]:
+    """Return blocks of a working copy as sealing would keep them."""
+    blocks, unit = tuple(blocks), content.frame.unit
+    cited = cited_measures(session, unit, {measure_of(one.live) for one in blocks})
+    return tuple(_resolved(session, unit, one, cited.get(measure_of(one.live)), lambda: content) for one in blocks)
+
+
+def resolve_content(session: Session, content: Content) -> Content:
+    """Do the same for a whole working copy, so that it can be compared with a sealed edition."""
+    chapters = {
+        one.uid: replace(one, body=replace(one.body, blocks=resolve(session, content, one.body.blocks)))
+        for one in content.every(Section)
+        if any(block.live for block in one.body.blocks)
+    }
+    return content.saying(chapters) if chapters else content
+
+
+def resolve_rows(
+    session: Session, frame: Frame, rows: Sequence[ContentObject], at: dt.datetime | None
+) -> list[ContentObject]:
+    """Do the same for the rows of a canonical file, with the releases of now or of an earlier moment."""
+    bodies = {row.uid: orjson.loads(row.body) for row in rows if has_live_blocks(row)}
+    places = [
+        (body["blocks"], index, read(Block, one))
+        for body in bodies.values()
+        for index, one in enumerate(body["blocks"])
+        if "live" in one
+    ]
+    cited = cited_measures(session, frame.unit, {measure_of(block.live) for *_, block in places}, at)
+    others = [row for row in rows if row.kind != Kind.SECTION]
+    content = cache(lambda: Content(frame, map(_item, others)))
+    plan_hash = cache(lambda: hashlib.sha256(orjson.dumps([(it.uid, it.parent, it.body) for it in others])).hexdigest())
+
+    def frozen(block: Block) -> str:
+        own = cited.get(measure_of(block.live))
+        key = (own.release.sha256 if own and own.release else plan_hash(), frame, block)
+        return _frozen.get_or_load(key, lambda: dumps(plain(_resolved(session, frame.unit, block, own, content))))
+
+    for blocks, index, block in places:
+        blocks[index] = orjson.Fragment(frozen(block))
+    return [_with_body(row, dumps(bodies[row.uid])) if row.uid in bodies else row for row in rows]
+
+
+def released_result(session: Session, unit: str, live: Live, cited: Cited | None) -> Result:
+    """Run a catalogue query on the measure's public release."""
+    if cited is None or (release := cited.release) is None:
+        return UNAVAILABLE
+    key = (release.sha256, unit, live)
+    return _results.get_or_load(key, lambda: data_result(released_dataset(session, release), unit, live))
+
+
+def filled(block: Block, result: Result) -> Block:
+    """Return a live block with a result. Only a typed caption is kept; the source is always automatic."""
+    assert block.live is not None
+    live = replace(block.live, automatic_caption=not block.caption)
+    if result.table and result is not UNAVAILABLE:
+        live = replace(live, view=View.TABLE.value)
+    caption = block.caption or result.caption
+    return replace(block, live=live, caption=caption, source=result.source, table=result.table, chart=result.chart)
+
+
+def _resolved(session: Session, unit: str, block: Block, cited: Cited | None, content: Callable[[], Content]) -> Block:
+    if block.live is None:
+        return block
+    if block.live.query in PLAN_QUERIES:
+        return filled(block, plan_result(content(), block.live))
+    return filled(block, released_result(session, unit, block.live, cited))
+
+
+def _item(row: ContentObject) -> Item[Body]:
+    return _items.get_or_load((row.uid, row.parent, row.kind + row.body), lambda: (len(row.body), item_of(row)))[1]
+
+
+def _with_body(row: ContentObject, body: str) -> ContentObject:
+    return cast("ContentObject", Stored._make(getattr(row, name) for name in Stored._fields)._replace(body=body))

@@ -1,0 +1,70 @@
+"""Chooses the series that a catalogue query compares, and the views that suit them."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Final
+
+from workflows.data.imports.conversion import REPEAT
+from workflows.data.queries.series import wider_areas
+from workflows.data.releases.models import ReleasedSeries
+from workflows.imports.readers.values.areas import DISTRICT, PROVINCE
+from workflows.organization.geography import CAPITAL, cluster_of, provinces, provinces_around
+from workflows.plans.content.live.building import MAX_BARS, View
+from workflows.plans.content.live.datasets import Dataset
+
+MAX_LINES: Final = 6
+DATA_QUERIES: Final[Mapping[str, tuple[View, ...]]] = {
+    "trend": (View.LINE, View.TABLE),
+    "groups": (View.TABLE, View.BARS, View.LINE),
+    "districts": (View.MAP, View.BARS, View.TABLE),
+    "nearby": (View.BARS, View.TABLE),
+    "provinces": (View.MAP, View.TABLE),
+}
+
+
+def own_first(dataset: Dataset, unit: str) -> list[ReleasedSeries]:
+    """Return all series, beginning with those of the unit and then those inside it."""
+    inside = tuple(code.removeprefix("TH-") for code in provinces_around(unit))
+    series = sorted(dataset.series, key=lambda it: REPEAT in it.dimensions)
+    return sorted(series, key=lambda it: (it.area != unit, not it.area.removeprefix("TH-").startswith(inside)))
+
+
+def main_series(dataset: Dataset, unit: str, series_id: int = 0) -> ReleasedSeries | None:
+    """Return the series with this id, or without an id the one that best describes the unit."""
+    return next((one for one in own_first(dataset, unit) if series_id in {0, one.series_id}), None)
+
+
+def compared(dataset: Dataset, unit: str, main: ReleasedSeries, query: str) -> list[ReleasedSeries]:
+    """Return the series that a query shows, in the order of a table."""
+    alike = [one for one in dataset.series if one.period_kind == main.period_kind]
+    if query == "groups":
+        groups = (one for one in alike if (one.area, one.area_name) == (main.area, main.area_name))
+        return sorted(groups, key=lambda one: one.is_total or not one.dimensions)
+    peers = {one.area: one for one in alike if one.area and one.dimensions == main.dimensions}
+    if query == "districts":
+        own = provinces_around(unit)
+        codes = sorted(code for code in peers if len(code) == DISTRICT and f"TH-{code[:PROVINCE]}" in own)
+    elif query == "nearby":
+        codes = [*provinces_around(cluster_of(unit) or unit), unit, *wider_areas(unit)]
+    elif query == "provinces":
+        codes = sorted({*provinces(), CAPITAL})
+    else:
+        return [main]
+    return [peers[code] for code in dict.fromkeys(codes) if code in peers]
+
+
+def views_for(query: str, unit: str, count: int) -> list[View]:
+    """Return the views that can draw this many series."""
+    fits = {
+        View.LINE: count <= MAX_LINES,
+        View.BARS: count <= MAX_BARS,
+        View.MAP: query == "provinces" or unit in provinces(),
+    }
+    return [view for view in DATA_QUERIES[query] if fits.get(view, True)]
+
+
+def offered(dataset: Dataset, unit: str, main: ReleasedSeries) -> dict[str, list[View]]:
+    """Return the queries that have something to compare, each with its views."""
+    counts = {query: len(compared(dataset, unit, main, query)) for query in DATA_QUERIES}
+    return {query: views_for(query, unit, count) for query, count in counts.items() if count > 1 or query == "trend"}

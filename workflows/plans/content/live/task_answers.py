@@ -1,0 +1,73 @@
+"""Turns the answers to the analysis and survey tasks into blocks."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from typing import TYPE_CHECKING, Final
+
+from workflows.core.form_values import lines, mapping, number, text, without_marker
+from workflows.core.richtext.blocks import Align, Block, BlockKind, Cell, Run
+from workflows.core.richtext.grid import cell_of, table_of
+from workflows.plans.content.objects.kinds import Section
+from workflows.plans.content.objects.tree import Content
+from workflows.plans.content.storage.working_copy import uid_of
+from workflows.plans.models import Document
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+SWOT: Final = {"strengths": "จุดแข็ง", "weaknesses": "จุดอ่อน", "opportunities": "โอกาส", "threats": "อุปสรรค"}
+_HISTORY: Final = 1_000
+_BULLET: Final = re.compile(r"[-•*]\s+")
+
+
+def waiting_answers(read: UnitOfWork, document: Document, content: Content) -> dict[str, list[Block]]:
+    """Return by task the blocks of answers that no chapter has yet. Edited blocks are recognised by their ids."""
+    if document.process_instance_id is None:
+        return {}
+    done = read.history.latest(str(document.process_instance_id), limit=_HISTORY, kinds=("task_completed",))
+    present = {block.id for one in content.every(Section) for block in one.body.blocks}
+    found = {}
+    for task, build in (("analysis", _analysis), ("survey", _survey)):
+        answers = mapping(next((line.details.get("variables") for line in done if line.element_id == task), None))
+        key = uid_of(task, number(answers, "respondents"), *(text(answers, name) for name in ("summary", *SWOT)))
+        blocks = [replace(one, id=uid_of(key, index)) for index, one in enumerate(build(answers))]
+        if blocks and present.isdisjoint(one.id for one in blocks):
+            found[task] = blocks
+    return found
+
+
+def _analysis(answers: Mapping[str, object]) -> Iterator[Block]:
+    yield from _paragraphs(text(answers, "summary"))
+    points = [[without_marker(one) for one in lines(text(answers, name))] for name in SWOT]
+    if any(points):
+        titles = [Run(text=f"{title} ({name.title()})", bold=True) for name, title in SWOT.items()]
+        cells = [_swot_cell(title, some) for title, some in zip(titles, points, strict=True)]
+        table = table_of([cells[:2], cells[2:]], widths=(300, 300))
+        yield Block(kind=BlockKind.TABLE, caption="ผลการวิเคราะห์สภาพแวดล้อม (SWOT)", table=table)
+
+
+def _swot_cell(title: Run, points: list[str]) -> Cell:
+    """Return a heading with its list, as in the editor's SWOT table. An empty item gives the cursor a place."""
+    items = [_block(one, BlockKind.NUMBERED) for one in points] or [Block(kind=BlockKind.NUMBERED)]
+    return cell_of([Block(runs=(title,), align=Align.CENTER), *items])
+
+
+def _survey(answers: Mapping[str, object]) -> Iterator[Block]:
+    if summary := text(answers, "summary"):
+        yield _block("ผลการสำรวจความคิดเห็นของประชาชน", BlockKind.HEADING)
+        if respondents := number(answers, "respondents"):
+            yield _block(f"การสำรวจมีผู้ตอบ {respondents:,} คน สรุปผลได้ดังนี้")
+        yield from _paragraphs(summary)
+
+
+def _paragraphs(typed: str) -> Iterator[Block]:
+    for line in filter(None, map(str.strip, typed.splitlines())):
+        bullet = _BULLET.match(line)
+        yield _block(line[bullet.end() :], BlockKind.BULLET) if bullet else _block(line)
+
+
+def _block(words: str, kind: BlockKind = BlockKind.PARAGRAPH) -> Block:
+    return Block(kind=kind, runs=(Run(text=words),))

@@ -1,0 +1,53 @@
+"""Hides from the public the data of a sealed edition that its owner has withdrawn since."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import replace
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from engine import Cache
+from workflows.core.richtext.blocks import Block
+from workflows.data.releases.models import Release
+from workflows.plans.content.live.building import UNAVAILABLE
+from workflows.plans.content.live.resolving import filled, measure_of
+from workflows.plans.content.objects.kinds import Body, Section
+from workflows.plans.content.objects.tree import Content, Item
+from workflows.plans.models import Edition, PlanFile
+
+_masked: Final = Cache[tuple[str, frozenset[int]], Content](8)
+
+
+def measures_in(items: Iterable[Item[Body]]) -> set[int]:
+    """Return the ids of the measures that the chapters among some objects show."""
+    chapters = (one.body for one in items if isinstance(one.body, Section))
+    return {measure_of(block.live) for one in chapters for block in one.blocks if block.live} - {0}
+
+
+def without_withdrawn(session: Session, file: PlanFile, content: Content) -> Content:
+    """Return the content of a sealed file with a notice in place of withdrawn data.
+
+    A later release does not bring the sealed numbers back, because they may be the reason for the withdrawal.
+    """
+    if not (cited := measures_in(content.every(Section))):
+        return content
+    sealed_at = select(Edition.sealed_at).filter_by(id=file.edition_id).scalar_subquery()
+    query = select(Release.measure_id).where(Release.measure_id.in_(cited), Release.withdrawn)
+    if withdrawn := frozenset(session.scalars(query.where(Release.recorded_at >= sealed_at))):
+        return _masked.get_or_load((file.sha256, withdrawn), lambda: _mask(content, withdrawn))
+    return content
+
+
+def _mask(content: Content, measures: frozenset[int]) -> Content:
+    def shown(block: Block) -> Block:
+        if block.live is None or measure_of(block.live) not in measures:
+            return block
+        return filled(replace(block, caption="") if block.live.automatic_caption else block, UNAVAILABLE)
+
+    chapters = content.every(Section)
+    return content.saying(
+        {one.uid: replace(one, body=replace(one.body, blocks=tuple(map(shown, one.body.blocks)))) for one in chapters}
+    )

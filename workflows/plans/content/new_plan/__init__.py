@@ -1,0 +1,1 @@
+"""These modules fill a new plan with default chapters, previous results and content copied from other plans."""

@@ -1,0 +1,79 @@
+"""Brings the previous plan's results and lessons into a draft. The evaluation package supplies both through a hook."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Callable, Sequence
+from dataclasses import replace
+from typing import TYPE_CHECKING, Final, NamedTuple, TypeAlias
+
+from sqlalchemy.orm import Session
+
+from workflows.core.calendar import day_of
+from workflows.core.hooks import Hook
+from workflows.plans.content.new_plan.dated_tables import rows_for
+from workflows.plans.content.objects.kinds import Section
+from workflows.plans.content.objects.tree import Content, Frame, Item
+from workflows.plans.content.objects.values import Block, BlockKind, Run
+from workflows.plans.content.storage.working_copy import WorkingCopy, new_uid, uid_of, writing
+from workflows.plans.models import Document
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+Line: TypeAlias = tuple[BlockKind, str]
+
+
+class ResultSource(NamedTuple):
+    """The functions that read evaluations."""
+
+    lines: Callable[[Session, Document, dt.date], Sequence[Line]]  # the first is a heading that names the period
+    open_lessons: Callable[[Session, str], int]
+
+
+RESULT_SOURCE: Final = Hook[ResultSource]("result source")
+
+
+def open_lessons(session: Session, plan_key: str) -> int:
+    """Count the lessons that a plan has not answered."""
+    source = RESULT_SOURCE.find()
+    return source.open_lessons(session, plan_key) if source else 0
+
+
+def results_title(frame: Frame) -> str:
+    """Return the title of the chapter that holds the results so far."""
+    return rows_for("chapters.csv", frame, level=frame.level, holds="results")[0]["title"]
+
+
+def results_chapter(content: Content) -> Item[Section] | None:
+    """Return that chapter, if the plan has it."""
+    title = results_title(content.frame)
+    return next((one for one in content.every(Section) if title in one.body.name), None)
+
+
+def refresh_results(uow: UnitOfWork, plan_key: str) -> str | None:
+    """Run `add_results` on a plan that the actor may write."""
+    with writing(uow, plan_key) as copy:
+        return add_results(uow, copy)
+
+
+def add_results(uow: UnitOfWork, copy: WorkingCopy) -> str | None:
+    """Replace earlier lines about the same period. Return the chapter's uid, or None if there are no results."""
+    source = RESULT_SOURCE.find()
+    lines = source.lines(uow.session, copy.document, day_of(uow.now)) if source else ()
+    if not lines:
+        return None
+    prefix = uid_of(lines[0][1])[:-6]
+    blocks = tuple(
+        Block(id=f"{prefix}{place:06x}", kind=kind, runs=(Run(text=text),)) for place, (kind, text) in enumerate(lines)
+    )
+    if (chapter := results_chapter(copy.content())) is None:
+        title = results_title(copy.frame)
+        chapter = Item(uid=new_uid(), body=Section(name=title, blocks=blocks), unseen=True)
+        copy.add(chapter)
+    else:
+        old = chapter.body.blocks
+        start = next((place for place, one in enumerate(old) if one.id.startswith(prefix)), len(old))
+        rest = (one for one in old[start:] if not one.id.startswith(prefix))
+        copy.change(chapter.uid, replace(chapter.body, blocks=(*old[:start], *blocks, *rest)), seen=False)
+    return chapter.uid

@@ -1,0 +1,39 @@
+"""What a project of an annual action plan states beside its brief."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Annotated, Final
+
+from workflows.plans.content.objects.rule_facts import Facts
+
+PARTS: Final = range(1, 3)
+ORDER_KEYS: Final = range(-(2**53), 2**53)
+BASIS_UID: Final = "annual-basis"
+_NO_FACTS: Final = Facts()
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Evidence:
+    """A note, a file in the file store, or both, showing that a project is ready in one respect."""
+
+    topic: str
+    note: str = ""
+    file_name: str = ""
+    sha256: str = ""
+    size: int = 0
+    media_type: str = ""
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Request:
+    """A project's request for one year's budget."""
+
+    part: Annotated[int, PARTS] = 2
+    flagship: bool = False
+    ministry: str = ""  # its name; the request then goes to that ministry and is outside the envelope
+    administration: bool = False  # the administration budget, which has no rank
+    from_plan: bool = False  # it was picked from the development plan
+    order: Annotated[int, ORDER_KEYS] | None = None  # sparse; projects without one come last
+    facts: Facts = _NO_FACTS
+    evidence: tuple[Evidence, ...] = ()

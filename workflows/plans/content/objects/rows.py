@@ -1,0 +1,216 @@
+"""The rows of a working copy: read in their order, as objects, and as the canonical file."""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from collections.abc import Iterable, Mapping
+from dataclasses import fields
+from functools import lru_cache
+from typing import Any, Final, NamedTuple, Protocol, TypeVar, cast
+
+import orjson
+from sqlalchemy import ColumnElement, bindparam, select
+from sqlalchemy.orm import Session
+
+from engine import Cache, Prepared
+from workflows.core.fiscal_years import to_common_year
+from workflows.plans.content.models import ContentObject
+from workflows.plans.content.objects.codec import dumps, encoded, plain, read
+from workflows.plans.content.objects.kinds import BODIES, Body
+from workflows.plans.content.objects.tree import Content, Frame, Item, Node, Origin, by_parent, walk
+from workflows.plans.content.objects.values import Block, Kind, Run
+from workflows.plans.models import Cycle, Document
+
+SCHEMA: Final = 2
+"""Of the canonical file. Sealed files are never migrated: a field may be added, anything else needs a new number."""
+_ADDED_FIELDS: Final = {one.name for one in (*fields(Block), *fields(Run))} - {
+    "id",
+    "kind",
+    "runs",
+    "text",
+    "bold",
+    "italic",
+}
+_NEEDS_SCHEMA_2: Final = re.compile(f'"(?:(?:{"|".join(sorted(_ADDED_FIELDS))})":|kind":"section_break")')
+MOST_OBJECTS: Final = 20_000
+_LARGEST_KEPT: Final = 3_000_000
+_ENTRY: Final = b'{"body":'
+"""Begins each object of a file and nothing else: keys are sorted, no value has such a field, texts escape quotes."""
+_ORDER: Final = {str(kind): place for place, kind in enumerate(Kind)}
+_YEARS: Final = Prepared(
+    select(Cycle.plan_from, Cycle.plan_to, Cycle.fiscal_year).where(Cycle.id == bindparam("cycle"))
+)
+_previous: Final = Cache[Frame, tuple[Content, dict[bytes, Item[Body]]]](2)
+"""The file that was read last for a plan, and its objects by the hash of their JSON."""
+
+
+class Stored(NamedTuple):
+    """A row that is read as a `ContentObject` is, at a fraction of its cost."""
+
+    uid: str
+    kind: str
+    parent: str | None
+    position: int
+    body: str
+    derived_from: str | None
+    revision: int
+    unseen: bool
+
+
+STORED: Final = select(*(ContentObject.__table__.c[name] for name in Stored._fields)).where(
+    ContentObject.document_id == bindparam("plan")
+)
+
+
+class Placed(Node, Protocol):
+    """A row, as far as it says where its object stands."""
+
+    @property
+    def kind(self) -> str:
+        """Of its object."""
+        ...
+
+    @property
+    def position(self) -> int:
+        """Among those of its kind below its parent."""
+        ...
+
+
+P = TypeVar("P", bound=Placed)
+
+
+def frame_of(session: Session, document: Document) -> Frame:
+    """Return whose plan it is, and for which years."""
+    session.flush()
+    (years,) = _YEARS.rows(session.connection(), {"cycle": document.cycle_id})
+    first, last, fiscal = (to_common_year(year) for year in years.values())
+    return Frame(
+        plan=document.plan_key, unit=document.unit, level=document.level, first_year=first, last_year=last,
+        fiscal_year=fiscal,
+    )  # fmt: skip
+
+
+def rows_of(session: Session, document: Document, *only: ColumnElement[bool]) -> list[ContentObject]:
+    """Return the working copy of a plan or some of it, parents before their parts; at most `MOST_OBJECTS`."""
+    wanted = select(ContentObject).where(ContentObject.document_id == document.id, *only)
+    return in_order(session.scalars(wanted.execution_options(populate_existing=True)))
+
+
+def stored_rows(session: Session, document: Document) -> list[ContentObject]:
+    """Return the whole working copy like `rows_of`, but faster, as plain rows that cannot be changed."""
+    session.flush()
+    found = session.connection().execute(STORED, {"plan": document.id}).all()
+    return cast("list[ContentObject]", in_order(map(Stored._make, found)))
+
+
+def in_order(rows: Iterable[P]) -> list[P]:
+    """Return rows as a plan has them: each followed by its parts, these by kind and position."""
+    return list(walk(by_parent(sorted(rows, key=lambda row: (_ORDER[row.kind], row.position))), None))
+
+
+def item_of(row: ContentObject | Stored) -> Item[Body]:
+    """Return the object of a row."""
+    return Item(
+        uid=row.uid,
+        parent=row.parent,
+        body=read(BODIES[Kind(row.kind)], orjson.loads(row.body)),
+        derived_from=read(Origin, orjson.loads(row.derived_from)) if row.derived_from else None,
+        revision=row.revision,
+        unseen=row.unseen,
+    )
+
+
+def entry_of(row: ContentObject) -> dict[str, object]:
+    """Return an object as the file has it; its body is canonical already, and is not read."""
+    return {
+        "uid": row.uid,
+        "kind": row.kind,
+        "parent": row.parent,
+        "derived_from": orjson.Fragment(row.derived_from) if row.derived_from else None,
+        "body": orjson.Fragment(row.body),
+    }
+
+
+def schema_of(chapters: Iterable[str]) -> int:
+    """Return the lowest schema that holds these chapters' JSON, so that unchanged content keeps its hash."""
+    return SCHEMA if any(map(_NEEDS_SCHEMA_2.search, chapters)) else 1
+
+
+def as_file(frame: Frame, rows: Iterable[ContentObject], checks: object = None) -> bytes:
+    """Return ordered rows as the canonical file: the same content is the same bytes, in whichever edition."""
+    rows = list(rows)
+    schema = schema_of(row.body for row in rows if row.kind == Kind.SECTION)
+    file = {"schema": schema, "frame": plain(frame), "objects": [entry_of(row) for row in rows]}
+    return encoded({**file, "checks": checks} if checks else file)
+
+
+def file_of_items(frame: Frame, items: Iterable[Item[Body]]) -> bytes:
+    """Return the same of objects that are no rows."""
+    entries = [
+        {"uid": one.uid, "kind": one.body.kind, "parent": one.parent}
+        | {"derived_from": plain(one.derived_from), "body": plain(one.body)}
+        for one in items
+    ]
+    schema = schema_of(dumps(one["body"]) for one in entries if one["kind"] == Kind.SECTION)
+    return encoded({"schema": schema, "frame": plain(frame), "objects": entries})
+
+
+class Cut(NamedTuple):
+    """An object of a canonical file whose body has not been read."""
+
+    uid: str
+    kind: str
+    parent: str | None
+    rest: bytes  # all that follows `_ENTRY`, with a comma behind
+
+    def entry(self) -> Mapping[str, Any]:
+        """Return it as the file has it."""
+        return cast("Mapping[str, Any]", orjson.loads(_ENTRY + self.rest[:-1]))
+
+
+def cut_up(file: bytes) -> tuple[Frame, dict[str, Cut]]:
+    """Return the frame of a canonical file and its objects by uid; only where each stands is read."""
+    head, *rests = file.split(_ENTRY)
+    if rests:
+        rests[-1] = rests[-1].rpartition(b"]")[0] + b","
+    ends = orjson.loads(b"[{%b]" % b",{".join(one[one.rindex(b'"kind":') : -1] for one in rests)) if rests else ()
+    cuts = {end["uid"]: Cut(end["uid"], end["kind"], end["parent"], one) for end, one in zip(ends, rests, strict=True)}
+    return read(Frame, orjson.loads(head.rpartition(b',"objects":')[0] + b"}")["frame"]), cuts
+
+
+def from_file(file: bytes) -> Content:
+    """Return what a canonical file says; the few of usual size that were read last are not read again."""
+    return _read_lately(file) if len(file) <= _LARGEST_KEPT else read_file(file)
+
+
+def read_file(file: bytes) -> Content:
+    """Return the same without keeping it, which would push an edition out."""
+    said = orjson.loads(file)
+    return Content(read(Frame, said["frame"]), map(item_in, said["objects"]))
+
+
+def item_in(entry: Mapping[str, Any]) -> Item[Body]:
+    """Return an object as a canonical file has it."""
+    return Item(
+        uid=entry["uid"],
+        parent=entry["parent"],
+        body=read(BODIES[Kind(entry["kind"])], entry["body"]),
+        derived_from=read(Origin, entry["derived_from"]) if entry["derived_from"] else None,
+    )
+
+
+@lru_cache(maxsize=4)
+def _read_lately(file: bytes) -> Content:
+    """Read a file, and reuse the objects and project checks that it shares with the plan's previously read file."""
+    data = orjson.loads(file)
+    frame, entries = read(Frame, data["frame"]), data["objects"]
+    previous, known = _previous.get(frame) or (None, {})
+    items = {}
+    for entry in entries:
+        digest = hashlib.sha256(orjson.dumps(entry)).digest()
+        items[digest] = known.get(digest) or item_in(entry)
+    same_order = previous is not None and list(previous.items) == [entry["uid"] for entry in entries]
+    content = Content(frame, items.values(), after=previous if same_order else None)
+    _previous.put(frame, (content, items))
+    return content

@@ -1,0 +1,21 @@
+"""The action of the process `plan-part`, and what its diagram must keep."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from workflows.organization.assignees import PART_OF_A_PLAN
+from workflows.processes.contracts import Action, FixedRole, Ground, Reason, single_task
+
+HAND_IN: Final = Action("part.hand_in", "write_part")
+_WRITING: Final = Reason(
+    Ground.RECORD,
+    "An office can write its part only while this step is open, and hands it in there.",
+    "หน่วยงานเขียนส่วนของตนได้เฉพาะเมื่อขั้นตอนนี้เปิดอยู่ และส่งงานที่ขั้นตอนนี้",
+)
+_OFFICE: Final = Reason(
+    Ground.PRIVACY,
+    "Only the office that was given the part may read and write it in the unpublished draft.",
+    "เฉพาะหน่วยงานที่ได้รับมอบหมายเท่านั้นที่อ่านและเขียนส่วนนั้นในร่างที่ยังไม่เผยแพร่ได้",
+)
+CONTRACT: Final = single_task(PART_OF_A_PLAN, HAND_IN, _WRITING, FixedRole(HAND_IN, _OFFICE))

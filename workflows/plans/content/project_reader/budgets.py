@@ -1,0 +1,113 @@
+"""The money of a project, and how to read it from a cell that holds one amount or several."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, field
+from typing import Final
+
+from workflows.core.thai import canonical
+from workflows.imports.readers.sheets import Value
+from workflows.imports.readers.values.amounts import CLOSING_MARK, GROUPED_BY_POINT, read_money
+from workflows.imports.readers.values.years import CALLED, split_years
+
+_PIECE: Final = re.compile(
+    rf"(?P<each>ปีละ|ต่อปี|/ ?ปี)|(?P<years>(?:(?:{CALLED} ?){{1,3}}(?:\d\d){{1,2}}|25\d\d(?= ?[-–:=)]| \d))"
+    rf"(?: ?(?:[-–]|ถึง) ?(?:{CALLED} ?){{0,3}}(?:25)?\d\d)?(?![\d.]|,\d))"
+    rf"|(?P<amount>\d(?:[\d,]*\d)?(?:\.\d+)?{CLOSING_MARK}? ?(?:(?:พัน|หมื่น|แสน|ล้าน)*บาท|(?:พัน|หมื่น|แสน|ล้าน)+|ลบ\.)?)"
+    r"|(?P<total>รวม(?:ทั้งสิ้น)?(?: ?\d ปี)?)|งบประมาณ|วงเงิน|จำนวน|เป็นเงิน|และ|[ :=,;()/–-]"
+)
+_WITH_REMARK: Final = re.compile(r"(?P<amount>[^(\n]+)(?:\n\(?|\()(?:งบ|เงิน|อบ[ตจ]|เทศบ|อุดหนุน|ข้อบัญญัติ)[^\d๐-๙]*")
+_NEGATIVE: Final = re.compile(r"-\d[\d,.]*(?: ?บาท)?")
+_LONGEST: Final = 600
+
+
+@dataclass(slots=True)
+class Money:
+    """What a row says of money, in satang."""
+
+    years: dict[int, int | None] = field(default_factory=dict)
+    total: int | None = None
+    unreadable: dict[str, str] = field(default_factory=dict)
+    """What stands in cells that cannot be read, by field: `money.2028`, `total`."""
+
+    @property
+    def is_told(self) -> bool:
+        """Whether there is any amount."""
+        return self.total is not None or any(amount is not None for amount in self.years.values())
+
+    @property
+    def of_years(self) -> int:
+        """The sum of the years."""
+        return sum(amount or 0 for amount in self.years.values())
+
+    @property
+    def amount(self) -> int:
+        """The written total, or else the sum of the years."""
+        return self.of_years if self.total is None else self.total
+
+    def add(self, other: Money) -> None:
+        """Add the money of a further row."""
+        for year, amount in other.years.items():
+            self.years[year] = _plus(self.years.get(year), amount)
+        self.total = _plus(self.total, other.total)
+        self.unreadable |= other.unreadable
+
+
+def sum_of(parts: Iterable[Money]) -> Money:
+    """Return the money of several rows together."""
+    money = Money()
+    for part in parts:
+        money.add(part)
+    return money
+
+
+def one_amount(value: Value, scale: int) -> int | None:
+    """Return money that is not negative; `2.500` baht is none, as its point may part the thousands."""
+    if isinstance(value, str) and scale == 1 and GROUPED_BY_POINT.fullmatch(canonical(value)):
+        return None
+    amount = read_money(value, scale=scale)
+    if amount is None and isinstance(value, str) and (found := _WITH_REMARK.fullmatch(value)):
+        return one_amount(found["amount"], scale)  # The funding source follows the amount.
+    return amount if amount is not None and amount >= 0 else None
+
+
+def several_amounts(text: str, scale: int) -> Money | None:
+    """Return the money of `รวม 5 ล้านบาท (ปี 2571: 1 ล้านบาท, ปี 2572-2575 ปีละ 1 ล้านบาท)`; None if any of it is unclear."""
+    text = canonical(text)
+    if len(text) > _LONGEST or _PIECE.sub("", text) or _NEGATIVE.fullmatch(text):
+        return None
+    pieces = [(found.lastgroup, found[0]) for found in _PIECE.finditer(text) if found.lastgroup]
+    told = [(kind, words) for kind, words in pieces if kind in ("years", "amount")]
+    if told and told[-1][0] == "years":  # each year stands behind its amount
+        told.reverse()
+    is_rate = any(kind == "each" for kind, _words in pieces)
+    money, years = Money(), list[int]()
+    for kind, words in told:
+        if kind == "years":
+            if years:
+                return None
+            years = split_years(words)[0]
+            continue
+        amount = one_amount(words.strip(), scale)
+        if amount is None or money.years.keys() & years:
+            return None
+        if len(years) == 1 or (years and is_rate):
+            money.years |= dict.fromkeys(years, amount)
+        elif money.total is None and (years or not is_rate or len(told) > 1):
+            money.total = amount
+        else:
+            return None
+        years = []
+    return Money(dict(sorted(money.years.items())), money.total) if money.is_told else None
+
+
+def _plus(one: int | None, other: int | None) -> int | None:
+    return other if one is None else one + (other or 0)
+
+
+def sums_of(money: Money) -> Mapping[int | str, int]:
+    """Return what a row adds to totals: by year, as its `total`, and as the sum of its `years`."""
+    years: dict[int | str, int] = {year: amount or 0 for year, amount in money.years.items()}
+    return {**years, "total": money.amount, "years": money.of_years}

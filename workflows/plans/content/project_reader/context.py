@@ -1,0 +1,43 @@
+"""What the titles and the name of a sheet say about all of its projects: year, office, district and issue."""
+
+from __future__ import annotations
+
+import re
+from typing import Final
+
+from workflows.core.thai import canonical
+from workflows.imports.readers.values.areas import DISTRICT, Areas
+from workflows.imports.readers.values.office_headings import is_office
+from workflows.imports.readers.values.years import split_years
+
+_DATED: Final = re.compile(r"(?:วันที่|ข้อมูล ?ณ|ครั้งที่|ฉบับที่ ?\d+ ?/|ระเบียบ|พระราช)(?:(?!ปี).){0,80}?25\d\d")
+_FISCAL: Final = re.compile(r"(?:ประจำปี|ปีงบ)[^\d]{0,20}\d{2,4}(?: ?(?:[-–—]|ถึง)[^\d]{0,8}\d{2,4})?")
+_CALLS_YEAR: Final = re.compile(r"ปี|พ\.? ?ศ|งบ|fy|year|^25\d\d$", re.IGNORECASE)
+_SHORT_YEAR: Final = re.compile(r"งบ(?:ประมาณ)? ?(?=[6-9]\d$)")
+_OFFICE_LABEL: Final = re.compile(r"(?:ชื่อ)?(?:หน่วย(?:ดำเนิน)?งาน|ส่วนราชการ)(?:ที่|รับผิดชอบ|ขอ|เสนอ|หลัก)*(?: ?: ?| )")
+_NO_OFFICE: Final = re.compile(r"อำเภอ|อ\.|จังหวัด|กลุ่ม(?!งาน)|ส่วน|หน่วย|งาน|คณะกรรมการ|กองทุน")
+_AFTER_OFFICE: Final = re.compile(r" (?:อำเภอ|อ\.|จังหวัด|จ\.|ประจำปี|ปีงบ|โทร).*")
+
+
+def year_in(title: str) -> int | None:
+    """Return the one fiscal year that a title names. The date of a report or a regulation is not one."""
+    text = _SHORT_YEAR.sub("ปี ", _DATED.sub("", canonical(title)))
+    if not _CALLS_YEAR.search(text):
+        return None
+    found = (split_years(part)[0] for part in (" ".join(_FISCAL.findall(text)), text))
+    return next((years[0] for years in found if len(years) == 1), None)
+
+
+def office_in(title: str) -> str | None:
+    """Return the office that a title consists of, or names after a label."""
+    if label := _OFFICE_LABEL.match(title):
+        return _AFTER_OFFICE.sub("", title[label.end() :]).strip(" .…") or None
+    return _AFTER_OFFICE.sub("", title) if is_office(title) and not _NO_OFFICE.match(title) else None
+
+
+def district_in(title: str, areas: Areas) -> str | None:
+    """Return the code of the district or tambon that a title names without doubt."""
+    found = [areas.in_text(title, may_be_bare=False)]
+    if not title.isdecimal():
+        found.append(areas.by_name(title, (DISTRICT,)))
+    return next((one.area for one in found if one.area and one.area.isdecimal() and not one.doubt), None)

@@ -1,0 +1,164 @@
+"""Combines the rows of one project into its line."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+
+from workflows.core.money import format_whole_baht
+from workflows.imports.readers.figures import PLACE
+from workflows.imports.readers.findings import Code, Finding, Place
+from workflows.imports.readers.interpretation.choices import CellRef
+from workflows.imports.readers.interpretation.model import Check
+from workflows.imports.readers.values.areas import CALLED, Areas, full_name
+from workflows.imports.readers.values.outliers import jumps
+from workflows.plans.content.project_reader import headings as heads
+from workflows.plans.content.project_reader.budgets import Money, sum_of
+from workflows.plans.content.project_reader.record_starts import CONTINUED, is_sub_item
+from workflows.plans.content.project_reader.records import ProjectLine
+from workflows.plans.content.project_reader.row_kinds import Entry
+from workflows.plans.content.project_reader.totals import Ledger, Total
+
+Stated = tuple[str, CellRef]
+"""A value from a title or from the name of a sheet, with its source."""
+
+
+@dataclass(slots=True)
+class Draft:
+    """A project while its rows are being collected."""
+
+    entries: list[Entry]
+    groups: Mapping[str, str]
+    context: Mapping[str, Stated]
+    texts: dict[str, str] = field(default_factory=dict)
+    money: Money = field(default_factory=Money)
+    district: str | None = None
+    """The area to use if the project names none."""
+
+    @property
+    def at(self) -> Place:
+        """Its first row."""
+        return self.entries[0].cells.at
+
+    @property
+    def years(self) -> list[int]:
+        """The years that its rows name or tick."""
+        return sorted({year for entry in self.entries for year in entry.years})
+
+    def combine(self) -> tuple[list[Check], list[Finding]]:
+        """Join texts and money. If the project has its own amount, its activities only break that amount down."""
+        head, *rest = self.entries
+        if not rest:
+            self.texts, self.money = {**self.groups, **head.texts}, head.money
+            return [], []
+        paid = [one for one in rest if one.money.is_told]
+        first_part = next((at for at, one in enumerate(rest) if _is_part(one, head, paid)), len(rest))
+        lines, parts = [head, *rest[:first_part]], rest[first_part:]
+        self.texts = {**self.groups, **_joined(lines, parts)}
+        self.money = sum_of(one.money for one in lines)
+        amounts = _without_breakdowns([one for one in parts if one.money.is_told or one.money.unreadable])
+        of_parts = sum_of(amounts)
+        is_marked = bool(parts) and is_sub_item(parts[0], head)
+        is_sum = self.money.amount == of_parts.amount and (len(amounts) > 1 or any(one.activity for one in parts))
+        if not self.money.amount or not (is_marked or (is_sum and not head.activity)):
+            self.money.add(of_parts)
+            return [], []
+        if is_sum and not self.money.of_years:
+            self.money.years = of_parts.years
+        source, name = CellRef(self.at.sheet, self.at.row), self.texts.get(heads.NAME, "")
+        whole = Total(source=source, text=name, money=self.money, scale=head.scale, spans=[(0, len(amounts))])
+        return Ledger(amounts, is_partial=True).verify([whole])
+
+    def line(self, areas: Areas, findings: list[Finding]) -> ProjectLine:
+        """Return the finished project, and report what is odd about it."""
+        at, texts = self.at, self.texts
+        if heads.NAME not in texts:
+            findings.append(Finding(code=Code.MISSING, at=at, field=heads.NAME))
+        if not self.money.unreadable:
+            findings += _money_findings(at, self.money)
+        place = _place(texts)
+        named = areas.in_text(place or texts.get(heads.NAME, ""), may_be_bare=place is not None)
+        if self.district and (named.area is None or named.doubt):
+            completed = f"{place or ''} {full_name(self.district)}".strip()
+            if not (within := areas.in_text(completed)).doubt:
+                place, named = completed, within
+        if place and named.doubt:
+            findings.append(Finding(code=named.doubt, at=at, field=PLACE, text=place))
+        return ProjectLine(
+            at=at,
+            set=texts.get(heads.SET),
+            name=texts.get(heads.NAME, ""),
+            programme=texts.get(heads.PROGRAMME),
+            issue=texts.get(heads.ISSUE),
+            indicator=texts.get(heads.INDICATOR),
+            unit=texts.get(heads.UNIT),
+            place=place,
+            area=named.area if place or not named.doubt else None,
+            money=self.money.years,
+            total=self.money.total,
+            source=texts.get(heads.SOURCE),
+            more={name: texts[name] for name in (heads.GUIDELINE, heads.POINT, *heads.BRIEF) if name in texts},
+        )
+
+
+def _is_part(entry: Entry, head: Entry, paid: Sequence[Entry]) -> bool:
+    """Tell an activity from a further line of the project, which may carry the project's only amount."""
+    if is_sub_item(entry, head):
+        return not (entry.is_wrapped and entry.name.startswith("-"))  # A name can wrap within "from - to".
+    is_described = bool(entry.name or entry.activity) and not entry.years
+    return is_described and entry.money.is_told and (head.money.is_told or len(paid) > 1)
+
+
+def _without_breakdowns(parts: Sequence[Entry]) -> list[Money]:
+    """Return the money of activities, without the sub-activities of one that has its own amount."""
+    amounts: list[Money] = []
+    parent: Entry | None = None
+    for part in parts:
+        if parent is None or (_depth(part) <= _depth(parent) and not part.is_breakdown):
+            parent = part
+            amounts.append(part.money)
+    return amounts
+
+
+def _depth(part: Entry) -> tuple[bool, bool, int]:
+    return part.name.startswith(("-", "•", "งบ")), "กิจกรรมย่อย" in part.name, (part.number or "").count(".")
+
+
+def _joined(lines: Sequence[Entry], parts: Sequence[Entry]) -> dict[str, str]:
+    """Return the texts of a project. Its activities only supply the fields that it lacks."""
+    pieces = {name: [text] for name, text in lines[0].texts.items()}
+    for entry in lines[1:]:
+        for name, text in entry.own_texts.items():
+            known = pieces.setdefault(name, [])
+            if not text.endswith(CONTINUED) and text not in (*known[:1], *known[-1:]):
+                known.append(text)
+    is_unbroken = True  # The project's other columns can continue beside a list of activities.
+    for entry in parts:
+        is_unbroken = is_unbroken and entry.is_wrapped
+        for name, text in entry.own_texts.items():
+            known = pieces.setdefault(name, [text])
+            if (name in heads.BRIEF or (is_unbroken and name != heads.NAME)) and text not in (*known[:1], *known[-1:]):
+                known.append(text)
+    return {name: ("\n" if name in heads.BRIEF else " ").join(texts) for name, texts in pieces.items() if texts}
+
+
+def _money_findings(at: Place, money: Money) -> Iterator[Finding]:
+    if not money.of_years:
+        if money.total:
+            yield Finding(code=Code.NO_YEAR, at=at, text=format_whole_baht(money.total))
+        if money.years or not money.total:
+            yield Finding(code=Code.NO_MONEY, at=at)
+    elif money.amount != money.of_years:
+        yield Finding(code=Code.SUM_MISMATCH, at=at, difference=money.amount - money.of_years, computed=money.of_years)
+    for year in jumps(dict(sorted(money.years.items()))):
+        yield Finding(code=Code.JUMP, at=at, field=f"money.{year}", text=format_whole_baht(money.years[year] or 0))
+
+
+def _place(said: Mapping[str, str]) -> str | None:
+    """Return the place in one text; a name out of a column of its own gets the word for its level."""
+    parts = [
+        text if CALLED.search(text) or (field == heads.VILLAGE and not text[0].isdigit()) else f"{called}{text}"
+        for field, called in heads.PARTS_OF_PLACE.items()
+        if (text := said.get(field))
+    ]
+    return " ".join(parts) or None

@@ -1,0 +1,131 @@
+"""The headings of lists of projects: of their columns, and of the groups in which projects stand."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection
+from typing import Final
+
+from workflows.core.thai import canonical
+from workflows.imports.readers.figures import (
+    COMMON_WORDS,
+    OF_DISTRICT,
+    OF_PROVINCE,
+    OF_TAMBON,
+    PLACE,
+    YEAR,
+    field_finder,
+)
+from workflows.imports.readers.tables import OF_YEAR
+
+NAME, SET, PROGRAMME, ISSUE, INDICATOR, UNIT, SOURCE = (
+    "name",
+    "set",
+    "programme",
+    "issue",
+    "indicator",
+    "unit",
+    "source",
+)
+VILLAGE, MONEY, TOTAL, ACTIVITY = "village", "money", "total", "activity"
+GUIDELINE, POINT = "guideline", "point"
+BRIEF: Final = ("reason", "objectives", "output", "outcome", "target_group")
+"""The texts of the form จ.1-1."""
+GROUPS: Final = (ISSUE, PROGRAMME, SET)
+"""From the largest to the smallest."""
+PARTS_OF_PLACE: Final = {PLACE: "", VILLAGE: "หมู่ที่ ", OF_TAMBON: "ตำบล", OF_DISTRICT: "อำเภอ", OF_PROVINCE: "จังหวัด"}
+TEXTS: Final = (NAME, *GROUPS, INDICATOR, UNIT, SOURCE, *PARTS_OF_PLACE, GUIDELINE, POINT, *BRIEF)
+LABELS: Final = (*TEXTS, ACTIVITY)
+
+_IN: Final = r"(?:หน่วย)?(?:ล้าน|แสน|หมื่น|พัน|1000|million|thousand)*(?:บาท|ลบ|baht|thb)?"
+_MONEY: Final = r"(?:งบประมาณ|งบฯ?|งปม|วงเงิน|จำนวนเงิน|เงิน|ค่าใช้จ่าย|คำขอ|ยอดเงิน|ประมาณการ|budget|amount|cost)"
+_STAGE: Final = (
+    r"(?:ที่|ตาม|จะ|เสนอ|ขอ|ได้|รับ|การ|สนับสนุน|จัดสรร|อนุมัติ|ตั้ง|ไว้|ใช้|ใน|แผน|พัฒนา|ท้องถิ่น|พรบ|(?:ข้อ|เทศ)บัญญัติ|จัดซื้อ|จัดจ้าง"
+    r"|จัดหา|หรือ|โดยประมาณ|ราคา|รายจ่าย|รายปี|จำแนก|โครงการ|ดำเนินการ|และ|ผ่านมา|มา"
+    r"|ดำเนินงาน|ลงทุน|บุคลากร|อุดหนุน|อื่น|กลุ่ม|จังหวัด|อปท|สมทบ|requested|planned|approved)"
+)
+_SPAN: Final = r"(?:ปี|พศ|งบประมาณ)*\d{4}(?:ถึง|พศ)*(?:25[4-9]\d|20[2-9]\d|[4-9]\d)"
+_ITS: Final = r"(?:(?:ของ)?โครงการ)?"
+_FITS: Final = r"(?:ที่|ความ)?(?:สอดคล้อง|เกี่ยวข้อง)?(?:กับ)?"
+
+field_of: Final = field_finder(
+    (
+        *COMMON_WORDS,
+        (SET, r"(?:ชื่อ)?(?:ชุด|กลุ่ม)โครงการ(?:สำคัญ|หลัก)?(?:flagship\w*)?|(?:project)?set|flagship(?:project|set)?"),
+        (
+            NAME,
+            r"(?:ชื่อ|รายชื่อ|รายการ)?(?:แผนงาน(?:และ)?)?โครงการ(?:สำคัญ|ย่อย|ที่เสนอ(?:ขอ)?|แบบย่อ)?(?:(?:และ|หรือ)?กิจกรรม(?:หลัก|สำคัญ)?)?",
+        ),
+        (
+            NAME,
+            (
+                r"(?:ชื่อ|ประเด็น|การพัฒนา|ยุทธศาสตร์|แนวทาง|แผนงาน|งาน|กิจกรรม|รายการ|หรือ)*"
+                r"โครงการ(?:สำคัญ|พัฒนา|งาน|กิจกรรม|รายการ|มาตรการ|หรือ)*"
+            ),
+        ),
+        (NAME, r"(?:ชื่อ)?(?:โครงการ|งาน|รายการ)+(?:ที่|จะ|ขอ|รับ|การ|สนับสนุน|จัด|ซื้อ|จ้าง|หรือ){2,}"),
+        (NAME, r"project(?:name|title)?|โครงการสำคัญflagship\w*"),
+        (
+            ACTIVITY,
+            r"(?:ชื่อ)?กิจกรรม(?:หลัก|ย่อย|สำคัญ)?|(?:ชื่อ)?รายการ|ชื่องาน|รายการจำนวนหน่วย|name|activity|(?:item)?description",
+        ),
+        (PROGRAMME, rf"(?:ชื่อ|ภายใต้)?แผนงาน(?:หลัก)?{_FITS}|program(?:me)?"),
+        (PROGRAMME, r"แผนงาน(?:และ|หรือ)?แนวทาง(?:การ)?(?:พัฒนา)?|แนวทาง(?:การ)?(?:พัฒนา)?(?:และ|หรือ)?แผนงาน"),
+        (GUIDELINE, rf"(?:ชื่อ|ภายใต้)?{_FITS}(?:แนวทาง(?:(?:การ)?พัฒนา)?|กลยุทธ์){_FITS}|guideline"),
+        ("reason", r"หลักการ(?:และ)?เหตุผล|เหตุผล(?:และ)?ความจำเป็น|ความเป็นมา|rationale"),
+        ("objectives", rf"วัตถุประสงค์{_ITS}|objectives?"),
+        ("output", rf"(?:เป้าหมาย)?ผลผลิต{_ITS}|outputs?"),
+        ("output", r"รายละเอียด(?:ของ)?กิจกรรม(?:ที่เกิดขึ้น)?(?:จากโครงการ)?"),
+        (ACTIVITY, r"(?:เป้าหมาย)?ผลผลิตของครุภัณฑ์|(?:ชื่อ|รายการ|รายละเอียด(?:ของ)?)?ครุภัณฑ์"),
+        ("outcome", rf"ผลลัพธ์(?:จากการดำเนิน(?:งาน)?)?{_ITS}|(?:ผล|ประโยชน์)ที่คาดว่าจะได้รับ|outcomes?"),
+        ("target_group", rf"กลุ่มเป้าหมาย{_ITS}(?:(?:และ)?ผู้(?:ได้)?รับประโยชน์)?|targetgroups?"),
+        (
+            ISSUE,
+            rf"{_FITS}(?:ประเด็น(?:การ)?(?:พัฒนา|ยุทธศาสตร์)?|ยุทธศาสตร์)(?:ของ)?(?:(?:กลุ่ม)?จังหวัด)?{_FITS}|(?:development)?issue",
+        ),
+        (
+            INDICATOR,
+            r"(?:ตัวชี้วัด|kpi|indicators?)(?:ของ|ความสำเร็จ|โครงการ|และ|ค่า|เป้าหมาย|ผลผลิต|ผลลัพธ์|kpi|ตาม|แผน|พัฒนา|จังหวัด|หลัก)*",
+        ),
+        (
+            UNIT,
+            r"(?:หน่วย(?:งาน)?|ส่วนราชการ|ผู้(?=รับ|ดำ)|(?=เจ้า))(?:ที่|ผู้|รับผิดชอบ|ดำเนิน(?:การ|งาน)|เจ้าของ|เจ้าภาพ|เสนอ|โครงการ|หลัก|ขอ|รับ|งบประมาณ|เงิน|การสนับสนุน)+",
+        ),
+        (UNIT, r"หน่วยงาน|ส่วนราชการ|(?:responsible|implementing|requesting)?(?:agency|unit|office)"),
+        (
+            SOURCE,
+            r"(?:แหล่ง|ที่มา|แหล่งที่มา)(?:ของ)?(?:งบประมาณ|งปม|งบ|เงิน|ทุน|เงินทุน|เงินงบประมาณ)|แหล่งที่มา|(?:funding|budget)?source",
+        ),
+        (POINT, r"(?:ค่า|จุด)?พิกัด(?:ทาง|ภูมิศาสตร์|ที่ตั้ง|โครงการ|gps|ละติจูด|ลองจิจูด)*|ละติจูดลองจิจูด|coordinates|latlong?"),
+        (VILLAGE, r"หมู่(?:ที่|บ้าน)?"),
+        (TOTAL, rf"{_MONEY}*(?:(?:ยอด)?รวม|ทั้งสิ้น|ทั้งหมด|ตลอดโครงการ|total)+(?:{_MONEY}|ทั้งสิ้น|\dปี)*(?:{_SPAN})?{_IN}"),
+        (TOTAL, rf"{_MONEY}*(?:{_SPAN}|\dปี){_IN}"),
+        (MONEY, rf"(?:กรอบ|(?:เสนอ)?ขอ(?:รับ|ตั้ง)?)?{_MONEY}(?:{_MONEY}|{_STAGE})*{_IN}|(?:เสนอขอ|ขอตั้ง){_IN}"),
+        (MONEY, rf"(?:ยอด|มูลค่า){_STAGE}+{_IN}"),
+        (MONEY, rf"(?:งบประมาณ|วงเงิน)?(?:คำขอ|ที่(?:เสนอ)?ขอ)(?:ตั้ง|งบประมาณ|ปี|พศ)*\d{{4}}{_IN}"),
+    )
+)
+
+_OF_GROUP: Final = re.compile(
+    r"(?:\d[\d.]*\)?\s*|[ก-จ]\. ?)?(?:(?P<set>(?:ชุด|กลุ่ม)โครงการ(?:สำคัญ)?|โครงการสำคัญ(?=\s*(?:ที่|:)))"
+    r"|(?P<issue>ประเด็น(?:การพัฒนา)?|ยุทธศาสตร์)"
+    r"|(?P<programme>แผนงาน(?!\s*(?:/|และ)?\s*โครงการ))|(?P<unit>หน่วย(?:ดำเนิน)?งาน(?=\s*:))|(?P<other>แนวทาง|กลยุทธ์|เป้าประสงค์))"
+    r"(?P<colon>\s*:\s*)?"
+)
+
+
+def is_enough(fields: Collection[str]) -> bool:
+    """Tell whether headings are those of projects: their names with money, or with two things more."""
+    has_money = any(field in (MONEY, TOTAL) or field.startswith(OF_YEAR) for field in fields)
+    if NAME in fields:
+        return has_money or len({*fields} & {*TEXTS, YEAR} - {*BRIEF}) > 2  # noqa: PLR2004
+    return ACTIVITY in fields and has_money and not {UNIT, PLACE, SOURCE}.isdisjoint(fields)
+
+
+def group_of(text: str) -> tuple[str, str] | None:
+    """Return which group a heading begins, `set`, `programme`, `issue`, `unit` or `other`, and its name as typed."""
+    found = _OF_GROUP.match(canonical(text))
+    if found is None:
+        return None
+    field = next(field for field in (*GROUPS, UNIT, "other") if found[field])
+    return field, text.partition(":")[2].strip() if found["colon"] else text

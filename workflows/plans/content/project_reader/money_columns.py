@@ -1,0 +1,187 @@
+"""Selects the columns that hold a project's planned money. A list often has other figures next to them."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from workflows.imports.readers.cells.ticks import are_marks
+from workflows.imports.readers.figures import REMARK
+from workflows.imports.readers.interpretation.choices import Aspect, Origin
+from workflows.imports.readers.tables import OF_YEAR, Column, plain_heading
+from workflows.imports.readers.values.amounts import named_scale, read_money
+from workflows.imports.readers.values.years import split_years
+from workflows.plans.content.project_reader import headings as heads
+from workflows.plans.content.project_reader.suggested_choices import Proposals
+
+FIRST, LAST, SUM = "first", "last", "sum"
+
+_NO_MONEY: Final = re.compile(r"เป้าหมาย|ผลผลิต|ตัวชี้วัด|ปริมาณ|หน่วยนับ|จำนวน(?!เงิน)|ร้อยละ|%|ระยะเวลา|รหัส|target")
+_NO_BUDGET: Final = re.compile(
+    r"(?<!แผนการ)(?<!แผน)เบิก|จ่ายจริง|ใช้จริง|ใช้ไป|ผลการ|เหลือ|สัญญา|ก่อหนี้|ราคากลาง|ต่อหน่วย|ปรับลด|โอนลด|โอนเพิ่ม|paid|spent|balance"
+)
+_ENACTED: Final = re.compile(r"บัญญัติ|พรบ|ได้รับ|จัดสรร|อนุมัติ|หลังโอน|approved|enacted")
+_REQUESTED: Final = re.compile(r"ขอ(?!ง)|ตามแผน")
+_SCHEDULE: Final = re.compile(
+    r"(?:ตค|พย|ธค|มค|กพ|มีค|เมย|พค|มิย|กค|สค|กย|[ก-๙]{3,6}(?:าคม|ายน)|กุมภาพันธ์|\d){1,8}|(?:ไตรมาส|งวด|q[1-4]).*"
+)
+_CATEGORY: Final = re.compile(r"ดำเนินงาน|ลงทุน|บุคลากร|อุดหนุน|รายจ่ายอื่น|รายจ่ายประจำ|งบประจำ")
+_FUNDER: Final = re.compile(r"จังหวัด|กระทรวง|กรม|อปท|อบ[จต]|ท้องถิ่น|เอกชน|สมทบ|อื่น|นอกงบ|รายได้")
+
+ByYear = Mapping[int | None, Sequence[Column]]
+
+
+@dataclass(frozen=True, slots=True)
+class MoneyColumns:
+    """The columns of a table that say how much a project costs, and when."""
+
+    amounts: ByYear
+    """The columns of one year are added up. The key None has the total, or the amount without a year."""
+    ticks: Mapping[int, int]
+    """The year of each column that is ticked instead of holding an amount."""
+    schedule: Sequence[Column]
+    """The months or quarters of an action plan."""
+    ignored: Sequence[Column]
+
+
+def select_money_columns(proposals: Proposals) -> MoneyColumns:
+    """Return the money columns. Enacted money is used only if there is no planned money, and payments never are."""
+    candidates = [one for one in proposals.table.columns if not one.is_hidden and _may_be_money(one, proposals)]
+    if not candidates:
+        unknown = (one for one in proposals.table.columns if one.field is None and not one.is_hidden)
+        candidates = [one for one in unknown if named_scale(one.heading)]
+    schedule = [one for one in candidates if is_schedule(one) and not one.is_chosen]
+    columns = [one for one in candidates if one not in schedule]
+    ticks = _year_ticks(columns, proposals)
+    columns = [one for one in columns if one.at not in ticks and (one.is_chosen or _is_budget(one))]
+    planned = [one for one in columns if one.is_chosen or not _is_enacted(one)]
+    if any(proposals.sample(one.at) for one in planned):
+        columns = planned
+    by_year: defaultdict[int | None, list[Column]] = defaultdict(list)
+    for column in columns:
+        by_year[year_of(column)].append(column)
+    amounts = _combine({year: _alternatives(same, proposals) for year, same in by_year.items()}, proposals)
+    if not amounts and (paid_in := [one for one in schedule if not are_marks(proposals.sample(one.at))]):
+        amounts = {None: paid_in}
+    used = {*ticks, *(one.at for same in amounts.values() for one in same)}
+    return MoneyColumns(amounts, ticks, schedule, [one for one in candidates if one.at not in used])
+
+
+def year_of(column: Column) -> int | None:
+    """Return the one year that a column's headings name; the lowest heading takes precedence."""
+    years = next((named for level in reversed(column.levels) if (named := split_years(level)[0])), [])
+    return years[0] if len(years) == 1 else None
+
+
+def _may_be_money(column: Column, proposals: Proposals) -> bool:
+    if column.field in (heads.MONEY, heads.TOTAL) or (column.field or "").startswith(OF_YEAR):
+        return True
+    if column.field == REMARK or column.is_chosen:
+        return False
+    if column.field is None:
+        bare = plain_heading(split_years(column.heading)[1])
+        is_headed = bool(year_of(column) and named_scale(column.heading)) or heads.field_of(bare) == heads.MONEY
+    else:  # A funder's name below the heading of the money.
+        above = {heads.field_of(plain_heading(level)) for level in column.levels[:-1]}
+        is_headed = not above.isdisjoint((heads.MONEY, heads.SOURCE))
+    cells = proposals.sample(column.at) if is_headed else []
+    return not are_marks(cells) and 2 * sum(read_money(cell) is not None for cell in cells) > len(cells)
+
+
+def is_schedule(column: Column) -> bool:
+    """Tell whether a column is a month or a quarter."""
+    return any(
+        _SCHEDULE.fullmatch(plain := plain_heading(split_years(level)[1])) and not plain.isdecimal()
+        for level in column.levels
+    )
+
+
+def _is_budget(column: Column) -> bool:
+    own = column.levels[-1] if column.levels else ""
+    is_called_money = named_scale(own) or heads.field_of(plain_heading(own)) == heads.MONEY
+    if not is_called_money and _NO_MONEY.search(own if named_scale(column.heading) else column.heading):
+        return False
+    is_named_stage = _REQUESTED.search(own) or _ENACTED.search(own)
+    return not _NO_BUDGET.search(plain_heading(own if is_named_stage else column.heading))
+
+
+def _is_enacted(column: Column) -> bool:
+    heading = plain_heading(column.heading)
+    return bool(_ENACTED.search(heading)) and not _REQUESTED.search(heading)
+
+
+def _year_ticks(columns: Sequence[Column], proposals: Proposals) -> dict[int, int]:
+    """Year columns are ticked if they hold only marks and another column has the amount."""
+    years = {one.at: year for one in columns if (year := year_of(one))}
+    cells = [cell for at in years for cell in proposals.sample(at)]
+    has_amount = any(proposals.sample(one.at) for one in columns if one.at not in years)
+    marks = [cell for cell in cells if not cell.isdecimal()] if {*cells} != {"1"} else cells
+    is_ticked = marks and 2 * len(marks) > len(cells) and are_marks(cells)
+    return years if has_amount and is_ticked else {}
+
+
+def _alternatives(columns: Sequence[Column], proposals: Proposals) -> Sequence[Column]:
+    """Return the columns of one year that remain after the user's choice and the year's own total are considered."""
+    if len(columns) == 1:
+        return columns
+    filled = [one for one in columns if proposals.sample(one.at)] or columns[:1]
+    filled = [one for one in filled if not are_marks(proposals.sample(one.at))] or filled
+    filled = [one for one in filled if any(map(str.isdigit, "".join(proposals.sample(one.at))))] or filled
+    totals = [one for one in filled if one.field == heads.TOTAL]
+    grand = [one for one in totals if len(one.levels) == min(len(total.levels) for total in totals)]
+    whole = [one for one in filled if not _is_share(one)]
+    is_broken_down = len(filled) - len(whole) > 1
+    return [one for one in filled if one.is_chosen] or grand or (is_broken_down and whole) or filled
+
+
+def _is_share(column: Column) -> bool:
+    heading = plain_heading(column.heading)
+    return bool(heading.startswith("แหล่ง") or _CATEGORY.search(heading))
+
+
+def _combine(by_year: ByYear, proposals: Proposals) -> ByYear:
+    """Add several columns of one year only if the file confirms that they are parts of one amount."""
+    rivals = [same for same in by_year.values() if len(same) > 1]
+    if not rivals:
+        return by_year
+    options = {
+        FIRST: {year: same[:1] for year, same in by_year.items()},
+        LAST: {year: same[-1:] for year, same in by_year.items()},
+        SUM: by_year,
+    }
+    columns = [one.at for same in by_year.values() for one in same]
+    rows = [
+        {at: amount for at in columns if at < len(row.values) and (amount := read_money(row.values[at]))}
+        for row in proposals.table.rows
+    ]
+    confirmed = [name for name, option in options.items() if _matches_row_totals(option, rows)]
+    overlap = any(sum(one.at in row for one in same) > 1 for row in rows for same in rivals)
+    are_copies = all(len({row.get(one.at) for one in same}) == 1 for row in rows for same in rivals)
+    source = proposals.heading_of(rivals[0][1])
+    if confirmed:
+        value = proposals.decide(Aspect.MONEY_COLUMNS, confirmed[0], source, options=options, origin=Origin.CHECKED)
+    elif not overlap or all(_are_named(_CATEGORY, same) for same in rivals):
+        value = proposals.decide(Aspect.MONEY_COLUMNS, SUM, source, options=options)
+    elif are_copies and not _are_named(_FUNDER, rivals[0]):
+        value = proposals.decide(Aspect.MONEY_COLUMNS, FIRST, source, options=options)
+    else:
+        guess = SUM if _are_named(_FUNDER, rivals[0]) else FIRST
+        named = ", ".join(one.heading for one in rivals[0])
+        value = proposals.ask("several_money_columns", Aspect.MONEY_COLUMNS, guess, source, options=options, text=named)
+    return options[value]
+
+
+def _are_named(kind: re.Pattern[str], columns: Sequence[Column]) -> bool:
+    """Tell whether each column's heading names a different expense category, or a different funder."""
+    names = {tuple(kind.findall(plain_heading(one.heading))) for one in columns}
+    return len(names - {()}) == len(columns)
+
+
+def _matches_row_totals(option: ByYear, rows: Sequence[Mapping[int, int]]) -> bool:
+    totals = option.get(None, ())
+    parts = [one.at for year, same in option.items() if year for one in same]
+    stated = [row for row in rows if totals[0].at in row] if len(totals) == 1 else []
+    return bool(stated) and all(abs(row[totals[0].at] - sum(row.get(at, 0) for at in parts)) <= 1 for row in stated)

@@ -1,0 +1,192 @@
+"""Follows the headings and totals of a sheet, to know the groups of each project and the rows of each total."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from typing import Final
+
+from workflows.core.thai import canonical
+from workflows.imports.readers.figures import OF_DISTRICT, YEAR
+from workflows.imports.readers.interpretation.choices import CellRef
+from workflows.imports.readers.values.amounts import SMALL, read_number
+from workflows.imports.readers.values.areas import Areas
+from workflows.plans.content.project_reader import headings as heads
+from workflows.plans.content.project_reader.context import district_in, office_in, year_in
+from workflows.plans.content.project_reader.drafts import Draft, Stated
+from workflows.plans.content.project_reader.record_starts import CONTINUED
+from workflows.plans.content.project_reader.row_kinds import CARRIED, Entry
+from workflows.plans.content.project_reader.scope import AREA, SHEET_YEAR
+from workflows.plans.content.project_reader.stated_totals import statement_in
+from workflows.plans.content.project_reader.totals import Span, Total
+
+_ALL: Final = "all"
+_LEVELS: Final = (_ALL, OF_DISTRICT, heads.UNIT, heads.ISSUE, "other", heads.PROGRAMME, heads.SET)
+_COUNTS: Final = re.compile(r"(?:รวม|จำนวน|ทั้งสิ้น|ทั้งหมด|[ (])*(?:โครงการ|รายการ|จำนวน)(?:รวม|ทั้งสิ้น|ทั้งหมด|โครงการ|[ ()])*")
+_COUNTED: Final = re.compile(r" ?(?:โครงการ|รายการ)$")
+_TRAILING_FIGURES: Final = re.compile(r"(?: ?\((?:จำนวน|รวม)?| จำนวน| รวม) ?\d+ ?โครงการ.*")
+
+
+class Outline:
+    """The state of one sheet. Projects and totals are appended to the lists of the whole file."""
+
+    def __init__(self, sheet: str | None, areas: Areas, drafts: list[Draft], totals: list[Total]) -> None:
+        self._areas, self._drafts, self._totals = areas, drafts, totals
+        self._groups: dict[str, str] = {}
+        self._since = {"file": 0, _ALL: len(drafts)}  # the first project of each open group
+        self._pending: list[tuple[str, Total, int]] = []  # totals above their rows: level, total, first project
+        self._running = {len(drafts): 0}  # the sum of the projects before each index
+        self._seen: set[str] = set()
+        self._context: dict[str, Stated] = {}
+        if sheet:
+            self._learn(sheet, CellRef(sheet), SHEET_YEAR)
+            if (group := heads.group_of(sheet)) and group[0] == heads.ISSUE:
+                self._context[heads.ISSUE] = (group[1], CellRef(sheet))
+
+    def _learn(self, text: str, source: CellRef, year_key: str = YEAR) -> None:
+        found = {year_key: year_in(text), heads.UNIT: office_in(text), AREA: district_in(text, self._areas)}
+        known = {key: value for key, (value, _source) in self._context.items()}
+        new = {key: (str(value), source) for key, value in found.items() if value and str(value) != known.get(key)}
+        if new:
+            self._context = self._context | new
+            self._since["title"] = len(self._drafts)
+
+    def new_page(self) -> None:
+        """Note that the header rows were repeated."""
+        self._since["page"] = len(self._drafts)
+
+    def heading(self, entry: Entry) -> None:
+        """Apply a title or the heading of a group. Its figures describe the rows below it."""
+        at, level = entry.cells.at, _ALL
+        texts = {} if entry.group else entry.cells.texts
+        for column, text in texts.items():
+            if not heads.group_of(text):
+                self._learn(text, CellRef(at.sheet, at.row, column))
+        for level, name in filter(None, (entry.group, *map(heads.group_of, texts.values()))):
+            self._begin(level, _TRAILING_FIGURES.sub("", name.removesuffix(CONTINUED).strip()))
+        total = self._figures(entry)
+        if total.money.is_told or (total.statement and total.text not in self._seen):
+            self._seen.add(total.text)
+            self._above(level, total)
+
+    def _above(self, level: str, total: Total) -> None:
+        count = len(self._drafts)
+        for pending, earlier, first in self._pending[-len(_LEVELS) :]:
+            if pending == level:
+                earlier.spans.append((first, count))
+        total.may_cover_file = level == _ALL
+        self._pending.append((level, total, count))
+
+    def _begin(self, level: str, name: str) -> None:
+        if self._groups.get(level) == name:
+            return
+        self.close(level)
+        count, began = len(self._drafts), self._since.get(level)
+        for smaller in _LEVELS[_LEVELS.index(level) + 1 :]:
+            since = self._since.get(smaller, 0)
+            # Offices and districts are listed within the other groups as often as around them.
+            is_within = level not in (OF_DISTRICT, heads.UNIT) or self._is_inside(smaller, level)
+            if began is not None and since < count and is_within:
+                self._groups.pop(smaller, None)
+        self._groups[level], self._since[level] = name, count
+
+    def _is_inside(self, inner: str, outer: str) -> bool:
+        order = list(self._since)
+        return inner in order and outer in order and order.index(inner) >= order.index(outer)
+
+    def close(self, level: str = _ALL) -> None:
+        """End a group and those within it, so that the totals above them know their rows."""
+        ended = set(_LEVELS[_LEVELS.index(level) :])
+        if level in (OF_DISTRICT, heads.UNIT):
+            ended = {one for one in ended if self._is_inside(one, level)}
+        ended |= {one for one in (OF_DISTRICT, heads.UNIT) if self._is_inside(one, level)}
+        while self._pending and self._pending[-1][0] in ended:
+            _level, total, first = self._pending.pop()
+            total.spans.append((first, len(self._drafts)))
+            self._totals.append(total)
+
+    def spans(self) -> list[Span]:
+        """Return the runs of projects that a total in the current row can cover."""
+        return [(first, len(self._drafts)) for first in {*self._since.values()}]
+
+    def total(self, entry: Entry) -> Total:
+        """Record a total row."""
+        total, count = self._figures(entry), len(self._drafts)
+        level = next((one for one in reversed(_LEVELS) if self._since.get(one) == count), None)
+        if level and not CARRIED.match(total.text):
+            self._above(level, total)
+            total.may_cover_file = count == self._since[_ALL]
+        else:
+            total.spans = self.spans()
+            if count > self._since[_ALL] and total.money.amount == self._running[count] - self._running[count - 1] > 0:
+                total.spans.append((count - 1, count))
+            self._totals.append(total)
+        if self._since.get("total") != count:  # Several total rows in a row cover the same projects.
+            self._since["previous total"], self._since["total"] = self._since.get("total", 0), count
+        return total
+
+    def note(self, entry: Entry) -> None:
+        """Record the figures of a note."""
+        total = self._figures(entry, is_note=True)
+        if total.statement:
+            total.spans, total.may_cover_file = self.spans(), True
+            self._totals.append(total)
+
+    def project(self, entry: Entry, written_once: Sequence[str]) -> Draft:
+        """Begin a project. A group in `written_once` also applies to the projects below it."""
+        self._groups |= {group: entry.texts[group] for group in written_once if group in entry.texts}
+        draft = Draft([entry], dict(self._groups), self._context)
+        before = self._drafts[-1] if self._drafts else None
+        for group in _LEVELS[1:]:
+            if before is None or _group(before, group) != _group(draft, group):
+                self._since[f"same {group}"] = len(self._drafts)
+        self._since.pop("previous total", None)
+        if entry.number == "1":
+            self._since["numbering"] = len(self._drafts)
+        self._running[len(self._drafts) + 1] = self._running[len(self._drafts)] + entry.money.amount
+        self._drafts.append(draft)
+        return draft
+
+    def extend(self, draft: Draft, entry: Entry) -> None:
+        """Add a further row to the last project."""
+        draft.entries.append(entry)
+        count = len(self._drafts)
+        if not draft.entries[0].money.amount:
+            self._running[count] += entry.money.amount
+
+    def is_sum(self, amount: int) -> bool:
+        """Tell whether an amount is the sum of a run of projects that ends here with one that has money."""
+        sums, end = self._running, len(self._drafts)
+        firsts = (first for first in self._since.values() if first in sums and first < end - 1)
+        return sums[end] > sums[end - 1] and any(sums[end] - sums[first] == amount for first in firsts)
+
+    def _figures(self, entry: Entry, *, is_note: bool = False) -> Total:
+        """Return the amounts, counts and sentences of a row that is no project."""
+        cells, year_at = entry.cells, entry.layout.year_at
+        label = next((text for text in cells.texts.values() if any(map(str.isalpha, text))), "")
+        numbers = {
+            at: number
+            for at, text in cells.texts.items()
+            if at in year_at and (number := read_number(_COUNTED.sub("", text))) is not None
+        }
+        sentence = " ".join(text for at, text in cells.texts.items() if at not in numbers or not entry.money.is_told)
+        source = CellRef(cells.at.sheet, cells.at.row, max(numbers, default=next(iter(cells.texts))))
+        total = Total(source=source, text=label, scale=entry.scale, statement=statement_in(sentence, is_note=is_note))
+        if is_note:
+            return total
+        total.year_columns = {year_at[at]: at for at in numbers}
+        most = (len(self._drafts) + len(entry.layout.proposals.table.rows)) * len(year_at) * 10
+        is_count = _COUNTS.fullmatch(canonical(label[:60])) or any(_COUNTED.search(cells.texts[at]) for at in numbers)
+        is_tiny = 0 < entry.money.amount < SMALL <= self._running[len(self._drafts)] // 10
+        is_count = is_count or (is_tiny and not label)
+        if numbers and is_count and all(one == int(one) and one <= most for one in numbers.values()):
+            total.counts, total.statement = {year_at[at]: int(one) for at, one in numbers.items()}, None
+        else:
+            total.money = entry.money
+        if (counted := cells.texts.get(entry.layout.name, "")).isdecimal() and len(counted) <= len("999") and label:
+            total.counts[None] = int(counted)
+        return total
+
+
+def _group(draft: Draft, level: str) -> str | None:
+    return draft.entries[0].texts.get(level) or draft.groups.get(level)

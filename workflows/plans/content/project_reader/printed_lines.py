@@ -1,0 +1,142 @@
+"""Finds page numbers and wrapped lines in a table that has one row for each printed line.
+
+A wrapped line can begin with any word, including that of a total, a heading or a note. Its position identifies it: it
+has no number or amount, and each of its texts is directly below a text of the same project.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from itertools import zip_longest
+from typing import Final
+
+from workflows.core.thai import canonical
+from workflows.imports.readers.figures import NUMBER
+from workflows.imports.readers.interpretation.model import RowRole
+from workflows.imports.readers.non_data_rows import is_note, is_signature
+from workflows.plans.content.project_reader import headings as heads
+from workflows.plans.content.project_reader.record_starts import CONTINUED
+from workflows.plans.content.project_reader.row_kinds import (
+    ACTIVITY,
+    CARRIED,
+    Entry,
+    is_page_title,
+    is_total_label,
+    unit_declared_by,
+)
+
+_PAGE: Final = re.compile(r"(?:[-–~] ?|หน้า(?:ที่)?[ |]*)?(\d{1,3})(?: ?[-–~]| ?(?:/|จาก) ?\d+)?")
+_FUNDING: Final = re.compile(r"(?:\(|งบ|เงิน|อบ[ตจ]|เทศบ|อุดหนุน)\D*|\D*\)")
+_LABEL: Final = re.compile(
+    r"\(?(?:หน่วย|ที่มา|หน่วยงาน) ?:|หมายเหตุ(?:[ :]|$)|\*|\.{3}|\(?(?:ลงชื่อ|นาย|นาง)|\(?แบบ ?[ก-ฮ]{1,2}\. ?\d"
+    r"|(?:รวม|จำนวน)\D*\d+ ?โครงการ|รวม(?:ทั้งสิ้น|เป็นเงิน|งบ).*บาท|ข้อมูล ?ณ"
+)
+_ORDINAL: Final = re.compile(r"\d+[.)]|[ก-จ]\.|\D{,30}(?:ที่ ?\d|:)")
+_SHORTEST_PAGE: Final = 10  # rows
+_FEWEST_LINES: Final = 4
+
+Merges = Mapping[int, Sequence[tuple[int, int]]]
+
+
+def mark_printed_lines(entries: Sequence[Entry], merges: Merges) -> None:
+    """Make page numbers notes, and set `is_wrapped` if wrapped lines are usual in the table."""
+    pages = _page_numbers(entries)
+    lines = set(_wrapped_lines(entries, pages, merges))
+    names = (one.cells.texts.get(one.layout.name, "") for one in entries if one.cells.at.row in lines)
+    if sum(not ACTIVITY.match(name) for name in names) < max(_FEWEST_LINES, len(entries) // 10):
+        lines = set()
+    follows_false_note = False
+    for entry in entries:
+        cells, was_note = entry.cells, entry.role is RowRole.NOTE
+        if entry.layout.proposals.chosen_role(cells.at.row):
+            continue
+        if cells.at.row in pages:
+            entry.role, entry.is_page_number, follows_false_note = RowRole.NOTE, True, was_note and bool(lines)
+        elif cells.at.row in lines:
+            values = {at: value for at, value in cells.values.items() if at not in entry.layout.year_at}
+            entry.cells = replace(cells, values=values)  # A note below an amount is not money.
+            entry.role, entry.is_wrapped, follows_false_note = RowRole.DATA, True, was_note
+        elif follows_false_note and was_note and not _begins_note([*cells.texts.values()]):
+            entry.role = RowRole.DATA
+        else:
+            follows_false_note = False
+
+
+def _begins_note(texts: Sequence[str]) -> bool:
+    return is_note(texts) or is_signature(texts, is_signed=False)
+
+
+def _page_numbers(entries: Sequence[Entry]) -> set[int]:
+    """Return the rows of page numbers. A bare number must be part of a sequence in its column."""
+    pages: set[int] = set()
+    seen: dict[tuple[int, int], int] = {}
+    for entry in entries:
+        *footer, (at, text) = entry.cells.texts.items()
+        if not all(is_page_title(one) for _at, one in footer) or not (found := _PAGE.fullmatch(canonical(text))):
+            continue
+        row, number = entry.cells.at.row, int(found[1])
+        if text.startswith("หน้า") or not (text[0].isdigit() or text[-1].isdigit()):
+            pages.add(row)
+        elif row - (before := seen.get((at, number - 1), row)) >= _SHORTEST_PAGE or before in pages:
+            pages |= {before, row}
+        seen[at, number] = row
+    return pages
+
+
+def _wrapped_lines(entries: Sequence[Entry], pages: set[int], merges: Merges) -> Iterator[int]:
+    above: Entry | None = None
+    next_row: int | None = None  # None after a page break
+    headings: set[str] = set()
+    plain_levels: set[str] = set()  # the levels whose headings have no ordinal in this table
+    for entry, following in zip_longest(entries, entries[1:]):
+        layout, row, texts = entry.layout, entry.cells.at.row, entry.cells.texts
+        first = next(iter(texts.values()))
+        if row in pages or row in layout.proposals.page_starts:
+            next_row = None
+        if row in pages or (len(texts) == 1 and first.removesuffix(CONTINUED).strip() in headings):
+            continue
+        has_money = any(at in texts and not _FUNDING.fullmatch(texts[at]) for at in layout.year_at)
+        if has_money or layout.number(entry.cells):
+            if layout.columns.get(NUMBER) not in texts and is_total_label(first):
+                next_row = next_row if CARRIED.match(first) else row  # A project can continue on the next page.
+                continue
+            above, next_row = entry if len(texts) > 1 else None, row + 1
+        elif next_row is None and texts.keys() == {0} and is_page_title(first):
+            next_row = row  # Further titles can follow.
+        elif (
+            above
+            and (entry.role is not RowRole.HEADING or unit_declared_by(entry.cells))
+            and next_row in (None, row)
+            and _is_below(entry, above, merges)
+            and not _is_label(entry, following, plain_levels)
+        ):
+            above, next_row = entry, row + 1
+            yield row
+        elif group := heads.group_of(first):
+            above = None
+            headings.add(first)
+            if not _ORDINAL.match(first):
+                plain_levels.add(group[0])
+
+
+def _is_below(entry: Entry, above: Entry, merges: Merges) -> bool:
+    own, other = entry.cells, above.cells
+    return (
+        own.texts.keys() <= other.texts.keys()
+        and entry.layout.columns.get(NUMBER) not in own.texts
+        and {*merges.get(own.at.row, ())} <= {*merges.get(other.at.row, ())}
+    )
+
+
+def _is_label(entry: Entry, following: Entry | None, plain_levels: set[str]) -> bool:
+    """Tell whether a row is a note, a total or a heading even in the position of a wrapped line."""
+    (at, text), *others = entry.cells.texts.items()
+    if len(others) <= 1 and _LABEL.match(canonical(text)) and not (others and text == "หมายเหตุ"):
+        return True
+    if at > entry.layout.name:
+        return False
+    if (group := heads.group_of(text)) and (_ORDINAL.match(text) or (group[0] in plain_levels and not others)):
+        return True
+    return not others and following is not None and entry.layout.number(following.cells) == "1"

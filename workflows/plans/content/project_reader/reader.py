@@ -1,0 +1,278 @@
+"""Lists of projects: what is to be done where and by whom, with its money year by year.
+
+Finds the tables of projects in a sheet.
+
+Finds the sheets that would count money twice: copies, summaries and other versions of a list.
+"""
+
+from __future__ import annotations
+
+import re
+from collections import Counter, defaultdict
+from collections.abc import Collection, Hashable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from functools import partial
+from typing import Final
+
+from workflows.core.money import to_baht
+from workflows.core.thai import tidy
+from workflows.imports.readers.columns import Said
+from workflows.imports.readers.errors import no_table
+from workflows.imports.readers.figures import NUMBER, YEAR, figures_kind, read_figures
+from workflows.imports.readers.findings import Finding
+from workflows.imports.readers.formats.format_detection import open_file
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, Choices, Origin, chosen
+from workflows.imports.readers.interpretation.interpreter import Interpreter
+from workflows.imports.readers.interpretation.model import CheckKind, Interpretation
+from workflows.imports.readers.pipeline.driver import Reading, interpret
+from workflows.imports.readers.pipeline.layouts import with_said
+from workflows.imports.readers.pipeline.repeated_sheets import OF_ALL, repeated_sheets, without_sheets
+from workflows.imports.readers.pipeline.validation import VALUES
+from workflows.imports.readers.sheets import Opened, Row, Sheet, shown
+from workflows.imports.readers.tables import OF_YEAR, Column, Table, plain_heading
+from workflows.imports.readers.values.amounts import declared_scale, named_scale, read_number, says_nothing
+from workflows.imports.readers.values.areas import Areas
+from workflows.imports.readers.vocabulary.budget_headings import is_budget_extract
+from workflows.plans.content.project_reader import headings as heads
+from workflows.plans.content.project_reader.drafts import Draft
+from workflows.plans.content.project_reader.duplicates import pairs
+from workflows.plans.content.project_reader.money_columns import is_schedule
+from workflows.plans.content.project_reader.outline import Outline
+from workflows.plans.content.project_reader.records import ProjectLine
+from workflows.plans.content.project_reader.rows import SheetReader
+from workflows.plans.content.project_reader.totals import Ledger, Total
+from workflows.plans.content.project_reader.units import confirm_units
+
+_FEWEST_SHARED: Final = 3
+
+BySheet = Mapping[str, Sequence[ProjectLine]]
+
+_YEAR: Final = re.compile(r"\d{4}|ปี")
+_FIELDS: Final = (*heads.LABELS, NUMBER, YEAR, heads.MONEY, heads.TOTAL)
+_FIGURES: Final = figures_kind(heads.field_of, heads.is_enough, heads.LABELS, _FIELDS, heads.NAME)
+
+__all__ = ["ProjectLine", "ProjectList", "read_projects"]
+
+
+def sheets_to_skip(lines: Sequence[ProjectLine], interpreter: Interpreter) -> set[str]:
+    """Return the sheets that repeat others, and ask where the names of the projects do not prove it."""
+    sheets: defaultdict[str, list[ProjectLine]] = defaultdict(list)
+    for line in lines:
+        sheets[line.at.sheet or ""].append(line)
+    if len(sheets) == 1:
+        return set()
+    skipped = _named_summaries(lines) or repeated_sheets((line.at, _identity(line)) for line in lines)
+    others = {name: own for name, own in sheets.items() if name not in skipped}
+    doubts = [(name, "read", "similar_sheets") for name in _versions(others)]
+    for name, value, reason in doubts or [(name, "skip", "summary_sheet") for name in _sums(others)]:
+        proposal = Choice(
+            aspect=Aspect.SHEET, sheet=name, value=value, origin=Origin.ASSUMED,
+            source=CellRef(name, sheets[name][0].at.row), options=VALUES[Aspect.SHEET],
+        )  # fmt: skip
+        if interpreter.ask(proposal, reason, text=name).value == "skip":
+            skipped.add(name)
+    return {name for name in skipped if chosen(interpreter.given, Aspect.SHEET, sheet=name) != "read"}
+
+
+def _identity(line: ProjectLine) -> Hashable:
+    return line.name, line.place, tuple(line.money.items()) or line.total
+
+
+def _named_summaries(lines: Sequence[ProjectLine]) -> set[str]:
+    """Return the sheets that are called summaries, and name nothing but projects and groups of the others."""
+    called = {sheet for sheet in {line.at.sheet for line in lines} if sheet and OF_ALL.search(sheet)}
+    others = [line for line in lines if line.at.sheet not in called]
+    known = {text for line in others for text in (line.name, line.set, line.programme, line.issue, line.at.sheet)}
+    return called - {line.at.sheet for line in lines if line.name not in known}
+
+
+def _versions(sheets: BySheet) -> Iterator[str]:
+    """Yield the sheets that share most of their projects with others."""
+    keys = {name: {(_identity(line), line.unit) for line in own} for name, own in sheets.items()}
+    seen = Counter(key for own in keys.values() for key in own)
+    for name, own in keys.items():
+        shared = sum(seen[key] > 1 for key in own)
+        if shared >= _FEWEST_SHARED and 2 * shared > len(own):
+            yield name
+
+
+def _sums(sheets: BySheet) -> Iterator[str]:
+    """Yield the sheet whose few rows have as much money as all other sheets together, in the same years."""
+    sums = {name: sum(line.satang for line in own) for name, own in sheets.items()}
+    years = {name: {year for line in own for year in line.money} for name, own in sheets.items()}
+    seen = Counter(year for own in years.values() for year in own)
+    whole, count = sum(sums.values()), sum(map(len, sheets.values()))
+    for name, own in sheets.items():
+        if 2 * sums[name] == whole > 0 and 3 * len(own) <= count and all(seen[year] > 1 for year in years[name]):
+            yield name
+
+
+@dataclass(frozen=True, slots=True)
+class ProjectList:
+    """What a file says of projects."""
+
+    lines: Sequence[ProjectLine]
+    findings: Sequence[Finding]
+    interpretation: Interpretation = field(default_factory=Interpretation, compare=False)
+
+
+def read_projects(
+    content: bytes | Opened,
+    *,
+    province: str,
+    members: Collection[str] = (),
+    said: Said | None = None,
+    choices: Choices | None = None,
+) -> ProjectList:
+    """Read a list of projects.
+
+    Args:
+        content: The file.
+        province: Whose list it is: `TH-52`, or a cluster.
+        members: The provinces of a cluster.
+        said: What a person has said of its columns.
+        choices: The choices that override the detected interpretation.
+
+    Raises:
+        FileUnreadable: It is no such list; `reason` says why.
+    """
+    areas = Areas(province, members)
+    opened = open_file(content) if isinstance(content, bytes) else content
+    if not choices and not said and is_budget_extract(opened):
+        raise no_table("projects", (), looks_like="budget")
+    found = interpret(opened, with_said(opened, TABLE_KIND, said, choices), partial(_read, areas=areas))
+    return ProjectList(found.lines, [*found.findings, *pairs(found.lines, areas)], found.interpretation)
+
+
+def _are_numbered_across_sheets(drafts: Sequence[Draft]) -> bool:
+    """Tell whether the other sheets fill every gap in the running numbers of a sheet."""
+    numbers = {one.entries[0].number for one in drafts}
+    return len({one.at.sheet for one in drafts}) > 1 and numbers == {str(at + 1) for at in range(len(drafts))}
+
+
+def _read(opened: Opened, interpreter: Interpreter, *, areas: Areas) -> Reading[ProjectLine]:
+    """Make one pass. Totals are checked last, because one can cover several sheets."""
+    drafts: list[Draft] = []
+    totals: list[Total] = []
+
+    def read_sheet(sheet: Sheet, tables: list[Table], findings: list[Finding]) -> list[ProjectLine]:
+        outline = Outline(sheet.name, areas, drafts, totals)
+        return SheetReader(sheet, outline, areas, interpreter, findings).lines(tables)
+
+    lines, findings = read_figures(opened, interpreter, TABLE_KIND, read_sheet, kind="projects")
+    if _are_numbered_across_sheets(drafts):
+        interpreter.checks = [
+            replace(one, stated=one.read) if one.kind is CheckKind.RUNNING_NUMBERS else one
+            for one in interpreter.checks
+        ]
+    repeated = sheets_to_skip(lines, interpreter)
+    if totals := [total for total in totals if total.source.sheet not in repeated]:
+        checks, mismatches = Ledger([None if one.at.sheet in repeated else one.money for one in drafts]).verify(totals)
+        interpreter.checks += checks
+        findings += mismatches
+        confirm_units(totals, interpreter)
+    lines = [line for line in lines if line.at.sheet not in repeated]
+    satang = sum(line.satang for line in lines)
+    return Reading(lines, [*dict.fromkeys(without_sheets(findings, repeated))], to_baht(satang))
+
+
+def _detect(sheet: Sheet) -> list[Table]:
+    """Return the tables. Wrapped lines that resemble headings stay rows of their table."""
+    rows = {row.number: row for row in sheet.rows}
+    pages: list[Table] = []
+    for table in map(_with_whole_headings, _without_false_headers(_FIGURES.detect(sheet), rows)):
+        before = pages[-1] if pages else table
+        pages.append(table)
+        if table.span or table.columns == before.columns:
+            continue
+        header = [rows[number] for number in table.header_rows]
+        if same := _repeated_header(header, table.rows, [rows[number] for number in before.header_rows], before):
+            below = [row for row in (*header, *table.rows) if row.number > same[-1]]
+            pages[-2] = replace(before, rows=[*before.rows, *(row for row in header if row.number < same[0])])
+            pages[-1] = replace(table, columns=before.columns, header_rows=same, rows=below)
+    return pages
+
+
+TABLE_KIND: Final = replace(_FIGURES, detect=_detect)
+
+
+def _without_false_headers(tables: Sequence[Table], rows: Mapping[int, Row]) -> list[Table]:
+    pages: list[tuple[Table, list[Row], list[int]]] = []
+    for table in tables:
+        if pages and not table.span and _has_false_header(table, pages[-1][0]):
+            pages[-1][1].extend([*(rows[number] for number in table.header_rows), *table.rows])
+            pages[-1][2].extend(table.repeated_rows)
+        else:
+            pages.append((table, [*table.rows], [*table.repeated_rows]))
+    return [replace(table, rows=body, repeated_rows=repeated) for table, body, repeated in pages]
+
+
+def _repeated_header(
+    header: Sequence[Row], below: Sequence[Row], earlier: Sequence[Row], before: Table
+) -> tuple[int, ...]:
+    """Return the rows that repeat an earlier header, unless the other rows add a unit or a year to its money."""
+    known = [row.values for row in earlier]
+    same = tuple(row.number for row in (*header, *below[: len(known) - 1]) if row.values in known)
+    others = [row for row in header if row.number not in same]
+    added = (text for column in _money_columns(before) for text in _texts(others, column.at))
+    is_changed = any(declared_scale(text) or _YEAR.search(text) for text in added)
+    return same if len(same) == len(known) and not is_changed else ()
+
+
+def _has_false_header(table: Table, before: Table) -> bool:
+    """Within a numbered list, a real header also heads the numbers, or it has amounts of its own below it."""
+    numbers = before.of_field(NUMBER)
+    if not numbers or table.columns[0].at <= numbers[0] or table.of_field(NUMBER):
+        return False
+    if {one.field for one in before.columns} - {NUMBER} <= {one.field for one in table.columns}:
+        return False
+    shared = {one.at for one in _money_columns(before)} if _texts(table.rows, numbers[0]) else set()
+    for column in _money_columns(table):
+        if column.at in shared and column.field == heads.MONEY and named_scale(column.heading) in (None, 1):
+            continue  # It is a note on the funding of the amount above.
+        texts = _texts(table.rows, column.at)
+        if 2 * sum(read_number(text) is not None for text in texts) > len(texts):
+            return False
+    return True
+
+
+def _money_columns(table: Table) -> list[Column]:
+    return [one for one in table.columns if (one.field or "").startswith((heads.MONEY, heads.TOTAL, OF_YEAR))]
+
+
+def _texts(rows: Sequence[Row], at: int) -> list[str]:
+    return [shown(row.values[at]) for row in rows if at < len(row.values) and not says_nothing(row.values[at])]
+
+
+def _with_whole_headings(table: Table) -> Table:
+    """Move the first rows of a table into its header while they only complete headings, as `(บาท)` or หลัก does."""
+    while len(table.rows) > 1:
+        row = table.rows[0]
+        texts = {at: text for at, value in enumerate(row.values) if (text := tidy(shown(value)))}
+        columns = {one.at: one for one in table.columns}
+        months = [at for at, text in texts.items() if is_schedule(Column(at, text, None, levels=(text,)))]
+        for at in (at for at in months if at - 1 in columns):  # A year is typed above its first month only.
+            columns.setdefault(at, replace(columns[at - 1], at=at))
+        longer = {at: _extended(one, texts[at]) for at, one in columns.items() if at in texts}
+        fitting = sum(
+            bool(at in months or declared_scale(texts[at]) or _field(one.heading)) for at, one in longer.items()
+        )
+        is_plain = all(not any(map(str.isdigit, text)) and not text.isascii() for text in texts.values())
+        if not is_plain or 2 * fitting < len(texts) or texts.keys() & {*table.of_field(heads.NAME)}:
+            break
+        table = replace(
+            table,
+            columns=[longer.get(at, columns[at]) for at in sorted(columns)],
+            rows=table.rows[1:],
+            header_rows=(*table.header_rows, row.number),
+        )
+    return table
+
+
+def _extended(column: Column, text: str) -> Column:
+    heading = f"{column.heading} {text}"
+    return replace(column, heading=heading, levels=(*column.levels, text), field=column.field or _field(heading))
+
+
+def _field(heading: str) -> str | None:
+    return heads.field_of(plain_heading(heading))

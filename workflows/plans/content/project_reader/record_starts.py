@@ -1,0 +1,204 @@
+"""Decides which data rows begin a project, and which continue the project above them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from itertools import pairwise
+from typing import Final
+
+from workflows.imports.readers.figures import OF_DISTRICT, PLACE, YEAR
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef
+from workflows.imports.readers.interpretation.model import RowRole
+from workflows.plans.content.project_reader import headings as heads
+from workflows.plans.content.project_reader.row_kinds import ACTIVITY, CALLED_PROJECT, Entry
+from workflows.plans.content.project_reader.suggested_choices import Proposals
+
+ROW, NUMBER, AMOUNT = "row", "number", "amount"
+CONTINUED: Final = "(ต่อ)"
+_OPTIONS: Final = (ROW, NUMBER, AMOUNT)
+_ONCE_PER_PROJECT: Final = frozenset({heads.UNIT, PLACE, OF_DISTRICT, heads.SOURCE})
+
+
+def mark_starts(entries: Sequence[Entry], proposals: Proposals) -> bool:
+    """Set `starts_project` on the data rows of a table. Return whether running numbers should match the projects."""
+    data = [one for one in entries if one.role is RowRole.DATA]
+    _mark_breakdowns(data)
+    candidates = list(_candidates(entries))
+    if not candidates:
+        return False
+    blocks = _numbered_blocks(candidates)
+    is_numbered = bool(candidates[0].number) or 2 * sum(bool(one.number) for one in candidates) > len(candidates)
+    if is_numbered:
+        amounts = _first_amounts(data)
+        unexplained = [one for block in blocks for one in _unexplained(block, amounts)]
+        fills_gaps = {id(one) for one in _in_gaps(blocks)}
+        doubtful = next((one for one in unexplained if id(one) not in fills_gaps), None)
+        by_amount = {id(one) for one in unexplained} | fills_gaps
+        guess = AMOUNT if by_amount else NUMBER
+    else:
+        by_amount = {id(one) for one in _starts_by_amount(candidates)}
+        guess, doubtful = _guess_without_numbers(candidates, by_amount)
+    shown = doubtful or candidates[0]
+    source = CellRef(shown.cells.at.sheet, shown.cells.at.row, shown.layout.name)
+    if doubtful:
+        rule = proposals.ask("project_start", Aspect.RECORD_START, guess, source, options=_OPTIONS, text=shown.name)
+    else:
+        rule = proposals.decide(Aspect.RECORD_START, guess, source, options=_OPTIONS)
+    for entry in candidates:
+        entry.starts_project |= bool(entry.number) or rule == ROW or (rule == AMOUNT and id(entry) in by_amount)
+    if rule == ROW != guess:
+        for entry in data:
+            entry.starts_project |= bool(entry.name)
+    return is_numbered and not doubtful
+
+
+def is_sub_item(entry: Entry, project: Entry) -> bool:
+    """Tell whether a row is marked as an activity of a project, by its number or by its first word."""
+    if entry.number and project.number and entry.number.startswith(f"{project.number}."):
+        return True
+    if project.number and not entry.number and ACTIVITY.match(entry.name):
+        return True
+    if entry.name.startswith("กิจกรรม") and not entry.number and entry.money.is_told:
+        return not project.name.startswith("กิจกรรม") and bool(
+            project.number or CALLED_PROJECT.match(project.name) or ACTIVITY.match(entry.name)
+        )
+    return ACTIVITY.match(entry.name) is not None and ACTIVITY.match(project.name) is None
+
+
+def _mark_breakdowns(data: Sequence[Entry]) -> None:
+    """Mark the unnumbered rows that add up to the activity above them, within a numbered project."""
+    runs: list[list[Entry]] = []
+    for entry in data:
+        if entry.number or (runs and entry.money.amount and entry.name.startswith("กิจกรรม")):
+            runs.append([entry])
+        elif runs and entry.name and entry.money.amount:
+            runs[-1].append(entry)
+    for activity, *items in runs:
+        if not activity.number and activity.money.amount == sum(one.money.amount for one in items):
+            for item in items:
+                item.is_breakdown = len(items) > 1 or not item.name.startswith("โครงการ")
+
+
+def _candidates(entries: Sequence[Entry]) -> Iterator[Entry]:
+    """Yield the rows that can begin a project. The first complete one in a group always does."""
+    head: Entry | None = None
+    numbered: Entry | None = None
+    groups: dict[str, str] = {}
+    years: set[int] = set()
+    has_numbers = any(one.number for one in entries)
+    for entry in entries:
+        if entry.group and CONTINUED not in entry.group[1] and groups.get(entry.group[0]) != entry.group[1]:
+            head = numbered = None
+            groups[entry.group[0]] = entry.group[1]
+        if entry.role is not RowRole.DATA or (head and entry.is_breakdown):
+            continue
+        if head and (_continues(entry, numbered or head) or _is_next_year(entry, head, years)):
+            years.update(entry.years)
+        elif entry.name or _lacks_name(entry, is_numbered=numbered is not None):
+            entry.starts_project = head is None and (entry.money.is_told or not has_numbers)
+            head, numbered, years = entry, entry if entry.number else numbered, {*entry.years}
+            yield entry
+
+
+def _lacks_name(entry: Entry, *, is_numbered: bool) -> bool:
+    """Tell whether a row without a name is a project all the same."""
+    if entry.number:
+        return bool(entry.own_texts or entry.money.amount or entry.money.unreadable)
+    return entry.money.is_told and bool(entry.own_texts) and not (is_numbered or entry.activity)
+
+
+def _continues(entry: Entry, head: Entry) -> bool:
+    if not entry.name:
+        return (
+            heads.NAME in entry.texts or is_sub_item(entry, head) or bool(entry.number and entry.number == head.number)
+        )
+    if entry.number in (None, head.number):
+        is_repeated = entry.name == head.name and bool(entry.activity or (entry.number and not entry.money.is_told))
+        if is_repeated or (entry.name.endswith(CONTINUED) and not entry.money.is_told):
+            return True
+    return is_sub_item(entry, head)
+
+
+def _is_next_year(entry: Entry, head: Entry, years: set[int]) -> bool:
+    if YEAR not in entry.layout.columns or not entry.money.is_told or not entry.years or years & {*entry.years}:
+        return False
+    return all(head.texts.get(field) == text for field, text in entry.texts.items())
+
+
+def _numbered_blocks(candidates: Sequence[Entry]) -> list[list[Entry]]:
+    """Return each numbered row with the unnumbered rows below it."""
+    blocks: list[list[Entry]] = []
+    for entry in candidates:
+        if entry.number or entry.starts_project or not blocks:
+            blocks.append([])
+        blocks[-1].append(entry)
+    return blocks
+
+
+def _first_amounts(data: Sequence[Entry]) -> dict[int, int]:
+    """Return the first amount at or below each numbered row, by the number of that row."""
+    amounts: dict[int, int] = {}
+    row = 0
+    for entry in data:
+        row = entry.cells.at.row if entry.number else row
+        if entry.money.amount and (entry.number or not entry.name):
+            amounts.setdefault(row, entry.money.amount)
+    return amounts
+
+
+def _unexplained(block: Sequence[Entry], amounts: dict[int, int]) -> list[Entry]:
+    """Return the unnumbered rows that look like projects, unless the amounts show that they belong to the first."""
+    head, *rest = block
+    paid = [one for one in rest if one.money.amount]
+    own = amounts.get(head.cells.at.row, head.money.amount)
+    if len(paid) > 1 and own == sum(one.money.amount for one in paid):
+        return []
+    if not own and len(paid) == 1 and not CALLED_PROJECT.match(paid[0].name):
+        return []
+    named = (one for one in rest if CALLED_PROJECT.match(one.name) and not (one.money.amount or one.is_wrapped))
+    return [*paid, *(one for one in named if _has_money_cell(one) or _ONCE_PER_PROJECT & one.own_texts.keys())]
+
+
+def _in_gaps(blocks: Sequence[Sequence[Entry]]) -> Iterator[Entry]:
+    """Yield the unnumbered rows for which the running numbers leave exactly enough room."""
+    for (head, *rest), (then, *_others) in pairwise(blocks):
+        if rest and head.number and then.number and f"{head.number}{then.number}".isdecimal():
+            rows = [one for one in rest if one.money.amount] or [one for one in rest if CALLED_PROJECT.match(one.name)]
+            if int(then.number) - int(head.number) == len(rows) + 1:
+                yield from rows
+
+
+def _has_money_cell(entry: Entry) -> bool:
+    return not entry.layout.year_at.keys().isdisjoint(entry.cells.values) or entry.shares_amount
+
+
+def _starts_by_amount(candidates: Sequence[Entry]) -> Iterator[Entry]:
+    """Yield the rows with an amount. A name that begins with โครงการ starts a project whose amount may follow later."""
+    waits = False
+    for entry in candidates:
+        if CALLED_PROJECT.match(entry.name):
+            waits = not _has_money_cell(entry)
+            yield entry
+        elif _has_money_cell(entry):
+            if not waits:
+                yield entry
+            waits = False
+
+
+def _guess_without_numbers(candidates: Sequence[Entry], by_amount: set[int]) -> tuple[str, Entry | None]:
+    """A name without an amount is a project without money or a wrapped line. Return the rule and a doubtful row."""
+    starts = [one for one in candidates if id(one) in by_amount]
+    others = [one for one in candidates if id(one) not in by_amount and not one.starts_project]
+    if not starts or not others:
+        return ROW, None
+    usual = _ONCE_PER_PROJECT.intersection(*(one.texts for one in starts))
+    partial = [one for one in others if not usual <= one.texts.keys()]
+    known = {(field, one.texts[field]) for one in starts for field in usual}
+    are_called = all(CALLED_PROJECT.match(one.name) for one in starts)
+    are_many = 2 * len(others) >= len(starts) > 1
+    if usual and not partial:
+        repeats_value = any((field, one.texts[field]) in known for one in others for field in usual)
+        return ROW, others[0] if are_many and not repeats_value else None
+    if partial:
+        return AMOUNT, None if are_called and len(partial) == len(others) else partial[0]
+    return AMOUNT if are_called or are_many else ROW, others[0]

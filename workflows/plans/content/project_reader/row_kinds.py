@@ -1,0 +1,313 @@
+"""Tells the rows of a table of projects apart: data, headings of groups, titles, totals and notes."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from itertools import pairwise, zip_longest
+from typing import Final
+
+from workflows.core.thai import canonical
+from workflows.imports.readers.figures import NUMBER, OF_DISTRICT, Cells, Rows, unused_row
+from workflows.imports.readers.findings import Code, Finding, Place
+from workflows.imports.readers.interpretation.model import RowRole
+from workflows.imports.readers.non_data_rows import TOTAL
+from workflows.imports.readers.values.amounts import declared_scale
+from workflows.imports.readers.values.number_words import SPELLED_AMOUNT
+from workflows.plans.content.project_reader import headings as heads
+from workflows.plans.content.project_reader.budgets import Money
+from workflows.plans.content.project_reader.context import office_in, year_in
+from workflows.plans.content.project_reader.layout import Layout
+from workflows.plans.content.project_reader.stated_totals import statement_in
+
+CARRIED: Final = re.compile(r"(?:รวม|ยอด| )*ยก(?:ยอด)?(?:ไป|มา)(?:$|[ (]|จาก|หน้า)")
+ACTIVITY: Final = re.compile(r"(?:\d[\d.]*\)? ?)?กิจกรรม(?:(?:ที่)? ?[\d๐-๙:]|หลัก|ย่อย)|[-•] ?[^\d]|งบ(?:ลงทุน|ดำเนินงาน)$")
+CALLED_PROJECT: Final = re.compile(r"[\d๐-๙.) ]*โครงการ.")
+_OF_ALL: Final = re.compile(r"$|[\s\d:(]|ทั้ง|ทุก|งบ|เงิน|เป็นเงิน|วงเงิน|ย่อย|หน้า|ชุด|ประเด็น|ยุทธ|แผนงาน|โครงการ|จำนวน|ยอด")
+_TOTAL_LABEL: Final = re.compile(
+    r"(?:งบประมาณ|วงเงิน|จำนวนเงิน|เป็นเงิน|ยอดเงิน) ?(?:รวม|ทั้งสิ้น|ทั้งหมด)|จำนวนโครงการ|จำนวน ?\d+ ?โครงการ|\(?ตัวอักษร"
+)
+_DERIVED: Final = re.compile(r"(?:คิดเป็น)?ร้อยละ|(?:งบประมาณ|เงิน|ยอด)?คงเหลือ|(?:ค่า)?เฉลี่ย|กรอบวงเงิน")
+_TITLE: Final = re.compile(r"บัญชี|\(?แบบ ?[ก-ฮ]{1,2}\.|รายละเอียดโครงการ|แผน(?:พัฒนา|การดำเนิน|ปฏิบัติ)|\(ต่อ\)$")
+_YEAR_HEADING: Final = re.compile(r"(?:โครงการ ?)?(?:ประจำ)?ปี|พ\.ศ")
+_PAGE_NUMBER: Final = re.compile(r"\d{1,3}")
+_OWNER: Final = re.compile(r"[\d.) ]*(?:อำเภอ|สำนักงาน|ที่ทำการ|เทศบาล|องค์การ) ?\S+")
+_COUNTED_GROUP: Final = re.compile(r"\S+ ?(?:ที่ ?\d|:)")
+_OWNER_PREFIX: Final = 3  # letters that offices of one kind share
+_LONGEST_DECLARATION: Final = 40
+
+
+@dataclass(slots=True)
+class Entry:
+    """One row with its role."""
+
+    cells: Cells
+    layout: Layout
+    money: Money = field(default_factory=Money)
+    scale: int = 1
+    role: RowRole = RowRole.DATA
+    number: str | None = None
+    group: tuple[str, str] | None = None
+    """The level and name of the group that a heading begins. A heading without one is a title."""
+    texts: dict[str, str] = field(default_factory=dict)
+    years: Sequence[int] = ()
+    shares_amount: bool = False
+    """Its money cell is merged with the one above."""
+    starts_project: bool = False
+    is_page_number: bool = False
+    is_wrapped: bool = False
+    """It continues the texts of the row above."""
+    is_breakdown: bool = False
+    """Its amount is included in that of the activity above."""
+
+    @property
+    def name(self) -> str:
+        """The text in the row's own name cell."""
+        return self.texts.get(heads.NAME, "") if self.layout.name in self.cells.texts else ""
+
+    @property
+    def activity(self) -> str:
+        """The text in the column of activities."""
+        return self.cells.texts.get(self.layout.columns.get(heads.ACTIVITY, -1), "")
+
+    @property
+    def own_texts(self) -> dict[str, str]:
+        """The texts without those of merged cells that begin further up."""
+        columns = self.layout.texts
+        return {key: text for key, text in self.texts.items() if key not in columns or columns[key] in self.cells.texts}
+
+
+def unit_declared_by(cells: Cells) -> int | None:
+    """Return the unit of a row that says nothing but `หน่วย : ล้านบาท`."""
+    texts = {*cells.texts.values()}
+    text = texts.pop() if len(texts) == 1 else ""
+    is_short = 0 < len(text) <= _LONGEST_DECLARATION and not CALLED_PROJECT.match(text) and text != "บาท"
+    return declared_scale(text) if is_short else None
+
+
+def is_page_title(text: str) -> bool:
+    """Tell whether a text names a form, a plan or a fiscal year."""
+    return bool(_TITLE.match(text) or (_YEAR_HEADING.match(text) and year_in(text)))
+
+
+def is_total_label(text: str) -> bool:
+    """Tell whether a text begins like the label of a total."""
+    return bool(TOTAL.match(text) or CARRIED.match(text) or _TOTAL_LABEL.match(text))
+
+
+class RowClassifier:
+    """Gives the rows of one table their roles."""
+
+    def __init__(
+        self, layout: Layout, rows: Rows, across: Mapping[int, Sequence[tuple[int, int]]], findings: list[Finding]
+    ) -> None:
+        self._layout, self._rows, self._across, self._findings = layout, rows, across, findings
+        self._is_numbered = self._has_umbrellas = False
+        self._first_child: dict[Place, str] = {}  # the name of row 2.1, by the place of row 2
+        self._next: Entry | None = None  # the row below the current one, on the same page
+        self._project: str | None = None  # the number of the last project
+        self._owners: set[str] = set()  # how the headings of offices begin
+        self._open_row = -1  # the last row that a project's text can continue from
+
+    def classify(self, entries: Sequence[Entry]) -> None:
+        """Set the role of each entry that is not yet a title, and read the data rows."""
+        body = [one for one in entries if one.role is RowRole.DATA]
+        self._read_numbers(body)
+        numbered = [one for one in body if one.number]
+        self._is_numbered = 4 * len(numbered) > sum(one.money.is_told for one in body)
+        self._first_child = {
+            one.cells.at: then.cells.texts.get(self._layout.name, "")
+            for one, then in pairwise(numbered)
+            if then.number == f"{one.number}.1"
+        }
+        called = sum(bool(CALLED_PROJECT.match(name)) for name in self._first_child.values())
+        self._has_umbrellas = 4 * called >= len(self._first_child)
+        page_starts = self._layout.proposals.page_starts
+        resumed = page_starts | {then.cells.at.row for one, then in pairwise(entries) if one.is_page_number}
+        for entry, following in zip_longest(body, body[1:]):
+            row = entry.cells.at.row
+            self._next = None if following is None or following.cells.at.row in page_starts else following
+            if row in resumed and self._open_row > 0:
+                self._open_row = row - 1
+            entry.role = self._layout.proposals.chosen_role(row) or self._role(entry)
+            if entry.role is RowRole.DATA:
+                self._read(entry)
+            if entry.group or (entry.number and not self._is_activity(entry)):
+                self._project = entry.number if entry.role is RowRole.DATA else None
+            if entry.role is RowRole.DATA or self._open_row == row - 1:
+                self._open_row = -1 if entry.group and "(ต่อ)" not in entry.group[1] else row
+        self._find_sums_above(body)
+
+    def _read_numbers(self, body: Sequence[Entry]) -> None:
+        """An activity's number can begin its name even if projects have a column for theirs."""
+        last = None
+        for entry in body:
+            entry.number = self._layout.number(entry.cells)
+            last = entry.number or last
+            if last and not entry.number and entry.money.is_told:
+                number = self._layout.number_in_name(entry.cells)
+                entry.number = number if number and number.startswith(f"{last}.") else None
+
+    def _is_activity(self, entry: Entry) -> bool:
+        return bool(self._project and entry.number and entry.number.startswith(f"{self._project}."))
+
+    def _begins_group(self, entry: Entry) -> bool:
+        """Recognise a heading that is directly above a numbered project, even if it looks like data."""
+        name = entry.cells.texts.get(self._layout.name)
+        if entry.number or not name or self._next is None or not self._next.number:
+            return False
+        if len(entry.cells.texts) > 1:
+            group = None if entry.is_wrapped else heads.group_of(name)
+            entry.group = group if group and _COUNTED_GROUP.match(name) else None
+        elif (self._project is None or name[:_OWNER_PREFIX] in self._owners) and office_in(name) == name:
+            self._owners.add(name[:_OWNER_PREFIX])
+            entry.group = heads.UNIT, name
+        return entry.group is not None
+
+    def _find_sums_above(self, body: Sequence[Entry]) -> None:
+        """A bare name heads a group if its amount is the sum of the fuller project rows below it."""
+        below: list[Entry] = []
+        for entry in reversed(body):
+            if entry.role is not RowRole.DATA:
+                below = [] if entry.group else below
+            elif entry.name and entry.money.amount:
+                if entry.own_texts.keys() != {heads.NAME} or (entry.number and (not below or below[-1].number)):
+                    below.append(entry)
+                    continue
+                if _heads(entry, below) and not self._layout.proposals.chosen_role(entry.cells.at.row):
+                    entry.role, entry.group = (
+                        RowRole.HEADING,
+                        _office_or_district(entry.name) or (heads.SET, entry.name),
+                    )
+                    self._findings.append(unused_row(entry.cells.at, [entry.name], Code.HEADING_GUESSED))
+                below = []
+
+    def _read(self, entry: Entry) -> None:
+        cells, money, layout = entry.cells, entry.money, self._layout
+        entry.texts = layout.read_texts(cells, self._findings)
+        entry.shares_amount = not money.is_told and any(self._rows.is_merged(cells, at) for at in layout.year_at)
+        entry.years = layout.read_years(cells, money)
+        if len(entry.years) == 1 and not money.years:
+            money.years[entry.years[0]] = money.total
+        for first, last in self._across.get(cells.at.row, ()):
+            years = [*dict.fromkeys(year for at in range(first, last + 1) if (year := layout.year_at.get(at)))]
+            if len(years) > 1 and money.years[years[0]] == money.amount > 0:  # one amount, merged over several years
+                money.total, money.years[years[0]], entry.years = money.amount, None, years
+
+    def _words(self, cells: Cells) -> Iterator[tuple[int, str]]:
+        is_alone = len({*cells.texts.values()}) == 1
+        for at, text in cells.texts.items():
+            if (is_alone or at not in self._layout.year_at) and any(map(str.isalpha, text)):
+                yield at, text
+
+    def _role(self, entry: Entry) -> RowRole:
+        if self._begins_group(entry):
+            return RowRole.HEADING
+        if entry.is_wrapped or (self._is_activity(entry) and entry.money.is_told):
+            return RowRole.DATA
+        return self._role_by_words(entry)
+
+    def _role_by_words(self, entry: Entry) -> RowRole:
+        cells, words = entry.cells, dict(self._words(entry.cells))
+        if not words:
+            is_page = _PAGE_NUMBER.fullmatch(" ".join(cells.texts.values())) and entry.scale == 1 and not self._next
+            return RowRole.NOTE if is_page else RowRole.DATA
+        at, text = next(iter(words.items()))
+        is_alone = len({*words.values()}) == 1
+        if (entry.number is None or (is_alone and text in ("รวม", "รวมทั้งสิ้น"))) and self._is_total(entry, words):
+            return RowRole.TOTAL
+        if entry.number is None and is_alone and entry.money.is_told and _DERIVED.match(text):
+            return self._unused(cells)
+        name, child = cells.texts.get(self._layout.name, ""), self._first_child.get(cells.at, "")
+        if name and not is_alone and self._has_umbrellas and CALLED_PROJECT.match(child):
+            entry.group = heads.group_of(name) or (heads.SET, name)
+            return RowRole.HEADING
+        has_activities = child.lstrip("0123456789.) ").startswith(("กิจกรรม", "ค่า"))
+        if not is_alone or has_activities or self._rows.is_merged(cells, self._layout.name) or ACTIVITY.match(text):
+            return RowRole.DATA
+        return self._role_of_lone_text(entry, at, text)
+
+    def _is_wide(self, cells: Cells, at: int) -> bool:
+        """Tell whether a cell is merged across another column that is in use."""
+        spans = (range(first + 1, last + 1) for first, last in self._across.get(cells.at.row, ()) if first == at)
+        return any(not self._layout.taken.isdisjoint(span) for span in spans)
+
+    def _is_total(self, entry: Entry, words: Mapping[int, str]) -> bool:
+        """A project's text may also begin with รวม, so a total needs a figure or a bare label."""
+        at, text = next(iter(words.items()))
+        text, name = canonical(text), self._layout.name
+        if CARRIED.match(text) or (len(words) == 1 and SPELLED_AMOUNT.fullmatch(text.strip("()- "))):
+            return True
+        total = TOTAL.fullmatch(text)
+        if not total and not _TOTAL_LABEL.match(text):
+            return False
+        if not entry.money.is_told and not entry.money.unreadable:
+            is_label = re.fullmatch(r"(?:ยอด|รวม|ทั้งสิ้น|ทั้งหมด|งบประมาณ|จำนวน|โครงการ| )+", text)
+            if is_label or at < name:
+                return True
+            statement = statement_in(" ".join(entry.cells.texts.values()))
+            return statement is not None and (at == name or at not in self._layout.texts.values())
+        if total is None or total["of"] is None or _OF_ALL.match(total["of"]):
+            return True
+        return len(words) == 1 and (at != name or self._is_numbered or self._is_wide(entry.cells, at))
+
+    def _role_of_lone_text(self, entry: Entry, at: int, text: str) -> RowRole:
+        cells, layout = entry.cells, self._layout
+        is_wide, is_parent = self._is_wide(cells, at), cells.at in self._first_child
+        follows_data = self._open_row == cells.at.row - 1
+        is_in_margin = is_wide or (at < layout.name and not (follows_data and at in layout.texts.values()))
+        if not entry.number and (is_in_margin or not follows_data or text.startswith("แบบ ")):
+            is_project = entry.money.is_told and not _YEAR_HEADING.match(text)
+            if is_page_title(text) and not is_project:
+                return RowRole.HEADING
+        restarts = self._next is not None and self._next.number == "1" and at == layout.name
+        may_continue = follows_data and not (is_in_margin or restarts or entry.number)
+        group = self._group(entry, at, text, may_continue=may_continue)
+        if group is None and not (is_in_margin or is_parent):
+            stands_apart = self._is_numbered and not (entry.number or entry.money.is_told or may_continue)
+            if at != layout.name or not stands_apart:
+                return RowRole.DATA
+        group = group or _office_or_district(text)
+        if group is None and (heads.SET in layout.columns or cells.at.row >= layout.proposals.last_row):
+            return self._unused(cells)
+        is_counted = at == layout.name and entry.number and NUMBER in layout.columns
+        if (group is None or is_counted) and not is_parent:
+            self._findings.append(unused_row(cells.at, [text], Code.HEADING_GUESSED))
+        entry.group = group or (heads.SET, text)
+        return RowRole.HEADING
+
+    def _group(self, entry: Entry, at: int, text: str, *, may_continue: bool) -> tuple[str, str] | None:
+        """Return the group that a lone text names. A wrapped line can begin with the same words as a heading."""
+        layout, group, following = self._layout, heads.group_of(text), self._next
+        column = next((one for one in (*heads.GROUPS, OF_DISTRICT) if layout.columns.get(one) == at), None)
+        if column and (at < layout.name or not may_continue or group):
+            return column, text
+        if may_continue and group and not entry.money.is_told:
+            is_vague = group[0] == "other" and not re.search(r"\d|:|การพัฒนา", text)
+            return None if at > layout.name or is_vague else group
+        is_above_projects = (
+            following is not None and following.money.is_told and not (entry.number and following.number)
+        )
+        if not group and at == layout.name and is_above_projects and (entry.money.is_told or not may_continue):
+            return _office_or_district(text) if _OWNER.fullmatch(text) else None
+        return group
+
+    def _unused(self, cells: Cells) -> RowRole:
+        self._findings.append(unused_row(cells.at, cells.texts.values()))
+        return RowRole.NOTE
+
+
+def _heads(entry: Entry, below: Sequence[Entry]) -> bool:
+    if ACTIVITY.match(entry.name) or entry.money.amount != sum(one.money.amount for one in below):
+        return False
+    if entry.number:
+        return all(CALLED_PROJECT.match(one.name) for one in below) and len(below) > 1
+    return (len(below) > 1 or below[-1].number == "1") and not below[-1].name.startswith(("กิจกรรม", "-", "•"))
+
+
+def _office_or_district(heading: str) -> tuple[str, str] | None:
+    text = heading.lstrip("0123456789๐๑๒๓๔๕๖๗๘๙.) ")
+    if text.startswith(("อำเภอ", "อ.")):
+        return OF_DISTRICT, text
+    return (heads.UNIT, office) if (office := office_in(text)) else None

@@ -1,0 +1,55 @@
+"""Counts and totals that a title, note or label states in a sentence: รวม 3 โครงการ เป็นเงิน 60,000 บาท."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+from typing import Final
+
+from workflows.core.thai import canonical
+from workflows.imports.readers.values.amounts import CLOSING_MARK, read_money
+from workflows.imports.readers.values.number_words import SPELLED_AMOUNT
+
+_COUNT: Final = re.compile(
+    r"(?:^|\(|รวม|จำนวน|ทั้งสิ้น|ทั้งหมด|total)[ :]*(\d{1,2},\d{3}|\d{1,4}) ?(?:โครงการ(?![ก-๙])|projects)"
+    r"|^(?:รวม|จำนวน|ทั้งสิ้น|ทั้งหมด| )+(\d{1,4}) ?รายการ|จำนวนโครงการ(?:ทั้งสิ้น|ทั้งหมด)?[ :]+(\d{1,4})(?![\d,.])",
+    re.IGNORECASE,
+)
+_AMOUNT: Final = re.compile(
+    rf"(?<![\d,.])(?!25\d\d )\d[\d,]*(?:\.(?P<decimals>\d+))?{CLOSING_MARK}? ?(?P<unit>(?:พัน|หมื่น|แสน|ล้าน)*บาท|ลบ\.)"
+)
+_SUMS_UP: Final = re.compile(r"(?<!ไม่)รวม(?!ภาษี|ถึง|ค่า|อยู่)|ทั้งสิ้น|ทั้งหมด|เป็นเงิน|ตัวอักษร|total", re.IGNORECASE)
+_ANOTHER_FIGURE: Final = re.compile(
+    r"เกิน|กว่า|ขึ้นไป|(?<!แ)ละ ?\d|กรอบ|คงเหลือ|เบิกจ่าย|สมทบ|ไม่รวม|ยกเลิก|ที่แล้ว|ที่ผ่านมา|(?:ลำดับ|โครงการ|รายการ)ที่ ?\d"
+)
+_LONGEST: Final = 500
+
+
+@dataclass(frozen=True, slots=True)
+class Statement:
+    """The figures of one sentence."""
+
+    count: int | None
+    amounts: dict[int, int]
+    """Each amount, with the difference that its rounding can explain. Both are in satang."""
+    is_binding: bool
+    """It clearly describes the list. Any other statement, such as a budget ceiling, can only confirm a result."""
+
+
+def statement_in(text: str, *, is_note: bool = False) -> Statement | None:
+    """Return the count and the total that a text states, in figures and in words."""
+    text = canonical(text)[:_LONGEST]
+    counted, figures, words = _COUNT.search(text), list(_AMOUNT.finditer(text)), SPELLED_AMOUNT.search(text)
+    amounts = {}
+    if figures:
+        largest = max(figures, key=lambda found: read_money(found[0]) or 0)  # The others are its parts.
+        last_digit = (read_money(f"1 {largest['unit']}") or 0) // 10 ** len(largest["decimals"] or "")
+        amounts[read_money(largest[0]) or 0] = last_digit // 2
+    if words and len(figures) <= 1:
+        amounts[read_money(words[0]) or 0] = 0
+    amounts.pop(0, None)
+    if not counted and not amounts:
+        return None
+    sums_up = bool(_SUMS_UP.search(text) or (words and words[0] == text.strip("()- ")))
+    is_binding = (sums_up or not is_note) and not _ANOTHER_FIGURE.search(text)
+    return Statement(int(counted[counted.lastindex or 1].replace(",", "")) if counted else None, amounts, is_binding)

@@ -1,0 +1,166 @@
+"""Proposes the choices about one table, and samples its cells as evidence."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Hashable, Iterable, Mapping, Sequence
+from dataclasses import replace
+from itertools import islice
+from typing import Final
+
+from workflows.core.thai import tidy
+from workflows.imports.readers.figures import Cells
+from workflows.imports.readers.findings import Place
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, Origin, choice_key, chosen
+from workflows.imports.readers.interpretation.interpreter import Interpreter
+from workflows.imports.readers.interpretation.model import Question, RowRole
+from workflows.imports.readers.pipeline.layouts import refine_columns
+from workflows.imports.readers.sheets import shown
+from workflows.imports.readers.tables import Column, Table
+from workflows.imports.readers.values.amounts import says_nothing
+
+SAMPLE_SIZE: Final = 60
+KEEP: Final = "keep"
+_MAX_CELL_QUESTIONS: Final = 5
+_MAX_CELL_TEXT: Final = 200
+
+
+class Proposals:
+    """Treats the printed pages of a table as one table, so that each choice is made once."""
+
+    def __init__(self, pages: Sequence[Table], interpreter: Interpreter) -> None:
+        self._interpreter = interpreter
+        self.table = replace(pages[0], rows=[row for page in pages for row in page.rows])
+        self.page_starts = {page.rows[0].number for page in pages[1:] if page.rows}
+        self.last_row = self.table.sheet.rows[-1].number
+        self._sheet = self.table.sheet.name
+        self._has_corrections = any(key.startswith(f"{Aspect.CELL}:") for key in interpreter.given)
+        self._is_unit_open = False
+        self._offers = 0
+        self._corrected: set[CellRef] = set()
+        self._samples: dict[int, list[str]] = {}
+        self._doubts: list[tuple[str, CellRef, str, Sequence[str]]] = []
+
+    def sample(self, at: int) -> list[str]:
+        """Return the first texts of a column, without empty cells and dashes."""
+        if at not in self._samples:
+            values = (row.values[at] for row in self.table.rows if 0 <= at < len(row.values))
+            filled = (tidy(shown(value)) for value in values if not says_nothing(value))
+            self._samples[at] = list(islice(filled, SAMPLE_SIZE))
+        return self._samples[at]
+
+    def heading_of(self, column: Column) -> CellRef:
+        """Return the cell of a column's heading."""
+        return self.table.heading_cell(column.at)
+
+    def is_given(self, aspect: Aspect, subject: str = "") -> bool:
+        """Tell whether the user has made a choice."""
+        return chosen(self._interpreter.given, aspect, subject, self._sheet) is not None
+
+    def chosen_role(self, row: int) -> RowRole | None:
+        """Return the role that the user has given a row."""
+        return self._interpreter.chosen_role(Place(self._sheet, row))
+
+    def correction(self, row: int, column: int, options: Sequence[str] = ()) -> str | None:
+        """Return the text that the user has given for exactly this cell."""
+        cell = CellRef(self._sheet, row, column)
+        keys = (choice_key(Aspect.CELL, cell.address, sheet) for sheet in (self._sheet, None))
+        if not any(key in self._interpreter.given for key in keys):
+            return None
+        text = self.decide(Aspect.CELL, KEEP, cell, subject=cell.address, options=options)
+        return None if text == KEEP else text
+
+    def corrected(self, cells: Cells, columns: Iterable[int]) -> Cells:
+        """Return a row with the user's corrections to some columns."""
+        if not self._has_corrections:
+            return cells
+        new = {
+            at: text
+            for at in columns
+            if (text := self.correction(cells.at.row, at)) and text != _proposed_text(cells, at)
+        }
+        self._corrected.update(CellRef(self._sheet, cells.at.row, at) for at in new)
+        return Cells(cells.at, {**cells.values, **new}, dict(sorted({**cells.texts, **new}.items())))
+
+    def doubt(self, reason: str, cells: Cells, column: int, options: Sequence[str] = ()) -> None:
+        """Record a cell that the user should confirm or correct."""
+        value = KEEP if options else _proposed_text(cells, column)
+        self._doubts.append((reason, CellRef(self._sheet, cells.at.row, column), value, options))
+
+    def offer_correction(self, cells: Cells, column: int) -> None:
+        """Let the user correct an unusable cell. A finding reports it, so it does not stop the other rows."""
+        cell, text = CellRef(self._sheet, cells.at.row, column), _proposed_text(cells, column)
+        if cell in self._corrected:  # The correction is unreadable, too.
+            choice = Choice(aspect=Aspect.CELL, value=text, sheet=self._sheet, subject=cell.address, source=cell)
+            self._interpreter.add_question(Question(choice=choice, reason="unreadable_amount"))
+        elif self._offers < _MAX_CELL_QUESTIONS:
+            self._offers += 1
+            self.decide(Aspect.CELL, text, cell, subject=cell.address)
+
+    def ask_about_cells(self, skipped_rows: Collection[int]) -> None:
+        """Ask about each doubtful cell. Many are easier to correct in the file, so they share one question."""
+        if self._is_unit_open:  # Its answer changes which amounts are doubtful.
+            return
+        doubts = [one for one in self._doubts if one[1].row not in skipped_rows]
+        if len(doubts) > _MAX_CELL_QUESTIONS:
+            self.ask("doubtful_cells", Aspect.CELL, KEEP, doubts[0][1], options=(KEEP,), count=f"{len(doubts):,}")
+            return
+        for reason, cell, value, options in doubts:
+            self.ask(reason, Aspect.CELL, value, cell, subject=cell.address, options=options)
+
+    def refine(self, meanings: Mapping[int, str]) -> None:
+        """Record the meanings that the columns have after their cells were considered."""
+        refine_columns(self._interpreter, self.table, meanings)
+
+    def decide(
+        self,
+        aspect: Aspect,
+        value: str,
+        source: CellRef | None,
+        *,
+        subject: str = "",
+        options: Collection[str] = (),
+        origin: Origin = Origin.FILE,
+    ) -> str:
+        """Propose a value and return the one to use. Without a source, the value is an assumption."""
+        proposal = Choice(
+            aspect=aspect, value=value, sheet=self._sheet, subject=subject, source=source, options=tuple(options),
+            origin=origin if source else Origin.ASSUMED,
+        )  # fmt: skip
+        return _usable(self._interpreter.decide(proposal), value)
+
+    def ask(
+        self,
+        reason: str,
+        aspect: Aspect,
+        value: str,
+        source: CellRef,
+        *,
+        subject: str = "",
+        options: Collection[str] = (),
+        origin: Origin = Origin.ASSUMED,
+        **facts: str,
+    ) -> str:
+        """Propose a doubtful value and return the one to use."""
+        proposal = Choice(
+            aspect=aspect, value=value, sheet=self._sheet, subject=subject, source=source, options=tuple(options),
+            origin=origin,
+        )  # fmt: skip
+        self._is_unit_open |= aspect is Aspect.MONEY_UNIT and not self.is_given(aspect, subject)
+        return _usable(self._interpreter.ask(proposal, reason, **facts), value)
+
+
+def section_subjects(starts: Iterable[tuple[Hashable, int]]) -> dict[Hashable, str]:
+    """Return the subject for each distinct part of a sheet: its first row, or nothing if all parts are alike."""
+    first: dict[Hashable, int] = {}
+    for key, row in starts:
+        first.setdefault(key, row)
+    return {key: str(row) if len(first) > 1 else "" for key, row in first.items()}
+
+
+def _proposed_text(cells: Cells, column: int) -> str:
+    return cells.texts.get(column, "-")[:_MAX_CELL_TEXT].strip()
+
+
+def _usable(choice: Choice, proposed: str) -> str:
+    """A choice for the whole file can have a value that this table does not offer."""
+    return choice.value if not choice.options or choice.value in choice.options else proposed

@@ -1,0 +1,186 @@
+"""Compares the totals and counts that a file states with the projects that were read."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, field, replace
+from decimal import Decimal
+from math import isqrt
+
+from workflows.core.money import SATANG_PER_BAHT
+from workflows.imports.readers.figures import YEAR
+from workflows.imports.readers.findings import Code, Finding, Place
+from workflows.imports.readers.interpretation.choices import CellRef
+from workflows.imports.readers.interpretation.model import Check, CheckKind
+from workflows.plans.content.project_reader.budgets import Money, sums_of
+from workflows.plans.content.project_reader.stated_totals import Statement
+
+Span = tuple[int, int]
+"""A slice of the projects of a file."""
+
+
+@dataclass(slots=True, kw_only=True)
+class Total:
+    """A row or sentence that sums or counts projects. It rarely says which, so it has several candidate spans."""
+
+    source: CellRef
+    text: str
+    money: Money = field(default_factory=Money)
+    counts: dict[int | None, int] = field(default_factory=dict)
+    """The number of projects that have money in each year. The key None counts all projects."""
+    year_columns: dict[int | None, int] = field(default_factory=dict)
+    """The column of each year's amount. The key None is the total of all years."""
+    statement: Statement | None = None
+    scale: int = 1
+    spans: list[Span] = field(default_factory=list)
+    may_cover_file: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class _Comparison:
+    stated: int
+    read: int
+    span: Span
+    tolerance: int = 0
+    is_one_year: bool = False
+    column: int | None = None
+
+    @property
+    def error(self) -> int:
+        return max(0, abs(self.stated - self.read) - self.tolerance)
+
+
+class Ledger:
+    """Running sums of projects, which give the sum of any span in constant time. None is a project to leave out."""
+
+    def __init__(self, rows: Sequence[Money | None], *, is_partial: bool = False) -> None:
+        self._all, self._is_partial = (0, len(rows)), is_partial
+        self._sums: list[Counter[int | str]] = [Counter()]
+        for money in rows:
+            if money is None:
+                self._sums.append(self._sums[-1])
+                continue
+            sums = self._sums[-1].copy()
+            sums["count"] += 1
+            sums.update(sums_of(money))
+            sums.update(f"count {year}" for year, amount in money.years.items() if amount)
+            sums["unreadable"] += any(name != YEAR for name in money.unreadable)
+            self._sums.append(sums)
+
+    def verify(self, totals: Sequence[Total]) -> tuple[list[Check], list[Finding]]:
+        """Check each total against its nearest span. A wrong amount is also a finding."""
+        checks, findings = [], []
+        carried = 0  # A grand total may add up the subtotals as they are written.
+        for total in totals:
+            spans = [*([self._all] if total.may_cover_file else []), *sorted(set(total.spans))]
+            spans = [(first, end) for first, end in spans if first < end]
+            for kind, found in self._compare(total, spans) if spans else ():
+                if kind is CheckKind.MONEY and found.error:
+                    if found.stated - found.read == carried and found.span[0] == spans[0][0]:
+                        continue
+                    carried += found.stated - found.read
+                    findings.append(self._mismatch(total, found))
+                source = total.source if found.column is None else replace(total.source, column=found.column)
+                checks.append(self._check(kind, source, found))
+        return checks, findings
+
+    def _compare(self, total: Total, spans: Sequence[Span]) -> Iterator[tuple[CheckKind, _Comparison]]:
+        if total.money.is_told:
+            yield CheckKind.MONEY, _nearest([self._money(total, span) for span in spans])
+        for year, count in total.counts.items():
+            yield CheckKind.COUNT, self._count(count, year, spans)
+        if statement := total.statement:
+            found = [(CheckKind.COUNT, self._count(statement.count, None, spans))] if statement.count else []
+            found += [
+                (CheckKind.MONEY, self._amount(*stated, spans))
+                for stated in statement.amounts.items()
+                if stated[0] != total.money.amount
+            ]
+            yield from (one for one in found if statement.is_binding or not one[1].error)
+
+    def _sum(self, key: int | str, span: Span) -> int:
+        return self._sums[span[1]][key] - self._sums[span[0]][key]
+
+    def _years(self) -> list[int]:
+        return [key for key in self._sums[-1] if isinstance(key, int)]
+
+    def _count(self, stated: int, year: int | None, spans: Sequence[Span]) -> _Comparison:
+        """Local plans count a project once for each year in which it has money."""
+        keys = [f"count {one}" for one in ([year] if year else self._years())]
+        plain = [_Comparison(stated, self._sum("count", span), span) for span in spans]
+        yearly = [
+            _Comparison(stated, sum(self._sum(key, span) for key in keys), span, is_one_year=True) for span in spans
+        ]
+        usual, other = (yearly, plain) if year else (plain, yearly)
+        return _nearest([*usual, *(one for one in other if not one.error)])
+
+    def _amount(self, stated: int, tolerance: int, spans: Sequence[Span]) -> _Comparison:
+        """A sentence may give the total of a single year."""
+        whole = [_Comparison(stated, self._sum("total", span), span, tolerance) for span in spans]
+        yearly = (
+            _Comparison(stated, self._sum(y, span), span, tolerance, is_one_year=True)
+            for span in spans
+            for y in self._years()
+        )
+        return _nearest([*whole, *(one for one in yearly if not one.error)])
+
+    def _money(self, total: Total, span: Span) -> _Comparison:
+        """Compare a row's total, or the first of its years that differs."""
+        money, slack = total.money, _rounding(total, span)
+        years = [
+            _Comparison(amount, self._sum(year, span), span, slack, len(money.years) > 1, total.year_columns.get(year))
+            for year, amount in money.years.items()
+            if amount is not None
+        ]
+        if money.total is None and len(years) == 1 and money.of_years == self._sum("total", span):
+            return _Comparison(money.of_years, money.of_years, span)  # The sum of all years is in one year's column.
+        if money.total is None:
+            read = sum(one.read for one in years)
+            whole = _Comparison(money.of_years, read, span, slack * len(years), read != self._sum("years", span))
+        else:
+            whole, by_year = (
+                _Comparison(money.total, self._sum(key, span), span, slack, column=total.year_columns.get(None))
+                for key in ("total", "years")
+            )
+            if whole.error and by_year.error:
+                return whole
+            whole = _nearest([whole, by_year])
+        return next((one for one in years if one.error), whole)
+
+    def _check(self, kind: CheckKind, source: CellRef, found: _Comparison) -> Check:
+        unit = SATANG_PER_BAHT if kind is CheckKind.MONEY else 1
+        return Check(
+            kind=kind,
+            source=source,
+            stated=Decimal(found.stated) / unit,
+            read=Decimal(found.read) / unit,
+            tolerance=Decimal(found.tolerance) / unit,
+            is_partial=self._is_partial
+            or found.is_one_year
+            or self._sum("count", found.span) < self._sums[-1]["count"],
+        )
+
+    def _mismatch(self, total: Total, found: _Comparison) -> Finding:
+        return Finding(
+            code=Code.TOTAL_MISMATCH,
+            at=Place(total.source.sheet, total.source.row or 1),
+            kind=Code.UNREADABLE if self._sum("unreadable", found.span) else None,
+            text=total.text,
+            difference=found.stated - found.read,
+            computed=found.read,
+        )
+
+
+def _nearest(candidates: Sequence[_Comparison]) -> _Comparison:
+    return min(candidates, key=lambda one: one.error)
+
+
+def _rounding(total: Total, span: Span) -> int:
+    """Return the error of summing amounts rounded to two or more decimals of a million. Baht must add up exactly."""
+    if total.scale == 1:
+        return 0
+    step = total.scale * SATANG_PER_BAHT // 100
+    while total.money.amount % step:
+        step //= 10
+    return step * isqrt(span[1] - span[0])

@@ -1,0 +1,65 @@
+"""Changes the money that activities request. All arithmetic is in whole satang, so parts add up to their total."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from fractions import Fraction
+
+from workflows.plans.content.objects.kinds import Activity, Project
+from workflows.plans.content.objects.tree import Item
+from workflows.plans.content.objects.values import Money, Stage
+
+Activities = Sequence[Item[Activity]]
+
+
+def requested(activities: Activities, year: int | None = None) -> list[Money]:
+    """Return the requested amounts of one year, or of all years."""
+    return [one for activity in activities for one in activity.body.money if _is_requested(one, year)]
+
+
+def total_of(activities: Activities, year: int | None = None) -> int:
+    """Return the sum of the requested amounts."""
+    return sum(one.satang for one in requested(activities, year))
+
+
+def rounded(satang: Fraction, step: int) -> int:
+    """Round to the nearest multiple of `step`. A half rounds up."""
+    return (2 * satang + step) // (2 * step) * step
+
+
+def apportion(total: int, weights: Sequence[int], step: int = 1) -> list[int]:
+    """Split a multiple of `step` in proportion to the weights. The largest remainders get the steps left over."""
+    weights = weights if any(weights) else [1] * len(weights)
+    steps, whole = total // step, sum(weights)
+    shares = [divmod(steps * weight, whole) for weight in weights]
+    left_over = steps - sum(share for share, _remainder in shares)
+    raised = set(sorted(range(len(shares)), key=lambda at: -shares[at][1])[:left_over])
+    return [(share + (at in raised)) * step for at, (share, _remainder) in enumerate(shares)]
+
+
+def with_totals(activities: Activities, totals: Mapping[int, int | None], step: int = 1) -> list[Item[Activity]]:
+    """Scale the existing amounts of some years so that they add up to each year's total. None removes them."""
+    shares = {
+        year: iter(apportion(total or 0, [one.satang for one in requested(activities, year)], step))
+        for year, total in totals.items()
+    }
+    changed = []
+    for activity in activities:
+        money = []
+        for one in activity.body.money:
+            if one.stage is not Stage.ASKED or one.year not in totals:
+                money.append(one)
+            elif totals[one.year] is not None:
+                money.append(replace(one, satang=next(shares[one.year])))
+        changed.append(replace(activity, body=replace(activity.body, money=tuple(money))))
+    return changed
+
+
+def with_stated_total(project: Project, before: Activities, after: Activities) -> Project:
+    """Update a stated total that agreed with the activities. One that differed stays, as does its finding."""
+    return replace(project, stated_total=total_of(after)) if project.stated_total == total_of(before) else project
+
+
+def _is_requested(amount: Money, year: int | None) -> bool:
+    return amount.stage is Stage.ASKED and year in (None, amount.year)

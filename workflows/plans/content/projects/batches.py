@@ -1,0 +1,63 @@
+"""Writes changes to many projects as one step that can be undone."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import TYPE_CHECKING, NamedTuple
+
+from sqlalchemy import func, select
+
+from workflows.plans.content.models import ContentChange
+from workflows.plans.content.objects.kinds import Body
+from workflows.plans.content.objects.tree import Item
+from workflows.plans.content.storage.cache import content_of
+from workflows.plans.content.storage.change_log import Log
+from workflows.plans.content.storage.working_copy import WorkingCopy, writable_share
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+
+class Saved(NamedTuple):
+    """The first and last log entry of a step, as `history.undo` takes them."""
+
+    first: int
+    last: int
+
+
+class Batch:
+    """A plan that is locked until the transaction ends. An office sees only the projects that it may change."""
+
+    def __init__(self, uow: UnitOfWork, plan_key: str) -> None:
+        self._uow = uow
+        self._document, self.share = writable_share(uow, plan_key, holds=True)
+        whole = content_of(uow.session, self._document)
+        self.content = self.share.to_choose_from(whole) if self.share else whole
+
+    def write(self, items: Iterable[Item[Body]], label: Mapping[str, object] | None = None) -> Saved | None:
+        """Add, change and move objects, with a label for the undo list. Return None if nothing differs."""
+        copy, before = WorkingCopy(self._uow, self._document, share=self.share), self._last_entry()
+        for item in items:
+            old = self.content.items.get(item.uid)
+            if old is None:
+                copy.add(item)
+            elif item != old:
+                copy.change(item.uid, item.body)
+                if item.parent != old.parent:
+                    copy.move(item.uid, item.parent)
+        copy.save()
+        last = self._last_entry()
+        if label and last > before:
+            Log(self._uow.session, self._document.id).label(last, label)
+        return Saved(before + 1, last) if last > before else None
+
+    def remove(self, uid: str) -> Saved:
+        """Remove an object with its parts."""
+        copy, before = WorkingCopy(self._uow, self._document, share=self.share), self._last_entry()
+        copy.remove(uid)
+        copy.save()
+        return Saved(before + 1, self._last_entry())
+
+    def _last_entry(self) -> int:
+        newest = select(func.max(ContentChange.id)).where(ContentChange.document_id == self._document.id)
+        return self._uow.session.scalar(newest) or 0

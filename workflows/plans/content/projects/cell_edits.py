@@ -1,0 +1,190 @@
+"""Saves the cells edited in the project grid, merged cell by cell with what colleagues have saved meanwhile."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass, replace
+from enum import Enum, auto
+from functools import cache
+from typing import TYPE_CHECKING, Final, cast
+
+from workflows.core.money import SATANG_PER_BAHT
+from workflows.imports.readers.values.amounts import read_money, says_nothing
+from workflows.plans.content.objects.codec import clean
+from workflows.plans.content.objects.kinds import Activity, Body, Project
+from workflows.plans.content.objects.merging import years_conflict
+from workflows.plans.content.objects.name_matching import Surroundings
+from workflows.plans.content.objects.tree import Content, Item
+from workflows.plans.content.objects.values import AMOUNTS, YEARS, Money, Party
+from workflows.plans.content.projects.amounts import Activities, requested, total_of, with_stated_total, with_totals
+from workflows.plans.content.projects.batches import Batch, Saved
+from workflows.plans.content.projects.lead_offices import leads_of, office_name, reassigned
+from workflows.plans.content.storage.working_copy import new_uid
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+OFFICE: Final = "office"
+_YEARS: Final = {str(year): year for year in YEARS}
+
+
+class Problem(Enum):
+    """Why a cell cannot be saved."""
+
+    NOT_AN_AMOUNT = auto()
+    NOT_AN_OFFICE = auto()
+    CONFLICT = auto()
+    WHICH_ACTIVITY = auto()  # there are several, and none has money in that year
+    SUM_DIFFERS = auto()  # the project and its activities were both edited
+    UNAVAILABLE = auto()  # removed, or not this office's
+
+
+@dataclass(frozen=True, slots=True)
+class Edit:
+    """One edited cell of a project or an activity."""
+
+    uid: str
+    column: str  # `OFFICE` or a year
+    base: str  # what the page showed
+    text: str
+
+
+def cells_of(content: Content, item: Item[Body]) -> dict[str, int | str]:
+    """Return the filled cells of a project or an activity. A year without an amount shows its unreadable text."""
+    is_project = isinstance(item.body, Project)
+    activities = content.parts(item.uid, Activity) if is_project else [cast("Item[Activity]", item)]
+    typed = (one for part in (item, *activities) for one in part.body.typed)
+    cells: dict[str, int | str] = {
+        year: " ".join(one.text.split()) for one in typed if (year := one.field.removeprefix("money.")) in _YEARS
+    }
+    cells.update((str(year), satang) for year, satang in content.money(item.uid).items())
+    if isinstance(item.body, Project):
+        cells[OFFICE] = "\n".join(map(office_name, leads_of(item.body, activities)))
+    return cells
+
+
+def save_cells(uow: UnitOfWork, plan_key: str, edits: Sequence[Edit]) -> Saved | dict[Edit, Problem] | None:
+    """Save all edits, or save none and return the problems. Return None if nothing differs.
+
+    The edits include the unchanged cells of edited rows, which show whether a colleague has moved money between years.
+    """
+    batch = Batch(uow, plan_key)
+    content = batch.content
+    problems: dict[Edit, Problem] = {}
+    by_project: defaultdict[str, list[Edit]] = defaultdict(list)
+    for edit in edits:
+        base, value = _read(edit.column, edit.base), _read(edit.column, edit.text)
+        if base == value:
+            continue
+        if (project := _project_of(batch, edit)) is None:
+            problems[edit] = Problem.UNAVAILABLE
+            continue
+        present = _read(edit.column, cells_of(content, content.items[edit.uid]).get(edit.column, ""))
+        if present == base:
+            by_project[project].append(edit)
+        elif present != value:
+            problems[edit] = Problem.CONFLICT
+    around = cache(lambda: Surroundings.of(uow.session, content.frame.unit))
+    items: list[Item[Body]] = []
+    for uid, own in by_project.items():
+        draft = _Draft(cast("Item[Project]", content.items[uid]), content.parts(uid, Activity))
+        for edit in sorted(own, key=lambda one: one.uid in by_project):  # activities first
+            if problem := draft.set_office(edit, around) if edit.column == OFFICE else draft.set_amount(edit):
+                problems[edit] = problem
+        items += draft.items()
+    problems |= dict.fromkeys(_moved(batch, edits), Problem.CONFLICT)
+    return problems or batch.write(items)
+
+
+def _moved(batch: Batch, edits: Sequence[Edit]) -> Iterator[Edit]:
+    """Yield every year that differs from the plan in the rows that cannot be merged by year."""
+    rows: defaultdict[str, dict[str, Edit]] = defaultdict(dict)
+    for edit in edits:
+        if edit.column in _YEARS and _project_of(batch, edit):
+            rows[edit.uid][edit.column] = edit
+    for uid, row in rows.items():
+        stored = cells_of(batch.content, batch.content.items[uid])
+        theirs = {year: _read(year, cell) for year, cell in stored.items() if year in _YEARS}
+        yours = {year: _read(year, one.text) for year, one in row.items()}
+        if years_conflict({year: _read(year, one.base) for year, one in row.items()}, yours, theirs):
+            differing = (year for year in sorted(yours | theirs) if yours.get(year) != theirs.get(year))
+            yield from (row.get(year, Edit(uid, year, "", "")) for year in differing)
+
+
+def _project_of(batch: Batch, edit: Edit) -> str | None:
+    """Return the project of a cell that the actor may edit."""
+    item = batch.content.items.get(edit.uid)
+    if item is None:
+        return None
+    if isinstance(item.body, Project):
+        return item.uid if edit.column in _YEARS or (edit.column == OFFICE and batch.share is None) else None
+    return item.parent if isinstance(item.body, Activity) and edit.column in _YEARS else None
+
+
+def _read(column: str, cell: int | str) -> int | str | None:
+    if isinstance(cell, int):
+        return cell
+    text = "\n".join(" ".join(line.split()) for line in clean(cell).splitlines() if line.strip())
+    if not text or says_nothing(text):
+        return None
+    satang = None if column == OFFICE else read_money(text)
+    return satang if satang is not None and satang in AMOUNTS else text
+
+
+class _Draft:
+    """A project with its activities while edits are applied to it."""
+
+    def __init__(self, project: Item[Project], activities: Activities) -> None:
+        self._project, self._body, self._before = project, project.body, activities
+        self._activities = {one.uid: one for one in activities}
+        self._edited_years: set[int] = set()
+
+    def items(self) -> list[Item[Body]]:
+        activities = list(self._activities.values())
+        return [replace(self._project, body=with_stated_total(self._body, self._before, activities)), *activities]
+
+    def set_office(self, edit: Edit, around: Callable[[], Surroundings]) -> Problem | None:
+        names = dict.fromkeys(str(_read(OFFICE, edit.text) or "").splitlines())
+        if any(read_money(name) is not None for name in names):
+            return Problem.NOT_AN_OFFICE
+        known = {office_name(one): one for one in leads_of(self._body, self._before)}
+        leads = [known.get(name) or Party(name=name, unit=around().office(name)) for name in names]
+        self._body, activities = reassigned(self._body, list(self._activities.values()), leads)
+        self._activities = {one.uid: one for one in activities}
+        return None
+
+    def set_amount(self, edit: Edit) -> Problem | None:
+        year, total = _YEARS[edit.column], _read(edit.column, edit.text)
+        if isinstance(total, str):
+            return Problem.NOT_AN_AMOUNT
+        is_project = edit.uid == self._project.uid
+        targets = list(self._activities.values()) if is_project else [self._activities[edit.uid]]
+        if is_project and year in self._edited_years:
+            return None if total_of(targets, year) == (total or 0) else Problem.SUM_DIFFERS
+        if total and len(targets) > 1 and not total_of(targets, year):
+            return Problem.WHICH_ACTIVITY
+        amounts, field = requested(targets, year), f"money.{year}"
+        if not amounts or len(targets) == 1:  # the new amount replaces any unreadable text
+            targets = [replace(one, body=one.body.keeping(field, "")) for one in targets]
+        if not amounts and total is not None:
+            targets[:1] = [self._with_year(targets[0] if targets else None, year)]
+        is_whole = not any(satang % SATANG_PER_BAHT for satang in (total or 0, *(one.satang for one in amounts)))
+        self._activities.update(
+            (one.uid, one) for one in with_totals(targets, {year: total}, SATANG_PER_BAHT if is_whole else 1)
+        )
+        self._body = self._body.keeping(field, "")
+        self._edited_years.add(year)
+        return None
+
+    def _with_year(self, activity: Item[Activity] | None, year: int) -> Item[Activity]:
+        """Add an amount of zero with the source and expense category that the activity had before the edits."""
+        activity = activity or Item(uid=new_uid(), parent=self._project.uid, body=Activity(name=self._body.name))
+        typed = {one.field: one.text for one in (*self._body.typed, *activity.body.typed)}
+        body = activity.body
+        if others := requested([activity, *(one for one in self._before if one.uid == activity.uid)]):
+            new = replace(others[0], year=year, satang=0)
+        else:
+            new = Money(year=year, satang=0, source=typed.get("source", ""), expense=typed.get("expense", ""))
+            self._body, body = self._body.keeping("source", ""), body.keeping("source", "").keeping("expense", "")
+        return replace(activity, body=replace(body, money=tuple(sorted((*body.money, new), key=lambda one: one.year))))

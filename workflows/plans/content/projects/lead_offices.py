@@ -1,0 +1,48 @@
+"""Reads and replaces the offices in charge of a project."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from workflows.plans.content.objects.kinds import Activity, Project
+from workflows.plans.content.objects.tree import Item
+from workflows.plans.content.objects.values import Part, Party
+from workflows.plans.content.projects.amounts import Activities
+
+
+def office_key(party: Party) -> str:
+    """Return an office's code, or its name if the register does not have it."""
+    return party.unit or party.name
+
+
+def office_name(party: Party) -> str:
+    """Return an office's name on one line."""
+    return " ".join((party.name or party.unit or "").split())
+
+
+def leads_in(*bodies: Project | Activity) -> list[Party]:
+    """Return the offices in charge, each once."""
+    return list({office_key(one): one for body in bodies for one in body.parties if one.part is Part.LEADS}.values())
+
+
+def leads_of(project: Project, activities: Activities) -> list[Party]:
+    """Return a project's offices in charge, or those of its activities if it names none."""
+    return leads_in(project) or leads_in(*(one.body for one in activities))
+
+
+def reassigned(project: Project, activities: Activities, leads: Sequence[Party]) -> tuple[Project, Activities]:
+    """Put other offices in charge of a project, and of the activities that its former offices led."""
+    old, new = set(map(office_key, leads_of(project, activities))), set(map(office_key, leads))
+
+    def follow(activity: Item[Activity]) -> Item[Activity]:
+        parties = activity.body.parties
+        kept = tuple(one for one in parties if one.part is not Part.LEADS or office_key(one) not in old - new)
+        if kept != parties:
+            kept = (*leads, *(one for one in kept if office_key(one) not in new))
+        return replace(activity, body=replace(activity.body, parties=kept))
+
+    if old == new:
+        return project, activities
+    partners = (one for one in project.parties if one.part is not Part.LEADS and office_key(one) not in new)
+    return replace(project, parties=(*leads, *partners)), [follow(one) for one in activities]

@@ -1,0 +1,38 @@
+"""Decide which development issues a project belongs to, for totals, forms and the public site."""
+
+from __future__ import annotations
+
+from workflows.plans.content.objects.kinds import Body, Issue
+from workflows.plans.content.objects.tree import Content, Item
+from workflows.plans.content.objects.values import Kind, Link
+
+
+def issues_of(content: Content, project: Item[Body]) -> list[Item[Body] | str]:
+    """Return a project's issues, each once. An issue that is not matched yet is returned as its typed name.
+
+    Projects of different issues share guidelines and indicators, so these count only if no issue is named.
+    """
+    links = [link for item in content.around(project) for link in item.body.links]
+    for candidates in (
+        (link for link in project.body.links if link.kind is Kind.ISSUE),
+        (link for link in links if link.kind is Kind.ISSUE),
+        (link for link in links if link.kind is Kind.GUIDELINE),
+        links,
+    ):
+        if issues := [issue for link in candidates if (issue := _issue_behind(content, link))]:
+            return list({one if isinstance(one, str) else one.uid: one for one in issues}.values())
+    return []
+
+
+def issue_ids_of(content: Content, project: Item[Body]) -> list[str]:
+    """Return the ids of those of a project's issues that the plan has."""
+    return [one.uid for one in issues_of(content, project) if not isinstance(one, str)]
+
+
+def _issue_behind(content: Content, link: Link) -> Item[Body] | str | None:
+    item = content.linked(link)
+    if item is None and link.kind is Kind.ISSUE:
+        return link.typed
+    while item is not None and not isinstance(item.body, Issue):
+        item = content.above(item)
+    return item

@@ -1,0 +1,43 @@
+"""Reads the files and the content of a sealed edition as the public may see them."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from sqlalchemy import bindparam, select
+from sqlalchemy.orm import Session
+
+from engine import Cache
+from workflows.plans.content.live.withdrawals import without_withdrawn
+from workflows.plans.content.objects.rows import from_file
+from workflows.plans.content.objects.tree import Content
+from workflows.plans.content.storage.sealing import sealed_bytes
+from workflows.plans.models import Document, Edition, PlanFile
+from workflows.plans.states import EditionState, FileRole
+
+_MOST_BYTES: Final = 8_000_000
+"""The size of the cache, in bytes of content files."""
+_contents: Final = Cache[str, tuple[int, Content]](_MOST_BYTES, weigh=lambda one: one[0])
+_SEALED_FILES: Final = (
+    select(PlanFile)
+    .join(Edition, Edition.id == PlanFile.edition_id)
+    .where(Edition.document_id == bindparam("document"), Edition.number == bindparam("number"))
+    .where(Edition.state != EditionState.DRAFT, PlanFile.role == bindparam("role"))
+    .order_by(PlanFile.id)
+)
+
+
+def find_sealed(session: Session, document: Document, number: int | None) -> Content | None:
+    """Return the content of an edition if it is sealed, without withdrawn data; it is read once for many callers."""
+    file = next(iter(sealed_files(session, document, number, FileRole.CONTENT)), None)
+    if file is None:
+        return None
+    content = _contents.get_or_load(file.sha256, lambda: (file.size, from_file(sealed_bytes(session, file.sha256))))[1]
+    return without_withdrawn(session, file, content)
+
+
+def sealed_files(session: Session, document: Document, number: int | None, role: FileRole) -> list[PlanFile]:
+    """Return the files of one role in a sealed edition that the public may read."""
+    found = session.scalars(_SEALED_FILES, {"document": document.id, "number": number, "role": role})
+    # A spreadsheet filed as the plan is more likely a list of people.
+    return [file for file in found if not file.withheld and "spreadsheet" not in file.media_type]

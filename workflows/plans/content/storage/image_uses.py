@@ -1,0 +1,60 @@
+"""Records which chapters hold which images, so that a hash alone never brings an image into a plan."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Callable, Collection
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.plans.content.errors import ImageUnavailable
+from workflows.plans.content.models import ContentImage
+
+_HASH: Final = re.compile(r'"sha256":"([0-9a-f]{64})"')  # typed text cannot match, because JSON escapes its quotes
+
+
+def hashes_in(canonical_json: str) -> frozenset[str]:
+    """Return the hashes of the images in a stored object or a content file."""
+    return frozenset(_HASH.findall(canonical_json))
+
+
+def holders_of(session: Session, document_id: int, hashes: Collection[str]) -> defaultdict[str, set[str]]:
+    """Return, by hash, the positions that uploaded an image to a plan and the chapters that have held it."""
+    wanted = select(ContentImage.sha256, ContentImage.holder).filter_by(document_id=document_id)
+    found: defaultdict[str, set[str]] = defaultdict(set)
+    for sha256, holder in session.execute(wanted.where(ContentImage.sha256.in_(hashes))):
+        found[sha256].add(holder)
+    return found
+
+
+def record_uses(
+    session: Session, document_id: int, uid: str, hashes: Collection[str], is_own: Callable[[str], bool]
+) -> None:
+    """Record images that enter a chapter. `is_own` tells whether the writer may use the images of a holder.
+
+    Raises:
+        ImageUnavailable: One of them has no such holder in this plan.
+    """
+    holders = holders_of(session, document_id, hashes)
+    for sha256 in sorted(hashes):
+        if uid not in holders[sha256]:
+            if not any(map(is_own, holders[sha256])):
+                raise ImageUnavailable(sha256=sha256, field="blocks")
+            session.add(ContentImage(document_id=document_id, sha256=sha256, holder=uid))
+    session.flush()
+
+
+def inherit_uses(session: Session, document_id: int, uid: str, hashes: Collection[str]) -> None:
+    """Let a chapter hold the images that it had in the unit's previous plan."""
+    for sha256 in hashes:
+        session.merge(ContentImage(document_id=document_id, sha256=sha256, holder=uid))
+    session.flush()
+
+
+def unused_images(session: Session, hashes: Collection[str]) -> frozenset[str]:
+    """Return those hashes that are no image of any plan."""
+    used = select(ContentImage.sha256).where(ContentImage.sha256.in_(hashes))
+    return frozenset(hashes).difference(session.scalars(used))

@@ -1,0 +1,119 @@
+"""Stores, reads and verifies the images of chapters. Content names an image by hash, so a seal covers its bytes."""
+
+from __future__ import annotations
+
+import datetime as dt
+import hashlib
+import io
+from collections.abc import Callable, Collection, Iterable
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session
+
+from engine import Actor, Cache
+from workflows.core.files.errors import FileGone, ImageRefused
+from workflows.core.files.integrity import Damage, damage_of, is_intact
+from workflows.core.files.kinds import PHOTOGRAPHS, chosen_kinds
+from workflows.core.files.limits import MEGABYTE
+from workflows.core.files.reencoding import EncodedImage
+from workflows.core.files.store import FileStore
+from workflows.core.richtext.blocks import Image
+from workflows.plans.content.errors import ImageUnavailable, SealBroken
+from workflows.plans.content.models import ContentImage
+from workflows.plans.content.storage.image_uses import hashes_in, holders_of
+from workflows.plans.content.storage.sealing import damage_of_sealed, sealed_bytes
+from workflows.plans.content.storage.working_copy import writable_share
+from workflows.plans.models import Document, Edition, PlanFile
+from workflows.plans.states import EditionState
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+UPLOADS_KEPT: Final = dt.timedelta(days=30)
+MAX_UPLOADED_BYTES: Final = 1024 * MEGABYTE  # to one plan within UPLOADS_KEPT
+_sealed: Final = Cache[str, frozenset[str]](20_000, weigh=lambda hashes: len(hashes) + 1)
+_store_finders: Final[set[Callable[[], FileStore | None]]] = set()
+
+
+def add_image(uow: UnitOfWork, store: FileStore, plan_key: str, encoded: EncodedImage) -> Image:
+    """Store an image, so that the chapters of one plan may hold it.
+
+    Raises:
+        NotAuthorized: The actor writes no part of the plan.
+        ImageRefused: The plan has reached its upload limit.
+        FileRefused: The file store does not accept it.
+    """
+    document, _share = writable_share(uow, plan_key, holds=True)
+    key = {"document_id": document.id, "sha256": encoded.sha256, "holder": uow.actor.capacity}
+    others = select(func.sum(ContentImage.size)).filter_by(document_id=document.id)
+    uploaded = uow.session.scalar(others.where(ContentImage.sha256 != encoded.sha256)) or 0
+    if uploaded + len(encoded.data) > MAX_UPLOADED_BYTES:
+        raise ImageRefused(reason="quota")
+    store.receive(io.BytesIO(encoded.data), also=chosen_kinds(PHOTOGRAPHS)).keep()
+    uow.session.merge(ContentImage(**key, size=len(encoded.data), uploaded_at=uow.now))
+    uow.session.flush()
+    return Image(sha256=encoded.sha256, pixel_width=encoded.width, pixel_height=encoded.height)
+
+
+def image_bytes(store: FileStore, sha256: str) -> bytes:
+    """Return a stored image. The caller has checked who may read it.
+
+    Raises:
+        SealBroken: It is missing or altered.
+    """
+    try:
+        with store.open(sha256) as stored:
+            data = stored.read()
+    except (FileGone, OSError) as error:
+        raise SealBroken(sha256=sha256, damage=Damage.GONE) from error
+    if hashlib.sha256(data).hexdigest() != sha256:
+        raise SealBroken(sha256=sha256, damage=Damage.ALTERED)
+    return data
+
+
+def sealed_images(session: Session, content_hash: str) -> frozenset[str]:
+    """Return the hashes of the images in sealed content; raises SealBroken if that content is damaged."""
+    return _sealed.get_or_load(content_hash, lambda: hashes_in(sealed_bytes(session, content_hash).decode()))
+
+
+def is_in_working_copy(
+    session: Session, document: Document, sha256: str, actor: Actor, parts: Collection[str] | None
+) -> bool:
+    """Return whether a working copy or its history has an image. An office sees only its `parts` and its uploads."""
+    holders = holders_of(session, document.id, [sha256])[sha256]
+    return any(parts is None or one in parts or one == actor.capacity for one in holders)
+
+
+def is_in_editions(session: Session, editions: Iterable[tuple[Edition, PlanFile]], sha256: str) -> bool:
+    """Return whether a sealed one of some editions has an image."""
+    files = (file for edition, file in editions if edition.state != EditionState.DRAFT)
+    return any(sha256 in sealed_images(session, file.sha256) for file in files)
+
+
+def damage_with_images(session: Session, store: FileStore | None, content_hash: str) -> Damage | None:
+    """Return what is wrong with sealed content or, given a store, with one of its images."""
+    if (damage := damage_of_sealed(session, content_hash)) or store is None:
+        return damage
+    damaged = (one for one in sorted(sealed_images(session, content_hash)) if not is_intact(store, one))
+    return next((damage_of(store, one) for one in damaged), None)
+
+
+def verify_images_in(find_store: Callable[[], FileStore | None]) -> None:
+    """Register how `ensure_images_intact` finds the file store, which the engine's listeners do not have."""
+    _store_finders.add(find_store)
+
+
+def ensure_images_intact(session: Session, file: PlanFile, written: bytes) -> None:
+    """Check the images of a content file before its edition is sent on or decided on.
+
+    Raises:
+        ImageUnavailable: An image of a draft is missing or altered.
+        SealBroken: An image of a sealed edition is.
+    """
+    for store in filter(None, (find() for find in _store_finders)):
+        for sha256 in sorted(hashes_in(written.decode())):
+            if not is_intact(store, sha256):
+                if session.get_one(Edition, file.edition_id).state == EditionState.DRAFT:
+                    raise ImageUnavailable(sha256=sha256)
+                raise SealBroken(sha256=file.sha256, damage=damage_of(store, sha256))

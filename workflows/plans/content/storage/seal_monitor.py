@@ -1,0 +1,77 @@
+"""Administrators are alarmed of a broken seal: by whoever meets it, and by the worker, which looks once a day."""
+
+from __future__ import annotations
+
+import datetime as dt
+import logging
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import select
+
+from engine import DatabaseUnavailable
+from workflows.core.files.store import FileStore
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Notice, notify
+from workflows.organization.approvals.notices import approvers
+from workflows.organization.roles import ADMIN
+from workflows.plans.content.storage.images import damage_with_images
+from workflows.plans.models import Document, Edition, PlanFile
+from workflows.plans.states import FINAL_STATES, EditionState, FileRole
+
+if TYPE_CHECKING:
+    from engine import ProcessEngine, UnitOfWork
+
+log = logging.getLogger("workflows.content.seal_watch")
+EVERY: Final = dt.timedelta(days=1)
+_BATCH: Final = 20
+
+
+def tell_administrators(uow: UnitOfWork, file_id: int) -> None:
+    """Tell them of a file of content, once a day."""
+    file = uow.session.get_one(PlanFile, file_id)
+    plan, edition = uow.session.get_one(Document, file.document_id), uow.session.get_one(Edition, file.edition_id)
+    facts = {"seal": file.sha256, "edition": edition.number, "business_key": plan.plan_key, "as": "concerned"}
+    key = f"seal:{edition.id}:{uow.now:%Y-%m-%d}"
+    notices = [
+        Notice(person_id=one, kind=MessageKind.STUCK, key=key, facts={**facts, "group": ADMIN}, urgent=True)
+        for one in sorted(approvers(uow.session, uow.now))
+    ]
+    notify(uow.session, notices, now=uow.now)
+
+
+class SealWatch:
+    """Called after every look of the worker; goes through the sealed content of plans at work, a batch a look."""
+
+    def __init__(self, engine: ProcessEngine, store: FileStore | None = None) -> None:
+        self._store = store
+        self._engine = engine
+        self._ended: dt.datetime | None = None
+        self._after = 0
+
+    def __call__(self, now: dt.datetime) -> None:
+        """Go on with a round, or begin one when a day has passed or the clock was set back."""
+        if self._ended is not None and self._ended <= now < self._ended + EVERY:
+            return
+        try:
+            self._after = self._check_batch()
+        except DatabaseUnavailable:  # the worker tells of that; the next look goes on here
+            return
+        self._ended = None if self._after else now
+
+    def _check_batch(self) -> int:
+        """Return the last file of a full batch; 0 where the round is over."""
+        wanted = (
+            select(PlanFile.id, PlanFile.sha256)
+            .join(Edition, Edition.id == PlanFile.edition_id)
+            .join(Document, Document.id == PlanFile.document_id)
+            .where(PlanFile.id > self._after, PlanFile.role == FileRole.CONTENT)
+            .where(Edition.state != EditionState.DRAFT, Document.state.not_in(sorted(FINAL_STATES)))
+        )
+        with self._engine.reading() as read:
+            files = read.session.execute(wanted.order_by(PlanFile.id).limit(_BATCH)).all()
+            broken = [one for one in files if damage_with_images(read.session, self._store, one.sha256) is not None]
+        for file in broken:
+            log.error("seal_broken", extra={"sha256": file.sha256})
+            with self._engine.unit_of_work() as uow:
+                tell_administrators(uow, file.id)
+        return files[-1].id if len(files) == _BATCH else 0

@@ -1,0 +1,177 @@
+"""Gives each office one task for all its expired measures, and closes it when none is left."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping, Sequence
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import case, delete, select, update
+from sqlalchemy.orm import Session
+from typing_extensions import override
+
+from engine import Prepared
+from workflows.core.calendar import BANGKOK, day_of
+from workflows.core.jobs.scheduled import TimedDuty
+from workflows.data.expiry import is_expired
+from workflows.data.measures import owner_position
+from workflows.data.models import Measure
+from workflows.organization.assignees import DATA_UPDATE
+from workflows.organization.positions.capacities import filled
+from workflows.organization.structure.installation_scope import planner_of
+from workflows.plans.data_requests.answers import Answer
+from workflows.plans.data_requests.grid import MAX_ROWS, set_measures
+from workflows.plans.data_requests.models import DataRequest, ExpiryState
+from workflows.processes.bindings.binding import Binding
+from workflows.processes.contracts import Action, Ground, Reason, single_task
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+AFTER_NO_ANSWER: Final = dt.timedelta(days=30)
+AFTER_NO_DATA: Final = dt.timedelta(days=180)
+_WHILE_ASKED: Final = dt.timedelta(days=7)
+SUBJECT: Final = "ข้อมูลไม่เป็นปัจจุบัน"
+_NOT_NEEDED: Final = "ไม่มีข้อมูลที่หน่วยงานต้องปรับปรุงแล้ว"
+
+_APPLIES: Final = (ExpiryState.expires_on == Measure.expires_on) & (ExpiryState.owner == Measure.owner)
+_IN_TASK: Final = ExpiryState.request_id.is_not(None)
+_QUIET_UNTIL: Final = case(
+    (_APPLIES & ~(_IN_TASK & ExpiryState.postponed_until.is_not(None)), ExpiryState.postponed_until),
+    (_IN_TASK, ExpiryState.expires_on),
+    else_=Measure.expires_on,
+)
+"""The last day on which a measure needs no action. It is NULL for one that waits unchanged in a task."""
+_NEXT: Final = (
+    select(_QUIET_UNTIL.label("day"), Measure.updated_at, Measure.catalogue, Measure.owner, ExpiryState.request_id)
+    .outerjoin_from(Measure, ExpiryState)
+    .where(_QUIET_UNTIL.is_not(None))
+    .order_by(_QUIET_UNTIL)
+    .limit(1)
+)
+UPDATE: Final = Action("data.update", "update_data")
+_VALUES: Final = Reason(
+    Ground.RECORD,
+    "This step records the new values. Without it, the expired ones would be requested again and again.",
+    "ขั้นตอนนี้ใช้บันทึกค่าใหม่ หากไม่มี ระบบจะขอข้อมูลที่หมดอายุซ้ำไม่รู้จบ",
+)
+UPDATE_REQUEST: Final[Binding[DataRequest]] = Binding(
+    single_task(DATA_UPDATE, UPDATE, _VALUES), DataRequest.instance_id
+)
+"""Starts and stops the process. The module `process` adds the effects of its action."""
+
+
+class ExpiryTasks(TimedDuty):
+    """The scheduled job that opens, updates and closes these tasks."""
+
+    next_due = Prepared(_NEXT)
+
+    @override
+    def earliest(self, session: Session) -> dt.datetime | None:
+        """Return when a measure next needs action. An old table is due when it is imported, not years before."""
+        row = self.next_due.row(session.connection(), {})
+        if row is None:
+            return None
+        changed: dt.datetime = row["updated_at"]
+        return max(dt.datetime.combine(row["day"] + dt.timedelta(days=1), dt.time(), BANGKOK), changed)
+
+    def run(self, uow: UnitOfWork) -> int:
+        """Bring the task of one office up to date."""
+        due = _NEXT.where(day_of(uow.now) > _QUIET_UNTIL)
+        if (row := uow.session.execute(due).first()) is None:
+            return 0
+        request = uow.session.get_one(DataRequest, row.request_id) if row.request_id else None
+        if request is not None and request.closed_at is not None:  # a repair has moved the work to another step
+            release(uow.session, request, day_of(uow.now))
+        with uow.as_system():
+            uow.deployments.lock()  # two workers must not both open a task
+            _update_office(uow, row.catalogue, request.office if request else row.owner)
+        uow.session.flush()
+        return 1
+
+
+def release(session: Session, request: DataRequest, today: dt.date) -> None:
+    """Let the measures of a task that has ended be requested again after a while."""
+    states = update(ExpiryState).filter_by(request_id=request.id)
+    session.execute(states.values(request_id=None, postponed_until=today + AFTER_NO_ANSWER))
+
+
+def hand_over(session: Session, measure_ids: Sequence[int], today: dt.date) -> None:
+    """Take measures out of their tasks because a plan requests them, so that no office is asked twice."""
+    states = update(ExpiryState).where(_IN_TASK, ExpiryState.measure_id.in_(measure_ids))
+    session.execute(states.values(postponed_until=today + _WHILE_ASKED))
+
+
+def postpone_answered(session: Session, answers: Mapping[Measure, Sequence[Answer | None]], today: dt.date) -> None:
+    """Do not ask again at once for measures that are still expired after an answer. None is an empty cell."""
+    for measure, cells in answers.items():
+        if any(cells) and is_expired(measure, today):
+            dates = [cell.expected_on for cell in cells if cell and cell.expected_on]
+            until = min(dates, default=today + (AFTER_NO_DATA if all(cells) else AFTER_NO_ANSWER))
+            _state_of(session, measure).postponed_until = until
+
+
+def _state_of(session: Session, measure: Measure) -> ExpiryState:
+    state = session.get(ExpiryState, measure.id) or ExpiryState(measure_id=measure.id)
+    state.owner, state.expires_on = measure.owner, measure.expires_on
+    session.add(state)
+    return state
+
+
+def _update_office(uow: UnitOfWork, catalogue: str, office: str) -> None:
+    session, today = uow.session, day_of(uow.now)
+    request = _open_request(uow, catalogue, office)
+    if request is not None:
+        session.execute(delete(ExpiryState).filter_by(request_id=request.id, postponed_until=None))
+        session.execute(update(ExpiryState).filter_by(request_id=request.id).values(request_id=None))
+    measures = _to_request(session, catalogue, office, today)
+    if not measures:
+        if request is not None:
+            request.closed_at = uow.now
+            UPDATE_REQUEST.stop(uow, request, _NOT_NEEDED)
+        return
+    request = request or DataRequest(catalogue=catalogue, office=office, created_at=uow.now)
+    set_measures(session, request, measures, today)
+    session.add(request)
+    session.flush()
+    for measure in measures:
+        state = _state_of(session, measure)
+        state.request_id, state.postponed_until = request.id, None
+    if request.instance_id is None:
+        _start(uow, request, owner_position(session, measures[0]))
+
+
+def _open_request(uow: UnitOfWork, catalogue: str, office: str) -> DataRequest | None:
+    """Return the office's open request with its task locked, so that nobody answers it while it changes."""
+    query = select(DataRequest).filter_by(catalogue=catalogue, office=office, plan_key=None, closed_at=None)
+    request = uow.session.scalar(query)
+    if request is None:
+        return None
+    uow.instances.hold(request.instance_id or "")
+    uow.session.refresh(request)
+    if request.closed_at is None and UPDATE_REQUEST.is_running(uow, request):
+        return request
+    request.closed_at = uow.now
+    release(uow.session, request, day_of(uow.now))
+    return None
+
+
+def _to_request(session: Session, catalogue: str, office: str, today: dt.date) -> list[Measure]:
+    """Return the office's expired measures, and postpone those that a plan's open request already covers."""
+    of_plans = select(DataRequest.measure_ids).filter_by(catalogue=catalogue, closed_at=None)
+    of_plans = of_plans.where(DataRequest.plan_key.is_not(None), DataRequest.task_id.is_not(None))
+    asked = {measure_id for ids in session.scalars(of_plans) for measure_id in ids}
+    due = select(Measure).filter_by(catalogue=catalogue, owner=office).outerjoin(ExpiryState)
+    found: list[Measure] = []
+    for measure in session.scalars(due.where(~_IN_TASK, today > _QUIET_UNTIL).order_by(Measure.id)).all():
+        if measure.id in asked or len(found) == MAX_ROWS:
+            _state_of(session, measure).postponed_until = today + _WHILE_ASKED
+        else:
+            found.append(measure)
+    return found
+
+
+def _start(uow: UnitOfWork, request: DataRequest, position: str) -> None:
+    if not filled(uow.session, [position], uow.now):
+        position = planner_of(request.catalogue)
+    UPDATE_REQUEST.start(uow, request, request.catalogue, SUBJECT, {"position": position}, whose=request.office)

@@ -1,0 +1,58 @@
+"""The tables of data requests."""
+
+from __future__ import annotations
+
+from typing import TypedDict
+
+from sqlalchemy import JSON, ForeignKey, Index
+from sqlalchemy.orm import Mapped, mapped_column
+
+from engine import Base
+from workflows.core.database.columns import Day, Key, Moment, Ref, Txt
+from workflows.data.models import Measure
+
+
+class AskedRow(TypedDict):
+    """One series of a request. A measure without values has no series yet."""
+
+    measure: int
+    series: int | None
+    kind: str
+    last: str | None  # the last period that had a number
+    periods: list[str]
+
+
+class DataRequest(Base):
+    """The figures that one office is asked for, either for a plan or because they have expired."""
+
+    __tablename__ = "data_request"
+    __table_args__ = (Index("ix_data_request_catalogue", "catalogue", "id"),)
+
+    id: Mapped[Key]
+    catalogue: Mapped[Txt]
+    office: Mapped[Txt]
+    plan_key: Mapped[Txt | None] = mapped_column(index=True)
+    task_id: Mapped[Txt | None] = mapped_column(index=True)
+    instance_id: Mapped[Txt | None] = mapped_column(index=True)  # of the process for expired values
+    measure_ids: Mapped[list[int]] = mapped_column(JSON)
+    rows: Mapped[list[AskedRow]] = mapped_column(JSON, deferred=True)
+    answers: Mapped[dict[str, str]] = mapped_column(JSON, default=dict, deferred=True)  # `Answer.text` by cell key
+    asked: Mapped[int]  # cells
+    omitted: Mapped[int]  # cells that exceed the size of a grid
+    answered: Mapped[int] = mapped_column(default=0)
+    late: Mapped[bool] = mapped_column(default=False)
+    created_at: Mapped[Moment]
+    answered_at: Mapped[Moment | None]
+    closed_at: Mapped[Moment | None]
+
+
+class ExpiryState(Base):
+    """What was done about an expired measure. It applies only while the measure keeps this owner and expiry date."""
+
+    __tablename__ = "data_expiry_state"
+
+    measure_id: Mapped[Ref] = mapped_column(ForeignKey(Measure.id), primary_key=True, autoincrement=False)
+    owner: Mapped[Txt]
+    expires_on: Mapped[Day | None]
+    request_id: Mapped[Ref | None] = mapped_column(ForeignKey(DataRequest.id), index=True)  # while its task is open
+    postponed_until: Mapped[Day | None]

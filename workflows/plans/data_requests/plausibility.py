@@ -1,0 +1,108 @@
+"""Finds answers that the history of their series makes unlikely. The sender must confirm them."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+from decimal import Decimal
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.data.models import Value, is_current
+from workflows.data.observations import Changes, Outcome
+from workflows.data.periods import PeriodKind, containing, last_day
+from workflows.plans.data_requests.answers import Note, NoteKind, Reply
+from workflows.plans.data_requests.grid import Row
+
+_PERCENT: Final = re.compile(r"ร้อยละ|เปอร์เซ็นต์|%|per ?cent", re.IGNORECASE)
+_HUNDRED: Final = 100
+_ROUNDING: Final = Decimal("0.001")
+_Numbers = Mapping[str, dict[str, Decimal]]  # by row code and period
+
+
+def unusual_answers(session: Session, rows: Sequence[Row], reply: Reply, changes: Changes) -> dict[str, Note]:
+    """Return one reason for each unusual cell. `changes` is the preview of the reply's observations."""
+    stored = _stored_numbers(session, rows)
+    new: _Numbers = defaultdict(dict)
+    by_cell, found = dict(zip(reply.answers, changes.items, strict=True)), {}
+    for row in rows:
+        history = stored[row.code].values()
+        low, high = min(history, default=Decimal()), max(history, default=Decimal())
+        for period, key in row.cells.items():
+            change = by_cell.get(key)
+            if change is None or change.outcome is Outcome.UNCHANGED or (number := change.observation.number) is None:
+                continue
+            new[row.code][period] = number
+            if number < 0 <= low:
+                found[key] = Note(NoteKind.NEGATIVE)
+            elif change.jump_from is not None:
+                found[key] = Note(NoteKind.JUMP, change.jump_from)
+            elif high <= _HUNDRED < number and _PERCENT.search(row.measure.unit or row.measure.name):
+                found[key] = Note(NoteKind.OVER_100)
+    for group in _groups(rows):
+        for key, note in _exceeded_totals(group, stored, new):
+            found.setdefault(key, note)
+    return {key: found[key] for key in reply.answers if key in found}
+
+
+def _stored_numbers(session: Session, rows: Sequence[Row]) -> _Numbers:
+    codes = {row.series.id: row.code for row in rows if row.series}
+    numbers: _Numbers = defaultdict(dict)
+    query = select(Value.series_id, Value.period, Value.number).where(Value.series_id.in_(codes), is_current())
+    for series_id, period, number in session.execute(query):
+        if number is not None:
+            numbers[codes[series_id]][period] = number
+    return numbers
+
+
+def _groups(rows: Sequence[Row]) -> list[list[Row]]:
+    """Return the sets of rows that may consist of one total and its parts."""
+    groups: dict[tuple[object, ...], list[Row]] = defaultdict(list)
+    for row in rows:
+        if (series := row.series) is None:
+            continue
+        where, dimensions = (series.area, series.place, series.within), frozenset(series.dimensions.items())
+        keys: list[tuple[object, ...]] = [("all", row.kind), ("periods", where, dimensions)]
+        keys += [("areas", row.kind, area, dimensions) for area in (series.area, series.within) if area]
+        keys += [("dimension", row.kind, where, one[0], dimensions - {one}) for one in series.dimensions.items()]
+        for key in keys:
+            groups[row.measure.id, key].append(row)
+    return [group for group in groups.values() if len(group) > 1]
+
+
+def _exceeded_totals(group: Sequence[Row], stored: _Numbers, new: _Numbers) -> Iterator[tuple[str, Note]]:
+    """Yield the total's cell where its parts exceed it, or the parts' cells if only they are new."""
+    kinds = {row.kind for row in group}
+    kind = next(one for one in PeriodKind if one in kinds)
+    before = _by_period(group, stored, kind)
+    sums = {period: sum(cells.values(), Decimal()) for period, cells in before.items() if len(cells) - 1 > 1}
+    total = next((row for row in group if row.kind == kind and _is_total(row, stored[row.code], sums)), None)
+    if total is None:
+        return
+    for period, cells in _by_period(group, new, kind).items():
+        parts, key = before[period] | cells, total.key(period)
+        whole = parts.pop(key, None)
+        added = sum(parts.values(), Decimal())
+        if whole is not None and parts and added - whole > abs(whole) * _ROUNDING:
+            yield from ((one, Note(NoteKind.PARTS, added)) for one in ([key] if key in cells else cells))
+
+
+def _is_total(row: Row, numbers: Mapping[str, Decimal], sums: Mapping[str, Decimal]) -> bool:
+    """Tell whether the other rows added up to this one in at least half of the periods. `sums` include the row."""
+    if row.series is None or not (row.series.is_total or row.series.area == row.measure.catalogue):
+        return False
+    fits = [abs(sums[at] - 2 * number) <= number * _ROUNDING for at, number in numbers.items() if number and at in sums]
+    return 2 * sum(fits) >= len(fits) > 0
+
+
+def _by_period(group: Sequence[Row], numbers: _Numbers, kind: str) -> dict[str, dict[str, Decimal]]:
+    """Return the numbers by the period of this kind in which they fall, and by cell key."""
+    found: dict[str, dict[str, Decimal]] = defaultdict(dict)
+    for row in group:
+        for period, number in numbers[row.code].items():
+            outer = period if row.kind == kind else containing(last_day(period, row.kind), kind)
+            found[outer][row.key(period)] = number
+    return found

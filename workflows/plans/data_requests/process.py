@@ -1,0 +1,173 @@
+"""The actions that request figures and record the answers, in a plan's process and in `data-update`.
+
+Completing a task raises `InvalidSelection` for an unknown measure or office, and `InvalidAnswer` for a cell that cannot
+be read. An unusual number raises `UnconfirmedJump` or `UnconfirmedAnswer` unless `confirmed` is set.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections import defaultdict
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from typing import Final
+
+from sqlalchemy import select, update
+from sqlalchemy.orm import Session
+
+import engine
+from workflows.core.calendar import day_of
+from workflows.core.database.handler_context import Acting
+from workflows.core.form_values import mapping, text
+from workflows.data import recording
+from workflows.data.models import Measure
+from workflows.data.observations import Changes, Origin, Outcome
+from workflows.data.states import Channel
+from workflows.organization.roles import split_group
+from workflows.organization.units import get_unit
+from workflows.plans.data_requests import expiry_tasks, selection
+from workflows.plans.data_requests.answers import Answer, Note, NoteKind, Reply, observations_of, read_reply
+from workflows.plans.data_requests.errors import InvalidAnswer, UnconfirmedAnswer
+from workflows.plans.data_requests.grid import Row, load_grid
+from workflows.plans.data_requests.models import DataRequest
+from workflows.plans.data_requests.plausibility import unusual_answers
+from workflows.plans.data_requests.queries import request_of_task
+from workflows.plans.models import Document
+from workflows.plans.rules.paper_source import paper_of_task
+from workflows.plans.rules.process_contracts import PROVINCIAL_PLAN, REQUEST_DATA, RETURN_DATA
+from workflows.processes.bindings.binding import Binding, Effects
+
+VARIABLE: Final = "figures"
+"""The task variable with the answers: `cells`, `rest`, `provisional` and `confirmed`."""
+
+
+def _select(acting: Acting, document: Document, event: engine.events.TaskCompleted) -> None:
+    choice = event.variables.get(selection.VARIABLE)
+    if choice is not None:
+        earlier = update(DataRequest).filter_by(plan_key=document.plan_key, answered_at=None)
+        acting.session.execute(earlier.values(task_id=None, closed_at=acting.now))  # the step is being repeated
+        selection.request_for_plan(acting.session, document, choice, acting.now)
+
+
+def _attach_to_plan(acting: Acting, document: Document, event: engine.events.TaskEvent) -> None:
+    """Give an office's request to its task, which may replace one that a repair or migration has cancelled."""
+    session = acting.session
+    if isinstance(event, engine.events.TaskReopened):
+        if reopened := request_of_task(session, event.task_id):
+            reopened.closed_at = None
+        return
+    offices = [split_group(group)[1] for group in event.candidate_groups]
+    is_wanted = DataRequest.task_id.is_not(None) | DataRequest.closed_at.is_(None)
+    requests = (
+        select(DataRequest).filter_by(plan_key=document.plan_key).where(DataRequest.office.in_(offices), is_wanted)
+    )
+    if request := session.scalar(requests.order_by(DataRequest.id.desc()).limit(1)):
+        _attach(acting, request, event)
+        expiry_tasks.hand_over(session, request.measure_ids, day_of(acting.now))
+
+
+def _close_for_plan(acting: Acting, _document: Document, event: engine.events.TaskEvent) -> None:
+    if request := request_of_task(acting.session, event.task_id):
+        request.closed_at = acting.now
+        if isinstance(event, engine.events.TaskCompleted):
+            _record(acting.session, request, event, acting.now)
+
+
+def _attach(_acting: Acting, request: DataRequest, event: engine.events.TaskEvent) -> None:
+    request.task_id = event.task_id
+    request.closed_at = None
+
+
+def _answer_update(acting: Acting, request: DataRequest, event: engine.events.TaskCompleted) -> None:
+    _close_update(acting, request)
+    _record(acting.session, request, event, acting.now)
+
+
+def _cancel_update(acting: Acting, request: DataRequest, event: engine.events.TaskCancelled) -> None:
+    if event.handed_on:  # another task takes its place, and keeps its measures
+        request.closed_at = acting.now
+    else:
+        _close_update(acting, request)
+
+
+def _end_update(acting: Acting, request: DataRequest, _event: engine.events.InstanceEnded) -> None:
+    if request.closed_at is None:
+        _close_update(acting, request)
+
+
+def _close_update(acting: Acting, request: DataRequest) -> None:
+    request.closed_at = acting.now
+    expiry_tasks.release(acting.session, request, day_of(acting.now))
+
+
+def _record(session: Session, request: DataRequest, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
+    rows, paper = load_grid(session, request), paper_of_task(session, event.task_id)
+    reply = _read(rows, event.variables.get(VARIABLE) or {}, day_of(now))
+    figures = mapping(event.variables.get(VARIABLE))
+    due_on = day_of(event.due_at) if event.due_at else None
+    request.late = due_on is not None and (paper.dated if paper else day_of(now)) > due_on
+    request.answered_at = now
+    if not reply.answers:
+        return
+    origin = Origin(
+        Channel.REQUEST,
+        source=text(event.variables, "source") or get_unit(session, request.office).name_th,
+        published_on=paper.dated if paper else None,
+        reference=str(request.id),
+        note=paper.reference if paper else "",
+        due_on=due_on if request.late else None,
+    )
+    observations = observations_of(rows, reply, request.office, provisional=figures.get("provisional") is True).values()
+    confirmed = figures.get("confirmed") is True
+    expected = recording.preview(session, request.catalogue, observations, origin, actor=engine.SYSTEM, now=now)
+    unusual = unusual_answers(session, rows, reply, expected)
+    if unusual and not confirmed and not expected.jumps:  # recording refuses jumps with their own error
+        raise UnconfirmedAnswer(cell=next(iter(unusual)))
+    changes = recording.record(
+        session, request.catalogue, observations, origin, now=now, requested=request.measure_ids,
+        actor=engine.Actor(event.actor, event.capacity), confirmed=confirmed,
+    )  # fmt: skip
+    request.answers = request.answers | _with_notes(reply, changes, unusual)
+    request.answered = len(request.answers)
+    by_measure: dict[Measure, list[Answer | None]] = defaultdict(list)
+    for row in rows:
+        by_measure[row.measure] += map(reply.answers.get, row.cells.values())
+    expiry_tasks.postpone_answered(session, by_measure, day_of(now))
+
+
+def _with_notes(reply: Reply, changes: Changes, unusual: Mapping[str, Note]) -> dict[str, str]:
+    """Return the answers in their stored form."""
+    texts = {}
+    for (key, answer), change in zip(reply.answers.items(), changes.items, strict=True):
+        notes = list(answer.notes)
+        if change.outcome is Outcome.REVISED and change.before not in {None, answer.number}:
+            notes.append(Note(NoteKind.CORRECTED, change.before))
+        if key in unusual:
+            notes.append(unusual[key])
+        texts[key] = answer._replace(notes=tuple(notes)).text
+    return texts
+
+
+def _read(rows: Sequence[Row], figures: object, today: dt.date) -> Reply:
+    if not isinstance(figures, Mapping) or not isinstance(cells := figures.get("cells", {}), Mapping):
+        raise InvalidAnswer
+    texts = {key: str(value) for key, value in cells.items() if value is not None}
+    reply = read_reply(rows, texts, text(figures, "rest"), today)
+    if wrong := [*reply.problems, *(texts.keys() - {key for row in rows for key in row.cells.values()})]:
+        raise InvalidAnswer(cell=wrong[0])
+    return reply
+
+
+PLAN_REQUESTS: Final[Binding[Document]] = Binding(
+    PROVINCIAL_PLAN,
+    Document.process_instance_id,
+    {
+        REQUEST_DATA: Effects(completed=_select),
+        RETURN_DATA: Effects(opened=_attach_to_plan, completed=_close_for_plan, cancelled=_close_for_plan),
+    },
+)
+UPDATE_REQUEST: Final = replace(
+    expiry_tasks.UPDATE_REQUEST,
+    effects={expiry_tasks.UPDATE: Effects(opened=_attach, completed=_answer_update, cancelled=_cancel_update)},
+    ended=_end_update,
+)

@@ -1,0 +1,58 @@
+"""Finds data requests, and decides who may read them."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from decimal import Decimal
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.data.decisions import disagreements
+from workflows.data.models import Series, Value
+from workflows.data.permissions import DataAccess
+from workflows.data.states import VersionKind
+from workflows.organization.models import Unit
+from workflows.plans.data_requests.models import DataRequest
+
+PAGE_SIZE: Final = 50
+_MAX_OFFICES: Final = 2_000
+_WITH_NAME: Final = select(DataRequest, Unit.name_th).join(Unit, Unit.code == DataRequest.office)
+
+
+def request_of_task(session: Session, task_id: str) -> DataRequest | None:
+    """Return the request that a task answers."""
+    return session.scalar(select(DataRequest).filter_by(task_id=task_id))
+
+
+def readable_request(session: Session, request_id: int, access: DataAccess) -> DataRequest | None:
+    """Return a request to someone who reads its catalogue, where its answers are stored too."""
+    request = session.get(DataRequest, request_id) if 0 < request_id < 2**63 else None
+    return request if request is not None and access.may_read(request.catalogue) else None
+
+
+def disputed_numbers(session: Session, request: DataRequest) -> dict[tuple[int, str], tuple[Decimal, bool]]:
+    """Return, by series and period, the number in use where sources disagree, and whether a choice is pending."""
+    asked = Series.id.in_({row["series"] for row in request.rows} - {None})
+    measures = select(Series.measure_id).join(Value, Value.series_id == Series.id).distinct()
+    return {
+        (one.series_id, one.period): (Decimal(number), one.is_open)
+        for measure_id in session.scalars(measures.where(asked, Value.kind == VersionKind.ALTERNATIVE)).all()
+        for one in disagreements(session, measure_id)
+        if (number := one.candidates[0].number) is not None
+    }
+
+
+def requests_of_plan(session: Session, plan_key: str) -> Sequence[tuple[DataRequest, str]]:
+    """Return the requests of a plan with the names of their offices."""
+    query = _WITH_NAME.where(DataRequest.plan_key == plan_key, DataRequest.task_id.is_not(None))
+    return [(one, name) for one, name in session.execute(query.order_by(Unit.name_order).limit(_MAX_OFFICES))]
+
+
+def recent_requests(session: Session, catalogue: str, before: int | None) -> Sequence[tuple[DataRequest, str]]:
+    """Return a page of requests with the names of their offices, newest first, and one more if a page follows."""
+    query = _WITH_NAME.where(DataRequest.catalogue == catalogue, DataRequest.task_id.is_not(None))
+    if before is not None:
+        query = query.where(DataRequest.id < before)
+    return [(one, name) for one, name in session.execute(query.order_by(DataRequest.id.desc()).limit(PAGE_SIZE + 1))]

@@ -1,0 +1,85 @@
+"""Which measures a plan requests from which office."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections import defaultdict
+from collections.abc import Collection, Mapping
+from typing import Final, NamedTuple
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.core.calendar import day_of
+from workflows.data.models import Measure
+from workflows.organization.models import Unit
+from workflows.plans.consultation.organization_parties import KnownParties
+from workflows.plans.data_requests.errors import InvalidSelection
+from workflows.plans.data_requests.grid import set_measures
+from workflows.plans.data_requests.models import DataRequest
+from workflows.plans.models import Document
+
+VARIABLE: Final = "requested_measures"
+"""The task variable that maps the ids of measures to the codes of offices."""
+MAX_MEASURES: Final = 2_000
+
+
+class Suggestion(NamedTuple):
+    """A measure that the planner can request."""
+
+    measure: Measure
+    office: str  # empty if no asked office owns it or was asked for it last time
+    is_chosen: bool
+    was_chosen: bool
+
+
+def asked_offices(session: Session, catalogue: str, now: dt.datetime) -> dict[str, str]:
+    """Return the names of the offices that a province asks for data, by code."""
+    return {party.unit: party.name for party in KnownParties().owing_data(session, catalogue, now)}
+
+
+def suggestions(session: Session, catalogue: str, offices: Collection[str]) -> list[Suggestion]:
+    """Return the measures with last time's choice first. What was left out last time stays out."""
+    earlier = select(DataRequest).where(DataRequest.catalogue == catalogue, DataRequest.plan_key.is_not(None))
+    last = session.scalar(earlier.order_by(DataRequest.id.desc()).limit(1))
+    requests = session.scalars(earlier.filter_by(plan_key=last.plan_key, created_at=last.created_at)) if last else ()
+    before = {measure: request.office for request in requests for measure in request.measure_ids}
+    active = select(Measure).filter_by(catalogue=catalogue, archived_at=None, discontinued=False)
+    found = []
+    for measure in session.scalars(active.order_by(Measure.id).limit(MAX_MEASURES)):
+        office = next((one for one in (measure.owner, before.get(measure.id, "")) if one in offices), "")
+        was_chosen, is_new = measure.id in before, last is None or measure.created_at > last.created_at
+        found.append(Suggestion(measure, office, bool(office) and (was_chosen or is_new), was_chosen))
+    return sorted(found, key=lambda one: not one.was_chosen)
+
+
+def default_choice(session: Session, catalogue: str, now: dt.datetime) -> dict[str, str]:
+    """Return the value of `VARIABLE` that the form proposes."""
+    found = suggestions(session, catalogue, asked_offices(session, catalogue, now))
+    return {str(one.measure.id): one.office for one in found if one.is_chosen}
+
+
+def requested_names(session: Session, catalogue: str, choice: object) -> list[str]:
+    """Return a line for the request letter about each measure in a value of `VARIABLE`, grouped by office."""
+    if not isinstance(choice, Mapping):
+        return []
+    units = session.scalars(select(Unit).where(Unit.code.in_(set(map(str, choice.values())))).order_by(Unit.name_order))
+    names = session.execute(select(Measure.id, Measure.name).filter_by(catalogue=catalogue).order_by(Measure.id)).all()
+    return [f"{name} ({unit.name_th})" for unit in units for key, name in names if choice.get(str(key)) == unit.code]
+
+
+def request_for_plan(session: Session, document: Document, choice: object, now: dt.datetime) -> None:
+    """Create one request for each chosen office, or raise `InvalidSelection`."""
+    offices = asked_offices(session, document.unit, now)
+    known = {str(one.measure.id): one.measure for one in suggestions(session, document.unit, offices)}
+    if not isinstance(choice, Mapping) or not all(key in known and str(to) in offices for key, to in choice.items()):
+        raise InvalidSelection
+    by_office: dict[str, list[Measure]] = defaultdict(list)
+    for key, measure in known.items():
+        if key in choice:
+            by_office[choice[key]].append(measure)
+    for office, measures in by_office.items():
+        request = DataRequest(catalogue=document.unit, office=office, plan_key=document.plan_key, created_at=now)
+        set_measures(session, request, measures, day_of(now))
+        session.add(request)
+    session.flush()

@@ -1,0 +1,106 @@
+"""Reads a filled-in grid from a spreadsheet. Codes identify rows and columns, so their order does not matter."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Collection, Iterator, Mapping
+from dataclasses import dataclass, field
+from enum import StrEnum
+from typing import Final
+
+from workflows.core.spreadsheets import unescape
+from workflows.core.thai import canonical
+from workflows.imports.readers.formats.format_detection import open_file
+from workflows.imports.readers.sheets import MarkKind, Row, Sheet, Value, letters, shown
+from workflows.plans.data_requests.answers import MAX_LENGTH
+from workflows.plans.data_requests.errors import NotTheGrid
+
+NOT_ASKED: Final = "·"
+"""Fills the cells that a row does not ask for."""
+_PERIOD: Final = re.compile(r"\[(\d{4}(?:-Q\d|(?:-\d\d){1,2})?)\]$")
+_CODE: Final = re.compile(r"[SM]\d+")
+
+
+class Skipped(StrEnum):
+    """Why a cell of the file was not loaded."""
+
+    NOT_REQUESTED = "not_requested"
+    CONFLICT = "conflict"
+    MISPLACED = "misplaced"
+    UNCOMPUTED = "uncomputed"
+    STRUCK = "struck"
+
+
+@dataclass(slots=True)
+class Loaded:
+    """The texts of a file by cell key, and the addresses of the cells that were skipped."""
+
+    cells: dict[str, str] = field(default_factory=dict)
+    skipped: dict[Skipped, list[str]] = field(default_factory=lambda: defaultdict(list))
+
+
+def heading(label: str, period: str) -> str:
+    """Return the heading by which the column of a period is recognised in any language."""
+    return f"{label} [{period}]"
+
+
+def read_workbook(content: bytes, keys: Collection[str], names: Mapping[str, str]) -> Loaded:
+    """Return the answers for the cells with these keys. `names` has the name of each row by its code.
+
+    Raises:
+        FileUnreadable: The file is not a spreadsheet.
+        NotTheGrid: It has no row of this request.
+    """
+    loaded, is_grid = Loaded(), False
+    names = {code: canonical(name) for code, name in names.items()}
+    all_names = set(names.values())
+    found: dict[str, dict[str, str]] = defaultdict(dict)
+    sheets = open_file(content).sheets
+    for sheet in sheets:
+        unusable = dict.fromkeys(sheet.uncomputed, Skipped.UNCOMPUTED)
+        unusable |= {(mark.row, mark.column): Skipped.STRUCK for mark in sheet.marks if mark.kind is MarkKind.STRUCK}
+        for row, texts, periods in _rows(sheet):
+            code = next(filter(_CODE.fullmatch, texts), "")
+            is_grid |= code in names
+            # Sorting only some columns separates the codes from their names and numbers.
+            is_misplaced = code in names and names[code] not in texts and not all_names.isdisjoint(texts)
+            for column, period in periods.items():
+                text, key = texts[column] if column < len(texts) else "", f"{code}:{period}"
+                reason = unusable.get((row.number, column))
+                if text in {"", NOT_ASKED} and reason is not Skipped.UNCOMPUTED:
+                    continue
+                place = (f"{sheet.name}!" if len(sheets) > 1 else "") + f"{letters(column)}{row.number}"
+                if is_misplaced or reason or key not in keys:
+                    loaded.skipped[Skipped.MISPLACED if is_misplaced else reason or Skipped.NOT_REQUESTED].append(place)
+                else:
+                    found[key][text[: MAX_LENGTH + 1]] = place
+    if not is_grid:
+        raise NotTheGrid
+    for key, places in found.items():
+        if len(places) == 1:
+            (loaded.cells[key],) = places
+        else:
+            loaded.skipped[Skipped.CONFLICT] += places.values()
+    return loaded
+
+
+def _rows(sheet: Sheet) -> Iterator[tuple[Row, list[str], dict[int, str]]]:
+    """Yield each row with its texts and the periods by column. Sorting may have moved the headings down."""
+    texts = [[_text(value) for value in row.values] for row in sheet.rows]
+    headings = [
+        {}
+        if any(map(_CODE.fullmatch, line))
+        else {at: one[1] for at, one in enumerate(map(_PERIOD.search, line)) if one}
+        for line in texts
+    ]
+    periods = next(filter(None, headings), {})
+    for row, line, own in zip(sheet.rows, texts, headings, strict=True):
+        periods = own or periods
+        if periods and not own:
+            yield row, line, periods
+
+
+def _text(value: Value) -> str:
+    """Return a cell as text, with the 15 significant digits that spreadsheets show."""
+    return canonical(unescape(shown(float(f"{value:.15g}") if isinstance(value, float) else value)))

@@ -1,0 +1,1 @@
+"""These modules generate the official forms, the plan book and the official letters of a plan."""

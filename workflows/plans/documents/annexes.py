@@ -1,0 +1,29 @@
+"""Finds the consultations whose answers are annexed to a plan book. A hook supplies their tables."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session
+
+from workflows.core.hooks import Hook
+from workflows.plans.models import Consultation, Edition
+
+if TYPE_CHECKING:
+    from workflows.plans.documents.rendering.filled_forms import Sheet
+
+ANSWERS_ANNEX: Final = Hook[Callable[[Session, Consultation, Edition], "Sheet"]]("answers annex")
+"""Returns the table of a consultation's answers, with the status of their effects in an edition."""
+
+
+def annexed_to(session: Session, edition: Edition) -> Sequence[Consultation]:
+    """Return the published consultations that led to this edition or an earlier one."""
+    came = func.coalesce(Consultation.amended_number, Consultation.edition_number) <= edition.number
+    wanted = (
+        select(Consultation)
+        .filter_by(document_id=edition.document_id)
+        .where(came, Consultation.published_at.is_not(None))
+    )
+    return session.scalars(wanted.order_by(Consultation.round)).all()

@@ -1,0 +1,120 @@
+"""The book of an edition: asked for by whoever reads its content, and made by a job that no decision waits for."""
+
+from __future__ import annotations
+
+import datetime as dt
+import hashlib
+from dataclasses import replace
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy.orm import Session
+from typing_extensions import override
+
+from workflows.core.files.integrity import Damage
+from workflows.core.files.store import FileStore
+from workflows.core.jobs.leases import Lease
+from workflows.plans.content.errors import SealBroken
+from workflows.plans.documents.annexes import ANSWERS_ANNEX, annexed_to
+from workflows.plans.documents.form_versions import style_of
+from workflows.plans.documents.forms import BookFormat
+from workflows.plans.documents.models import BookPrinting, Printing, PrintState, Template
+from workflows.plans.documents.print_data import Failed, Manuscript, manuscript_of
+from workflows.plans.documents.render_job import Press
+from workflows.plans.documents.rendering.style import Style
+from workflows.plans.models import Edition, PlanFile
+from workflows.plans.states import EditionState
+
+if TYPE_CHECKING:
+    from engine import ProcessEngine, UnitOfWork
+
+DRAFTS_KEPT: Final = dt.timedelta(days=1)
+"""How long the book of a working copy stays; that of a sealed edition stays for good."""
+
+
+def book_beside(session: Session, file: PlanFile) -> BookPrinting | None:
+    """Return how far the book of a file of content is; one from before its sealing or its annex is none."""
+    book = session.get(BookPrinting, file.id)
+    if book is None or book.state != PrintState.READY:
+        return book
+    edition = session.get_one(Edition, file.edition_id)
+    published = (consultation.published_at for consultation in annexed_to(session, edition))
+    lacks_annex = any(at > book.changed_at for at in published if at)
+    return None if lacks_annex or book.of_draft != _is_draft(session, file) else book
+
+
+def ask_for_book(uow: UnitOfWork, file: PlanFile) -> None:
+    """Order it, unless it is on its way or is that of a sealed edition; the caller knows that the actor reads it."""
+    session = uow.session
+    if (file_now := session.get(PlanFile, file.id, with_for_update=True)) is None:  # two who ask at once take turns
+        return
+    known = book_beside(session, file_now)
+    if known is not None and (known.is_coming or (known.state == PrintState.READY and not known.of_draft)):
+        return
+    book = session.get(BookPrinting, file.id) or BookPrinting(file_id=file.id, turn=0)
+    book.state, book.due_at, book.changed_at, book.attempts, book.made = PrintState.WAITING, uow.now, uow.now, 0, 0
+    book.version, book.troubles, book.of_draft = "", "[]", _is_draft(session, file_now)
+    book.content_sha256, book.pdf_sha256, book.docx_sha256, book.pdf, book.docx = "", "", "", b"", b""
+    session.add(book)
+
+
+def kept_book(session: Session, file: PlanFile, form: BookFormat) -> bytes | None:
+    """Return a file of the book as it was made; None where there is none.
+
+    Raises:
+        SealBroken: It is not what its hash names.
+    """
+    book = book_beside(session, file)
+    if book is None or book.state != PrintState.READY:
+        return None
+    body, sha256 = book.pdf if form is BookFormat.PDF else book.docx, book.hashes[form.suffix]
+    if hashlib.sha256(body).hexdigest() != sha256:
+        raise SealBroken(sha256=sha256, damage=Damage.ALTERED)
+    return body
+
+
+def book_manuscript(session: Session, file: PlanFile, *, site: str, now: dt.datetime) -> Manuscript:
+    """Return what a book is printed from: first in the version that the edition's forms have, which it repeats.
+
+    Raises:
+        SealBroken: The content is not what was sealed.
+    """
+    manuscript, printing = manuscript_of(session, file, site=site, now=now), session.get(Printing, file.id)
+    edition = session.get_one(Edition, file.edition_id)
+    annex = [ANSWERS_ANNEX.get()(session, consultation, edition) for consultation in annexed_to(session, edition)]
+    manuscript = replace(manuscript, annex=annex)
+    if printing is None or printing.state != PrintState.READY:
+        return manuscript
+    own = [style_of(session, session.get_one(Template, int(printing.version)))] if printing.version.isdigit() else []
+    return replace(manuscript, styles=[*own, Style()])
+
+
+class Bindery(Press):
+    """Makes the books that are asked for; in a thread of its own, so that forms never wait behind a book."""
+
+    table = BookPrinting
+
+    def __init__(self, engine: ProcessEngine, *, site: str, files: FileStore | None = None) -> None:
+        super().__init__(engine, site=site)
+        self._files = files
+
+    @override
+    def _make(self, lease: Lease, failed: Failed) -> None:
+        with self._engine.reading() as read:
+            file = read.session.get_one(PlanFile, lease.job_id)
+            manuscript = book_manuscript(read.session, file, site=self._site, now=read.now)
+        files, style = manuscript.print_book(failed, lambda steps: self._renew(lease, made=steps), files=self._files)
+        made = {form.suffix: body for form, body in files.items()}
+        hashed = {f"{name}_sha256": body for name, body in (*made.items(), ("content", manuscript.file))}
+        self._finish(
+            lease, state=PrintState.READY, of_draft=not manuscript.imprint.code, version=style.version,
+            **made, **{name: hashlib.sha256(body).hexdigest() for name, body in hashed.items()},
+        )  # fmt: skip
+
+
+def presses_of(engine: ProcessEngine, *, site: str, files: FileStore) -> tuple[Press, Bindery]:
+    """Return all that prints for a worker."""
+    return Press(engine, site=site), Bindery(engine, site=site, files=files)
+
+
+def _is_draft(session: Session, file: PlanFile) -> bool:
+    return session.get_one(Edition, file.edition_id).state == EditionState.DRAFT

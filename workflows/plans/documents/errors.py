@@ -1,0 +1,83 @@
+"""What the room of papers refuses, and why."""
+
+from __future__ import annotations
+
+from enum import StrEnum
+from typing import Final
+
+from workflows.core.errors import DomainError
+
+
+class Trouble(StrEnum):
+    """Why a form could not be printed."""
+
+    TEMPLATE = "template"
+    IMPORTS = "imports"
+    WORD = "word"  # this one and the next three are of the layout
+    SHAPE = "shape"
+    LACKS = "lacks"
+    TOO_OFTEN = "too_often"
+    TIME = "time"
+    MEMORY = "memory"
+    SEAL = "seal"
+    MACHINE = "machine"
+    CHARACTER = "character"  # this one and the following are warnings about a book that was printed
+    OLD_TEMPLATE = "old_template"
+    NOT_ARCHIVAL = "not_archival"
+    SMALL_TABLE = "small_table"
+    MENTION = "mention"
+
+
+OF_LAYOUT: Final = {
+    Trouble.WORD: "it takes a word such as ",
+    Trouble.SHAPE: "it takes a line like ",
+    Trouble.LACKS: "it lacks ",
+    Trouble.TOO_OFTEN: "it takes at most ",
+}
+"""The troubles of a layout, each with what leads to the words that are said."""
+_WARNINGS: Final = {
+    Trouble.CHARACTER: "No font has these characters, so the PDF shows their codes: ",
+    Trouble.OLD_TEMPLATE: "The built-in PDF template was used, because this version cannot print rich chapters: ",
+    Trouble.NOT_ARCHIVAL: "The PDF does not conform to PDF/A: ",
+    Trouble.SMALL_TABLE: "These tables are so wide that their text is smaller than 8 pt: ",
+    Trouble.MENTION: "These mentions do not match the tables or figures near them: ",
+}
+
+
+class NotPrinted(DomainError):
+    """Expected a form, but it could not be printed."""
+
+    code = "not_printed"
+
+    def __init__(self, trouble: Trouble, said: str, line: int | None = None) -> None:
+        where = f" in line {line} of its {'layout' if trouble in OF_LAYOUT else 'template'}" if line else ""
+        why = f"{where}: {OF_LAYOUT.get(trouble, '')}{said}"
+        message = (
+            _WARNINGS[trouble] + said if trouble in _WARNINGS else f"Expected a form, but printing it failed{why}."
+        )
+        super().__init__(message, trouble=str(trouble), line=line)
+        self.trouble, self.said, self.line = trouble, said, line
+
+
+class PapersNotReady(DomainError):
+    """Expected the papers of the edition before a decision on it, but they are not ready; wait, or return it."""
+
+    code = "papers_not_ready"
+
+
+class PapersSettled(DomainError):
+    """Expected papers that could not be made, but they are ready or being made; look at how they stand now."""
+
+    code = "papers_settled"
+
+
+class FontRefused(DomainError):
+    """Expected a TrueType or OpenType font, but got another file."""
+
+    code = "font_refused"
+
+
+class EmblemRefused(DomainError):
+    """Expected a PNG or JPEG picture of at most 500 KB and 4,000 pixels a side, but got another file."""
+
+    code = "emblem_refused"

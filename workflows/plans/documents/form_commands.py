@@ -1,0 +1,111 @@
+"""The command that puts a new version of the official forms in force."""
+
+from __future__ import annotations
+
+import datetime as dt
+import hashlib
+from collections.abc import Iterator, Sequence
+from dataclasses import asdict, dataclass
+from difflib import SequenceMatcher
+from typing import TYPE_CHECKING, ClassVar, Final
+
+from typing_extensions import override
+
+from workflows.core.calendar import day_of
+from workflows.organization.approvals.commands import ChangeCommand, require_valid
+from workflows.organization.approvals.differences import Difference, Value, text
+from workflows.organization.geography import NATION, clusters, provinces
+from workflows.plans.documents.models import Template
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+    from workflows.plans.documents.rendering.style import Style
+
+YEARS: Final = range(2500, 2700)  # of the Buddhist era
+LONGEST_SOURCE: Final = 100_000
+
+
+@dataclass(frozen=True, slots=True)
+class AddFormVersion(ChangeCommand[None]):
+    """Add a version. The fields are those of `Template`. It is compared with the one in force in its first year."""
+
+    kind: ClassVar[str] = "form_version"
+    covers: ClassVar[tuple[str, ...]] = ("forms",)
+
+    unit: str
+    from_year: int
+    to_year: int | None
+    digits: str
+    money: str
+    font: str
+    layout: str
+    letters: str
+    source: str
+    reason: str
+
+    def template(self, now: dt.datetime) -> Template:
+        """Return the version as a row that is not saved."""
+        fields = asdict(self)
+        note = fields.pop("reason")
+        return Template(**fields, note=note, at=now)
+
+    @override
+    def validate(self, uow: UnitOfWork) -> None:
+        from workflows.plans.documents.form_versions import check_prints, families, style_of
+        from workflows.plans.documents.rendering.style import Digits, MoneyUnit
+
+        require_valid(
+            unit=self.unit in {"", *provinces(), *clusters()},
+            from_year=self.from_year in YEARS,
+            to_year=self.to_year is None or self.from_year <= self.to_year < YEARS.stop,
+            digits=self.digits in set(Digits),
+            money=self.money in set(MoneyUnit),
+            font=self.font in families(uow.session),
+            reason=self.reason.strip(),
+            **{name: len(getattr(self, name)) <= LONGEST_SOURCE for name in ("layout", "letters", "source")},
+        )
+        check_prints(style_of(uow.session, self.template(uow.now)), day_of(uow.now))
+
+    @override
+    def differences(self, uow: UnitOfWork) -> Sequence[Difference]:
+        from workflows.plans.documents.form_versions import style_in_force, style_of  # the renderers load slowly
+
+        old = style_in_force(uow.session, self.unit, self.from_year)
+        new = style_of(uow.session, self.template(uow.now))
+        scope = Value("area", self.unit or NATION), Value("form_years", f"{self.from_year}-{self.to_year or ''}")
+        rows = [
+            Difference(_field("scope"), (), scope),
+            Difference(_field("digits"), (Value("digits", old.digits),), (Value("digits", new.digits),)),
+            Difference(_field("money"), (Value("money_unit", old.money),), (Value("money_unit", new.money),)),
+            Difference(_field("font"), _font(old), _font(new)),
+            *_changed_lines("layout", old.layout, new.layout),
+            *_changed_lines("letters", old.letters, new.letters),
+            *_changed_lines("source", old.source, new.source),
+        ]
+        return [row for row in rows if row.before != row.after]
+
+    @override
+    def apply(self, uow: UnitOfWork) -> None:
+        from workflows.plans.documents.form_versions import add_version
+
+        add_version(uow.session, self.template(uow.now), actor=uow.actor, now=uow.now)
+
+
+def _field(name: str) -> tuple[Value, ...]:
+    return (Value("form_field", name),)
+
+
+def _font(style: Style) -> tuple[Value, ...]:
+    """Name a font with a short hash of each uploaded file, so that a later upload outdates the request."""
+    return text(style.font), *(text(hashlib.sha256(file).hexdigest()[:8]) for file in style.font_files)
+
+
+def _changed_lines(name: str, before: str, after: str) -> Iterator[Difference]:
+    old, new = before.splitlines(), after.splitlines()
+    for tag, old_start, old_end, start, end in SequenceMatcher(a=old, b=new).get_opcodes():
+        if tag != "equal":
+            cells = (
+                (Value("text", "\n".join(lines)),) if lines else ()
+                for lines in (old[old_start:old_end], new[start:end])
+            )
+            yield Difference((*_field(name), Value("line", str(start + 1))), *cells)

@@ -1,0 +1,169 @@
+"""Versions of the forms and fonts of offices: which are in force for a plan, and how new ones are tried and kept."""
+
+from __future__ import annotations
+
+import datetime as dt
+import hashlib
+from collections.abc import Sequence
+from typing import Final
+
+import orjson
+from sqlalchemy import Select, func, select
+from sqlalchemy.orm import Session
+
+from engine import Actor, Cache
+from workflows.organization.safeguards.two_person_rule import guard
+from workflows.plans.content.objects.rows import SCHEMA
+from workflows.plans.documents.errors import FontRefused
+from workflows.plans.documents.forms import BookFormat, Format, printed, printed_book, printed_letter
+from workflows.plans.documents.models import Font, Template
+from workflows.plans.documents.rendering.filled_forms import Imprint
+from workflows.plans.documents.rendering.letter_kinds import LetterKind
+from workflows.plans.documents.rendering.letter_layout import letters_of, sample_facts
+from workflows.plans.documents.rendering.style import (
+    BUNDLED_FONT,
+    SHIPPED,
+    Digits,
+    MoneyUnit,
+    Style,
+    shipped_layout,
+    shipped_letters,
+    shipped_source,
+)
+from workflows.plans.models import Cycle, Document
+from workflows.plans.states import CycleState
+
+LARGEST_FONT: Final = 3 * 1024**2
+MOST_FONTS: Final = 50
+LONGEST_PAGE: Final = 50
+_printable: Final = Cache[Style, dt.date](2)
+_CYCLES: Final = 6
+_TRIED: Final = 2
+"""Versions of the installation that are tried before the one that comes with the product."""
+_SAMPLE: Final = (
+    ("section", None, {"name": "บทตัวอย่าง", "blocks": [{"id": "1", "runs": [{"text": "ข้อความตัวอย่าง"}]}]}),
+    ("need", None, {"name": "ปัญหาตัวอย่าง"}),
+    ("issue", None, {"name": "ประเด็นตัวอย่าง"}),
+    ("guideline", "issue", {"name": "แนวทางตัวอย่าง"}),
+    ("indicator", "issue", {"name": "ตัวชี้วัดตัวอย่าง", "values": [{"year": 2028, "target": "2.5"}]}),
+    ("project_set", None, {"name": "ชุดโครงการตัวอย่าง"}),
+    ("project", "project_set", {"name": "โครงการตัวอย่าง", "links": [{"kind": "indicator", "uid": "indicator"}]}),
+    ("activity", "project", {"name": "กิจกรรมตัวอย่าง", "money": [{"year": 2028, "satang": 10**8, "stage": "asked"}]}),
+)
+
+
+def styles_for(session: Session, document: Document, *, at: dt.datetime | None = None) -> list[Style]:
+    """Return the version in force for a plan, now or `at` a moment, then those to fall back on."""
+    fitting = _fitting(document.unit, session.get_one(Cycle, document.cycle_id).fiscal_year)
+    newest = (fitting if at is None else fitting.where(Template.at <= at)).limit(_TRIED)
+    return [*(style_of(session, one) for one in session.scalars(newest).all()), Style()]
+
+
+def style_in_force(session: Session, unit: str, year: int) -> Style:
+    """Return the version in force for a fiscal year, in one unit or, with an empty one, in all."""
+    found = session.scalar(_fitting(unit, year).limit(1))
+    return Style() if found is None else style_of(session, found)
+
+
+def add_version(session: Session, template: Template, *, actor: Actor, now: dt.datetime) -> None:
+    """Put a new version in force."""
+    guard(session, actor, "forms")
+    template.actor, template.capacity, template.at = actor.id, actor.capacity, now
+    session.add(template)
+
+
+def cycles_held(session: Session, some: Sequence[Template]) -> dict[str, list[str]]:
+    """Return by version the names of the newest cycles for which it is in force, in its unit or in all others."""
+    real = select(Cycle).where(Cycle.state != CycleState.REGISTERED)
+    cycles = session.scalars(real.order_by(Cycle.fiscal_year.desc(), Cycle.id.desc()).limit(_CYCLES)).all()
+    held: dict[str, list[str]] = {}
+    for unit in {"", *(one.unit for one in some)}:
+        for cycle in reversed(cycles):
+            found = session.execute(
+                _fitting(unit, cycle.fiscal_year).with_only_columns(Template.id, Template.unit).limit(1)
+            ).first()
+            if (found.unit if found else "") == unit:
+                held.setdefault(str(found.id) if found else SHIPPED, []).append(cycle.name)
+    return held
+
+
+def _fitting(unit: str, year: int) -> Select[Template]:
+    """Return the question for the versions of a year, the best first; a unit's own come before those for all."""
+    holds = (Template.from_year <= year, func.coalesce(Template.to_year, year) >= year)
+    best = (Template.unit.desc(), Template.from_year.desc(), Template.id.desc())
+    return select(Template).where(Template.unit.in_(("", unit)), *holds).order_by(*best)
+
+
+def style_of(session: Session, template: Template) -> Style:
+    """Return a version with the files that its font had when it was made."""
+    files = select(Font.body).where(Font.family == template.font, Font.at <= template.at).order_by(Font.sha256)
+    return Style(
+        version=str(template.id or 0),
+        layout=template.layout or shipped_layout(),
+        letters=template.letters or shipped_letters(),
+        source=template.source or shipped_source(),
+        digits=Digits(template.digits),
+        money=MoneyUnit(template.money),
+        font=template.font,
+        font_files=() if template.font == BUNDLED_FONT else tuple(session.scalars(files)),
+    )
+
+
+def sample_of(style: Style, day: dt.date, *, sealed: bool, form: Format | BookFormat = Format.PDF) -> bytes:
+    """Return a small plan as a version prints it.
+
+    Raises:
+        NotPrinted: Its layout or its template fails.
+    """
+    years = {"first_year": 2028, "last_year": 2032, "fiscal_year": 2028}
+    objects = [
+        {"uid": kind, "kind": kind, "parent": parent, "derived_from": None, "body": body}
+        for kind, parent, body in _SAMPLE
+    ]
+    frame = {"plan": "sample", "unit": "sample", "level": "province", **years}
+    code = "0" * sealed
+    imprint = Imprint(title="แผนตัวอย่าง", unit="จังหวัดตัวอย่าง", edition=1, day=day, code=code, address=code)
+    file = orjson.dumps({"schema": SCHEMA, "frame": frame, "objects": objects})
+    return printed(form, file, imprint, style) if isinstance(form, Format) else printed_book(file, imprint, style)[form]
+
+
+def check_prints(style: Style, day: dt.date) -> None:
+    """Print samples of a version, and raise `NotPrinted` if one fails.
+
+    Success is cached, so a caller can do this slow check before the transaction in which a command repeats it.
+    """
+    if _printable.get(style):
+        return
+    letters_of(style.letters)
+    for sealed in (False, True):
+        sample_of(style, day, sealed=sealed)
+    if style.source != shipped_source():
+        if style.sets_books:
+            sample_of(style, day, sealed=True, form=BookFormat.PDF)
+        if style.sets_letters:
+            printed_letter(Format.PDF, sample_facts(LetterKind.ANSWERS, day), style)
+    _printable.put(style, day)
+
+
+def versions(session: Session) -> Sequence[Template]:
+    """Return the newest versions of the installation."""
+    return session.scalars(select(Template).order_by(Template.id.desc()).limit(LONGEST_PAGE)).all()
+
+
+def families(session: Session) -> list[str]:
+    """Return the fonts that a version may name, the bundled one first."""
+    return list(dict.fromkeys([BUNDLED_FONT, *session.scalars(select(Font.family).order_by(Font.family))]))
+
+
+def keep_font(session: Session, body: bytes, family: str, *, now: dt.datetime) -> None:
+    """Keep the file of a font; nothing is printed in it before a version names it.
+
+    Raises:
+        FontRefused: There are too many.
+    """
+    sha256 = hashlib.sha256(body).hexdigest()
+    if session.get(Font, sha256) is not None:
+        return
+    if (session.scalar(select(func.count()).select_from(Font)) or 0) >= MOST_FONTS:
+        raise FontRefused(f"Expected at most {MOST_FONTS} files of fonts, but there would be more.")
+    session.add(Font(sha256=sha256, family=family, body=body, at=now))

@@ -1,0 +1,168 @@
+"""From the file of a plan's content to its papers."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
+from enum import StrEnum
+from typing import Final
+
+from workflows.plans.content.objects.rows import from_file
+from workflows.plans.documents.form_pages import brief_of, by_issue, summary_of
+from workflows.plans.documents.plan_book.checks import warnings_of
+from workflows.plans.documents.plan_book.contents import book_of, with_annex
+from workflows.plans.documents.plan_book.word import as_word_book
+from workflows.plans.documents.rendering.excel import as_excel
+from workflows.plans.documents.rendering.filled_forms import DRAFT, Forms, Imprint, Sheet
+from workflows.plans.documents.rendering.layout import layout_of
+from workflows.plans.documents.rendering.letter_layout import Facts, letter_of
+from workflows.plans.documents.rendering.passages import Book
+from workflows.plans.documents.rendering.pdf import Warn, as_pdf, as_pdf_book, as_pdf_letter
+from workflows.plans.documents.rendering.style import Style
+from workflows.plans.documents.rendering.word import as_word
+from workflows.plans.documents.rendering.word_letter import as_word_letter
+from workflows.plans.documents.rendering.wording import Wording
+from workflows.plans.states import Level
+
+
+class Format(StrEnum):
+    """The papers of an edition, in the order in which they are made."""
+
+    PDF = "pdf"
+    DOCX = "docx"
+    XLSX = "xlsx"
+    SUMMARY = "form-pdf"
+
+    @property
+    def suffix(self) -> str:
+        """The kind of its file."""
+        return self.removeprefix("form-")
+
+    @property
+    def has_briefs(self) -> bool:
+        """Whether each project's จ.1-1 follows the summary."""
+        return self in {Format.PDF, Format.DOCX}
+
+
+class BookFormat(StrEnum):
+    """The files of the plan book, which are made together."""
+
+    PDF = "book-pdf"
+    DOCX = "book-docx"
+
+    @property
+    def suffix(self) -> str:
+        """The kind of its file."""
+        return self.removeprefix("book-")
+
+    @property
+    def file_name(self) -> str:
+        """What its file is called."""
+        return f"เล่มแผน.{self.suffix}"
+
+
+BookFiles = Mapping[BookFormat, bytes]
+Done = Callable[[int], None]
+
+MEDIA_TYPES: Final[Mapping[str, str]] = {
+    Format.PDF: "application/pdf",
+    Format.DOCX: "application/vnd.openxmlformats-officedocument.wordprocessingml.document",
+    Format.XLSX: "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet",
+}
+"""By the suffix of a file."""
+
+
+def paper_name(level: str, form: Format) -> str:
+    """Return what the file of a paper is called."""
+    short = "กจ" if level == Level.CLUSTER else "จ"
+    return f"แบบ {short}.1{f' และ {short}.1-1' if form.has_briefs else ''}.{form.suffix}"
+
+
+def filled(file: bytes, imprint: Imprint, style: Style, *, briefs: bool = True) -> Forms:
+    """Return the forms, filled in from a file of content.
+
+    Raises:
+        NotPrinted: The layout has a fault.
+    """
+    return _filled(_wording(file, imprint, style), imprint, briefs=briefs)
+
+
+def _wording(file: bytes, imprint: Imprint, style: Style) -> Wording:
+    return Wording(from_file(file), style, style.number(imprint.unit))
+
+
+def footer_of(imprint: Imprint, style: Style) -> list[str]:
+    """Return the lines at the bottom of each page of an edition."""
+    edition = style.number(f"{imprint.title} ฉบับที่ {imprint.edition}")
+    if imprint.code:
+        return [
+            f"{edition} · เสนอเมื่อ {style.day(imprint.day)} · แม่แบบรุ่น {style.version}",
+            f"ตรวจสอบเอกสาร {imprint.address}",
+        ]
+    return [f"{DRAFT} {edition} · พิมพ์เมื่อ {style.day(imprint.day)}", "ยังแก้ไขได้ ใช้อ้างอิงไม่ได้"]
+
+
+def _filled(words: Wording, imprint: Imprint, *, briefs: bool = True) -> Forms:
+    style, layout = words.style, layout_of(words.style.layout)
+    issues = by_issue(words, layout)
+    return Forms(
+        imprint=imprint,
+        foot=footer_of(imprint, style),
+        summary=list(summary_of(words, layout, issues)),
+        briefs=[brief_of(layout, one) for _issue, projects in issues if briefs for one in projects],
+    )
+
+
+def printed(form: Format, file: bytes, imprint: Imprint, style: Style) -> bytes:
+    """Return one paper.
+
+    Raises:
+        NotPrinted: The layout or the template fails, or needs too much time or memory.
+    """
+    forms = filled(file, imprint, style, briefs=form.has_briefs)
+    if form.suffix == Format.PDF:
+        return as_pdf(forms, style, file)
+    return as_word(forms, style) if form is Format.DOCX else as_excel(forms, style)
+
+
+def printed_letter(suffix: str, facts: Facts, style: Style) -> bytes:
+    """Return a letter as PDF or Word.
+
+    Raises:
+        NotPrinted: The layout or the template fails, or needs too much time or memory.
+    """
+    return (as_pdf_letter if suffix == Format.PDF else as_word_letter)(letter_of(facts, style), style)
+
+
+def laid_out(file: bytes, imprint: Imprint, style: Style, images: Mapping[str, bytes] | None = None) -> Book:
+    """Return the plan book of a file of content, whose `images` are given by hash.
+
+    Raises:
+        NotPrinted: The layout has a fault.
+    """
+    words = _wording(file, imprint, style)
+    return replace(book_of(words, layout_of(style.layout), _filled(words, imprint)), images=images or {})
+
+
+def printed_book(
+    file: bytes,
+    imprint: Imprint,
+    style: Style,
+    done: Done = lambda _steps: None,
+    annex: Sequence[Sheet] = (),
+    *,
+    images: Mapping[str, bytes] | None = None,
+    warn: Warn = lambda _warning: None,
+) -> BookFiles:
+    """Return both files of the plan book; `done` hears when it is laid out (1) and when the PDF is set (2).
+
+    Raises:
+        NotPrinted: The layout or the template fails, or needs too much time or memory.
+    """
+    book = with_annex(laid_out(file, imprint, style, images), annex)
+    done(1)
+    pdf, pages = as_pdf_book(book, style, file, warn)
+    for warning in warnings_of(book):
+        warn(warning)
+    done(2)
+    return {BookFormat.PDF: pdf, BookFormat.DOCX: as_word_book(book, style, pages)}

@@ -1,0 +1,1 @@
+"""These modules collect the facts of official letters and print them on a unit's letterhead."""

@@ -1,0 +1,84 @@
+"""What a unit's letters say of it: address, the start of their numbers, who signs, its emblem."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.core.database.read_cache import once_per_reading
+from workflows.core.files.image_size import size_of
+from workflows.organization.models import Unit
+from workflows.organization.positions.titles import position_title
+from workflows.organization.structure.installation_scope import planner_of
+from workflows.plans.content.storage.working_copy import POLICY
+from workflows.plans.documents.errors import EmblemRefused, NotPrinted
+from workflows.plans.documents.models import Letterhead
+from workflows.plans.documents.rendering.letter_kinds import LetterKind
+from workflows.plans.documents.rendering.letter_layout import letter_of, sample_facts
+from workflows.plans.documents.rendering.pdf import as_pdf_letter
+from workflows.plans.documents.rendering.style import Style
+from workflows.plans.editions.lifecycle import drafters_of
+from workflows.plans.models import Document
+from workflows.plans.states import Level
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+TEXTS: Final = ("address", "prefix", "owner", "contact", "signer", "post")
+LARGEST_EMBLEM: Final = 500 * 1024
+_PIXELS: Final = range(1, 4_001)
+
+
+def letterhead_of(session: Session, document: Document, at: dt.datetime) -> Letterhead:
+    """Return the letterhead of a plan's unit at a moment."""
+    return unit_letterhead(session, document.unit, at)
+
+
+@once_per_reading
+def unit_letterhead(session: Session, unit: str, at: dt.datetime) -> Letterhead:
+    """Return a unit's letterhead at a moment, or else its first one, or else the default."""
+    own = select(Letterhead).where(Letterhead.unit == unit).limit(1)
+    then = session.scalar(own.where(Letterhead.at <= at).order_by(Letterhead.id.desc()))
+    if found := then or session.scalar(own.order_by(Letterhead.id)):
+        return found
+    owner = session.get_one(Unit, unit)
+    usual = {
+        "address": f"ศาลากลาง{owner.name_th}" if owner.kind == Level.PROVINCE else owner.name_th,
+        "owner": position_title(session, planner_of(unit)),
+    }
+    return Letterhead(id=0, emblem=b"", **dict.fromkeys(TEXTS, "") | usual)
+
+
+def check_emblem(picture: bytes, day: dt.date) -> None:
+    """Try a picture on a letter.
+
+    Raises:
+        EmblemRefused: It is no PNG or JPEG that can be printed, or too large.
+    """
+    pixels = size_of(picture)
+    if len(picture) > LARGEST_EMBLEM or pixels is None or any(one not in _PIXELS for one in pixels):
+        raise EmblemRefused
+    facts = replace(sample_facts(LetterKind.ANNOUNCEMENT, day), emblem=picture)
+    try:
+        as_pdf_letter(letter_of(facts, Style()), Style())
+    except NotPrinted as error:
+        raise EmblemRefused from error
+
+
+def change_letterhead(uow: UnitOfWork, document: Document, texts: Mapping[str, str], emblem: bytes | None) -> None:
+    """Keep another one for all plans of a unit; without an `emblem` that stays as it is.
+
+    Raises:
+        NotAuthorized: The actor does not write its plans.
+    """
+    POLICY.check_position(uow.session, "change_letterhead", uow.actor, uow.now, position=drafters_of(document))
+    before = letterhead_of(uow.session, document, uow.now)
+    values = {**texts, "emblem": before.emblem if emblem is None else emblem}
+    if any(getattr(before, name) != value for name, value in values.items()):
+        by = {"actor": uow.actor.id, "capacity": uow.actor.capacity, "at": uow.now}
+        uow.session.add(Letterhead(unit=document.unit, **values, **by))

@@ -1,0 +1,74 @@
+"""Lays out the paragraphs, list items and pictures of a chapter or a table cell."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from typing import Final
+
+from workflows.core.charts import from_json, standalone_svg
+from workflows.core.richtext.blocks import Block, BlockKind, NumberFormat, Run
+from workflows.core.richtext.numbering import list_items, pattern_of
+from workflows.plans.documents.rendering.paragraphs import ListPosition, Paragraph, Picture
+from workflows.plans.documents.rendering.passages import DEEPEST_HEADING, LISTED
+from workflows.plans.documents.rendering.style import Digits, Style
+from workflows.plans.documents.rendering.text_widths import text_width
+
+_FIRST_LINE: Final = 28.35  # a centimetre, in points
+_LABEL_GAP: Final = 4
+_DEEPEST_INDENT: Final = 280
+_TALLEST: Final = {True: 350, False: 580}  # by landscape; this leaves space for a heading, a caption and a source
+_POINTS_PER_PIXEL: Final = 0.62  # gives the labels of a chart about the size of table text
+_VIEW_BOX: Final = re.compile(r'viewBox="0 0 ([\d.]+) ([\d.]+)"')
+
+
+def paragraphs_of(blocks: Sequence[Block], *, in_cell: bool = False) -> Iterator[Paragraph]:
+    """Yield one paragraph for each block. A nested item's label starts below the text of its parent."""
+    margin, step = (0.0, 12) if in_cell else (_FIRST_LINE, 24)
+    formats: tuple[NumberFormat, ...] = ()
+    indents: dict[int, float] = {}
+    for block, item in zip(blocks, list_items(blocks), strict=True):
+        paragraph, depth = Paragraph(block.runs, align=block.align), block.level
+        if block.kind is BlockKind.HEADING:
+            paragraph = replace(paragraph, level=min(LISTED + 1 + depth, DEEPEST_HEADING))
+        elif item.label:
+            if item.numbers:
+                formats = (*formats[:depth], *[block.number_format] * (depth + 1))[: depth + 1]
+            hanging = max(step, round(text_width(re.sub(r"\d", "๓", item.label))) + _LABEL_GAP)
+            indents[depth] = min(indents.get(depth - 1, margin + step * depth), _DEEPEST_INDENT) + hanging
+            position = ListPosition(depth, pattern_of(block), item.numbers, formats if item.numbers else ())
+            paragraph = replace(paragraph, marker=item.label, position=position, indent=indents[depth], hanging=hanging)
+        yield paragraph
+
+
+def numbered(items: Sequence[Sequence[Run]], style: Style) -> list[Paragraph]:
+    """Return a generated list, which counts from 1 in the template's digits."""
+    digits = NumberFormat.THAI_DIGITS if style.digits is Digits.THAI else NumberFormat.DECIMAL
+    return [*paragraphs_of([Block(kind=BlockKind.NUMBERED, runs=tuple(runs), number_format=digits) for runs in items])]
+
+
+def is_blank(paragraph: Paragraph) -> bool:
+    """Return whether a paragraph has neither text nor a footnote."""
+    return not any(run.text.strip() or run.footnote for run in paragraph.runs)
+
+
+def picture_of(block: Block, room: float, *, wide: bool) -> Paragraph:
+    """Return a block's image or chart at a size that fits the room and the height of a page."""
+    if image := block.image:
+        picture = Picture(image.pixel_width, image.pixel_height, image.alt, sha256=image.sha256)
+        width = room * image.width / 100
+    else:
+        chart = from_json(block.chart)
+        svg = standalone_svg(chart)
+        across, down = map(float, _VIEW_BOX.findall(svg)[0])
+        picture, width = Picture(across, down, chart.title, svg=svg), min(room, across * _POINTS_PER_PIXEL)
+    scale = min(width / picture.width, _TALLEST[wide] / picture.height)
+    picture = replace(picture, width=picture.width * scale, height=picture.height * scale)
+    return Paragraph((), picture=picture, stays=bool(block.caption or block.source))
+
+
+def source_of(block: Block) -> list[Paragraph]:
+    """Return the line that names a block's source, if it has one."""
+    source = re.sub(r"^ที่มา\s*:\s*", "", block.source.strip())
+    return [Paragraph([Run(text=f"ที่มา: {source}")], role="source")] if source else []

@@ -1,0 +1,194 @@
+"""The plan book as a Word file: headings have Word's styles, and the contents are a field that Word can renew."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from itertools import count, groupby, islice
+from typing import Final
+
+from workflows.imports.readers.formats.docx.bookmarks import PART, bookmark_name, of_line
+from workflows.plans.content.objects.values import Run
+from workflows.plans.documents.plan_book.word_text import FIELD_END, WordText, field_start
+from workflows.plans.documents.rendering import word
+from workflows.plans.documents.rendering.filled_forms import Table
+from workflows.plans.documents.rendering.paragraphs import CAPTION_LABELS, Paragraph
+from workflows.plans.documents.rendering.passages import CAPTION_LISTS, DEEPEST_HEADING, LISTED, Book, Passage
+from workflows.plans.documents.rendering.pdf import as_pngs
+from workflows.plans.documents.rendering.style import Style
+from workflows.plans.documents.rendering.word import ALIGNED, LINE, paragraph, run, spacing
+
+_STEP: Final = 567  # a centimetre, by which lines are set in
+_ACCENT: Final = "1F3864"
+_TAB: Final = "<w:r><w:tab/></w:r>"
+_HEADINGS: Final = ((1.375, 0, 240), (1.125, 240, 60), (1, 160, 0), (1, 120, 0))
+"""By level: the size as a share of the usual one, the room above and below."""
+
+
+def as_word_book(book: Book, style: Style, pages: Sequence[int]) -> bytes:
+    """Return a book. Its entries have the `pages` of the PDF until a reader updates the fields in Word.
+
+    Raises:
+        NotPrinted: Its charts could not be drawn.
+    """
+    charts = [one.svg for one in book.pictures() if one.svg]
+    text = WordText(style, {**book.images, **dict(zip(charts, as_pngs(charts), strict=True))})
+    body = "".join(_Writer(book, style, text).body(pages))
+    return word.packed(body, book.forms, style, book=text.parts(book_styles(word.size_of(style))))
+
+
+class _Writer:
+    """Writes the body of one book."""
+
+    def __init__(self, book: Book, style: Style, text: WordText) -> None:
+        self._book, self._style, self._text, self._size = book, style, text, word.size_of(style)
+        entries = book.entries
+        self._own_ids = count(len(entries))  # the bookmarks of the entries have the first IDs
+        self._entry_ids = {
+            role: iter([at for at, one in enumerate(entries) if one.role == role]) for role in ("", *CAPTION_LISTS)
+        }
+        self._sections, self._wide, self._is_automatic = count(), False, False
+
+    def body(self, pages: Sequence[int]) -> Iterator[str]:
+        yield from self._cover()
+        yield from self._lists(pages)
+        for wide, alike in groupby(self._book.passages, lambda one: bool(one.landscape)):
+            passages = list(alike)
+            if wide != self._wide:
+                yield self._end_section()
+            self._wide, self._is_automatic = wide, all(one.landscape == "automatic" for one in passages)
+            for live, some in groupby(passages, lambda one: one.live):
+                yield from self._passages(some, live)
+        for appendix in self._book.appendices:
+            yield self._end_section()
+            title = Paragraph([Run(text=appendix.title)], level=1, mark=PART)
+            yield self._paragraph(title, '<w:pageBreakBefore w:val="0"/><w:spacing w:before="5000"/>')
+            yield self._end_section()
+            yield from word.sheets(appendix.sheets, self._style)
+            self._wide = appendix.sheets[-1].wide
+        yield self._end_section(is_last=True)
+
+    def _end_section(self, *, is_last: bool = False) -> str:
+        wide, looks = self._wide, '<w:pStyle w:val="AutoLandscape"/>' * self._is_automatic
+        self._wide = self._is_automatic = False
+        return word.section_end(
+            self._style, wide=wide, has_cover=not next(self._sections), is_last=is_last, looks=looks
+        )
+
+    def _cover(self) -> Iterator[str]:
+        title = self._book.title
+        yield paragraph(self._marked(run(title, 0), of_line(title)), '<w:pStyle w:val="CoverTitle"/>')
+        for at, line in enumerate(self._book.cover):
+            runs = run(line, round(self._size * (1.125 if at else 1.5)), bold=not at)
+            yield paragraph(self._marked(runs, of_line(line)), spacing(1.5) + ALIGNED["center"])
+
+    def _lists(self, pages: Sequence[int]) -> Iterator[str]:
+        numbered = enumerate(map(self._style.number, pages))
+        lists = [(self._book.contents, rf'\o "1-{LISTED}"', self._book.headings)] + [
+            (title, rf'\c "{CAPTION_LABELS[role]}"', captions)
+            for role, title in CAPTION_LISTS.items()
+            if (captions := self._book.captions(role))
+        ]
+        for place, (title, switch, entries) in enumerate(lists):
+            follows = '<w:pageBreakBefore w:val="0"/><w:spacing w:before="480"/>' * (place > 1)
+            yield paragraph(run(title, 0), f'<w:pStyle w:val="TOCHeading"/>{follows}')
+            for entry, (mark, page) in zip(entries, islice(numbered, len(entries)), strict=True):
+                number = field_start(rf"PAGEREF {_name(mark)} \h") + run(page, 0) + FIELD_END
+                line = f'<w:hyperlink w:anchor="{_name(mark)}">{run(entry.text, 0)}{_TAB}{number}</w:hyperlink>'
+                start = field_start(rf"TOC {switch} \h \z") * (entry is entries[0])
+                name = f"TOC{entry.level}" if entry.level else "TableofFigures"
+                yield paragraph(start + line + FIELD_END * (entry is entries[-1]), f'<w:pStyle w:val="{name}"/>')
+
+    def _passages(self, passages: Iterable[Passage], live: str) -> Iterator[str]:
+        start, end = self._own_bookmark(live)
+        for one in passages:
+            if isinstance(one, Table):
+                yield paragraph(start, "<w:keepNext/>" + spacing(0.2))
+                yield from word.tabled(one, word.room_of(wide=self._wide), int(self._size * one.scale), self._text.cell)
+                yield paragraph("", spacing(0.2))
+            else:
+                yield self._paragraph(one, before=start)
+            start = ""
+        if end:
+            yield paragraph(end, spacing(0.05))
+
+    def _paragraph(self, one: Paragraph, looks: str = "", before: str = "") -> str:
+        runs = self._marked(self._text.runs(one), one.mark)
+        if 0 < one.level <= LISTED or one.role in CAPTION_LISTS:
+            number = next(self._entry_ids[one.role])
+            runs = runs.join(_bookmark(number, _name(number)))
+        return paragraph(before + runs, self._text.properties(one) + looks)
+
+    def _marked(self, runs: str, mark: str) -> str:
+        return runs.join(self._own_bookmark(mark))
+
+    def _own_bookmark(self, mark: str) -> tuple[str, str]:
+        if not mark:
+            return "", ""
+        number = next(self._own_ids)
+        return _bookmark(number, bookmark_name(mark, number))
+
+
+def _name(mark: int) -> str:
+    return f"_Toc{mark + 1:09}"
+
+
+def _bookmark(number: int, name: str) -> tuple[str, str]:
+    return f'<w:bookmarkStart w:id="{number}" w:name="{name}"/>', f'<w:bookmarkEnd w:id="{number}"/>'
+
+
+def book_styles(size: int) -> str:
+    """Return Word's style definitions for text of this size."""
+
+    def style(name: str, looks: str, share: float = 1, *, bold: bool = False, colour: str = "auto") -> str:
+        key = name.title().replace("Toc", "TOC").replace(" Of ", "of").replace(" ", "")
+        return (
+            f'<w:style w:type="paragraph" w:styleId="{key}"><w:name w:val="{name}"/><w:basedOn w:val="Normal"/>'
+            f'<w:qFormat/><w:pPr>{looks}</w:pPr><w:rPr>{word.letters(0, bold=bold)}<w:color w:val="{colour}"/>'
+            f"{word.letters(round(size * share))}</w:rPr></w:style>"
+        )
+
+    def character_style(name: str, looks: str) -> str:
+        return (
+            f'<w:style w:type="character" w:styleId="{name.title().replace(" ", "")}"><w:name w:val="{name}"/>'
+            f"<w:rPr>{looks}</w:rPr></w:style>"
+        )
+
+    def rules(space: int, eighths: int, *sides: str) -> str:
+        lines = (f'<w:{one} w:val="single" w:sz="{eighths}" w:space="{space}" w:color="{_ACCENT}"/>' for one in sides)
+        return f"<w:pBdr>{''.join(lines)}</w:pBdr>"
+
+    def heading(name: str, level: int, outline: str = "") -> str:
+        share, above, below = _HEADINGS[min(level, len(_HEADINGS)) - 1]
+        begins, centred = (
+            ("<w:pageBreakBefore/>" + rules(4, 8, "bottom"), ALIGNED["center"]) if level == 1 else ("", "")
+        )
+        room = f'<w:spacing w:before="{above}" w:after="{below}" w:line="{round(LINE * share)}" w:lineRule="exact"/>'
+        indent = f'<w:ind w:left="{max(level - LISTED - 1, 0) * _STEP // 2}"/>'
+        looks = f"<w:keepNext/><w:keepLines/>{begins}{room}{indent}{centred}{outline}"
+        return style(name, looks, share, bold=True, colour=_ACCENT if level <= LISTED else "auto")
+
+    tall = f'<w:spacing w:before="3600" w:after="800" w:line="{2 * LINE}" w:lineRule="exact"/>'
+    dots = f'<w:tabs><w:tab w:val="right" w:leader="dot" w:pos="{word.room_of(wide=False)}"/></w:tabs>'
+    return "".join((
+        '<w:style w:type="paragraph" w:default="1" w:styleId="Normal"><w:name w:val="Normal"/></w:style>',
+        style("Body Text", f'<w:widowControl/><w:ind w:firstLine="{_STEP}"/>'),
+        style("List", f'<w:widowControl/><w:ind w:left="{2 * _STEP}" w:hanging="{_STEP}"/>'),
+        style("Cover Title", rules(24, 16, "top", "bottom") + tall + ALIGNED["center"], 2, bold=True, colour=_ACCENT),
+        style("caption", '<w:keepLines/><w:spacing w:before="100"/>', bold=True),
+        style("Source", '<w:spacing w:after="120" w:line="340" w:lineRule="exact"/>', 0.85),
+        style("Figure", f'<w:spacing w:before="120" w:line="240" w:lineRule="auto"/>{ALIGNED["center"]}'),
+        style("Table Text", ""),
+        style("Table Number", ALIGNED["right"]),
+        style("Table Heading", "<w:keepNext/>" + ALIGNED["center"], bold=True),
+        style("Auto Landscape", ""),
+        style("table of figures", dots),
+        style("footnote text", spacing(0.7), 0.8),
+        character_style("footnote reference", '<w:vertAlign w:val="superscript"/>'),
+        character_style("Hyperlink", f'<w:color w:val="{_ACCENT}"/><w:u w:val="single"/>'),
+        heading("TOC Heading", 1),
+        *(heading(f"heading {at + 1}", at + 1, f'<w:outlineLvl w:val="{at}"/>') for at in range(DEEPEST_HEADING)),
+        *(
+            style(f"toc {at + 1}", f'{dots}<w:ind w:left="{at * _STEP}"/>', bold=not at)
+            for at in range(LISTED)
+        ),
+    ))  # fmt: skip

@@ -1,0 +1,194 @@
+"""Writes the paragraphs of the Word book, and collects their lists, footnotes, links and pictures.
+
+Builds the numbering definitions with which Word calculates the same list labels as the editor.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from itertools import count
+from typing import Final
+
+from workflows.core.richtext.blocks import LEVELS, NumberFormat, Run
+from workflows.plans.documents.rendering import word
+from workflows.plans.documents.rendering.filled_forms import Cell
+from workflows.plans.documents.rendering.paragraphs import CAPTION_LABELS, ListPosition, Paragraph, Picture, encoded_url
+from workflows.plans.documents.rendering.style import Digits, Style
+from workflows.plans.documents.rendering.word import NAMESPACES, escaped
+
+_FORMATS: Final = {
+    NumberFormat.DECIMAL: "decimal",
+    NumberFormat.THAI_DIGITS: "thaiNumbers",
+    NumberFormat.THAI_LETTERS: "thaiLetters",
+    NumberFormat.LOWER_LETTERS: "lowerLetter",
+    NumberFormat.UPPER_LETTERS: "upperLetter",
+    NumberFormat.LOWER_ROMAN: "lowerRoman",
+    NumberFormat.UPPER_ROMAN: "upperRoman",
+}
+_STEP: Final = 480
+
+FIELD_END: Final = '<w:r><w:fldChar w:fldCharType="end"/></w:r>'
+_TWIPS: Final = 20  # in a point
+_ROLE_STYLES: Final = dict.fromkeys((*CAPTION_LABELS, "caption"), "Caption") | {"source": "Source"}
+_NOTE_MARK: Final = '<w:r><w:rPr><w:rStyle w:val="FootnoteReference"/></w:rPr>{}</w:r>'
+
+
+@dataclass(slots=True)
+class _List:
+    id: int
+    bullet: str = ""
+    numbers: tuple[int, ...] = ()  # of the latest item
+    starts: dict[int, int] = field(default_factory=dict)
+    formats: dict[int, NumberFormat] = field(default_factory=dict)
+    patterns: dict[int, str] = field(default_factory=dict)
+
+    def continues_with(self, item: ListPosition) -> bool:
+        """Return whether Word would give the item its label as the next one of this list."""
+        depth = item.depth
+        number = self.numbers[depth] + 1 if depth < len(self.numbers) else self.starts.get(depth, item.numbers[-1])
+        return (
+            (*self.numbers[:depth], number) == item.numbers
+            and self.patterns.get(depth, item.pattern) == item.pattern
+            and all(self.formats.get(level, one) is one for level, one in enumerate(item.formats))
+        )
+
+    def add(self, item: ListPosition) -> None:
+        self.numbers, self.starts = item.numbers, dict(enumerate(item.numbers)) | self.starts
+        self.formats.update(enumerate(item.formats))
+        self.patterns[item.depth] = item.pattern
+
+    def level(self, depth: int) -> str:
+        kind = "bullet" if self.bullet else _FORMATS[self.formats.get(depth, NumberFormat.DECIMAL)]
+        pattern = self.patterns.get(depth, f"%{depth + 1}.")
+        label = self.bullet or re.sub("%([1-9])", lambda found: f"%{min(int(found[1]), depth + 1)}", pattern)
+        return (
+            f'<w:lvl w:ilvl="{depth}"><w:start w:val="{self.starts.get(depth, 1)}"/><w:numFmt w:val="{kind}"/>'
+            f'<w:lvlText w:val="{escaped(label)}"/><w:lvlJc w:val="left"/>'
+            f'<w:pPr><w:ind w:left="{_STEP * (depth + 2)}" w:hanging="{_STEP}"/></w:pPr></w:lvl>'
+        )
+
+
+class WordLists:
+    """Collects the lists of one document, whose items must be added in reading order."""
+
+    def __init__(self) -> None:
+        self._lists: list[_List] = []
+        self._bullets: dict[str, _List] = {}
+        self._latest: dict[bool, _List] = {}
+
+    def add(self, item: ListPosition, *, in_cell: bool) -> str:
+        """Return the numbering properties of an item's paragraph."""
+        if item.numbers:
+            own = self._latest.get(in_cell)
+            if own is None or not own.continues_with(item):
+                own = self._latest[in_cell] = self._new()
+            own.add(item)
+        else:
+            own = self._bullets[item.pattern] = self._bullets.get(item.pattern) or self._new(item.pattern)
+        return f'<w:numPr><w:ilvl w:val="{item.depth}"/><w:numId w:val="{own.id}"/></w:numPr>'
+
+    def xml(self) -> str:
+        """Return numbering.xml."""
+        definitions = "".join(
+            f'<w:abstractNum w:abstractNumId="{one.id}"><w:nsid w:val="{one.id:08X}"/>'
+            f'<w:multiLevelType w:val="multilevel"/>{"".join(map(one.level, LEVELS))}</w:abstractNum>'
+            for one in self._lists
+        )
+        uses = "".join(f'<w:num w:numId="{one.id}"><w:abstractNumId w:val="{one.id}"/></w:num>' for one in self._lists)
+        return f"<w:numbering {NAMESPACES}>{definitions}{uses}</w:numbering>"
+
+    def _new(self, bullet: str = "") -> _List:
+        self._lists.append(_List(len(self._lists) + 1, bullet))
+        return self._lists[-1]
+
+
+def field_start(instruction: str) -> str:
+    """Return the runs that precede the result of a field."""
+    return (
+        f'<w:r><w:fldChar w:fldCharType="begin"/></w:r><w:r><w:instrText xml:space="preserve"> {instruction} '
+        '</w:instrText></w:r><w:r><w:fldChar w:fldCharType="separate"/></w:r>'
+    )
+
+
+class WordText:
+    """Writes the paragraphs of one document in reading order. `pictures` are keyed by hash or by SVG source."""
+
+    def __init__(self, style: Style, pictures: Mapping[str, bytes]) -> None:
+        self._digits = "THAIARABIC" if style.digits is Digits.THAI else "ARABIC"
+        self._pictures, self._drawings, self._lists = pictures, count(1), WordLists()
+        self._footnotes: list[str] = []
+        self._picture_ids: dict[str, str] = {}
+        self._link_ids: dict[str, str] = {}
+
+    def runs(self, one: Paragraph, size: int = 0) -> str:
+        """Return the content of a paragraph."""
+        if one.picture:
+            return self._drawing(one.picture)
+        if one.role in CAPTION_LABELS:
+            label, number, text = (word.run(run.text, size) for run in one.runs)
+            return label + field_start(rf"SEQ {CAPTION_LABELS[one.role]} \* {self._digits}") + number + FIELD_END + text
+        return "".join(self._run(run, size) for run in one.runs)
+
+    def properties(self, one: Paragraph, cell_style: str = "", spacing: str = "") -> str:
+        """Return the properties of a paragraph, in the order that the schema requires."""
+        name = _ROLE_STYLES.get(one.role) or cell_style or ("List" if one.marker else "BodyText")
+        if one.picture:
+            name, spacing = "Figure", ""
+        elif one.level:
+            name = f"Heading{one.level}"
+        numbering = indent = ""
+        if one.position:
+            numbering = self._lists.add(one.position, in_cell=bool(cell_style))
+            indent = f'<w:ind w:left="{round(one.indent * _TWIPS)}" w:hanging="{round(one.hanging * _TWIPS)}"/>'
+        elif name == "BodyText" and one.align in {"center", "right"}:
+            indent = '<w:ind w:firstLine="0"/>'
+        align = word.ALIGNED["center" if one.role in {"figure", "caption"} else one.align]
+        return f'<w:pStyle w:val="{name}"/>{"<w:keepNext/>" * one.stays}{numbering}{spacing}{indent}{align}'
+
+    def cell(self, cell: Cell, size: int, spacing: str, is_header: bool, /) -> str:  # noqa: FBT001 (a callback)
+        """Return the paragraphs of a cell. Styles carry the layout, so that an import can tell it from the content."""
+        name = "TableHeading" if is_header else "TableNumber" if cell.align == "right" else "TableText"
+        label = f"<w:rPr>{word.letters(size)}</w:rPr>"
+        return "".join(
+            word.paragraph(self.runs(one, size), self.properties(one, name, spacing) + label) for one in cell.parts
+        )
+
+    def parts(self, styles: str) -> word.BookParts:
+        """Return everything that the written paragraphs refer to."""
+        separators = "".join(
+            f'<w:footnote w:type="{kind}" w:id="{number}">{word.paragraph(f"<w:r><w:{kind}/></w:r>")}</w:footnote>'
+            for number, kind in enumerate(("separator", "continuationSeparator"), -1)
+        )
+        footnotes = f"<w:footnotes {word.NAMESPACES}>{separators}{''.join(self._footnotes)}</w:footnotes>"
+        return word.BookParts(
+            styles=styles,
+            xml={"numbering": self._lists.xml(), "footnotes": footnotes},
+            pictures={name: self._pictures[key] for key, name in self._picture_ids.items()},
+            links={name: url for url, name in self._link_ids.items()},
+        )
+
+    def _run(self, run: Run, size: int) -> str:
+        if run.footnote:
+            number = len(self._footnotes) + 1
+            runs = _NOTE_MARK.format("<w:footnoteRef/>") + word.run(f" {run.footnote}", 0)
+            note = word.paragraph(runs, '<w:pStyle w:val="FootnoteText"/>')
+            self._footnotes.append(f'<w:footnote w:id="{number}">{note}</w:footnote>')
+            return _NOTE_MARK.format(f'<w:footnoteReference w:id="{number}"/>')
+        shift = "superscript" if run.superscript else "subscript" if run.subscript else ""
+        written = word.formatted_run(
+            run.text,
+            '<w:rStyle w:val="Hyperlink"/>' * bool(run.link)
+            + word.letters(size, bold=run.bold, italic=run.italic)
+            + '<w:u w:val="single"/>' * run.underline
+            + f'<w:vertAlign w:val="{shift}"/>' * bool(shift),
+        )
+        if not run.link:
+            return written
+        name = self._link_ids.setdefault(encoded_url(run.link), f"hyperlink{len(self._link_ids) + 1}")
+        return f'<w:hyperlink r:id="{name}">{written}</w:hyperlink>'
+
+    def _drawing(self, picture: Picture) -> str:
+        name = self._picture_ids.setdefault(picture.sha256 or picture.svg, f"image{len(self._picture_ids) + 1}")
+        return word.drawing(name, next(self._drawings), picture.width * _TWIPS, picture.height * _TWIPS, picture.alt)

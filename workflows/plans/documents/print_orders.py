@@ -1,0 +1,117 @@
+"""The papers of sealed editions: ordered with the seal, awaited by decisions, and what is done when they fail."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping, Sequence
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import bindparam, select
+from sqlalchemy.orm import Session
+
+from workflows.plans.content.projects.budget_totals import totals_of
+from workflows.plans.content.storage.sealing import bytes_of
+from workflows.plans.content.storage.working_copy import POLICY
+from workflows.plans.documents.errors import PapersNotReady, PapersSettled
+from workflows.plans.documents.models import Paper, Printing, PrintState
+from workflows.plans.editions.lifecycle import drafters_of
+from workflows.plans.editions.printed_documents import StandIns
+from workflows.plans.errors import ReasonRequired
+from workflows.plans.models import Document, Edition, PlanFile
+from workflows.plans.states import EditionState, FileRole, is_action_key
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+CODE: Final = 20
+"""Signs of the content's hash by which a paper is checked: too many to guess."""
+SETTLED: Final = frozenset({PrintState.READY, PrintState.WAIVED})
+"""The states in which a body may decide."""
+_PRINTED: Final = (Edition.state == EditionState.DRAFT) | (Printing.state != PrintState.WAIVED)
+_CONTENT_FILES: Final = (
+    select(PlanFile.id, PlanFile.sha256, _PRINTED, Document.plan_key)
+    .select_from(PlanFile)
+    .join(Edition, Edition.id == PlanFile.edition_id)
+    .join(Document, Document.id == Edition.document_id)
+    .outerjoin(Printing)
+    .where(PlanFile.id.in_(bindparam("files")))
+)
+
+
+class Orders:
+    """Answers the room of plans (plans.printing.Printer)."""
+
+    def order(self, session: Session, file: PlanFile, now: dt.datetime) -> None:
+        """Let the papers of content be made that is being sealed."""
+        empty = dict.fromkeys(("version", "reason", "actor", "capacity"), "")
+        counts = dict.fromkeys(("attempts", "turn", "made"), 0)
+        due = {"state": PrintState.WAITING, "due_at": now, "changed_at": now}
+        session.add(Printing(file_id=file.id, code=file.sha256[:CODE], troubles="[]", **empty, **counts, **due))
+
+    def ensure_ready(self, session: Session, file: PlanFile) -> None:
+        """Refuse a decision while they are still to come; content that was sealed before papers were made has none.
+
+        Raises:
+            PapersNotReady: They are.
+            SealBroken: They never will come.
+        """
+        state = session.scalar(select(Printing.state).where(Printing.file_id == file.id))
+        if state is not None and state not in SETTLED:
+            bytes_of(session, file)  # for what is broken nobody shall wait
+            raise PapersNotReady(state=state)
+
+    def listed(self, session: Session, file: PlanFile) -> Sequence[Mapping[str, object]]:
+        """Return those that are made, each with its hash."""
+        papers = papers_of(session, file.id)
+        return [{"role": str(FileRole.FORMS), "name": one.name, "sha256": one.sha256} for one in papers]
+
+    def stand_for(self, session: Session, files: Sequence[PlanFile]) -> StandIns:
+        """Return the book for chapters or an action plan's projects, and the forms for projects that get printed."""
+        rows = session.execute(_CONTENT_FILES, {"files": [file.id for file in files]}).all()
+        return {
+            file_id: [FileRole.PLAN] * bool(totals.projects if is_action_key(key) else totals.chapters)
+            + [FileRole.FORMS] * bool(is_printed and totals.projects)
+            for file_id, sha256, is_printed, key in rows
+            if (totals := totals_of(session, file_id, sha256))
+        }
+
+
+def papers_of(session: Session, file_id: int) -> Sequence[Paper]:
+    """Return the papers that were made of a file of content, the PDFs first."""
+    papers = session.scalars(select(Paper).where(Paper.file_id == file_id))
+    return sorted(papers, key=lambda one: (not one.format.endswith("pdf"), one.format != "pdf", one.format))
+
+
+def ask_again(uow: UnitOfWork, file: PlanFile) -> None:
+    """Let papers that have failed be tried once more; anybody of the plan's unit may.
+
+    Raises:
+        NotAuthorized: The actor is not of it.
+    """
+    unit = uow.session.get_one(Document, file.document_id).unit
+    POLICY.check_unit(uow.session, "read_working_copy", uow.actor, uow.now, unit=unit)
+    printing = uow.session.get(Printing, file.id, with_for_update=True)
+    if printing is not None and printing.state == PrintState.FAILED:
+        printing.state, printing.due_at, printing.attempts = PrintState.WAITING, uow.now, 0
+        printing.changed_at = uow.now
+
+
+def waive(uow: UnitOfWork, file: PlanFile, reason: str) -> None:
+    """Let an edition be decided on without the papers that have failed; its forms then count as missing.
+
+    Raises:
+        NotAuthorized: The actor does not write the plan.
+        PapersSettled: They have not failed.
+        ReasonRequired: There is no reason.
+    """
+    writers = drafters_of(uow.session.get_one(Document, file.document_id))
+    POLICY.check_position(uow.session, "waive_papers", uow.actor, uow.now, position=writers)
+    printing = uow.session.get(Printing, file.id, with_for_update=True)
+    if printing is None or printing.state != PrintState.FAILED:
+        raise PapersSettled
+    if not reason.strip():
+        raise ReasonRequired(
+            "Expected a reason why an edition goes on without its forms, but got none.", field="reason"
+        )
+    printing.state, printing.reason, printing.changed_at = PrintState.WAIVED, reason.strip(), uow.now
+    printing.actor, printing.capacity = uow.actor.id, uow.actor.capacity

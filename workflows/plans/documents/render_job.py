@@ -1,0 +1,90 @@
+"""The job that makes papers: it takes an order, prints outside of any transaction, and keeps all papers at once."""
+
+from __future__ import annotations
+
+import hashlib
+import logging
+from dataclasses import replace
+from functools import partial
+from types import MappingProxyType
+from typing import TYPE_CHECKING, ClassVar
+
+import orjson
+from sqlalchemy import select
+from typing_extensions import override
+
+from workflows.core.jobs.leases import AttemptsExhaustedError, Lease, LeasedRunner
+from workflows.plans.content.errors import SealBroken
+from workflows.plans.documents.errors import NotPrinted, Trouble
+from workflows.plans.documents.forms import Format
+from workflows.plans.documents.models import Job, Paper, Printing, PrintState
+from workflows.plans.documents.print_data import Failed, Manuscript, file_name, manuscript_of
+from workflows.plans.documents.rendering.style import Style
+from workflows.plans.models import PlanFile
+
+if TYPE_CHECKING:
+    from engine import ProcessEngine
+
+log = logging.getLogger("workflows.papers.press")
+
+
+class Press(LeasedRunner):
+    """Renders the official forms of sealed editions."""
+
+    table: ClassVar[type[Job]] = Printing
+    on_claim = MappingProxyType({"state": PrintState.PRINTING, "made": 0, "troubles": "[]"})
+    on_release = MappingProxyType({"state": PrintState.WAITING})
+    failure_event = "printing_failed"
+    offline_event = "printing_without_database"
+
+    def __init__(self, engine: ProcessEngine, *, site: str) -> None:
+        super().__init__(engine)
+        self._site = site
+
+    def print_due(self, only: int | None = None) -> int:
+        """Render what is due, or `only` one file, and return how many jobs were claimed."""
+        return self.run_due() if only is None else self.run_due(self.table.file_id == only)
+
+    @override
+    def _execute(self, lease: Lease) -> None:
+        try:
+            self._make(lease, partial(self._record_error, lease))
+        except NotPrinted:  # the error of each template version is already recorded
+            self._finish(lease, state=PrintState.FAILED)
+
+    @override
+    def _fail(self, lease: Lease, error: Exception) -> None:
+        if isinstance(error, SealBroken):
+            shown = NotPrinted(Trouble.SEAL, error.code)
+        elif isinstance(error, AttemptsExhaustedError):
+            shown = NotPrinted(Trouble.MACHINE, str(error))
+        else:
+            shown = NotPrinted(Trouble.MACHINE, type(error).__name__)
+        self._record_error(lease, "", shown)
+        self._finish(lease, state=PrintState.FAILED)
+
+    def _record_error(self, lease: Lease, version: str, error: NotPrinted) -> None:
+        log.warning("printing_failed", extra={"reason": error.trouble})
+        with self._engine.reading() as read:
+            earlier = read.session.scalar(select(self.table.troubles).filter_by(file_id=lease.job_id))
+        entry = {"version": version, "trouble": error.trouble, "said": error.said, "line": error.line}
+        self._renew(lease, troubles=orjson.dumps([*orjson.loads(earlier or "[]"), entry]).decode())
+
+    def _make(self, lease: Lease, failed: Failed) -> None:
+        with self._engine.reading() as read:
+            file = read.session.get_one(PlanFile, lease.job_id)
+            manuscript = manuscript_of(read.session, file, site=self._site, now=read.now)
+        papers = []
+        for form in Format:
+            body, style = self._render(lease.job_id, manuscript, form, failed)
+            manuscript = replace(manuscript, styles=[style])  # all papers are of one version
+            name = file_name(manuscript.level, form, annual=bool(manuscript.annual))
+            facts = {"name": name, "sha256": hashlib.sha256(body).hexdigest()}
+            papers.append(Paper(file_id=lease.job_id, format=form, size=len(body), body=body, **facts))
+            if len(papers) < len(Format):
+                self._renew(lease, made=len(papers))
+        ready = {"state": PrintState.READY, "made": len(papers), "version": manuscript.styles[0].version}
+        self._finish(lease, lambda uow: uow.session.add_all(papers), **ready)
+
+    def _render(self, _file_id: int, manuscript: Manuscript, form: Format, failed: Failed, /) -> tuple[bytes, Style]:
+        return manuscript.print(form, failed)

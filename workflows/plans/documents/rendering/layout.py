@@ -1,0 +1,193 @@
+"""The layout of the forms, which PDF, Word and Excel all follow: lines of `key = part | part`, read and checked.
+
+It is data and runs nothing. `layout.txt` with `book.txt` is the one that comes with the product.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass
+from difflib import get_close_matches
+from functools import lru_cache
+from typing import Final
+
+from workflows.plans.documents.errors import NotPrinted, Trouble
+from workflows.plans.documents.rendering import fields
+from workflows.plans.documents.rendering.style import shipped_book
+
+OVERVIEW, ISSUE, BRIEF = "หน้าภาพรวม", "หน้าประเด็น", "หน้าโครงการ"
+INDICATORS, ISSUES, PROJECTS = "ตัวชี้วัด", "ประเด็น", "โครงการ"
+FORM, PAPER, TITLE, LINE, TABLE, NOTE = "แบบ", "กระดาษ", "หัวเรื่อง", "บรรทัด", "ตาราง", "ท้าย"
+COLUMN, GROUP, TOTAL, HEAD, ROW = "คอลัมน์", "กลุ่ม", "รวม", "หัวตาราง", "แถว"
+WIDE: Final = "แนวนอน"
+BOOK, BOOK_NEEDS, BOOK_TARGETS, BOOK_ISSUES = "เล่มแผน", "ปัญหาในเล่ม", "เป้าหมายในเล่ม", "ประเด็นในเล่ม"
+BOOK_INDICATORS, BOOK_RESULTS, BOOK_PROJECTS = "ตัวชี้วัดในเล่ม", "ผลของตัวชี้วัดในเล่ม", "โครงการในเล่ม"
+COVER, CONTENTS, CHAPTER, EMPTY, PART, APPENDIX, LIST = "ปก", "สารบัญ", "บท", "บทว่าง", "ส่วน", "ภาคผนวก", "รายการ"
+SUMMARY, BRIEFS = "แบบสรุป", "แบบโครงการ"
+
+IN_ORDER: Final = ""
+"""Under this key, a section has all its lines as they stand, each behind its own key."""
+
+Section = Mapping[str, Sequence[Sequence[str]]]
+"""The lines of each key in their order, each as its parts."""
+Layout = Mapping[str, Section]
+
+CONTROL: Final = re.compile(r"[\x00-\x08\x0b-\x1f\ufffe\uffff]")
+_MOST_FIELDS: Final = 400
+_OFFERED: Final = 3  # words in the place of an unknown one
+
+
+@dataclass(frozen=True, slots=True)
+class Rule:
+    """What a key takes; a part is a text with the fields of a mapping, one of a tuple's words, or a width."""
+
+    example: str
+    parts: Sequence[Mapping[str, object] | tuple[str, ...] | range]
+    least: int = 0
+    most: int = 1
+
+
+def _page(known: fields.Fields, *tables: str) -> dict[str, Rule]:
+    return {
+        FORM: Rule("แบบ จ.1", [known], 1),
+        PAPER: Rule(WIDE, [(WIDE, "แนวตั้ง")], 1),
+        TITLE: Rule("ข้อความ", [known]),
+        LINE: Rule("หัวข้อ | ข้อมูล", [known, known], 0, 20),
+        NOTE: Rule("ข้อความ", [known], 0, 20),
+        **({TABLE: Rule(tables[0], [tables], 1, len(tables))} if tables else {}),
+    }
+
+
+def _columns(known: fields.Fields) -> dict[str, Rule]:
+    return {COLUMN: Rule("หัวรวม > หัวคอลัมน์ | 20 | {ชื่อ}", [fields.HEADING, range(1, 1000), known], 1, 16)}
+
+
+def _in_book(known: fields.Fields) -> dict[str, Rule]:
+    lines = Rule("หัวข้อ | ข้อมูล", [known, known], 0, 20)
+    return {TITLE: Rule("{ชื่อ}", [known], 1), LINE: lines, LIST: lines}
+
+
+_TOTAL: Final = Rule("รวมทั้งสิ้น", [fields.PLAN])
+_INDICATORS: Final = _columns(fields.INDICATOR | fields.FIGURES_OF_YEAR)
+_PROJECTS: Final = {
+    **_columns(fields.PROJECT | fields.MONEY_OF_YEAR),
+    GROUP: Rule("{ชุดโครงการ} | {ชื่อ} | โครงการอื่น", [fields.PROJECT, fields.GROUP, fields.PLAN], 0, 3),
+    TOTAL: _TOTAL,
+}
+_PARTS: Final = (BOOK_INDICATORS, BOOK_NEEDS, BOOK_TARGETS, BOOK_ISSUES, BOOK_PROJECTS)
+_RULES: Final[Mapping[str, Mapping[str, Rule]]] = {
+    OVERVIEW: _page(fields.PLAN | fields.SUMS, INDICATORS, ISSUES),
+    ISSUE: _page(fields.ISSUE, INDICATORS, PROJECTS),
+    INDICATORS: _INDICATORS,
+    ISSUES: {**_columns(fields.ISSUE | fields.MONEY_OF_YEAR), TOTAL: _TOTAL},
+    PROJECTS: _PROJECTS,
+    BRIEF: {
+        **_page(fields.PROJECT),
+        HEAD: Rule("หัวข้อ | รายละเอียด", [fields.PLAN, fields.PLAN], 1),
+        ROW: Rule("1. หัวข้อ | {ชื่อ}", [fields.PROJECT, fields.PROJECT], 1, 40),
+    },
+    BOOK: {
+        COVER: Rule("ข้อความ", [fields.PLAN], 0, 8),
+        CONTENTS: Rule(CONTENTS, [fields.PLAN], 1),
+        CHAPTER: Rule("บทที่ {ลำดับ} {ชื่อ}", [fields.NAMED], 1),
+        EMPTY: Rule("ข้อความ", [fields.PLAN]),
+        PART: Rule(f"{BOOK_NEEDS} | หัวข้อ | ชื่อบท", [_PARTS, fields.PLAN, fields.PLAN], 0, len(_PARTS)),
+        APPENDIX: Rule(f"{SUMMARY} | ภาคผนวก {{ลำดับ}}", [(SUMMARY, BRIEFS), fields.NAMED], 0, 2),
+    },
+    BOOK_NEEDS: _columns(fields.NEED),
+    BOOK_TARGETS: _in_book(fields.TARGET),
+    BOOK_ISSUES: _in_book(fields.ISSUE_IN_BOOK),
+    **{name: {TITLE: Rule("ข้อความ", [fields.PLAN]), **_INDICATORS} for name in (BOOK_INDICATORS, BOOK_RESULTS)},
+    BOOK_PROJECTS: _PROJECTS,
+}
+
+
+@lru_cache(maxsize=8)
+def layout_of(source: str) -> Layout:
+    """Return what a layout says; any plan can be printed in one that is returned.
+
+    Raises:
+        NotPrinted: It has a fault, whose line is named.
+    """
+    return {**sections_of(shipped_book(), _RULES), **sections_of(source, _RULES, (ISSUE, BRIEF))}
+
+
+def sections_of(source: str, rules: Mapping[str, Mapping[str, Rule]], needed: Sequence[str] = ()) -> Layout:
+    """Return the sections of a text, read by the rules of each.
+
+    Raises:
+        NotPrinted: It has a fault, whose line is named.
+    """
+    layout: dict[str, dict[str, list[Sequence[str]]]] = {}
+    begins: dict[str, int] = {}
+    name, count, number = "", 0, 0
+    for number, line in enumerate(map(str.strip, source.split("\n")), 1):
+        if not line or line.startswith("#"):
+            continue
+        if (count := count + line.count("{")) > _MOST_FIELDS:
+            raise NotPrinted(Trouble.TOO_OFTEN, f"{{…}} × {_MOST_FIELDS}", number)
+        if line.startswith("[") or not name:
+            name = _one_of(line, [f"[{one}]" for one in rules], number)[1:-1]
+            layout.setdefault(name, {key: [] for key in (*rules[name], IN_ORDER)})
+            begins.setdefault(name, number)
+        else:
+            _add(layout[name], rules[name], line, number)
+    for name in (*needed, *(table for section in layout.values() for (table,) in section.get(TABLE, ()))):
+        if name not in layout:
+            raise NotPrinted(Trouble.LACKS, f"[{name}]", number)
+    for name, section in layout.items():
+        for key, rule in rules[name].items():
+            if len(section[key]) < rule.least:
+                raise NotPrinted(Trouble.LACKS, f"{key} = {rule.example}", begins[name])
+    return layout
+
+
+def fields_by_section() -> dict[str, list[str]]:
+    """Return the fields that each section may name, besides those of the whole plan, which come first."""
+    own = {
+        f"[{name}]": [one for rule in rules.values() for part in rule.parts if isinstance(part, dict) for one in part]
+        for name, rules in _RULES.items()
+    }
+    rest = {name: [one for one in dict.fromkeys(known) if one not in fields.PLAN] for name, known in own.items()}
+    return {"": list(fields.PLAN), **rest}
+
+
+def _add(section: dict[str, list[Sequence[str]]], rules: Mapping[str, Rule], line: str, number: int) -> None:
+    key, _equals, said = map(str.strip, line.partition("="))
+    rule, parts = rules[_one_of(key, rules, number)], [part.strip().replace("\\n", "\n") for part in said.split("|")]
+    misshapen = NotPrinted(Trouble.SHAPE, f"{key} = {rule.example}", number)
+    if len(parts) != len(rule.parts) or not said or CONTROL.search(said):
+        raise misshapen
+    if len(section[key]) == rule.most:
+        raise NotPrinted(Trouble.TOO_OFTEN, f"{key} × {rule.most}", number)
+    for part, takes in zip(parts, rule.parts, strict=True):
+        if isinstance(takes, tuple):
+            _one_of(part, takes, number)
+        elif isinstance(takes, range):
+            if not (re.fullmatch(r"\d{1,4}", part) and int(part) in takes):
+                raise misshapen
+        elif {"{", "}"} & set(fields.FIELD.sub("", part)):
+            raise misshapen
+        else:
+            for field in fields.FIELD.findall(part):
+                _one_of(f"{{{field}}}", [f"{{{one}}}" for one in takes], number)
+    if key == COLUMN:
+        _check_column(parts, number, is_first=not section[key])
+    section[key].append(parts)
+    section[IN_ORDER].append([key, *parts])
+
+
+def _check_column(parts: Sequence[str], number: int, *, is_first: bool) -> None:
+    """Refuse the figure of a year where no year is named, and sums where totals and groups have their names."""
+    heading, _width, said = parts
+    if fields.names(said) & (fields.MONEY_OF_YEAR | fields.FIGURES_OF_YEAR).keys() and not fields.is_yearly(heading):
+        raise NotPrinted(Trouble.SHAPE, f"{COLUMN} = พ.ศ. {{ปี}} | 20 | {said}", number)
+    if is_first and fields.is_sum(said):
+        raise NotPrinted(Trouble.LACKS, f"{COLUMN} = ชื่อ | 40 | {{ชื่อ}}", number)
+
+
+def _one_of(word: str, known: Collection[str], number: int) -> str:
+    if word not in known:
+        raise NotPrinted(Trouble.WORD, ", ".join(get_close_matches(word[:100], list(known), _OFFERED, 0)), number)
+    return word

@@ -1,0 +1,191 @@
+"""A letter as a plain value, which PDF and Word both print: the lines of its layout with the facts filled in."""
+
+from __future__ import annotations
+
+import datetime as dt
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from functools import lru_cache
+from itertools import groupby, pairwise
+from typing import Final
+
+from workflows.core.form_values import has_marker
+from workflows.core.thai import arabic
+from workflows.plans.documents.rendering.fields import FIELD, names
+from workflows.plans.documents.rendering.filled_forms import NOTHING, Cell, Forms, Imprint, Table
+from workflows.plans.documents.rendering.layout import (
+    COLUMN,
+    CONTROL,
+    IN_ORDER,
+    LINE,
+    LIST,
+    NOTE,
+    TITLE,
+    Layout,
+    Rule,
+    sections_of,
+)
+from workflows.plans.documents.rendering.letter_kinds import ALWAYS, EVERY, NUMBERED, SORTS, LetterKind, Said, Sort
+from workflows.plans.documents.rendering.style import Style, shipped_letters
+
+_SHAPES: Final = {
+    "หัวหนังสือ": "head", "ครุฑ": "emblem", "วันที่": "date", TITLE: "title", "หัวข้อ": "heading", "ข้อความ": "text",
+    "ย่อหน้า": "paragraph", LINE: "line", LIST: "item", "ลงชื่อ": "sign", NOTE: "foot", "หน้าใหม่": "page",
+}  # fmt: skip
+"""What each key of the layout is called in the template of the PDF."""
+_LABELLED: Final = frozenset({"head", "line", "item", "sign"})
+_GOES_ON: Final = "+"
+"""Begins a line that continues the one before it: a sentence that is left out alone."""
+_ADDRESS: Final = re.compile(
+    r"((?:https?://|www\.|[a-z0-9._%+-]{0,64}@)\S+|[a-z0-9.-]{1,64}\.[a-z]{2,}(?:[/:?]\S*)?)", re.IGNORECASE
+)
+_MOST_LINES: Final = 40
+_MOST_COLUMNS: Final = 8
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Facts:
+    """What is known of one letter."""
+
+    kind: LetterKind
+    said: Said
+    rows: Sequence[Said]
+    day: dt.date
+    is_draft: bool
+    emblem: bytes = b""
+
+
+@dataclass(frozen=True, slots=True)
+class Block:
+    """A line of the layout, filled in; the `label` stands before or above its text."""
+
+    shape: str
+    text: str
+    label: str = ""
+    stays: bool = False  # on the page of what follows
+
+
+@dataclass(frozen=True, slots=True)
+class Letter:
+    """A letter, an announcement, an agenda or minutes."""
+
+    forms: Forms  # without sheets
+    blocks: Sequence[Block | Table]
+    emblem: bytes
+
+
+def _rules(sort: Sort) -> dict[str, Rule]:
+    known = {**EVERY, **sort.fields}
+    rules = {
+        key: Rule("หัวข้อ | ข้อความ", [known, known], 0, _MOST_LINES)
+        if shape in _LABELLED
+        else Rule("ข้อความ", [known], 0, _MOST_LINES)
+        for key, shape in _SHAPES.items()
+    }
+    if sort.columns is not None:
+        rules[COLUMN] = Rule("หัวคอลัมน์ | 20 | {ชื่อ}", [known, range(1, 1000), sort.columns], 0, _MOST_COLUMNS)
+    return rules
+
+
+_RULES: Final = {sort.name: _rules(sort) for sort in SORTS.values()}
+
+
+@lru_cache(maxsize=8)
+def letters_of(source: str) -> Layout:
+    """Return what a layout of letters says; of those that it says nothing of, what the shipped one does.
+
+    Raises:
+        NotPrinted: It has a fault, whose line is named.
+    """
+    own = {name: section for name, section in sections_of(source, _RULES).items() if section[IN_ORDER]}
+    return {**sections_of(shipped_letters(), _RULES), **own}
+
+
+def fields_by_letter() -> dict[str, list[str]]:
+    """Return the fields of all letters, then the further ones of each."""
+    return {"": list(EVERY), **{f"[{one.name}]": [*one.fields, *(one.columns or ())] for one in SORTS.values()}}
+
+
+def sample_facts(kind: LetterKind, day: dt.date) -> Facts:
+    """Return invented ones."""
+    sort = SORTS[kind]
+    return Facts(kind=kind, said={**EVERY, **sort.fields}, rows=[sort.columns or {}], day=day, is_draft=True)
+
+
+def letter_of(facts: Facts, style: Style) -> Letter:
+    """Return a letter as a version words it.
+
+    Raises:
+        NotPrinted: The layout has a fault.
+    """
+    name, blocks = SORTS[facts.kind].name, list[Block | Table]()
+    for key, lines in groupby(letters_of(style.letters)[name][IN_ORDER], lambda line: line[0]):
+        parts = [line[1:] for line in lines]
+        if key != COLUMN:
+            blocks += [block for one in parts for block in _blocks(_SHAPES[key], one, facts.said, style)]
+        elif facts.rows:
+            blocks.append(_table(parts, facts, style))
+    for place, (one, following) in enumerate(pairwise(blocks)):
+        if isinstance(one, Block) and isinstance(following, Block) and following.shape in {"sign", "foot"}:
+            blocks[place] = replace(one, stays=True)  # neither stands alone on a page
+    imprint = Imprint(title=name, unit="", edition=0, day=facts.day, code="" if facts.is_draft else facts.kind)
+    return Letter(Forms(imprint=imprint, foot=[""], summary=[], briefs=[]), blocks, facts.emblem)
+
+
+def _blocks(shape: str, parts: Sequence[str], said: Said, style: Style) -> Iterator[Block]:
+    label, text = _filled(parts[0], said, style) if parts[1:] else "", _filled(parts[-1], said, style)
+    lines = [line for line in text.split("\n") if line.strip()]
+    if shape == "item":
+        listed = said.get(parts[-1][1:-1])
+        points = [*map(_plain, listed)] if isinstance(listed, tuple) else lines
+        if points and label:
+            yield Block("heading", label)
+        has_own = any(map(has_marker, points))
+        yield from (Block(shape, one, "" if has_own else style.number(f"{at}.")) for at, one in enumerate(points, 1))
+    elif shape == "paragraph":
+        yield from (Block(shape, line.strip()) for line in lines)
+    elif lines or shape in {"head", "emblem", "sign"}:
+        yield Block(shape, text, label)
+
+
+def _table(columns: Sequence[Sequence[str]], facts: Facts, style: Style) -> Table:
+    def cell(text: str, row: Said) -> Cell:
+        return Cell(_filled(text, row, style) or NOTHING, align="center" if text == "{ลำดับ}" else "left")
+
+    head = [Cell(_filled(heading, facts.said, style)) for heading, _width, _text in columns]
+    rows = [[cell(text, row) for _heading, _width, text in columns] for row in facts.rows]
+    return Table([int(width) for _heading, width, _text in columns], [head], rows).fitted(wide=False)
+
+
+def _filled(text: str, said: Mapping[str, object], style: Style) -> str:
+    """Return a text without the lines whose fields are all empty."""
+
+    def value(name: str) -> str:
+        found = said.get(name, "")
+        found = "\n".join(found) if isinstance(found, tuple) else str(found)
+        return _plain(_in_digits(found, style) if name in NUMBERED else found)
+
+    def whole(line: str) -> str:
+        parts = [value(part) if at % 2 else _in_digits(part, style) for at, part in enumerate(FIELD.split(line))]
+        # A cluster's name ends in a number, which Thai sets apart from the next word.
+        return "".join(
+            one + " " * (one[-1:].isdigit() and after[:1].isalpha()) for one, after in pairwise([*parts, ""])
+        )
+
+    own = ((line, names(line) - ALWAYS.keys()) for line in text.split("\n"))
+    kept = (line for line, fields in own if not fields or any(map(value, fields)))
+    joined = (
+        (" " if line.startswith(_GOES_ON) else "\n") + whole(line.removeprefix(_GOES_ON)).strip() for line in kept
+    )
+    return "".join(joined)[1:]
+
+
+def _in_digits(text: str, style: Style) -> str:
+    """Return a text in the digits of a version, whichever were typed; e-mail and web addresses stay."""
+    parts = enumerate(_ADDRESS.split(text))
+    return "".join(part if at % 2 else style.number(arabic(part)) for at, part in parts)
+
+
+def _plain(typed: str) -> str:
+    return CONTROL.sub("", typed).replace("\t", " ")

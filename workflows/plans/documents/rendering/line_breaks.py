@@ -1,0 +1,49 @@
+"""Where the lines of a PDF may break: Typst guesses at Thai words, so it is told what stays together."""
+
+from __future__ import annotations
+
+import re
+from functools import lru_cache
+from typing import Final
+
+from workflows.core.thai import MONTHS
+from workflows.organization.geography import provinces
+from workflows.plans.content.diff.word_diff import words_of
+
+EDGE: Final = "\u200b"
+_THAI: Final = "[ก-\u0e3aเ-\u0e4e]"
+_STRETCH: Final = re.compile(f"{_THAI}+")
+_PLACE: Final = rf"(?:ตำบล|อำเภอ|(?<!{_THAI})(?:จังหวัด|[ตอจ]\.)){_THAI}{{2,18}}(?!{_THAI})|หมู่ที่ \d+"
+_PHRASE: Final = r"ประจำปีงบประมาณ|ฉบับทบทวน|รายละเอียด|เวลา \d+\.\d+ น\."
+_COUNTED: Final = rf"(?<![\d,.])\d[\d,.]{{0,20}} (?:(?:ล้าน)?บาท|{'|'.join(MONTHS)})(?!{_THAI})"
+_INITIALS: Final = rf"(?<!{_THAI})(?:{_THAI}{{1,2}}\.){{2,4}}"  # such as ส.ค.
+_WHOLE: Final = rf"{_PLACE}|{_PHRASE}|{_COUNTED}|พ\.ศ\.(?: \d{{4}}(?:–\d{{4}})?)?|(?:ฉบับ|ครั้ง)ที่ \d+(?:/\d+)?|{_INITIALS}"
+_WITH_PLACES: Final = re.compile(rf"({_WHOLE})|(?:(?!{_WHOLE}){_THAI})+")
+_PROVINCE: Final = re.compile("|".join(one.name_th for one in provinces().values()))
+_ENDLESS: Final = re.compile(r"[A-Za-z0-9_]{24}(?=[A-Za-z0-9_])|[.…]{12}(?=[.…])")  # such as a hash or a dotted line
+_ABBREVIATION: Final = 3  # letters, as in งปม.
+_FOLLOWS: Final = frozenset("ๆฯ")
+
+
+def marked(text: str, *, places: bool = False) -> str:
+    """Return a text with EDGE before and behind each Thai word; with `places`, each place and year is one."""
+    text = _ENDLESS.sub(lambda found: found[0] + 2 * EDGE, text.replace(EDGE, ""))
+    return (_WITH_PLACES if places else _STRETCH).sub(_mark, text)
+
+
+def _mark(found: re.Match[str]) -> str:
+    return f"{EDGE}{found[0]}{EDGE}" if found.lastindex or len(found[0]) <= _ABBREVIATION else _in_words(found[0])
+
+
+@lru_cache(maxsize=10_000)
+def _in_words(stretch: str) -> str:
+    words: list[str] = []
+    within = {at for name in _PROVINCE.finditer(stretch) for at in range(name.start() + 1, name.end())}
+    at = 0
+    for word in words_of(stretch):
+        if words and (word in _FOLLOWS or at in within):
+            words[-1] += word
+        else:
+            words.append(word)
+        at += len(word)
+    return "".join(f"{EDGE}{word}{EDGE}" for word in words)

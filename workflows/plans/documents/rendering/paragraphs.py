@@ -1,0 +1,64 @@
+"""The paragraphs of the plan book as plain values, which the PDF and the Word file both print."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import Final, Literal
+from urllib.parse import quote
+
+from workflows.core.richtext import numbering
+from workflows.core.richtext.blocks import Align, NumberFormat, Run
+
+CAPTION_LABELS: Final = numbering.CAPTION_LABELS | {"summary": "ตารางสรุปที่"}
+"""The tables that the layout adds are counted apart, so that those of the chapters keep the editor's numbers."""
+
+
+@dataclass(frozen=True, slots=True)
+class Picture:
+    """A stored image or a chart, with its printed size in points."""
+
+    width: float
+    height: float
+    alt: str
+    sha256: str = ""
+    svg: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class ListPosition:
+    """What Word needs to calculate a list label. A bullet has no numbers."""
+
+    depth: int
+    pattern: str
+    numbers: tuple[int, ...] = ()
+    formats: tuple[NumberFormat, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class Paragraph:
+    """A paragraph, a heading of a `level` from 1, a list item behind its `marker`, or a picture."""
+
+    runs: Sequence[Run]
+    level: int = 0
+    marker: str = ""
+    stays: bool = False  # on the page of what follows
+    mark: str = ""  # by which it is known when the Word file comes back
+    align: Align = Align.LEFT
+    position: ListPosition | None = None
+    indent: float = 0  # points before the text of a list item
+    hanging: float = 0  # how many of them the marker takes
+    role: Literal["", "table", "summary", "figure", "caption", "source", "note"] = ""  # see CAPTION_LABELS
+    picture: Picture | None = None
+    landscape: Literal["", "chosen", "automatic"] = ""
+    live: str = ""  # the bookmark of the live block that it belongs to
+
+    @property
+    def text(self) -> str:
+        """Its text without formats and footnotes."""
+        return "".join(run.text for run in self.runs)
+
+
+def encoded_url(url: str) -> str:
+    """Return a link target in ASCII, as PDF and Word require."""
+    return quote(url, safe="%/:?#[]@!$&'()*+,;=")

@@ -1,0 +1,368 @@
+"""Forms, books and letters as PDF: Typst sets a template in a process of its own, and gets all texts as data.
+
+Prepares images for Typst, which may not open files and accepts only text as input.
+"""
+
+from __future__ import annotations
+
+import base64
+import calendar
+import datetime as dt
+import io
+import re
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from functools import lru_cache
+from importlib.util import find_spec
+from itertools import islice
+from pathlib import Path
+from typing import Any, Final, NamedTuple
+
+import orjson
+
+from workflows.core.richtext.blocks import Run
+from workflows.plans.documents.errors import FontRefused, NotPrinted, Trouble
+from workflows.plans.documents.rendering.filled_forms import DRAFT, Cell, Forms, Row, Sheet, Table
+from workflows.plans.documents.rendering.letter_layout import Block, Letter
+from workflows.plans.documents.rendering.line_breaks import marked
+from workflows.plans.documents.rendering.paragraphs import Paragraph, encoded_url
+from workflows.plans.documents.rendering.passages import CAPTION_LISTS, Appendix, Book, Passage
+from workflows.plans.documents.rendering.style import BUNDLED_FONT, Style, points_of, shipped_source
+
+_PIXELS_PER_POINT: Final = 250 / 72
+_OVERSIZED: Final = 1.5  # a smaller excess is not worth encoding the image again
+
+SECONDS: Final = 30
+"""Of the processor, for every 500 projects and for a book's chapters; by the clock four times as long."""
+MEMORY: Final = 2 * 1024**3
+_PROJECTS_AT_ONCE: Final = 500
+_PATIENCE: Final = 4
+_POLL_SECONDS: Final = 0.1
+_HERE: Final = Path(__file__).parent
+_IMPORTS: Final = re.compile(r"""\b(?:import|include)\s*\(?\s*"|"@\w+/""")
+_LINE: Final = re.compile(r"┌─ .*?:(\d+):\d+")
+_LONGEST_SAID: Final = 300
+_PAGES: Final = re.compile(rb"<pdf:Keywords>contents([ 0-9]*)</pdf:Keywords>")
+"""How the template of a book tells them; asking Typst afterwards would set all pages again."""
+_CHARTS: Final = """#set page(width: auto, height: auto, margin: 0pt)
+#for svg in json(bytes(sys.inputs.charts)) { page(image(bytes(svg), format: "svg", width: 17cm)) }"""
+_CHART_PPI: Final = 220
+_MOST_REPORTED: Final = 20
+
+Warn = Callable[[NotPrinted], None]
+"""Receives a warning about a book that is printed nevertheless."""
+
+
+class _Output(NamedTuple):
+    files: list[bytes]
+    missing: frozenset[str]  # the characters that no font has
+    not_archival: str  # why the file is not PDF/A
+
+
+def as_pdf(forms: Forms, style: Style, content: bytes) -> bytes:
+    """Return both forms as one PDF.
+
+    Raises:
+        NotPrinted: The template fails, or needs too much time or memory.
+    """
+    sheets = [_with_words(one) for one in (*forms.summary, *forms.briefs)]
+    return _set(forms, style, content, {"sheets": sheets}, SECONDS).files[0]
+
+
+def as_pdf_book(
+    book: Book, style: Style, content: bytes, warn: Warn = lambda _warning: None
+) -> tuple[bytes, list[int]]:
+    """Return a plan book, and the page of each entry of its contents.
+
+    Raises:
+        NotPrinted: The template fails, or needs too much time or memory.
+    """
+    said = {
+        "title": marked(book.title),
+        "cover": [*map(marked, book.cover)],
+        "contents": book.contents,
+        "lists": [(role, title) for role, title in CAPTION_LISTS.items() if book.captions(role)],
+        "passages": [*map(_passage, book.passages)],
+        "appendices": [Appendix(marked(one.title), [*map(_with_words, one.sheets)]) for one in book.appendices],
+    }
+    is_plain = book.is_plain and not any(one.landscape for one in book.passages)
+    if not (style.sets_books if is_plain else style.sets_rich_books):
+        if style.sets_books:
+            warn(NotPrinted(Trouble.OLD_TEMPLATE, style.version))
+        style = replace(style, source=shipped_source())
+    images = svg_images(book)
+    seconds = 2 * SECONDS + len(images)
+    (made,), missing, not_archival = _set(book.forms, style, content, {"book": said}, seconds, images=images)
+    pages = [int(one) for found in _PAGES.findall(made)[-1:] for one in found.split()]
+    if len(pages) != len(book.entries):
+        raise NotPrinted(Trouble.TEMPLATE, f"its keywords name {len(pages)} pages of {len(book.entries)}")
+    if missing and (places := _places_of(missing, book)):
+        warn(NotPrinted(Trouble.CHARACTER, places))
+    if not_archival:
+        warn(NotPrinted(Trouble.NOT_ARCHIVAL, not_archival[:_LONGEST_SAID]))
+    return made, pages
+
+
+def _places_of(characters: frozenset[str], book: Book) -> str:
+    found = dict.fromkeys(
+        f"{one} [U+{ord(one):04X}] {place}"
+        for place, text in book.texts()
+        for one in sorted(characters.intersection(text))
+        if not one.isspace()
+    )
+    return "; ".join(islice(found, _MOST_REPORTED)) + " …" * (len(found) > _MOST_REPORTED)
+
+
+def as_pdf_letter(letter: Letter, style: Style) -> bytes:
+    """Return a letter.
+
+    Raises:
+        NotPrinted: The template fails, or needs too much time or memory.
+    """
+    blocks = letter_blocks(letter)
+    style = style if style.sets_letters else replace(style, source=shipped_source())
+    return _set(
+        letter.forms, style, b"{}", {"letter": {"blocks": blocks, "emblem": list(letter.emblem)}}, SECONDS
+    ).files[0]
+
+
+def letter_blocks(letter: Letter) -> list[Block | Table]:
+    """Return a letter's blocks with the word boundaries that the template needs."""
+    return [
+        _table_with_words(one)
+        if isinstance(one, Table)
+        else replace(one, text=marked(one.text, places=True), label=marked(one.label))
+        for one in letter.blocks
+    ]
+
+
+def as_pdf_copies(letter: Letter, copies: Sequence[Mapping[str, object]], style: Style) -> bytes:
+    """Return the `copies` of a letter that `personal_letters.typ` reads, or raise `NotPrinted`."""
+    source = shipped_source() + (_HERE / "personal_letters.typ").read_text("utf-8")
+    data = {"personal": {"copies": copies, "emblem": list(letter.emblem)}}
+    return _set(letter.forms, replace(style, source=source), b"{}", data, SECONDS).files[0]
+
+
+def as_pdf_report(page: Mapping[str, object], passages: Sequence[Passage], forms: Forms, style: Style) -> bytes:
+    """Return a report with the `page` settings that `report.typ` reads, or raise `NotPrinted`."""
+    data = {**page, "passages": [*map(_passage, passages)]}
+    source = shipped_source() + (_HERE / "report.typ").read_text("utf-8")
+    return _set(forms, replace(style, source=source), b"{}", {"report": data}, 2 * SECONDS).files[0]
+
+
+def _set(
+    forms: Forms,
+    style: Style,
+    content: bytes,
+    pages: Mapping[str, object],
+    seconds: int,
+    *,
+    images: Mapping[str, bytes] | None = None,
+) -> _Output:
+    if found := _IMPORTS.search(style.source):
+        line = style.source.count("\n", 0, found.start()) + 1
+        raise NotPrinted(Trouble.IMPORTS, "a template imports nothing", line)
+    data = {
+        "title": forms.imprint.title,
+        "foot": forms.foot,
+        "mark": DRAFT if forms.is_draft else None,
+        "qr": list(qr_code(forms.imprint.address)) if forms.has_qr else None,
+        "fonts": [style.font, BUNDLED_FONT],
+        "points": points_of(style.font),
+        "digits": list(style.number("0123456789")),
+        "sheets": [],
+        "book": None,
+        "letter": None,
+        **pages,
+    }
+    order = {
+        "source": style.source,
+        "inputs": {"forms": orjson.dumps(data, default=str).decode(), "content": content.decode()},
+        "at": calendar.timegm(forms.imprint.day.timetuple()),
+    }
+    return _made(order, style.font_files, seconds + SECONDS * (len(forms.briefs) // _PROJECTS_AT_ONCE), images)
+
+
+def as_own_page(source: str, said: Mapping[str, object], suffix: str, day: dt.date) -> bytes:
+    """Return a template of the product's own as `pdf` or `png`; the same texts and day give the same bytes.
+
+    Raises:
+        NotPrinted: It fails, or needs too much time or memory.
+    """
+    order = {
+        "source": source,
+        "inputs": {"said": orjson.dumps(said).decode()},
+        "at": calendar.timegm(day.timetuple()),
+        "format": suffix,
+    }
+    return _made(order, (), SECONDS).files[0]
+
+
+def as_pngs(charts: Sequence[str]) -> list[bytes]:
+    """Return SVG drawings as PNG files, or raise `NotPrinted`."""
+    inputs = {"charts": orjson.dumps(charts).decode()}
+    order = {"source": _CHARTS, "inputs": inputs, "at": 0, "format": "png", "ppi": _CHART_PPI}
+    return _made(order, (), SECONDS + len(charts)).files if charts else []
+
+
+def _made(
+    order: Mapping[str, object], own_fonts: Sequence[bytes], seconds: int, images: Mapping[str, bytes] | None = None
+) -> _Output:
+    fonts = [*own_fonts, *(path.read_bytes() for path in sorted(_HERE.glob("fonts/*.ttf")))]
+    said, made = _typeset(order, fonts, seconds, images)
+    if "error" in said:
+        where = _LINE.search(said["where"])
+        raise NotPrinted(Trouble.TEMPLATE, said["error"][:_LONGEST_SAID], int(where[1]) if where else None)
+    files = [*map(io.BytesIO(made).read, said["sizes"])]
+    return _Output(files, frozenset(said["missing"]), said.get("not_archival", ""))
+
+
+def family_of(font: bytes) -> str:
+    """Return the name of the font in a file.
+
+    Raises:
+        FontRefused: It holds none.
+    """
+    try:
+        families: list[str] = _typeset({}, [font], SECONDS)[0]["families"]
+    except NotPrinted as error:
+        raise FontRefused from error
+    if not families or not families[0].isprintable():
+        raise FontRefused
+    return families[0]
+
+
+@lru_cache(maxsize=1)
+def qr_code(address: str) -> bytes:
+    """Return the QR code of an address as PNG."""
+    import segno
+
+    file = io.BytesIO()
+    segno.make(address, error="m", micro=False).save(file, kind="png", scale=8, border=2, light="#fff")
+    return file.getvalue()
+
+
+def _passage(one: Passage) -> Passage:
+    return _table_with_words(one) if isinstance(one, Table) else _paragraph_with_words(one, places=True)
+
+
+def _paragraph_with_words(one: Paragraph, *, places: bool = False) -> Paragraph:
+    runs = [
+        replace(
+            run,
+            text=marked(run.text.replace("\t", " "), places=places),
+            footnote=marked(run.footnote),
+            link=encoded_url(run.link),
+        )
+        for run in one.runs
+    ]
+    return replace(one, runs=runs)
+
+
+def _cell_with_words(one: Cell) -> Cell:
+    if one.parts:
+        is_plain = one.parts == [Paragraph((Run(text=one.text),))] and "\t" not in one.text  # quicker to set
+        one = replace(one, parts=() if is_plain else [*map(_paragraph_with_words, one.parts)])
+    return replace(one, words=said) if (said := marked(one.text, places=one.places)) != one.text else one
+
+
+def _table_with_words(table: Table) -> Table:
+    def rows(some: Sequence[Row]) -> list[Row]:
+        return [[*map(_cell_with_words, row)] for row in some]
+
+    return replace(table, head=rows(table.head), rows=rows(table.rows))
+
+
+def _with_words(sheet: Sheet) -> Sheet:
+    tables = [*map(_table_with_words, sheet.tables)]
+    return replace(sheet, tables=tables, words=[*map(marked, (*(said for _label, said in sheet.lines), *sheet.notes))])
+
+
+def _packages() -> str:
+    """Return the folder that Typst is installed in, without loading it."""
+    spec = find_spec("typst")
+    return str(Path(spec.origin).parents[1]) if spec is not None and spec.origin else ""
+
+
+def _typeset(
+    order: Mapping[str, object], fonts: Sequence[bytes], seconds: int, images: Mapping[str, bytes] | None = None
+) -> tuple[dict[str, Any], bytes]:
+    try:
+        with tempfile.TemporaryDirectory(prefix="saanphaen-forms-") as name:
+            folder = Path(name)
+            (folder / "fonts").mkdir()
+            for number, font in enumerate(fonts):
+                (folder / "fonts" / f"{number}.ttf").write_bytes(font)
+            (folder / "images").mkdir()
+            for sha256, image in (images or {}).items():
+                (folder / "images" / sha256).write_bytes(image)
+            (folder / "order.json").write_bytes(orjson.dumps(order))
+            ran = _run_typesetter(folder, seconds)
+    except OSError as error:
+        raise NotPrinted(Trouble.MACHINE, error.strerror or type(error).__name__) from error
+    if b"memory allocation" in ran.stderr or b"MemoryError" in ran.stderr:
+        raise _out_of_memory()
+    if -ran.returncode in {signal.SIGKILL, signal.SIGXCPU}:
+        raise NotPrinted(Trouble.TIME, f"not done after {seconds} s")
+    if ran.returncode:
+        raise NotPrinted(Trouble.MACHINE, f"the typesetter ended with {ran.returncode}")
+    said, _break, made = ran.stdout.partition(b"\n")
+    return orjson.loads(said), made
+
+
+def _run_typesetter(folder: Path, seconds: int) -> subprocess.CompletedProcess[bytes]:
+    """Run the typesetter and watch its time and memory, because macOS does not enforce a memory limit."""
+    import psutil
+
+    deadline = time.monotonic() + seconds * _PATIENCE
+    with subprocess.Popen(  # noqa: S603 (our own file; what people wrote is in the folder)
+        [sys.executable, "-IS", _HERE / "typesetter.py", folder, str(seconds), str(MEMORY), _packages()],
+        env={"RAYON_NUM_THREADS": "1", "MALLOC_ARENA_MAX": "1"},  # and none of the installation's secrets
+        cwd=folder,
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.PIPE,
+    ) as process:
+        try:
+            while time.monotonic() < deadline:
+                with suppress(subprocess.TimeoutExpired):
+                    output, errors = process.communicate(timeout=_POLL_SECONDS)
+                    return subprocess.CompletedProcess(process.args, process.returncode, output, errors)
+                with suppress(psutil.Error, OSError):  # it has just ended, or the service may not inspect processes
+                    if psutil.Process(process.pid).memory_info().rss > MEMORY:
+                        raise _out_of_memory()
+        finally:
+            process.kill()
+    raise NotPrinted(Trouble.TIME, f"not done after {seconds * _PATIENCE} s")
+
+
+def _out_of_memory() -> NotPrinted:
+    return NotPrinted(Trouble.MEMORY, f"more than {MEMORY // 1024**2} MB of memory")
+
+
+def svg_images(book: Book) -> dict[str, bytes]:
+    """Return each image inside an SVG file, by hash. Large ones are reduced to print resolution."""
+    widths = {one.sha256: one.width for one in sorted(book.pictures(), key=lambda one: one.width)}
+    return {sha256: _as_svg(book.images[sha256], width) for sha256, width in widths.items() if sha256}
+
+
+def _as_svg(data: bytes, points: float) -> bytes:
+    from PIL import Image
+
+    with Image.open(io.BytesIO(data), formats=("PNG", "JPEG")) as image:
+        kind, pixels = str(image.format).lower(), max(round(points * _PIXELS_PER_POINT), 1)
+        if image.width > pixels * _OVERSIZED:
+            smaller = image if kind == "jpeg" else image.convert("RGBA" if image.has_transparency_data else "RGB")
+            smaller.thumbnail((pixels, image.height), reducing_gap=1)
+            smaller.save(file := io.BytesIO(), kind, quality=88, compress_level=3)
+            data = file.getvalue()
+    return (
+        b'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 100 100"><image width="100" height="100" '
+        b'preserveAspectRatio="none" href="data:image/%b;base64,%b"/></svg>' % (kind.encode(), base64.b64encode(data))
+    )

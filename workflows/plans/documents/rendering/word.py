@@ -1,0 +1,319 @@
+"""Forms as a Word file, for reading and for the folders of committees; texts go in escaped, never as markup."""
+
+from __future__ import annotations
+
+import io
+import re
+import zipfile
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from html import escape
+from itertools import groupby
+from typing import Final
+
+from workflows.core.files.image_size import PNG_START
+from workflows.plans.documents.rendering.filled_forms import DRAFT, Cell, Forms, Sheet, Table
+from workflows.plans.documents.rendering.pdf import qr_code
+from workflows.plans.documents.rendering.style import BUNDLED_FONT, Digits, Style, points_of
+
+USUAL_FONT: Final = "TH SarabunPSK"
+"""What the computers of offices have; Word and Excel only name their font."""
+
+_OPEN: Final = "http://schemas.openxmlformats.org"
+_RELATED: Final = f"{_OPEN}/officeDocument/2006/relationships"
+NAMESPACES: Final = (
+    f'xmlns:w="{_OPEN}/wordprocessingml/2006/main" xmlns:r="{_RELATED}" xmlns:v="urn:schemas-microsoft-com:vml"'
+)
+_KINDS: Final = {"cover": "header"}  # of the parts that are not called after theirs
+_SETTINGS: Final = (
+    f'<w:settings {NAMESPACES}>{{}}<w:compat><w:compatSetting w:name="compatibilityMode" '
+    'w:uri="http://schemas.microsoft.com/office/word" w:val="15"/></w:compat></w:settings>'
+)
+_SEPARATORS: Final = '<w:footnotePr><w:footnote w:id="-1"/><w:footnote w:id="0"/></w:footnotePr>'
+_DRAWING: Final = f"{_OPEN}/drawingml/2006"
+_DRAWING_UNITS: Final = 635  # in a twentieth of a point
+_NOT_XML: Final = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\ufffe\uffff]")
+_SHORT, _LONG = 11906, 16838  # A4, in twentieths of a point
+LINE: Final = 426  # 21.3 points, whatever the font says
+_UNBROKEN: Final = 300  # signs of a row that is kept on one page
+_MARGINS: Final = {True: 680, False: 1134}
+ALIGNED: Final = {
+    "left": "",
+    "center": '<w:jc w:val="center"/>',
+    "right": '<w:jc w:val="right"/>',
+    "justify": '<w:jc w:val="thaiDistribute"/>',
+}
+_BORDERS: Final = "".join(
+    f'<w:{side} w:val="single" w:sz="4"/>' for side in ("top", "left", "bottom", "right", "insideH", "insideV")
+)
+
+
+CellWriter = Callable[[Cell, int, str, bool], str]
+"""Writes a cell's `parts`, given the text size, the line spacing and whether it is a header."""
+
+
+@dataclass(frozen=True, slots=True)
+class BookParts:
+    """What a book adds to a Word file. The keys are relationship IDs."""
+
+    styles: str
+    xml: Mapping[str, str]
+    pictures: Mapping[str, bytes]
+    links: Mapping[str, str]
+
+
+def escaped(text: str) -> str:
+    """Return text for an XML element or attribute."""
+    return escape(_NOT_XML.sub(" ", text))
+
+
+def named_font(style: Style) -> str:
+    """Return the font that Word and Excel are asked for."""
+    return USUAL_FONT if style.font == BUNDLED_FONT else style.font
+
+
+def size_of(style: Style) -> int:
+    """Return the usual size of text, in half points."""
+    return round(2 * points_of(named_font(style)))
+
+
+def room_of(*, wide: bool) -> int:
+    """Return the width between the margins."""
+    return (_LONG if wide else _SHORT) - 2 * _MARGINS[wide]
+
+
+def as_word(forms: Forms, style: Style) -> bytes:
+    """Return both forms as one file."""
+    every = [*forms.summary, *forms.briefs]
+    return packed("".join(sheets(every, style)) + section_end(style, wide=every[-1].wide, is_last=True), forms, style)
+
+
+def packed(
+    body: str, forms: Forms, style: Style, *, book: BookParts | None = None, emblem: bytes | None = None
+) -> bytes:
+    """Return the file of a body; a `book` has more parts, a letter has an `emblem`, be it empty.
+
+    The first page of either has no number.
+    """
+    font, size = escape(named_font(style)), size_of(style)
+    page = f'<w:fldSimple w:instr="PAGE">{run(style.number(1), size)}</w:fldSimple>'
+    is_letter = emblem is not None
+    own = {
+        "styles": _styles(font, size, book.styles if book else ""),
+        "header": _header(forms, font, run("- ", size) + page + run(" -\n", size) if is_letter else page),
+        "footer": _footer(forms, size),
+        **({"cover": _header(forms, font, "")} if book or is_letter else {}),
+        "settings": _SETTINGS.format(_SEPARATORS if book else ""),
+        **(book.xml if book else {}),
+    }
+    targets = {name: f"{name}.xml" for name in own} | dict(book.links if book else {})
+    pictures = {}
+    for name, picture in (book.pictures if book else {"image": emblem} if emblem else {}).items():
+        targets[name] = f"{f'media/{name}' if book else 'emblem'}.{'png' if picture.startswith(PNG_START) else 'jpeg'}"
+        pictures[targets[name]] = picture
+    parts = {
+        "[Content_Types].xml": _types(own),
+        "_rels/.rels": _relations({"officeDocument": "word/document.xml"}),
+        "word/_rels/document.xml.rels": _relations(targets),
+        "word/document.xml": f"<w:document {NAMESPACES}><w:body>{body}</w:body></w:document>",
+        **{f"word/{name}.xml": xml for name, xml in own.items()},
+    }
+    if forms.has_qr:
+        parts["word/_rels/footer.xml.rels"] = _relations({"image": "qr.png"})
+        pictures["qr.png"] = qr_code(forms.imprint.address)
+    file = io.BytesIO()
+    with zipfile.ZipFile(file, "w") as archive:
+        for name, xml in parts.items():
+            declared = f'<?xml version="1.0" encoding="UTF-8" standalone="yes"?>\n{xml}'
+            archive.writestr(zipfile.ZipInfo(name), declared, zipfile.ZIP_DEFLATED)
+        for name, picture in pictures.items():
+            archive.writestr(zipfile.ZipInfo(f"word/{name}"), picture)
+    return file.getvalue()
+
+
+def sheets(some: Sequence[Sheet], style: Style) -> Iterator[str]:
+    """Yield sheets; those that lie the same way are a section, of which the last is left open."""
+    for place, (wide, alike) in enumerate(groupby(some, lambda sheet: sheet.wide)):
+        if place:
+            yield section_end(style, wide=not wide)
+        for number, sheet in enumerate(alike):
+            yield from _sheet(sheet, size_of(style), breaks=number > 0)
+
+
+def section_end(
+    style: Style, *, wide: bool, has_cover: bool = False, is_last: bool = False, margins: str = "", looks: str = ""
+) -> str:
+    """Return what ends a section and describes its pages."""
+    margins = margins or f'w:top="1020" w:right="{_MARGINS[wide]}" w:bottom="1470" w:left="{_MARGINS[wide]}"'
+    digits = "thaiNumbers" if style.digits is Digits.THAI else "decimal"
+    page = f'w:w="{_LONG}" w:h="{_SHORT}" w:orient="landscape"' if wide else f'w:w="{_SHORT}" w:h="{_LONG}"'
+    cover = '<w:headerReference w:type="first" r:id="cover"/><w:footerReference w:type="first" r:id="footer"/>'
+    section = (
+        f'<w:sectPr>{cover * has_cover}<w:headerReference w:type="default" r:id="header"/>'
+        f'<w:footerReference w:type="default" r:id="footer"/>'
+        f'<w:footnotePr><w:numFmt w:val="{digits}"/></w:footnotePr><w:pgSz {page}/>'
+        f'<w:pgMar {margins} w:header="450" w:footer="400" w:gutter="0"/><w:pgNumType w:fmt="{digits}"/>'
+        f"{'<w:titlePg/>' * has_cover}</w:sectPr>"
+    )
+    looks += spacing(0.05)
+    return paragraph("", looks) + section if is_last else paragraph("", looks + section)
+
+
+def _sheet(sheet: Sheet, size: int, *, breaks: bool) -> Iterator[str]:
+    yield paragraph(run(sheet.form, size, bold=True), ("<w:pageBreakBefore/>" if breaks else "") + ALIGNED["right"])
+    for title in sheet.title:
+        yield paragraph(run(title, round(size * 1.125), bold=True), ALIGNED["center"])
+    for label, said in sheet.lines:
+        yield paragraph(run(f"{label}: ", size, bold=True) + run(said, size), '<w:ind w:left="400" w:hanging="400"/>')
+    for one in sheet.tables:
+        yield paragraph("", spacing(0.4))
+        yield from tabled(one, room_of(wide=sheet.wide), int(size * one.scale))
+    for note in sheet.notes:
+        yield paragraph(run(note, size), '<w:spacing w:before="160"/>')
+
+
+def tabled(table: Table, room: int, size: int, write: CellWriter | None = None) -> Iterator[str]:
+    """Yield a table of this width."""
+    widths = [room * share // sum(table.widths) for share in table.widths]
+    yield (
+        f'<w:tbl><w:tblPr><w:tblW w:w="{room}" w:type="dxa"/><w:tblBorders>{_BORDERS}</w:tblBorders>'
+        '<w:tblLayout w:type="fixed"/><w:tblCellMar><w:left w:w="60" w:type="dxa"/><w:right w:w="60" w:type="dxa"/>'
+        "</w:tblCellMar></w:tblPr><w:tblGrid>"
+    )
+    yield from (f'<w:gridCol w:w="{width}"/>' for width in widths)
+    yield "</w:tblGrid>"
+    rows: list[dict[int, str]] = [{} for _row in (*table.head, *table.rows)]
+    said = (*table.head, *table.rows)
+    lines = spacing(table.scale * 0.9)
+    for row, column, cell in table.placed():
+        stays = "<w:keepNext/>" if row < len(table.head) or said[row][0].leads else ""
+        width = sum(widths[column : column + cell.across])
+        span = f'<w:tcW w:w="{width}" w:type="dxa"/><w:gridSpan w:val="{cell.across}"/>'
+        head = row < len(table.head)
+        content = (
+            write(cell, size, lines, head) if write and cell.parts else _lines(cell, size, stays + lines, head=head)
+        )
+        merged = '<w:vMerge w:val="restart"/>' if cell.down > 1 else ""
+        shaded = '<w:shd w:val="clear" w:fill="EBEBEB"/><w:vAlign w:val="center"/>' if head else ""
+        rows[row][column] = f"<w:tc><w:tcPr>{span}{merged}{shaded}</w:tcPr>{content}</w:tc>"
+        for below in range(1, cell.down):
+            rows[row + below][column] = f"<w:tc><w:tcPr>{span}<w:vMerge/></w:tcPr>{paragraph('', lines)}</w:tc>"
+    for number, cells in enumerate(rows):
+        whole = "<w:cantSplit/>" if all(len(one.text) <= _UNBROKEN and not one.long for one in said[number]) else ""
+        repeats = "<w:tblHeader/>" if number < len(table.head) else ""
+        yield f"<w:tr><w:trPr>{whole}{repeats}</w:trPr>{''.join(cells[column] for column in sorted(cells))}</w:tr>"
+    yield "</w:tbl>"
+
+
+def _lines(cell: Cell, size: int, looks: str, *, head: bool) -> str:
+    indent = 200 * max(cell.leads - 1, 0)
+    return "".join(
+        paragraph(
+            run(line.lstrip("\t"), size, bold=head or cell.bold or (cell.outlined and not line.startswith("\t"))),
+            looks + _indent(400 if line.startswith("\t") else indent) + ALIGNED["center" if head else cell.align],
+        )
+        for line in cell.text.split("\n")
+    )
+
+
+def _indent(width: int) -> str:
+    return f'<w:ind w:left="{width}"/>' if width else ""
+
+
+def spacing(share: float) -> str:
+    """Return the height of lines, as a share of the usual one."""
+    return f'<w:spacing w:line="{round(LINE * share)}" w:lineRule="exact"/>'
+
+
+def paragraph(runs: str, looks: str = "") -> str:
+    """Return a paragraph; both parts are XML."""
+    return f"<w:p><w:pPr>{looks}</w:pPr>{runs}</w:p>"
+
+
+def letters(size: int, *, bold: bool = False, italic: bool = False) -> str:
+    """Return how letters look; without a size they have that of their paragraph's style."""
+    sized = f'<w:sz w:val="{size}"/><w:szCs w:val="{size}"/>' if size else ""
+    return "<w:b/><w:bCs/>" * bold + "<w:i/><w:iCs/>" * italic + sized
+
+
+def run(text: str, size: int, *, bold: bool = False, italic: bool = False) -> str:
+    """Return a text in one size and weight."""
+    return formatted_run(text, letters(size, bold=bold, italic=italic))
+
+
+def formatted_run(text: str, properties: str) -> str:
+    """Return a text; Word takes Thai for a complex script, and breaks it into words only where it is marked as one."""
+    lines = "<w:br/>".join(f'<w:t xml:space="preserve">{escaped(line)}</w:t>' for line in text.split("\n"))
+    return f"<w:r><w:rPr>{properties}<w:cs/></w:rPr>{lines}</w:r>"
+
+
+def drawing(relation: str, number: int, width: float, height: float, alt: str) -> str:
+    """Return a run with a picture. Its size is in twentieths of a point, and its `number` is unique in the file."""
+    extent = f'cx="{round(width * _DRAWING_UNITS)}" cy="{round(height * _DRAWING_UNITS)}"'
+    name = f'id="{number}" name="Picture {number}"'
+    return (
+        f'<w:r><w:drawing><wp:inline xmlns:wp="{_DRAWING}/wordprocessingDrawing" xmlns:a="{_DRAWING}/main" '
+        f'xmlns:pic="{_DRAWING}/picture"><wp:extent {extent}/><wp:docPr {name} descr="{escaped(alt)}"/><a:graphic>'
+        f'<a:graphicData uri="{_DRAWING}/picture"><pic:pic><pic:nvPicPr><pic:cNvPr {name}/><pic:cNvPicPr/>'
+        f'</pic:nvPicPr><pic:blipFill><a:blip r:embed="{relation}"/><a:stretch><a:fillRect/></a:stretch></pic:blipFill>'
+        f'<pic:spPr><a:xfrm><a:off x="0" y="0"/><a:ext {extent}/></a:xfrm><a:prstGeom prst="rect"><a:avLst/>'
+        "</a:prstGeom></pic:spPr></pic:pic></a:graphicData></a:graphic></wp:inline></w:drawing></w:r>"
+    )
+
+
+def _header(forms: Forms, font: str, page: str) -> str:
+    mark = (
+        '<w:r><w:pict><v:shapetype id="_x0000_t136" coordsize="21600,21600" path="m0,0l21600,0m0,21600l21600,21600e" '
+        'xmlns:o="urn:schemas-microsoft-com:office:office" o:spt="136"><v:path textpathok="t"/>'
+        '<v:textpath on="t" fitshape="t"/></v:shapetype>'
+        '<v:shape id="PowerPlusWaterMarkObject1" type="#_x0000_t136" fillcolor="silver" stroked="f" '
+        'style="position:absolute;width:300pt;height:200pt;rotation:325;z-index:-1;mso-position-horizontal:center;'
+        "mso-position-horizontal-relative:margin;mso-position-vertical:center;"
+        f'mso-position-vertical-relative:margin"><v:fill opacity=".5"/><v:textpath style="font-family:&quot;{font}'
+        f'&quot;;font-size:1pt" string="{DRAFT}"/></v:shape></w:pict></w:r>'
+    )
+    return f"<w:hdr {NAMESPACES}>{paragraph(page + (mark if forms.is_draft else ''), ALIGNED['center'])}</w:hdr>"
+
+
+def _footer(forms: Forms, size: int) -> str:
+    code = (
+        '<w:r><w:pict><v:rect stroked="f" alt="QR" style="position:absolute;margin-top:-14pt;width:48pt;height:48pt;'
+        'mso-position-horizontal:right;mso-position-horizontal-relative:margin"><v:imagedata r:id="image"/>'
+        "</v:rect></w:pict></w:r>"
+    )
+    said = run("\n".join(forms.foot), round(size * 0.75))
+    beside_code = '<w:ind w:right="1100"/>' * forms.has_qr
+    return f"<w:ftr {NAMESPACES}>{paragraph(code * forms.has_qr + said, spacing(0.7) + beside_code)}</w:ftr>"
+
+
+def _styles(font: str, size: int, more: str) -> str:
+    return (
+        f'<w:styles {NAMESPACES}><w:docDefaults><w:rPrDefault><w:rPr><w:rFonts w:ascii="{font}" w:hAnsi="{font}" '
+        f'w:cs="{font}"/><w:sz w:val="{size}"/><w:szCs w:val="{size}"/><w:lang w:val="en-US" w:bidi="th-TH"/>'
+        f"</w:rPr></w:rPrDefault><w:pPrDefault><w:pPr>{spacing(1)}</w:pPr></w:pPrDefault></w:docDefaults>"
+        f"{more}</w:styles>"
+    )
+
+
+def _relations(targets: dict[str, str]) -> str:
+    each = (
+        f'<Relationship Id="{name}" Type="{_RELATED}/{_KINDS.get(name, name.rstrip("0123456789"))}" '
+        f'Target="{escaped(to)}"' + (' TargetMode="External"/>' if name.startswith("hyperlink") else "/>")
+        for name, to in targets.items()
+    )
+    return f'<Relationships xmlns="{_OPEN}/package/2006/relationships">{"".join(each)}</Relationships>'
+
+
+def _types(parts: Iterable[str]) -> str:
+    start = "application/vnd.openxmlformats-"
+    kinds = {"document": "document.main", **{name: _KINDS.get(name, name) for name in parts}}
+    each = (
+        f'<Override PartName="/word/{name}.xml" ContentType="{start}officedocument.wordprocessingml.{kind}+xml"/>'
+        for name, kind in kinds.items()
+    )
+    return (
+        f'<Types xmlns="{_OPEN}/package/2006/content-types"><Default Extension="png" ContentType="image/png"/>'
+        '<Default Extension="jpeg" ContentType="image/jpeg"/>'
+        f'<Default Extension="rels" ContentType="{start}package.relationships+xml"/>'
+        f'<Default Extension="xml" ContentType="application/xml"/>{"".join(each)}</Types>'
+    )

@@ -1,0 +1,76 @@
+"""Prints a report as PDF, Word or Excel."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from itertools import chain
+from typing import Final
+
+from workflows.plans.documents.plan_book.word import book_styles
+from workflows.plans.documents.plan_book.word_text import WordText
+from workflows.plans.documents.rendering import word
+from workflows.plans.documents.rendering.excel import as_excel
+from workflows.plans.documents.rendering.filled_forms import DRAFT, NOTHING, SMALL, Forms, Imprint, Table
+from workflows.plans.documents.rendering.line_breaks import marked
+from workflows.plans.documents.rendering.paragraphs import Paragraph
+from workflows.plans.documents.rendering.passages import Passage
+from workflows.plans.documents.rendering.pdf import as_pdf_report, as_pngs
+from workflows.plans.documents.rendering.style import Digits, Style
+from workflows.plans.documents.reports.layout import PROVISIONAL, passages_of, worksheets_of
+from workflows.plans.documents.reports.model import Report
+
+SUFFIXES: Final = ("pdf", "docx", "xlsx")
+_SLACKS: Final = (1.55, 1.4, 1.25, 1.1)  # Other fonts are about half as wide again as TH Sarabun of the same size.
+
+
+def print_report(report: Report, suffix: str, style: Style | None = None, forms: Forms | None = None) -> bytes:
+    """Return a report as a file, by default with Arabic digits. An edition's `forms` supply its footer and QR code.
+
+    Raises:
+        NotPrinted: Printing needs too much time or memory.
+    """
+    style = style or Style(digits=Digits.ARABIC)
+    if forms is None:
+        imprint = Imprint(title=report.title, unit="", edition=0, day=report.day, code="" if report.draft else NOTHING)
+        foot = f"{DRAFT * report.draft} {report.title} · พิมพ์เมื่อ {style.day(report.day)}".strip()
+        forms = Forms(imprint=imprint, foot=[foot], summary=[], briefs=[])
+    if report.provisional:
+        forms = replace(forms, foot=[*forms.foot, PROVISIONAL])
+    if suffix == "xlsx":
+        return as_excel(replace(forms, summary=worksheets_of(report, style)), style)
+    passages = list(passages_of(report, style))
+    if suffix == "docx":
+        return _as_word(report, passages, forms, style)
+    page = {"title": marked(report.title), "subtitle": marked(report.subtitle), "wide": report.wide}
+    return as_pdf_report(
+        page | {"scale": SMALL if report.compact else 1, "numbered": report.numbered}, passages, forms, style
+    )
+
+
+def _widened(table: Table, *, wide: bool) -> Table:
+    """Leave space for numbers in a substituted font, as far as the page allows without smaller text."""
+    tried = (table.fitted(wide=wide, slack=slack) for slack in _SLACKS)
+    return next((replace(table, widths=one.widths) for one in tried if one.scale >= table.scale), table)
+
+
+def _as_word(report: Report, passages: Sequence[Passage], forms: Forms, style: Style) -> bytes:
+    charts = [one.picture.svg for one in passages if isinstance(one, Paragraph) and one.picture]
+    text = WordText(style, dict(zip(charts, as_pngs(charts), strict=True)))
+    size, scale = word.size_of(style), SMALL if report.compact else 1
+    body = [
+        word.paragraph(word.run(line, round(size * (1 if index else 1.25)), bold=not index), word.ALIGNED["center"])
+        for index, line in enumerate(chain([report.title], report.subtitle.splitlines()))
+    ]
+    for one in passages:
+        if isinstance(one, Table):
+            body.append(word.paragraph("", "<w:keepNext/>" + word.spacing(0.2)))
+            body += word.tabled(_widened(one, wide=report.wide), word.room_of(wide=report.wide), int(size * one.scale))
+            body.append(word.paragraph("", word.spacing(0.2)))
+        elif one.level or one.picture:
+            shown = replace(one, level=3) if one.level and report.compact else one
+            body.append(word.paragraph(text.runs(shown), text.properties(shown)))
+        else:
+            body.append(word.paragraph(text.runs(one, int(size * scale)), word.spacing(scale * 0.9)))
+    body.append(word.section_end(style, wide=report.wide, is_last=True))
+    return word.packed("".join(body), forms, style, book=text.parts(book_styles(size)))

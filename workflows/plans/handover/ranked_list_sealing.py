@@ -1,0 +1,71 @@
+"""The ranked list of an action plan stays a draft during the committee's meeting, and the resolution seals it."""
+
+from __future__ import annotations
+
+import datetime as dt
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+import engine
+from workflows.core.errors import DomainError
+from workflows.organization.bodies import Outcome
+from workflows.plans.editions.generated_files import objections_to
+from workflows.plans.editions.lifecycle import files_of, last_edition, last_number, seal
+from workflows.plans.editions.printed_documents import stand_ins
+from workflows.plans.editions.required_files import COMMITTEE, RANKING, RESOLVING, SendingStep
+from workflows.plans.handover.seal_on_send import send_on, sent_last
+from workflows.plans.models import Document, Edition, Step
+from workflows.plans.states import EditionState, FileRole, StepState
+
+_NOT_APPROVED: Final = frozenset({Outcome.RETURN, Outcome.DEFER})
+
+
+class NoProjects(DomainError):
+    """Expected at least one project in the action plan, but it has none. Add or import proposals first."""
+
+    code = "no_projects"
+
+
+def is_in_meeting(session: Session, document: Document) -> bool:
+    """Return whether an action plan waits for its committee's resolution."""
+    return document.is_action_plan and _meeting_state(session, document) == StepState.OPEN
+
+
+def resolved_edition(session: Session, document: Document) -> int | None:
+    """Return the number of the edition that the latest resolution is about, even if it is stored later."""
+    if _meeting_state(session, document) == StepState.DONE:
+        return sent_last(session, document)
+    session.refresh(document, with_for_update=True)
+    return last_number(session, document)[0] or None
+
+
+def check_list(
+    session: Session, document: Document, event: engine.events.TaskCompleted, outcome: str, now: dt.datetime
+) -> None:
+    """Check the list that goes to the committee, or seal the list on which it has resolved.
+
+    Raises:
+        DomainError: The list is empty, or something in it blocks this step.
+    """
+    if SendingStep(event.process_id, event.element_id) != RESOLVING:
+        for refused in objections_to(session, files_of(session, _with_projects(session, document)), RANKING):
+            raise refused
+    elif outcome not in _NOT_APPROVED:
+        send_on(session, document, _with_projects(session, document), event, now)
+    elif edition := last_edition(session, document):
+        seal(session, edition, EditionState.SUBMITTED, now=now)
+
+
+def _with_projects(session: Session, document: Document) -> Edition:
+    edition = last_edition(session, document)
+    printed = stand_ins(session, files_of(session, edition)).values() if edition else ()
+    if edition is None or not any(FileRole.PLAN in roles for roles in printed):
+        raise NoProjects
+    return edition
+
+
+def _meeting_state(session: Session, document: Document) -> str | None:
+    meetings = select(Step.state).filter_by(document_id=document.id, element_id=COMMITTEE)
+    return session.scalar(meetings.order_by(Step.id.desc()).limit(1))

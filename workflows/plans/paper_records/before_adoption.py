@@ -1,0 +1,239 @@
+"""Starting mid-cycle: stages done before the adoption date are completed from their evidence, along the diagram."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import select, update
+from typing_extensions import override
+
+from engine import Task
+from workflows.organization.approvals.commands import Attachment, Command, Target
+from workflows.organization.approvals.models import ApprovalRequest
+from workflows.organization.bodies import Outcome
+from workflows.organization.structure.installation_scope import adopted_on
+from workflows.plans import commands
+from workflows.plans.editions.lifecycle import drafters_of, files_of, get_document, hash_of, last_edition, last_number
+from workflows.plans.models import Consultation, Cycle, Decision, Document, PaperKind, PaperRecord, Step
+from workflows.plans.paper_records import recording
+from workflows.plans.paper_records.errors import (
+    EvidenceMissing,
+    NotBeforeAdoption,
+    PaperIncomplete,
+    PlanMovedOn,
+    ProcessBlocked,
+    StageMissing,
+)
+from workflows.plans.rules.plan_types import kind_of, plans_in_family
+from workflows.plans.rules.steps import Stage, stages_of
+from workflows.plans.states import CycleKind, DocumentState, FileRole, Level, StepState, Subject
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+_TASKS: Final[Mapping[str, tuple[str, ...]]] = {
+    "review_decision": ("decide_review",),
+    "work_plan": ("work_plan",),
+    "data_returns": ("close_collection",),
+    "analysis": ("analysis",),
+    "survey": ("survey",),
+    "cluster_inputs": ("close_gathering",),
+    "consolidate": ("consolidate",),
+    "draft": ("draft",),
+    "consultation": ("plan_meeting", "sign_invitation", "hold_meeting"),
+    "committee": ("amend_draft", "committee_resolution"),
+    "submission": ("sign_submission",),
+}
+"""The tasks that recording a stage completes. After a consultation the plan waits for its amended draft."""
+NEEDS_FILE: Final = frozenset({"review_decision", "draft", "consultation", "committee", "submission"})
+"""For the other stages, a description of the evidence is enough."""
+_COLLECTIONS: Final = frozenset({"data_returns", "cluster_inputs"})  # they end by themselves where nobody is asked
+_FILED_AS: Final = {"survey": FileRole.SURVEY, "consultation": FileRole.MINUTES, "committee": FileRole.MINUTES}
+_OUTCOMES: Final = {
+    "decide_review": Outcome.REVISE, "sign_invitation": Outcome.SIGN, "committee_resolution": Outcome.APPROVE,
+    "sign_submission": Outcome.SIGN,
+}  # fmt: skip
+_NOTE: Final = "ดำเนินการก่อนเริ่มใช้ระบบ"
+
+
+@dataclass(frozen=True, slots=True)
+class DoneStage:
+    """A stage with its real date and its evidence."""
+
+    stage: str
+    done_on: dt.date
+    reference: str = ""
+    file: Attachment | None = None
+
+
+@dataclass(frozen=True)
+class RecordEarlierWork(Command):
+    """Record the next stages of a plan as done before adoption."""
+
+    kind = "before_adoption"
+
+    plan_key: str
+    stages: tuple[DoneStage, ...]
+    edition_hash: str = ""  # `present_hash` when the request was made
+    amended_book: Attachment | None = None  # what the committee approved, if it differs from the consulted draft
+
+    @override
+    def check(self, uow: UnitOfWork) -> Target:
+        document = get_document(uow.session, self.plan_key)
+        recording.ensure_position(uow, drafters_of(document))
+        ahead, given = [stage.code for stage in stages_ahead(uow, document)], [done.stage for done in self.stages]
+        if not ahead or not set(given) <= set(ahead):
+            raise PlanMovedOn
+        if "committee" in given and self.edition_hash != present_hash(uow, document):
+            raise PlanMovedOn
+        if "consultation" not in given and "draft" in ahead and _is_revision(uow, document):
+            ahead.remove("consultation")  # a revision that keeps the substance needs none
+        if not given or given != ahead[: len(given)]:
+            raise StageMissing(field=f"{next((code for code in ahead if code not in given), ahead[0])}_date")
+        self._check_stages(uow, document)
+        return Target(document.unit, subject_of(document), document.title)
+
+    @override
+    def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
+        document = get_document(uow.session, self.plan_key)
+        for done in self.stages:
+            paper = recording.store(
+                uow, request, document, kind=PaperKind.BEFORE_ADOPTION, stage=done.stage, sender=document.unit,
+                reference=done.reference or (done.file.name if done.file else ""), dated=done.done_on, scan=done.file,
+            )  # fmt: skip
+            if done.file is not None and done.stage in _FILED_AS:
+                name, role = f"{done.done_on.isoformat()} {done.file.name}", _FILED_AS[done.stage]
+                commands.attach_file(uow, self.plan_key, done.file.stored, name=name, role=role, to_edition=False)
+            if done.stage == "consultation":
+                under_way = (Consultation.document_id == document.id, Consultation.closed_at.is_(None))
+                uow.session.execute(update(Consultation).where(*under_way).values(paper_id=paper.id))
+            self._complete_stage(uow, document, done, paper)
+
+    @override
+    def attachments(self) -> Sequence[Attachment]:
+        return [file for file in (*(done.file for done in self.stages), self.amended_book) if file is not None]
+
+    def _check_stages(self, uow: UnitOfWork, document: Document) -> None:
+        adopted = adopted_on(uow.session, document.unit, uow.now)
+        dates = _recorded_dates(uow, document)
+        for done in self.stages:
+            # A survey runs beside the collection and analysis of data.
+            earliest = dates.get("work_plan") if done.stage == "survey" else max(dates.values(), default=None)
+            recording.ensure_date(uow, done.done_on, earliest=earliest, field=f"{done.stage}_date")
+            if done.done_on >= adopted:
+                raise NotBeforeAdoption(field=f"{done.stage}_date", limit=adopted)
+            if done.file is None and done.stage in NEEDS_FILE:
+                raise EvidenceMissing(field=f"{done.stage}_file")
+            if not done.reference.strip() and (done.file is None or done.stage == "submission"):
+                raise PaperIncomplete(field=f"{done.stage}_reference")
+            dates[done.stage] = done.done_on
+
+    def _complete_stage(self, uow: UnitOfWork, document: Document, done: DoneStage, paper: PaperRecord) -> None:
+        task = None
+        for element in _TASKS[done.stage]:
+            if (task := _open_task(uow, document, element)) is None:
+                continue
+            if book := self._book_for(element, done):
+                _replace_book(uow, document, book)
+            outcome = str(_OUTCOMES[element]) if element in _OUTCOMES else None
+            answers = self._answers(element, paper, edition=last_number(uow.session, document)[0])
+            recording.complete(uow, task, paper, answers, outcome=outcome, comment=_NOTE)
+            with uow.as_system():  # a called process normally starts and returns after the commit
+                for job in uow.woken:
+                    uow.jobs.run(job, wait=True)
+        if task is None and done.stage not in _COLLECTIONS:
+            raise ProcessBlocked(field=f"{done.stage}_date")
+
+    def _book_for(self, element: str, done: DoneStage) -> Attachment | None:
+        if element == "draft":
+            return self.amended_book if self._skips_consultation and self.amended_book else done.file
+        return self.amended_book if element == "amend_draft" else None
+
+    @property
+    def _skips_consultation(self) -> bool:
+        given = {done.stage for done in self.stages}
+        return "committee" in given and "consultation" not in given
+
+    def _answers(self, element: str, paper: PaperRecord, *, edition: int) -> Mapping[str, object]:
+        """Return what the evidence says in the terms of a task's form. Whatever is unknown stays empty."""
+        answers: Mapping[str, Mapping[str, object]] = {
+            "decide_review": {"meeting_date": paper.dated},
+            "draft": {"edition": edition, "substance_changed": not self._skips_consultation},
+            "plan_meeting": {"meeting_date": paper.dated, "invitations": []},
+            "hold_meeting": {"held_on": paper.dated},
+            "amend_draft": {"edition": edition},
+            "committee_resolution": {"meeting_date": paper.dated},
+            "sign_submission": {recording.NUMBER: paper.reference, recording.DATE: paper.dated},
+        }
+        return answers.get(element, {})
+
+
+def subject_of(document: Document) -> str:
+    """Return the subject of approval requests about the earlier work of a plan."""
+    return f"before-adoption:{document.plan_key}"
+
+
+def present_hash(read: UnitOfWork, document: Document) -> str:
+    """Return the hash of the plan's latest edition. A committee's approval is confirmed on that edition only."""
+    edition = last_edition(read.session, document)
+    return hash_of(files_of(read.session, edition)) if edition is not None else ""
+
+
+def stages_ahead(read: UnitOfWork, document: Document) -> list[Stage]:
+    """Return the stages that can still be recorded as done before adoption, from the plan's present one on."""
+    if document.is_action_plan or document.state != DocumentState.DRAFTING or not _began_on_paper(read, document):
+        return []
+    path = stages_of(Level(document.level), read.session.get_one(Cycle, document.cycle_id).kind, feeds_cluster=False)
+    stages = [stage for stage in path if stage.code in _TASKS]
+    is_open = (Step.document_id == document.id, Step.state == StepState.OPEN)
+    waiting = set(read.session.scalars(select(Step.element_id).where(*is_open)))
+    first = next((index for index, stage in enumerate(stages) if waiting.intersection(_TASKS[stage.code])), None)
+    return stages[first:] if first is not None else []
+
+
+def _began_on_paper(read: UnitOfWork, document: Document) -> bool:
+    """Tell whether the cycle was under way at adoption, and nobody has been invited or has decided here since."""
+    session = read.session
+    circular = session.get_one(Cycle, document.cycle_id).circular_date
+    earlier_plan = select(Step.id).join(Document).where(Document.unit == document.unit, Document.id < document.id)
+    earlier_plan = earlier_plan.where(plans_in_family(kind_of(session, document)))
+    is_older = circular is not None and circular < adopted_on(session, document.unit, read.now)
+    earlier_work = select(PaperRecord.id).where(
+        PaperRecord.document_id == document.id, PaperRecord.kind == PaperKind.BEFORE_ADOPTION
+    )
+    decided = select(Decision.id).where(
+        Decision.document_id == document.id, Decision.subject == Subject.PLAN,
+        Decision.paper_id.is_(None) | Decision.paper_id.not_in(earlier_work),
+    )  # fmt: skip
+    invited = select(Consultation.id).where(
+        Consultation.document_id == document.id, Consultation.meeting_date.is_not(None), Consultation.paper_id.is_(None)
+    )
+    obstacles = (decided, invited) if is_older else (decided, invited, earlier_plan)
+    return not any(session.scalar(found.limit(1)) for found in obstacles)
+
+
+def _recorded_dates(read: UnitOfWork, document: Document) -> dict[str, dt.date]:
+    earlier = (PaperRecord.document_id == document.id, PaperRecord.kind == PaperKind.BEFORE_ADOPTION)
+    return {paper.stage: paper.dated for paper in read.session.scalars(select(PaperRecord).where(*earlier))}
+
+
+def _is_revision(read: UnitOfWork, document: Document) -> bool:
+    return read.session.get_one(Cycle, document.cycle_id).kind == CycleKind.REVISION
+
+
+def _open_task(uow: UnitOfWork, document: Document, element: str) -> Task | None:
+    wanted = (Step.document_id == document.id, Step.state == StepState.OPEN, Step.element_id == element)
+    task_id = uow.session.scalar(select(Step.task_id).where(*wanted).limit(1))
+    return recording.open_task(uow, task_id)[0] if task_id is not None else None
+
+
+def _replace_book(uow: UnitOfWork, document: Document, book: Attachment) -> None:
+    """Add a book to the working edition, in place of the books that it copies from an earlier edition."""
+    commands.attach_file(uow, document.plan_key, book.stored, name=book.name, role=FileRole.PLAN)
+    edition = last_edition(uow.session, document)
+    for file in files_of(uow.session, edition) if edition is not None else ():
+        if file.role == FileRole.PLAN and file.copied:
+            commands.detach_file(uow, file.id)

@@ -1,0 +1,185 @@
+"""A letter reports what national bodies decided on a plan: the command, and the service task that stores it."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session
+from typing_extensions import override
+
+from engine import HandlerContext
+from workflows.core.form_values import mapping, number, rows, text
+from workflows.organization.approvals.commands import Attachment, Command, Target
+from workflows.organization.approvals.models import ApprovalRequest
+from workflows.organization.bodies import Body, Outcome
+from workflows.organization.geography import NATION
+from workflows.organization.roles import group
+from workflows.plans.editions.integrity import ensure_intact
+from workflows.plans.editions.lifecycle import drafters_of, get_document, get_edition
+from workflows.plans.errors import LetterRequired, ObservationRequired, ReasonRequired
+from workflows.plans.models import STANDS, Cycle, CycleUnit, Decision, Document, PaperKind
+from workflows.plans.paper_records import recording
+from workflows.plans.paper_records.errors import DateOutOfOrder, OutcomeNotPossible, PaperIncomplete, PlanMovedOn
+from workflows.plans.paper_records.recording import DATE, NUMBER, Letter
+from workflows.plans.queries.letters import submission_letters
+from workflows.plans.review import decisions
+from workflows.plans.review.decision_sources import ensure_said_by
+from workflows.plans.review.national_review import message_of
+from workflows.plans.rules.paper_source import RECORD_LETTER, paper_of_latest
+from workflows.plans.states import CONSENTING, FORWARD, NATIONAL, ReviewStage
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+WORK: Final = "review.record_letter"
+_PASSED: Final = {
+    Body.CENTRAL_TEAM: ReviewStage.SCREENED,
+    Body.REGIONAL_SUBCOMMITTEE: ReviewStage.REGIONAL,
+    Body.POLICY_COMMITTEE: ReviewStage.POLICY,
+    Body.CABINET: ReviewStage.FINAL,
+}
+_SCREENING: Final = {
+    Outcome.APPROVE: "เห็นชอบ", Outcome.APPROVE_WITH_OBSERVATIONS: "เห็นชอบโดยมีข้อสังเกต", Outcome.RETURN: "ขอให้แก้ไข",
+}  # fmt: skip
+_COMMITTEES: Final = {
+    Outcome.AGREE: "เห็นชอบ", Outcome.APPROVE_WITH_OBSERVATIONS: "เห็นชอบโดยมีข้อสังเกต",
+    Outcome.AGREE_IN_PRINCIPLE: "เห็นชอบในหลักการ", Outcome.RETURN: "ส่งกลับแก้ไข", Outcome.DEFER: "เลื่อน",
+    Outcome.DISAGREE: "เสนอต่อโดยไม่เห็นด้วย",
+}  # fmt: skip
+_CABINET: Final = {
+    Outcome.APPROVE: "อนุมัติ", Outcome.AGREE: "เห็นชอบ", Outcome.APPROVE_WITH_OBSERVATIONS: "อนุมัติโดยมีข้อสังเกต",
+    Outcome.NOTE: "รับทราบ", Outcome.RETURN: "ส่งกลับแก้ไข", Outcome.DEFER: "เลื่อน",
+}  # fmt: skip
+
+
+@dataclass(frozen=True, slots=True)
+class ReportedDecision:
+    """What a letter says that one body decided."""
+
+    body: Body
+    outcome: Outcome
+    decided_on: dt.date
+    observations: str = ""
+    reason: str = ""
+    meeting_no: str = ""
+
+
+@dataclass(frozen=True)
+class RecordDecisions(Command):
+    """Record a letter that reports the decisions of one or more national bodies, in the order of the review."""
+
+    kind = "external_decision"
+
+    task_id: str
+    letter: Letter
+    decisions: tuple[ReportedDecision, ...]
+    fix_by: dt.date | None = None  # the deadline that a return or postponement sets
+
+    @override
+    def check(self, uow: UnitOfWork) -> Target:
+        task, document = recording.open_task(uow, self.task_id)
+        if (task.process_id, task.element_id) != RECORD_LETTER:
+            raise PlanMovedOn
+        recording.ensure_position(uow, drafters_of(document))
+        recording.ensure_new(uow, document, self.letter, kind=PaperKind.EXTERNAL_DECISION, sender=NATION)
+        ahead, earliest = bodies_ahead(document), _last_event(uow, document)
+        if not self.decisions:
+            raise PaperIncomplete(field=f"{ahead[0]}_outcome")
+        for decision in self.decisions:
+            _check_decision(uow, document, decision, ahead)
+            recording.ensure_date(uow, decision.decided_on, earliest=earliest, field=f"{decision.body}_date")
+            ahead = ahead[ahead.index(decision.body) + 1 :] if decision.outcome in FORWARD else []
+            earliest = decision.decided_on
+        recording.ensure_date(uow, self.letter.dated, earliest=earliest, field=DATE)
+        if self.fix_by is not None and self.fix_by < self.letter.dated:
+            raise DateOutOfOrder(field="fix_by", limit=self.letter.dated)
+        if any(decision.outcome in CONSENTING for decision in self.decisions):
+            ensure_intact(uow.session, document, number(task.variables, "edition"))
+        return recording.target_of(task, document)
+
+    @override
+    def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
+        task = uow.tasks.get(self.task_id)
+        paper = recording.store_letter(uow, request, task, self.letter, kind=PaperKind.EXTERNAL_DECISION, sender=NATION)
+        reported = [
+            {
+                "body": str(one.body), "outcome": str(one.outcome), "meeting_date": one.decided_on,
+                "meeting_no": one.meeting_no, "observations": one.observations, "comment": one.reason,
+                "fix_by": self.fix_by,
+            }
+            for one in self.decisions
+        ]  # fmt: skip
+        recording.complete(uow, task, paper, {NUMBER: paper.reference, DATE: paper.dated, "decisions": reported})
+
+    @override
+    def attachments(self) -> Sequence[Attachment]:
+        return [self.letter.scan]
+
+
+def bodies_ahead(document: Document) -> list[Body]:
+    """Return the national bodies that the submitted edition has not passed yet."""
+    stages = list(ReviewStage)
+    reached = stages.index(ReviewStage(document.review_stage))
+    return [body for body, stage in _PASSED.items() if stages.index(stage) > reached]
+
+
+def outcomes_of(session: Session, document: Document, body: Body) -> Mapping[Outcome, str]:
+    """Return the outcomes that a body can give, each with the word that official letters use."""
+    usual = {Body.CENTRAL_TEAM: _SCREENING, Body.CABINET: _CABINET}.get(body, _COMMITTEES)
+    if body != session.get_one(Cycle, document.cycle_id).ending_body:
+        return usual
+    return {**{code: word for code, word in usual.items() if code != Outcome.DISAGREE}, Outcome.REJECT: "ไม่เห็นชอบ"}
+
+
+def store_decisions(context: HandlerContext) -> Mapping[str, object]:
+    """Store the decisions of a confirmed letter, and return the message that an online review would send.
+
+    Raises:
+        LetterRequired: The task before was neither completed from a letter nor skipped by two administrators.
+    """
+    session, letter = context.session, mapping(context.variables.get("letter"))
+    document = get_document(session, text(context.variables, "plan_key"))
+    actor = ensure_said_by(context, Body.CABINET, document)
+    paper, reported = paper_of_latest(session, document, RECORD_LETTER[1:]), rows(letter.get("decisions"))
+    if paper is None:
+        if letter.get("outcome") != Outcome.SKIPPED:
+            raise LetterRequired
+        reported = [{**letter, "body": body} for body in bodies_ahead(document)]
+    cycle = session.get_one(Cycle, document.cycle_id)
+    edition = get_edition(session, document, number(context.variables, "edition") or 0)
+    review: dict[str, object] = {}
+    for values in reported:
+        body = Body(text(values, "body"))
+        about = decisions.About(cycle=cycle, body=body, document=document, edition=edition, paper=paper)
+        source = {"words": outcomes_of(session, document, body), "task_id": context.after.id if context.after else None}
+        stored = decisions.record(session, about, {**values, **source}, actor=actor, now=context.now)
+        if stored.outcome != Outcome.DEFER:
+            document.review_stage = _PASSED[body] if stored.outcome in FORWARD else ReviewStage.AWAITED
+        review = message_of(stored, final=document.review_stage == ReviewStage.FINAL)
+    return {"review": {**review, "circular": paper.reference if paper and review["final"] else None}}
+
+
+def _check_decision(uow: UnitOfWork, document: Document, decision: ReportedDecision, ahead: Sequence[Body]) -> None:
+    body = decision.body
+    if body not in ahead or decision.outcome not in outcomes_of(uow.session, document, body):
+        raise OutcomeNotPossible(field=f"{body}_outcome")
+    region = uow.session.get_one(CycleUnit, (document.cycle_id, document.unit)).region
+    position = group(body, region if body is Body.REGIONAL_SUBCOMMITTEE else NATION)
+    recording.ensure_external(uow, position, field=f"{body}_outcome")
+    try:
+        decisions.ensure_complete(decision.outcome, {"comment": decision.reason, "observations": decision.observations})
+    except (ReasonRequired, ObservationRequired) as missing:
+        missing.facts["field"] = f"{body}_{'reason' if isinstance(missing, ReasonRequired) else 'observations'}"
+        raise
+
+
+def _last_event(uow: UnitOfWork, document: Document) -> dt.date | None:
+    """Return the date of the submission letter, or of the last national decision if that is later."""
+    submitted = next((dated for _number, dated in submission_letters(uow, document)), None)
+    national = (Decision.document_id == document.id, Decision.body.in_(NATIONAL), STANDS)
+    decided = uow.session.scalar(select(func.max(Decision.meeting_date)).where(*national))
+    return max(filter(None, (submitted, decided)), default=None)

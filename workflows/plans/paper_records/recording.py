@@ -1,0 +1,159 @@
+"""What all paper records share: the checks of a letter, the stored record, and completing a task from it."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import select, update
+
+import engine
+from engine import InstanceState, Task, TaskNotActive
+from workflows.core.calendar import day_of
+from workflows.core.letter_numbers import is_same_letter_number, letter_number_key
+from workflows.core.thai import tidy
+from workflows.organization.approvals.commands import Attachment, Target
+from workflows.organization.approvals.models import ApprovalRequest
+from workflows.organization.approvals.queries import files_of
+from workflows.organization.authority import Authority
+from workflows.organization.positions.capacities import Directory, filled
+from workflows.organization.roles import split_group
+from workflows.organization.structure.installation_scope import is_external
+from workflows.plans.editions.lifecycle import get_document
+from workflows.plans.models import Document, PaperKind, PaperRecord, Step
+from workflows.plans.paper_records.errors import (
+    BodyWorksHere,
+    DateInFuture,
+    DateOutOfOrder,
+    LetterRecordedAlready,
+    PaperIncomplete,
+    PlanMovedOn,
+    ProcessBlocked,
+)
+from workflows.plans.queries.letters import submission_letters
+from workflows.plans.rules.paper_source import RECORDED_FROM_PAPER, audited
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+NUMBER: Final = "document_number"
+DATE: Final = "document_date"
+_HALF_A_YEAR: Final = dt.timedelta(days=183)
+
+
+@dataclass(frozen=True, slots=True)
+class Letter:
+    """An official letter on paper."""
+
+    number: str
+    dated: dt.date
+    scan: Attachment
+
+
+def subject_of(task_id: str) -> str:
+    """Return the subject of approval requests about a task."""
+    return f"task:{task_id}"
+
+
+def target_of(task: Task, document: Document) -> Target:
+    """Return the target of a command that completes a task."""
+    return Target(document.unit, subject_of(task.id), document.title)
+
+
+def open_task(uow: UnitOfWork, task_id: str) -> tuple[Task, Document]:
+    """Lock an open task and return it with its plan, or raise `PlanMovedOn`."""
+    try:
+        task = uow.tasks.hold(task_id)
+    except TaskNotActive as ended:
+        raise PlanMovedOn from ended
+    if uow.instances.get(task.instance_id).state is not InstanceState.ACTIVE:
+        raise PlanMovedOn
+    return task, get_document(uow.session, task.business_key or "")
+
+
+def ensure_position(uow: UnitOfWork, position: str) -> None:
+    """Raise `NotAuthorized` unless the actor works in this position."""
+    Authority(Directory()).check_position(uow.session, "record_from_paper", uow.actor, uow.now, position=position)
+
+
+def ensure_external(uow: UnitOfWork, position: str, *, field: str) -> None:
+    """Refuse to record for a body that the installation serves and that has somebody in office here."""
+    if not is_external(uow.session, split_group(position)[1], uow.now) and filled(uow.session, [position], uow.now):
+        raise BodyWorksHere(field=field)
+
+
+def ensure_date(uow: UnitOfWork, date: dt.date, *, earliest: dt.date | None, field: str) -> None:
+    """Refuse a date in the future or before the previous event."""
+    if date > day_of(uow.now):
+        raise DateInFuture(field=field)
+    if earliest is not None and date < earliest:
+        raise DateOutOfOrder(field=field, limit=earliest)
+
+
+def ensure_new(uow: UnitOfWork, document: Document, letter: Letter, *, kind: PaperKind, sender: str) -> None:
+    """Refuse a letter without a number, or one that is on record. Offices restart their numbers each year."""
+    if not letter_number_key(letter.number):
+        raise PaperIncomplete(field=NUMBER)
+    same_sender = (PaperRecord.document_id == document.id, PaperRecord.kind == kind, PaperRecord.sender == sender)
+    known = [(one.reference, one.dated) for one in uow.session.scalars(select(PaperRecord).where(*same_sender))]
+    if kind is PaperKind.WET_SIGNATURE:
+        known += submission_letters(uow, document)
+    for reference, dated in known:
+        is_same_period = dated.year == letter.dated.year or abs(dated - letter.dated) < _HALF_A_YEAR
+        if is_same_period and is_same_letter_number(reference, letter.number):
+            raise LetterRecordedAlready(field=NUMBER)
+
+
+def store(
+    uow: UnitOfWork, request: ApprovalRequest, document: Document, *, kind: PaperKind, stage: str, sender: str,
+    reference: str, dated: dt.date, scan: Attachment | None,
+) -> PaperRecord:  # fmt: skip
+    """Store a record of an approved request."""
+    scans = {(file.name, file.sha256): file.id for file in files_of(uow.session, request)}
+    paper = PaperRecord(
+        document_id=document.id, request_id=request.id, kind=kind, stage=stage, sender=sender,
+        reference=tidy(reference), dated=dated, scan_id=scans[scan.name, scan.stored.sha256] if scan else None,
+        recorded_by=request.asked_by, capacity=request.capacity, confirmed_by=request.answered_by, entered_at=uow.now,
+    )  # fmt: skip
+    uow.session.add(paper)
+    uow.session.flush()
+    return paper
+
+
+def store_letter(
+    uow: UnitOfWork, request: ApprovalRequest, task: Task, letter: Letter, *, kind: PaperKind, sender: str
+) -> PaperRecord:
+    """Store the record of a letter that completes a task."""
+    stage = uow.session.scalars(select(Step.stage).where(Step.task_id == task.id)).one()
+    return store(
+        uow, request, get_document(uow.session, task.business_key or ""), kind=kind, stage=stage, sender=sender,
+        reference=letter.number, dated=letter.dated, scan=letter.scan,
+    )  # fmt: skip
+
+
+def complete(
+    uow: UnitOfWork,
+    task: Task,
+    paper: PaperRecord,
+    values: Mapping[str, object],
+    *,
+    outcome: str | None = None,
+    comment: str | None = None,
+) -> None:
+    """Complete a task in the recorder's name. The record takes the place of their permission for the task.
+
+    Raises:
+        ProcessBlocked: A step after the task failed.
+    """
+    step = update(Step).where(Step.task_id == task.id)
+    uow.session.execute(step.values(paper_id=paper.id))
+    entry = {"task": task.id, "paper": audited(uow.session, paper)}
+    uow.history.attest(task.instance_id, RECORDED_FROM_PAPER, entry, element_id=task.element_id)
+    given = {**values, "outcome": outcome} if outcome else values
+    uow.tasks.complete(task.id, given, outcome=outcome, comment=comment)
+    if any(isinstance(event, engine.events.IncidentCreated) for event in uow.happened):
+        raise ProcessBlocked
+    if paper.kind == PaperKind.BEFORE_ADOPTION or (task.due_at is not None and paper.dated <= day_of(task.due_at)):
+        uow.session.execute(step.values(working_days_late=0))

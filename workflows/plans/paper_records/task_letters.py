@@ -1,0 +1,121 @@
+"""Letters that answer one task: an agency's reply, and what a province and its external cluster send each other."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any, Final
+
+from typing_extensions import override
+
+from engine import Task
+from workflows.core.form_values import mapping, text
+from workflows.organization.approvals.commands import Attachment, Command, Target
+from workflows.organization.approvals.models import ApprovalRequest
+from workflows.organization.roles import unit_of
+from workflows.plans.data_requests import agency_files
+from workflows.plans.data_requests.inputs import keep_external_input
+from workflows.plans.editions.lifecycle import drafters_of, find_document
+from workflows.plans.editions.required_files import OPINING
+from workflows.plans.models import Document, PaperKind
+from workflows.plans.paper_records import recording
+from workflows.plans.paper_records.errors import BodyWorksHere, PaperIncomplete, PlanMovedOn
+from workflows.plans.paper_records.recording import DATE, NUMBER, Letter
+from workflows.plans.rules.paper_source import FROM_MEMBER, TO_CLUSTER
+from workflows.plans.schedule.cycles import plan_key
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+REPLIES: Final = frozenset({agency_files.RETURNING, OPINING})
+"""The tasks of agencies that a planner can complete from a paper reply."""
+
+
+@dataclass(frozen=True)
+class TaskLetter(Command):
+    """A letter with the answers that it gives to a task."""
+
+    task_id: str
+    letter: Letter
+    answers: dict[str, Any]
+
+    @override
+    def attachments(self) -> Sequence[Attachment]:
+        return [self.letter.scan]
+
+    @property
+    def variables(self) -> dict[str, Any]:
+        """The answers with the letter's number and date, as the task is completed with them."""
+        return {**self.answers, NUMBER: self.letter.number, DATE: self.letter.dated}
+
+
+@dataclass(frozen=True)
+class RecordReply(TaskLetter):
+    """Record an agency's data or opinion from paper. A reply decides nothing, so one planner is enough."""
+
+    kind = "agency_reply"
+    needs_second = False
+
+    @override
+    def check(self, uow: UnitOfWork) -> Target:
+        task, document = recording.open_task(uow, self.task_id)
+        if (task.process_id, task.element_id) not in REPLIES:
+            raise PlanMovedOn
+        recording.ensure_position(uow, drafters_of(document))
+        recording.ensure_date(uow, self.letter.dated, earliest=None, field=DATE)
+        sender = unit_of(task.candidate_groups)
+        recording.ensure_new(uow, document, self.letter, kind=PaperKind.AGENCY_REPLY, sender=sender)
+        return recording.target_of(task, document)
+
+    @override
+    def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
+        task = uow.tasks.get(self.task_id)
+        sender = unit_of(task.candidate_groups)
+        paper = recording.store_letter(uow, request, task, self.letter, kind=PaperKind.AGENCY_REPLY, sender=sender)
+        if (owed := agency_files.return_of(uow.session, task)) is not None:
+            owed.paper_id = paper.id
+            for draft in agency_files.files_of(uow.session, owed):  # the agency never chose to send these
+                agency_files.detach(uow.session, owed, str(draft.id))
+        recording.complete(uow, task, paper, self.variables)
+
+
+@dataclass(frozen=True)
+class RecordClusterLetter(TaskLetter):
+    """Record a province's input to its cluster where one of the two is external."""
+
+    kind = "cluster_letter"
+
+    @override
+    def check(self, uow: UnitOfWork) -> Target:
+        task, document = recording.open_task(uow, self.task_id)
+        kind, sender, other = _parties(task, document)
+        recording.ensure_position(uow, drafters_of(document))
+        if find_document(uow.session, plan_key(text(task.variables, "cycle"), other)) is not None:
+            raise BodyWorksHere(field=NUMBER)
+        recording.ensure_date(uow, self.letter.dated, earliest=None, field=DATE)
+        recording.ensure_new(uow, document, self.letter, kind=kind, sender=sender)
+        if not text(self.answers, "projects"):
+            raise PaperIncomplete(field="projects")
+        return recording.target_of(task, document)
+
+    @override
+    def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
+        task, document = recording.open_task(uow, self.task_id)
+        kind, sender, _other = _parties(task, document)
+        paper = recording.store_letter(uow, request, task, self.letter, kind=kind, sender=sender)
+        recording.complete(uow, task, paper, self.variables)
+        is_input = kind is PaperKind.FROM_MEMBER
+        if is_input and (message := keep_external_input(uow.session, document, paper, self.answers)):
+            with uow.as_system():
+                uow.messages.correlate(*message)
+
+
+def _parties(task: Task, document: Document) -> tuple[PaperKind, str, str]:
+    """Return the kind of letter that a task waits for, its sender, and the external unit."""
+    step = (task.process_id, task.element_id)
+    if step == TO_CLUSTER:
+        return PaperKind.TO_CLUSTER, document.unit, text(task.variables, "external_cluster")
+    if step == FROM_MEMBER:
+        member = text(mapping(task.variables.get("member")), "unit")
+        return PaperKind.FROM_MEMBER, member, member
+    raise PlanMovedOn

@@ -1,0 +1,119 @@
+"""A governor or cluster head signs on paper, and the committee's secretary records the signed scan."""
+
+from __future__ import annotations
+
+import datetime as dt
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+from typing_extensions import override
+
+from engine import Actor, NotAuthorized, Task
+from workflows.core.calendar import day_of
+from workflows.core.form_values import text
+from workflows.organization.approvals.commands import Target
+from workflows.organization.approvals.models import ApprovalRequest
+from workflows.organization.bodies import Body, Outcome
+from workflows.organization.positions.capacities import holders_of, may_act_in
+from workflows.organization.roles import group
+from workflows.plans.editions.lifecycle import signer_of
+from workflows.plans.editions.required_files import INVITING, SIGNINGS
+from workflows.plans.handover.shown_content import ensure_shown, read_shown
+from workflows.plans.models import Document, PaperKind, WetSignatureConsent
+from workflows.plans.paper_records import recording
+from workflows.plans.paper_records.errors import PlanMovedOn, WetSignaturesOff
+from workflows.plans.paper_records.recording import DATE
+from workflows.plans.paper_records.task_letters import TaskLetter
+from workflows.plans.schedule.reference_dates import PlanDay, TaskDays
+from workflows.plans.states import Level
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+SIGNED: Final = SIGNINGS | {INVITING}
+_EARLIER: Final = (PlanDay.COMMITTEE, PlanDay.REGIONAL, PlanDay.NATIONAL, PlanDay.CABINET)
+
+
+@dataclass(frozen=True)
+class RecordSignature(TaskLetter):
+    """Record what the signer signed or returned by hand, on exactly the edition that the secretary saw."""
+
+    kind = "wet_signature"
+
+    outcome: str | None
+    shown: str  # the edition and its hash, as `write_shown` gives them
+
+    @override
+    def check(self, uow: UnitOfWork) -> Target:
+        task, document = recording.open_task(uow, self.task_id)
+        if not is_signature(task, document):
+            raise PlanMovedOn
+        recording.ensure_position(uow, secretary_of(document))
+        if not are_allowed(uow.session, document, uow.now):
+            raise WetSignaturesOff
+        days = TaskDays(uow.session, task, today=day_of(uow.now))
+        earliest = max(filter(None, map(days.of, _EARLIER)), default=None)
+        recording.ensure_date(uow, self.letter.dated, earliest=earliest, field=DATE)
+        if self.outcome != Outcome.RETURN:  # a returned letter never got a number
+            recording.ensure_new(uow, document, self.letter, kind=PaperKind.WET_SIGNATURE, sender=document.unit)
+        ensure_shown(uow.session, task, read_shown(self.shown), capacity=uow.actor.capacity)
+        return recording.target_of(task, document)
+
+    @override
+    def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
+        task = uow.tasks.get(self.task_id)
+        paper = recording.store_letter(
+            uow, request, task, self.letter, kind=PaperKind.WET_SIGNATURE, sender=request.unit
+        )
+        comment = text(self.answers, "comment") or None
+        recording.complete(uow, task, paper, self.variables, outcome=self.outcome, comment=comment)
+
+
+def is_signature(task: Task, document: Document) -> bool:
+    """Tell whether a task is a letter that the head of the plan's unit signs."""
+    return task.element_id in SIGNED and _signer(document) in task.candidate_groups
+
+
+def secretary_of(document: Document) -> str:
+    """Return the position that records wet signatures for a plan."""
+    return group(Body.PROVINCE_COMMITTEE if document.level == Level.PROVINCE else Body.CLUSTER_COMMITTEE, document.unit)
+
+
+def are_allowed(session: Session, document: Document, at: dt.datetime) -> bool:
+    """Tell whether the present signer allows wet signatures. Their consent does not pass to a successor."""
+    given = select(WetSignatureConsent).where(WetSignatureConsent.position == _signer(document))
+    last = session.scalar(given.order_by(WetSignatureConsent.id.desc()).limit(1))
+    return last is not None and last.allowed and last.person_id in _in_office(session, document, at)
+
+
+def may_set(read: UnitOfWork, document: Document, actor: Actor, *, allowed: bool) -> bool:
+    """Tell whether somebody may allow or forbid wet signatures. Whoever only acts for the signer may forbid them."""
+    if allowed:
+        return actor.id in _in_office(read.session, document, read.now)
+    return may_act_in(read.session, actor.id, [_signer(document)], read.now)
+
+
+def allow(uow: UnitOfWork, document: Document, *, allowed: bool) -> None:
+    """Allow or forbid wet signatures on all plans of a unit.
+
+    Raises:
+        NotAuthorized: The actor is not the signer.
+    """
+    if not may_set(uow, document, uow.actor, allowed=allowed):
+        raise NotAuthorized(act="allow_wet_signatures")
+    if allowed != are_allowed(uow.session, document, uow.now):
+        consent = WetSignatureConsent(position=_signer(document), person_id=uow.actor.id, allowed=allowed, at=uow.now)
+        uow.session.add(consent)
+        uow.session.flush()
+
+
+def _signer(document: Document) -> str:
+    return group(signer_of(document), document.unit)
+
+
+def _in_office(session: Session, document: Document, at: dt.datetime) -> list[str]:
+    """Return the holder of the signing position or, while it is vacant, those who act in it."""
+    people = holders_of(session, _signer(document), at)
+    return [one.person for one in people if one.order is None] or [one.person for one in people]

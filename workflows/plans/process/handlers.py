@@ -1,0 +1,307 @@
+"""Service-task types → verbs of the domain, in the engine's transaction."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from functools import partial
+
+from sqlalchemy.orm import Session
+
+from engine import BpmnError, HandlerContext, TaskHandler
+from workflows.core.form_values import code, mapping, number, rows, text
+from workflows.notifications.new_tasks import sent_back
+from workflows.organization.bodies import Body, Outcome
+from workflows.plans.consultation.parties import Parties
+from workflows.plans.data_requests import inputs
+from workflows.plans.editions import lifecycle
+from workflows.plans.editions.submission_package import package_of
+from workflows.plans.handover.ranked_list_sealing import resolved_edition
+from workflows.plans.models import Cycle, Document
+from workflows.plans.process import plan_endings
+from workflows.plans.review import batches, decisions
+from workflows.plans.review import national_review as review
+from workflows.plans.review.decision_sources import as_decided, ensure_decided, ensure_once, ensure_said_by
+from workflows.plans.schedule import cycles
+from workflows.plans.signing.decision_authority import ensure_review_recorded, one_plan_per_position
+from workflows.plans.states import DocumentState, Level, Subject
+
+Answer = Mapping[str, object] | None
+
+
+class Handlers:
+    """The handlers of the shipped diagrams; `table` gives them their names."""
+
+    def __init__(self, parties: Parties) -> None:
+        self._parties = parties
+
+    def table(self) -> dict[str, TaskHandler]:
+        """Return every handler by the type that diagrams use."""
+        return {
+            "cycle.set_calendar": self.set_calendar,
+            "cycle.record_decision": self.record_criteria,
+            "cycle.issue": self.issue,
+            "cycle.apply_reissue": self.apply_reissue,
+            "cycle.close": self.close_cycle,
+            "plan.open": self.open_plan,
+            "plan.ask_agencies": self.ask_agencies,
+            "plan.keep_return": self.keep_return,
+            "plan.record_decision": self.record_decision,
+            "plan.submit": self.submit,
+            "plan.keep_unchanged": self.keep_unchanged,
+            "plan.note_outcome": self.note_outcome,
+            "plan.end": self.end_plan,
+            "plan.announce": self.announce,
+            "cluster.submit_input": self.submit_input,
+            "cluster.read_cut_off": self.read_cut_off,
+            "cluster.close_inputs": self.close_inputs,
+            "cluster.settle_addendum": self.settle_addendum,
+            "review.open_bundle": self.open_bundle,
+            "review.log_arrival": self.log_arrival,
+            "review.record_screening": self.record_screening,
+            "review.place": self.place,
+            "review.form_bundle": self.form_bundle,
+            "review.agenda": self.agenda,
+            "review.make_bundle": self.make_bundle,
+            "review.national_item": self.national_item,
+            "review.record": self.record_outcomes,
+            "review.count_rest": self.count_rest,
+        }
+
+    # --- the cycle
+
+    def set_calendar(self, context: HandlerContext) -> Answer:
+        """Take the calendar from the criteria, and hand it back as it stands: without days off."""
+        cycle = _cycle(context)
+        cycles.set_calendar(context.session, cycle, mapping(context.variables.get("criteria")).get("calendar"))
+        return {"calendar": cycles.calendar_rows(context.session, cycle)}
+
+    def record_criteria(self, context: HandlerContext) -> Answer:
+        """Record what a national body decided on the criteria."""
+        about = decisions.About(
+            cycle=_cycle(context), body=code(Body, context.headers["body"]), subject=Subject.CRITERIA
+        )
+        _record(context, about)
+        return None
+
+    def issue(self, context: HandlerContext) -> Answer:
+        """Open the plans of all units."""
+        cycle = _cycle(context)
+        opened = cycles.issue(context.session, cycle, context.variables.get("circular"))
+        return cycles.plans_to_start(context.session, cycle, opened)
+
+    def apply_reissue(self, context: HandlerContext) -> Answer:
+        """Hand the calendar as it stands now back to the process."""
+        return {"calendar": cycles.calendar_rows(context.session, _cycle(context))}
+
+    def close_cycle(self, context: HandlerContext) -> Answer:
+        """Close the cycle."""
+        cycles.close(context.session, _cycle(context))
+        return None
+
+    # --- a plan
+
+    def open_plan(self, context: HandlerContext) -> Answer:
+        """Open a plan's file: whom it asks for data, and which provinces owe a cluster their input."""
+        cycle, document = _plan(context)
+        lifecycle.open_document(context.session, document, instance_id=context.instance_id, now=context.now)
+        if document.level == Level.CLUSTER:
+            external = inputs.external_members(context.session, cycle, document)
+            return {
+                "members": inputs.members_of(context.session, cycle, document),
+                "external_members": [{"unit": member.unit, "name": member.name} for member in external],
+            }
+        cluster = inputs.external_cluster(context.session, document, context.now)
+        return {**mapping(self.ask_agencies(context)), "external_cluster": cluster}
+
+    def ask_agencies(self, context: HandlerContext) -> Answer:
+        """Ask those for data who owe it today: offices may have come since the plan was opened."""
+        _, document = _plan(context)
+        parties = self._parties.owing_data(context.session, document.unit, context.now)
+        asked = [party.row() for party in parties]
+        inputs.ask_for_data(context.session, document, asked)
+        return {"agencies": asked}
+
+    def keep_return(self, context: HandlerContext) -> Answer:
+        """Keep an agency's data. If the diagram has skipped its task, the agency has still not answered."""
+        _, document = _plan(context)
+        unit = text(mapping(context.variables.get("agency")), "unit")
+        returned = context.variables.get("returned")
+        if returned is not None:
+            inputs.keep_return(context.session, document, unit, returned, actor=context.actor, now=context.now)
+        return None
+
+    def record_decision(self, context: HandlerContext) -> Answer:
+        """Record a committee's resolution on a plan."""
+        cycle, document = _plan(context)
+        subject = code(Subject, context.headers.get("subject", Subject.PLAN))
+        wanted = number(context.variables, "edition") if subject is Subject.PLAN else None
+        body = code(Body, context.headers["body"])
+        if seals := document.is_action_plan and body in {Body.PROVINCE_COMMITTEE, Body.CLUSTER_COMMITTEE}:
+            body, wanted = lifecycle.committee_of(document), resolved_edition(context.session, document)
+        edition = lifecycle.get_edition(context.session, document, wanted) if wanted is not None else None
+        _record(context, decisions.About(cycle=cycle, body=body, subject=subject, document=document, edition=edition))
+        return {"edition": wanted} if seals else None
+
+    def submit(self, context: HandlerContext) -> Answer:
+        """Hand a plan in; without the plan itself there is no package."""
+        cycle, document = _plan(context)
+        edition = lifecycle.get_edition(context.session, document, _edition_number(context) or 0)
+        about = decisions.About(cycle=cycle, body=lifecycle.signer_of(document), document=document, edition=edition)
+        signer, package = ensure_decided(context, about), package_of(context.session, document, edition)
+        if not package.has_plan:
+            raise BpmnError("package_incomplete", "Expected the plan itself in the package, but there is no file.")
+        signature = context.variables.get("signature")
+        left_out = mapping(signature).get("outcome") == Outcome.SKIPPED
+        signed = dict(mapping(signature)) | ({} if left_out else {"outcome": Outcome.SIGN})
+        decisions.record(context.session, about, signed, actor=signer, now=context.now)
+        lifecycle.submit(context.session, document, edition, signature, now=context.now)
+        if document.level == Level.CLUSTER:
+            inputs.keep_what_came_after(context.session, document, now=context.now)
+        return {"submission": {"edition": edition.number, "missing": list(package.missing), "unchanged": False}}
+
+    def keep_unchanged(self, context: HandlerContext) -> Answer:
+        """Keep the plan in force for this cycle."""
+        _, document = _plan(context)
+        ensure_once(context, document, lambda _step: document.state == DocumentState.UNCHANGED)
+        lifecycle.keep_unchanged(context.session, document, context.variables.get("signature"), now=context.now)
+        plan_endings.wind_up(context.session, document, self._parties, actor=context.actor, now=context.now)
+        return {"submission": {"edition": None, "missing": [], "unchanged": True}}
+
+    def note_outcome(self, context: HandlerContext) -> Answer:
+        """Take what a national body let the plan know."""
+        _, document = _plan(context)
+        review = mapping(context.variables.get("review"))
+        ensure_review_recorded(context.session, document, review)
+        answered = context.headers.get("rejection") == "answered"  # else the plan ends with it
+        decisions.note_outcome(context.session, document, review, answered=answered)
+        plan_endings.wind_up(context.session, document, self._parties, actor=context.actor, now=context.now)
+        if (outcome := review.get("outcome")) == Outcome.RETURN or (answered and outcome == Outcome.REJECT):
+            sent_back(context, text(review, "comment"), rejected=outcome == Outcome.REJECT)
+        return None
+
+    def end_plan(self, context: HandlerContext) -> Answer:
+        """Let a plan end that was not approved: its unit neither revises it nor objects."""
+        _, document = _plan(context)
+        lifecycle.end(context.session, document)
+        plan_endings.wind_up(context.session, document, self._parties, actor=context.actor, now=context.now)
+        return None
+
+    def announce(self, context: HandlerContext) -> Answer:
+        """Publish the approved plan."""
+        _, document = _plan(context)
+        ensure_once(context, document, lambda _step: document.state == DocumentState.ANNOUNCED)
+        lifecycle.announce(context.session, document, context.variables.get("announcement"))
+        plan_endings.wind_up(context.session, document, self._parties, actor=context.actor, now=context.now)
+        return None
+
+    # --- the cluster's inputs
+
+    def submit_input(self, context: HandlerContext) -> Answer:
+        """Send a province's input to its cluster."""
+        cycle, document = _plan(context)
+        given = context.variables.get("input")
+        sent = inputs.submit_input(context.session, cycle, document, given, actor=context.actor, now=context.now)
+        return {"cluster_input": sent}
+
+    def read_cut_off(self, context: HandlerContext) -> Answer:
+        """Read the cut-off as it stands now."""
+        cycle, document = _plan(context)
+        return {"cut_off": inputs.read_cut_off(context.session, cycle, document, now=context.now)}
+
+    def close_inputs(self, context: HandlerContext) -> Answer:
+        """Close the intake and name who is missing."""
+        cycle, document = _plan(context)
+        return inputs.close_inputs(context.session, cycle, document, now=context.now)
+
+    def settle_addendum(self, context: HandlerContext) -> Answer:
+        """Settle a late input."""
+        _, document = _plan(context)
+        inputs.settle_addendum(context.session, document, context.variables.get("addendum"), now=context.now)
+        return None
+
+    # --- the national review
+
+    def open_bundle(self, context: HandlerContext) -> Answer:
+        """Open the next bundle."""
+        return review.open_bundle(context.session, _cycle(context))
+
+    def log_arrival(self, context: HandlerContext) -> Answer:
+        """Log a plan that came in."""
+        cycle, document = _plan(context)
+        submission = context.variables.get("submission")
+        arrival = review.log_arrival(context.session, cycle, document, submission, actor=context.actor, now=context.now)
+        return {"arrival": arrival}
+
+    def record_screening(self, context: HandlerContext) -> Answer:
+        """Record the central team's result."""
+        cycle, document = _plan(context)
+        told = review.record_screening(
+            context.session,
+            cycle,
+            document,
+            context.variables.get("arrival"),
+            as_decided(context),
+            actor=ensure_said_by(context, Body.CENTRAL_TEAM, document),
+            now=context.now,
+        )
+        return {"review": told}
+
+    def place(self, context: HandlerContext) -> Answer:
+        """Tell where a screened plan goes."""
+        return {"place": batches.place(context.session, *_plan(context))}
+
+    def form_bundle(self, context: HandlerContext) -> Answer:
+        """Close the intake, and let what is screened go to the regions."""
+        return batches.close_intake(context.session, _cycle(context), now=context.now)
+
+    def agenda(self, context: HandlerContext) -> Answer:
+        """Return the plans of a bundle that stand before a body."""
+        body = code(Body, context.headers["body"])
+        return batches.agenda(context.session, _cycle(context), context.variables.get("formed"), body)
+
+    def make_bundle(self, context: HandlerContext) -> Answer:
+        """Sort the bundle by region."""
+        return review.make_bundle(context.session, _cycle(context))
+
+    def national_item(self, context: HandlerContext) -> Answer:
+        """Make the one item of all plans."""
+        return review.national_item(context.session, _cycle(context))
+
+    def record_outcomes(self, context: HandlerContext) -> Answer:
+        """Record a body's outcome for each plan."""
+        body = code(Body, context.headers["body"])
+        decision, actor = as_decided(context), context.actor
+        keys = [text(row, "plan_key") for row in rows(decision.get("plans"))]
+        for key in one_plan_per_position(context.session, body, keys):
+            actor = ensure_said_by(context, body, lifecycle.get_document(context.session, key))
+        own_way = context.headers.get("postponed") == "next_meeting"  # else it waits for the next bundle of all
+        recording = batches.record_meeting if own_way else review.record_outcomes
+        cycle, answers = _cycle(context), partial(plan_endings.answers_rejections, context)
+        return recording(context.session, cycle, body, decision, answers=answers, actor=actor, now=context.now)
+
+    def count_rest(self, context: HandlerContext) -> Answer:
+        """Tell whether plans are left for a further bundle."""
+        return review.count_rest(context.session, _cycle(context))
+
+
+def _cycle(context: HandlerContext) -> Cycle:
+    return cycles.get_cycle(context.session, text(context.variables, "cycle"))
+
+
+def _plan(context: HandlerContext) -> tuple[Cycle, Document]:
+    document = lifecycle.get_document(context.session, text(context.variables, "plan_key"))
+    return _cycle_of(context.session, document), document
+
+
+def _cycle_of(session: Session, document: Document) -> Cycle:
+    cycle = session.get(Cycle, document.cycle_id)
+    assert cycle is not None
+    return cycle
+
+
+def _edition_number(context: HandlerContext) -> int | None:
+    return number(context.variables, "edition")
+
+
+def _record(context: HandlerContext, about: decisions.About) -> None:
+    decisions.record(context.session, about, as_decided(context), actor=ensure_decided(context, about), now=context.now)

@@ -1,0 +1,66 @@
+"""What a plan leaves when it comes to its end, however it does: that goes on to the next edition."""
+
+from __future__ import annotations
+
+import datetime as dt
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+import engine
+from workflows.organization.bodies import Outcome
+from workflows.organization.roles import group
+from workflows.plans.consultation.parties import Parties
+from workflows.plans.data_requests.inputs import carry_over_the_rest
+from workflows.plans.models import Decision, Document
+from workflows.plans.rules.steps import ANSWERS_REJECTION
+from workflows.plans.states import FINAL_STATES, CarriedBy, DocumentState
+from workflows.plans.tracking.carried_remarks import carry_the_rest
+from workflows.plans.tracking.decision_notifications import tell_ended
+
+_WHY = {DocumentState.ANNOUNCED: CarriedBy.ANNOUNCEMENT, DocumentState.UNCHANGED: CarriedBy.NO_CHANGE}
+_ENDED_BY = {DocumentState.UNCHANGED: Outcome.NO_CHANGE, DocumentState.REJECTED: Outcome.REJECT}
+
+
+def answers_rejections(context: engine.HandlerContext, document: Document) -> bool:
+    """Tell whether the diagram of a plan lets its unit answer a rejection, or ends the plan with it."""
+    if context.process_of is None or document.process_instance_id is None:
+        return True
+    steps = context.process_of(document.process_instance_id).elements
+    headers = (step.work.headers for step in steps.values() if step.work is not None)
+    return ANSWERS_REJECTION in steps or any(header.get("rejection") == "answered" for header in headers)
+
+
+def wind_up(session: Session, document: Document, parties: Parties, *, actor: engine.Actor, now: dt.datetime) -> None:
+    """Hand on what a plan leaves that is announced, stays unchanged or was not approved, and tell all who took part."""
+    if document.state not in FINAL_STATES:
+        return
+    reason = _reason(session, document)
+    _hand_on(session, document, reason=reason, actor=actor, now=now)
+    offices = [*parties.owing_data(session, document.unit, now), *parties.of_consultation(session, document.unit, now)]
+    groups = {group(office.role, office.unit) for office in offices if office.unit}
+    tell_ended(session, document, groups, reason=reason, actor=actor, now=now)
+
+
+def wind_up_stopped(session: Session, event: object, now: dt.datetime) -> None:
+    """Hand on what a plan leaves whose run an administrator ends (a listener of the engine)."""
+    if not isinstance(event, engine.events.InstanceEnded) or event.state == engine.InstanceState.COMPLETED:
+        return
+    document = session.scalar(select(Document).where(Document.process_instance_id == int(event.instance_id)))
+    if document is not None and document.state not in FINAL_STATES:
+        _hand_on(session, document, reason="", actor=engine.Actor(event.actor, event.capacity), now=now)
+
+
+def _hand_on(session: Session, document: Document, *, reason: str, actor: engine.Actor, now: dt.datetime) -> None:
+    why = _WHY.get(DocumentState(document.state), CarriedBy.END)
+    carry_the_rest(session, document, why, reason=reason, actor=actor, now=now)
+    carry_over_the_rest(session, document, now=now)
+
+
+def _reason(session: Session, document: Document) -> str:
+    """Return what the body said by whose decision there is no edition in this cycle."""
+    outcome = _ENDED_BY.get(DocumentState(document.state))
+    if outcome is None:
+        return ""
+    said = select(Decision.comment).where(Decision.document_id == document.id, Decision.outcome == outcome)
+    return session.scalar(said.order_by(Decision.id.desc()).limit(1)) or ""

@@ -1,0 +1,120 @@
+"""Commands that change which files a step requires and which findings block it."""
+
+from __future__ import annotations
+
+from abc import abstractmethod
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, ClassVar
+
+from sqlalchemy.orm import Session
+from typing_extensions import override
+
+from workflows.organization.approvals.commands import ChangeCommand, require_valid
+from workflows.organization.approvals.differences import Difference, Value
+from workflows.plans.content.checks import blocking_rules
+from workflows.plans.content.checks.findings import Gap
+from workflows.plans.editions import required_files
+from workflows.plans.editions.required_files import Demand, SendingStep
+from workflows.plans.states import FileRole
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+
+@dataclass(frozen=True, slots=True)
+class RuleChange:
+    """A new demand for one kind of file or finding at one step."""
+
+    step: SendingStep
+    code: str
+    seen: Demand  # what the requester's page showed
+    demand: Demand
+
+
+@dataclass(frozen=True, slots=True)
+class _ChangeStepRules(ChangeCommand[int]):
+    """The result is the number of rules that changed."""
+
+    codes: ClassVar[frozenset[str]]
+
+    rules: tuple[RuleChange, ...]
+    reason: str
+
+    @property
+    def relaxes(self) -> bool:
+        """Whether any rule becomes less strict."""
+        order = list(Demand)
+        return any(order.index(rule.demand) > order.index(rule.seen) for rule in self.rules)
+
+    @abstractmethod
+    def _present(self, session: Session, rule: RuleChange) -> Demand: ...
+
+    @override
+    def validate(self, uow: UnitOfWork) -> None:
+        require_valid(
+            rules=all(rule.step in required_files.STEPS and rule.code in self.codes for rule in self.rules),
+            reason=self.reason.strip() or not self.relaxes,
+        )
+
+    @override
+    def actions(self, uow: UnitOfWork) -> Sequence[str]:
+        return self.covers if self.differences(uow) else ()
+
+    @override
+    def differences(self, uow: UnitOfWork) -> Sequence[Difference]:
+        demand = f"{self.kind}_demand"
+        return [
+            Difference(
+                (Value("sending_step", "/".join(rule.step)), Value(self.kind, rule.code)),
+                (Value(demand, present),),
+                (Value(demand, rule.demand),),
+            )
+            for rule in self._last_per_item()
+            if (present := self._present(uow.session, rule)) is not rule.demand
+        ]
+
+    def _last_per_item(self) -> list[RuleChange]:
+        return list({(rule.step, rule.code): rule for rule in self.rules}.values())
+
+
+class ChangeRequiredFiles(_ChangeStepRules):
+    """Change which files steps require."""
+
+    kind: ClassVar[str] = "enclosures"
+    covers: ClassVar[tuple[str, ...]] = ("enclosures",)
+    codes: ClassVar[frozenset[str]] = frozenset(FileRole)
+
+    @override
+    def _present(self, session: Session, rule: RuleChange) -> Demand:
+        return required_files.rules_of(session, rule.step)[FileRole(rule.code)].demand
+
+    @override
+    def apply(self, uow: UnitOfWork) -> int:
+        return sum(
+            required_files.change_rule(
+                uow.session, rule.step, FileRole(rule.code), rule.demand, seen=rule.seen, actor=uow.actor, now=uow.now
+            )
+            for rule in self._last_per_item()
+        )
+
+
+class ChangeBlockingFindings(_ChangeStepRules):
+    """Change which findings block steps."""
+
+    kind: ClassVar[str] = "findings"
+    covers: ClassVar[tuple[str, ...]] = ("findings",)
+    codes: ClassVar[frozenset[str]] = frozenset(Gap)
+
+    @override
+    def _present(self, session: Session, rule: RuleChange) -> Demand:
+        return blocking_rules.rules_at(session, rule.step)[Gap(rule.code)].demand
+
+    @override
+    def apply(self, uow: UnitOfWork) -> int:
+        return sum(
+            blocking_rules.change_rule(
+                uow.session, rule.step, Gap(rule.code), rule.demand, seen=rule.seen, actor=uow.actor, now=uow.now
+            )
+            for rule in self._last_per_item()
+        )

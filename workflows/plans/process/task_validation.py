@@ -1,0 +1,234 @@
+"""What a completed task must bring: checked before the commit, so that a bad answer is refused and not a stuck plan."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Callable, Mapping
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+import engine
+from workflows.core.form_values import as_day, code, day, number, rows, text
+from workflows.organization.bodies import Outcome
+from workflows.plans.consultation.consultations import consulted_in, put_before
+from workflows.plans.data_requests.inputs import ACCEPT, is_signed
+from workflows.plans.editions.generated_files import objections_to
+from workflows.plans.editions.integrity import ensure_intact
+from workflows.plans.editions.lifecycle import (
+    files_of,
+    find_document,
+    find_edition,
+    get_document,
+    get_edition,
+    has_content,
+    signer_of,
+)
+from workflows.plans.editions.printed_documents import ensure_printed
+from workflows.plans.editions.required_files import (
+    ANNOUNCING,
+    DECIDING,
+    INVITING,
+    LIST_STEPS,
+    MEETING,
+    SENDING_STEPS,
+    SIGNING,
+    SendingStep,
+)
+from workflows.plans.errors import CalendarRefused, InputTooLate, LetterRequired, NoticeTooShort
+from workflows.plans.handover.ranked_list_sealing import check_list
+from workflows.plans.handover.seal_on_send import ensure_sent, hand_in, send_on, sent_last, stays_in_consultation
+from workflows.plans.models import Cycle, Document, Edition, PaperKind, Step
+from workflows.plans.review.decisions import About, ensure_complete, ensure_may_end, record
+from workflows.plans.review.national_review import screened_edition
+from workflows.plans.review.pinned_remarks import pinned_in
+from workflows.plans.rules.paper_source import RECORD_LETTER, audited, is_before_adoption, paper_of_task
+from workflows.plans.schedule.cycles import find_cycle
+from workflows.plans.schedule.local_calendar import required_steps
+from workflows.plans.schedule.reference_dates import first_meeting_day
+from workflows.plans.signing.decision_authority import ensure_may_decide
+from workflows.plans.signing.document_evidence import DECIDED, by_what_right, papers_of
+from workflows.plans.states import CONSENTING, ENDING
+from workflows.processes.calendar_steps import CALENDAR
+
+Values = Mapping[str, object]
+
+
+def check_submission(session: Session, event: object, now: dt.datetime) -> None:
+    """Refuse a completed task whose answers the domain cannot take.
+
+    Raises:
+        DomainError: An answer is missing or does not fit; nothing was changed.
+    """
+    if not isinstance(event, engine.events.TaskCompleted):
+        return
+    actor = engine.Actor(event.actor, event.capacity)
+    ensure_may_decide(session, event.task_id, (event.process_id, event.element_id), actor, now)
+    values = event.variables
+    outcome = event.outcome or text(values, "outcome")
+    if outcome or "outcomes" in values:
+        _ending(session, event, outcome)
+        _ensure_complete(session, event, outcome, {**values, "comment": text(values, "comment") or event.comment})
+        for row in rows(values.get("outcomes")):
+            _ensure_complete(session, event, code(Outcome, row.get("decision")), row)
+    check = _CHECKS.get((event.process_id, event.element_id))
+    if check is not None:
+        check(session, event, now)
+    if (event.process_id, event.element_id) in LIST_STEPS and (document := _document(session, event)):
+        check_list(session, document, event, outcome, now)
+        return
+    _send_on(session, event, now)
+    if event.element_id in DECIDING and outcome != Outcome.RETURN and (document := _document(session, event)):
+        ensure_sent(session, document)
+        _ensure_passes(session, event, document)
+    _ensure_intact(session, event, outcome)
+    if event.element_id == SIGNING:
+        _signed(session, event, now, outcome=outcome)
+
+
+def _ensure_complete(session: Session, event: engine.events.TaskCompleted, outcome: str, said: Values) -> None:
+    """Refuse a decision without its reason or its remarks; those that were pinned to objects count."""
+    if outcome == Outcome.APPROVE_WITH_OBSERVATIONS and not text(said, "observations"):
+        pinned = pinned_in(session, event.task_id)
+        if pinned and text(said, "plan_key") in {"", *pinned}:
+            return
+    ensure_complete(outcome, said)
+
+
+def _ensure_passes(session: Session, event: engine.events.TaskCompleted, document: Document) -> None:
+    """Refuse a decision on content whose seal is broken, or whose papers are still to come."""
+    sent = sent_last(session, document) if has_content(session, document.plan_key) else None
+    files = files_of(session, get_edition(session, document, sent)) if sent is not None else ()
+    if event.element_id != SIGNING:  # which looks into the content by itself
+        for refused in objections_to(session, files, SendingStep(event.process_id, event.element_id)):
+            raise refused
+    if files and not is_before_adoption(session, event.task_id):
+        ensure_printed(session, files)
+
+
+def _ensure_intact(session: Session, event: engine.events.TaskCompleted, outcome: str) -> None:
+    """Refuse any other consent to an edition whose seal is broken, on an agenda too, and its announcement."""
+    for row in rows(event.variables.get("outcomes")):
+        if text(row, "decision") in CONSENTING and has_content(session, key := text(row, "plan_key")):
+            plan = get_document(session, key)
+            ensure_intact(session, plan, edition.number if (edition := screened_edition(session, plan)) else None)
+    if (outcome in CONSENTING or event.element_id == ANNOUNCING) and event.element_id not in DECIDING:
+        document = _document(session, event)
+        if document is not None and has_content(session, document.plan_key):
+            ensure_intact(session, document, sent_last(session, document))
+
+
+def _ending(session: Session, event: engine.events.TaskCompleted, outcome: str) -> None:
+    """Refuse that a body ends a plan that may not, whatever its form has offered."""
+    said = {outcome, *(text(row, "decision") for row in rows(event.variables.get("outcomes")))}
+    if said.isdisjoint(ENDING) or event.process_id == "planning-cycle":  # which decides on criteria, not on plans
+        return
+    step = session.scalar(select(Step).where(Step.task_id == event.task_id))
+    if step is not None:
+        for group in step.groups.split(","):
+            ensure_may_end(session.get_one(Cycle, step.cycle_id), group.partition("@")[0])
+
+
+def _calendar(session: Session, event: engine.events.TaskCompleted, _now: dt.datetime) -> None:
+    cycle = find_cycle(session, event.business_key or "")
+    given = {text(row, "step"): day(row, "due") for row in rows(event.variables.get("calendar"))}
+    asked = required_steps(session, cycle, given) if cycle is not None else CALENDAR
+    missing = [step.name for step in asked if given.get(step.code) is None]
+    if missing:
+        raise CalendarRefused(f"Expected a date for every step, but not so for: {', '.join(missing)}.")
+
+
+def _send_on(session: Session, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
+    """Seal the edition that a step sends on: of the shipped processes, and of any other that asks for one."""
+    named = event.variables.get("edition")
+    step = SendingStep(event.process_id, event.element_id)
+    must_name = step in SENDING_STEPS
+    document = _document(session, event) if must_name or named is not None else None
+    if document is None:
+        return
+    if must_name:
+        send_on(session, document, get_edition(session, document, number(event.variables, "edition") or 0), event, now)
+    elif step == MEETING:
+        chosen = get_edition(session, document, number(event.variables, "edition") or 0)
+        if not stays_in_consultation(session, step, document, chosen):
+            send_on(session, document, chosen, event, now)
+        put_before(session, event.instance_id, chosen.number)
+    elif (edition := _known_edition(session, document, named)) is not None:
+        send_on(session, document, edition, event, now)
+
+
+def _signed(session: Session, event: engine.events.TaskCompleted, now: dt.datetime, *, outcome: str) -> None:
+    """Let the signed edition leave with what is asked for; keep a return, which no step of the process records."""
+    document = _document(session, event)
+    cycle = session.get(Cycle, document.cycle_id) if document is not None else None
+    sent = sent_last(session, document) if document is not None else None
+    if document is None or cycle is None or sent is None:
+        return
+    edition = get_edition(session, document, sent)
+    if outcome != Outcome.RETURN:
+        hand_in(session, document, edition, event, now)
+        return
+    about = About(cycle=cycle, body=signer_of(document), document=document, edition=edition)
+    said = {"outcome": Outcome.RETURN, "comment": text(event.variables, "comment") or event.comment}
+    record(session, about, said, actor=engine.Actor(event.actor, event.capacity), now=now)
+
+
+def _known_edition(session: Session, document: Document, named: object) -> Edition | None:
+    """Return the edition that a value names; what another process means by the word may be something else."""
+    if isinstance(named, bool) or not str(named).isdecimal():
+        return None
+    return find_edition(session, document, int(str(named)))
+
+
+def _notice(session: Session, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
+    document = _document(session, event)
+    cycle = session.get(Cycle, document.cycle_id) if document is not None else None
+    held = None if is_before_adoption(session, event.task_id) else day(event.variables, "meeting_date")
+    if cycle is not None and held is not None and held < (first := first_meeting_day(cycle, as_day(now))):
+        raise NoticeTooShort(
+            f"Expected at least {cycle.notice_days} days before the meeting, but it is on {held.isoformat()}.",
+            days=cycle.notice_days,
+            first=first,
+        )
+
+
+def _invitation(session: Session, event: engine.events.TaskCompleted, now: dt.datetime) -> None:
+    """Attest on which edition an invitation was signed or returned: no decision on the plan keeps that."""
+    document = _document(session, event)
+    edition = _known_edition(session, document, consulted_in(session, event.instance_id)) if document else None
+    paper = paper_of_task(session, event.task_id)
+    if paper is not None and paper.kind == PaperKind.BEFORE_ADOPTION:
+        return  # its evidence is of the meeting, and says nothing about who signed the invitation
+    if document is not None and edition is not None:
+        said = {"body": str(signer_of(document)), "outcome": event.outcome or text(event.variables, "outcome")}
+        by = engine.Actor(event.actor, event.capacity)
+        papers = papers_of(session, document, edition) | by_what_right(session, by, now)
+        if paper is not None:
+            papers["paper"] = audited(session, paper)
+        engine.attest(session, DECIDED, papers | said, by=by)
+
+
+def _letter(session: Session, event: engine.events.TaskCompleted, _now: dt.datetime) -> None:
+    if paper_of_task(session, event.task_id) is None:
+        raise LetterRequired
+
+
+def _addendum(session: Session, event: engine.events.TaskCompleted, _now: dt.datetime) -> None:
+    cluster = _document(session, event)
+    if cluster is not None and is_signed(cluster) and (event.outcome or text(event.variables, "outcome")) == ACCEPT:
+        raise InputTooLate
+
+
+def _document(session: Session, event: engine.events.InstanceEvent) -> Document | None:
+    key = event.business_key or ""
+    return find_document(session, key) if find_cycle(session, key) is None else None
+
+
+_CHECKS: Mapping[tuple[str, str], Callable[[Session, engine.events.TaskCompleted, dt.datetime], None]] = {
+    ("planning-cycle", "draft_criteria"): _calendar,
+    ("planning-cycle", "adopt_criteria"): _calendar,
+    ("cluster-plan", "settle_addendum"): _addendum,
+    ("consultation", "plan_meeting"): _notice,
+    ("consultation", INVITING): _invitation,
+    RECORD_LETTER: _letter,
+}

@@ -1,0 +1,63 @@
+"""How long before a consultative meeting people were invited to it, beside what the cycle asks for."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection
+from dataclasses import dataclass
+from typing import Final
+
+from sqlalchemy import bindparam, func, select
+from sqlalchemy.orm import Session
+
+from workflows.core.calendar import day_of
+from workflows.plans.models import Consultation, Cycle, Document, Invitation
+
+_INVITED_AT: Final = (
+    select(func.min(Invitation.invited_at)).where(Invitation.consultation_id == Consultation.id).scalar_subquery()
+)
+_ROUNDS: Final = (
+    select(Consultation, _INVITED_AT, Cycle.notice_days)
+    .join(Document, Document.id == Consultation.document_id)
+    .join(Cycle, Cycle.id == Document.cycle_id)
+    .where(Consultation.document_id.in_(bindparam("plans")), _INVITED_AT.is_not(None))
+)
+
+
+@dataclass(frozen=True, slots=True)
+class MeetingNotice:
+    """The day on which the invitation left, the day that it named, and that on which the meeting was held."""
+
+    invited_on: dt.date
+    meeting_date: dt.date
+    held_on: dt.date | None
+    asked: int  # calendar days
+
+    @property
+    def days(self) -> int:
+        """How many days those who were invited had; none where the invitation came afterwards."""
+        return max(((self.held_on or self.meeting_date) - self.invited_on).days, 0)
+
+    @property
+    def came_afterwards(self) -> bool:
+        """Whether the invitation was signed after the day of the meeting."""
+        return (self.held_on or self.meeting_date) < self.invited_on
+
+    @property
+    def is_short(self) -> bool:
+        """Whether they had fewer than the cycle asks for."""
+        return self.came_afterwards or self.days < self.asked
+
+
+def notices_of(session: Session, document_ids: Collection[int]) -> dict[int, MeetingNotice]:
+    """Return by consultation the notice of each round of these plans to which somebody was invited."""
+    return {
+        one.id: MeetingNotice(day_of(invited_at), one.meeting_date, one.held_on, asked)
+        for one, invited_at, asked in session.execute(_ROUNDS, {"plans": list(document_ids)})
+        if one.meeting_date is not None
+    }
+
+
+def notice_if_signed(session: Session, document: Document, meeting_date: dt.date, now: dt.datetime) -> MeetingNotice:
+    """Return the notice of an invitation that is signed now."""
+    return MeetingNotice(day_of(now), meeting_date, None, session.get_one(Cycle, document.cycle_id).notice_days)

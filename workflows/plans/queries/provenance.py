@@ -1,0 +1,122 @@
+"""Reads where recorded work comes from: the paper, its real date, and who entered and confirmed it.
+
+In a row with a `paper_id`, the actor is the recorder and the timestamp is the time of entry.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+
+from sqlalchemy import ColumnElement, select
+from sqlalchemy.orm import Session
+
+from engine import HistoryEntry
+from workflows.core.calendar import moment_of
+from workflows.core.form_values import mapping, number, text
+from workflows.organization.approvals.models import ApprovalFile
+from workflows.plans.editions.required_files import AMENDING, INVITING, MEETING
+from workflows.plans.models import Document, PaperKind, PaperRecord, Step
+
+
+@dataclass(frozen=True, slots=True)
+class Provenance:
+    """A paper record as readers show it; `unit` and `level` are those of its plan."""
+
+    id: int
+    document_id: int
+    request_id: int
+    kind: str
+    stage: str
+    reference: str
+    dated: dt.date
+    recorded_by: str
+    confirmed_by: str | None
+    entered_at: dt.datetime
+    unit: str
+    level: str
+    scan_sha256: str | None
+
+    @property
+    def is_before_adoption(self) -> bool:
+        """Whether the work was done before the unit adopted the installation."""
+        return self.kind == PaperKind.BEFORE_ADOPTION
+
+    @property
+    def happened_at(self) -> dt.datetime:
+        """The start of the real date."""
+        return moment_of(self.dated, dt.time())
+
+    def is_after(self, due: dt.datetime | None) -> bool:
+        """Tell whether the paper missed a deadline. Deadlines do not apply before adoption."""
+        return due is not None and not self.is_before_adoption and self.happened_at > due
+
+
+def is_implied(step: Step, paper: Provenance | None) -> bool:
+    """Tell whether a step only led to a meeting before adoption. The minutes do not say when it was done."""
+    leads_up = step.element_id in {MEETING.element_id, INVITING, AMENDING.element_id}
+    return leads_up and paper is not None and paper.is_before_adoption
+
+
+def provenance_in(session: Session, document_ids: Collection[int]) -> dict[int, Provenance]:
+    """Return the records of some plans by id, oldest first."""
+    return _read(session, PaperRecord.document_id.in_(document_ids)) if document_ids else {}
+
+
+def provenance_around(session: Session, paper_id: int) -> dict[int, Provenance]:
+    """Return a record together with the others of its plan, which a page usually needs next."""
+    plan = select(PaperRecord.document_id).where(PaperRecord.id == paper_id).correlate(None)
+    return _read(session, PaperRecord.document_id.in_(plan))
+
+
+def paper_ids_of(session: Session, task_ids: Collection[str]) -> dict[str, int]:
+    """Return the record id of each of these tasks that was completed from paper."""
+    rows = session.execute(select(Step.task_id, Step.paper_id).where(Step.task_id.in_(task_ids))) if task_ids else ()
+    return {task: paper for task, paper in rows if paper is not None}
+
+
+def paper_ids_in(session: Session, entries: Sequence[HistoryEntry]) -> list[int | None]:
+    """Return, for each audit entry, the id of the record that it cites or whose task it completes."""
+    tasks = [text(entry.details, "task") if entry.kind == "task_completed" else "" for entry in entries]
+    papers = (mapping(entry.details.get("paper")) for entry in entries)
+    cited = [(number(paper, "request"), text(paper, "stage")) for paper in papers]
+    of_tasks, requests = paper_ids_of(session, set(tasks) - {""}), {request for request, _stage in cited if request}
+    records = _read(session, PaperRecord.request_id.in_(requests)).values() if requests else ()
+    ids: dict[tuple[int | None, str], int] = {(paper.request_id, paper.stage): paper.id for paper in records}
+    return [of_tasks.get(task) or ids.get(key) for task, key in zip(tasks, cited, strict=True)]
+
+
+def finished_at(session: Session, task_id: str, now: dt.datetime) -> dt.datetime | None:
+    """Return the moment by which a task's deadline is judged; None for work that was done before adoption."""
+    of_task = PaperRecord.id.in_(select(Step.paper_id).where(Step.task_id == task_id))
+    paper = next(iter(_read(session, of_task).values()), None)
+    if paper is None:
+        return now
+    return None if paper.is_before_adoption else paper.happened_at
+
+
+def tasks_before_adoption(session: Session) -> list[int]:
+    """Return the ids of the tasks done before adoption. Each unit has at most those of its first plans."""
+    of_paper = (PaperRecord.document_id == Step.document_id) & (PaperRecord.id == Step.paper_id)
+    earlier = PaperRecord.kind == PaperKind.BEFORE_ADOPTION
+    plans = select(PaperRecord.document_id).where(earlier).correlate(None)
+    tasks = select(Step.task_id).join(PaperRecord, of_paper).where(earlier, Step.document_id.in_(plans))
+    return [int(task) for task in session.scalars(tasks)]
+
+
+def _read(session: Session, wanted: ColumnElement[bool]) -> dict[int, Provenance]:
+    rows = session.execute(
+        select(PaperRecord, Document.unit, Document.level, ApprovalFile.sha256)
+        .join(Document, Document.id == PaperRecord.document_id)
+        .outerjoin(ApprovalFile, ApprovalFile.id == PaperRecord.scan_id)
+        .where(wanted)
+        .order_by(PaperRecord.id)
+    )
+    return {
+        row.id: Provenance(
+            row.id, row.document_id, row.request_id, row.kind, row.stage, row.reference, row.dated, row.recorded_by,
+            row.confirmed_by, row.entered_at, unit, level, sha256,
+        )
+        for row, unit, level, sha256 in rows
+    }  # fmt: skip

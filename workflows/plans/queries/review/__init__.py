@@ -1,0 +1,1 @@
+"""These queries read the dossiers, meetings and remarks of reviewing bodies."""

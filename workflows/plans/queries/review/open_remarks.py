@@ -1,0 +1,49 @@
+"""The remarks of a whole cycle: which plans have open ones, and what became of those of some decisions."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection
+
+from sqlalchemy import exists, or_, select
+from sqlalchemy.orm import Session
+
+from workflows.plans.access.visibility import Sight
+from workflows.plans.models import Carrying, Cycle, CycleUnit, Document, Observation
+from workflows.plans.queries.remarks import RemarkStanding
+from workflows.plans.rules.plan_types import remarks_in_family
+from workflows.plans.states import CarriedBy, ObservationState
+
+
+def with_open_remarks(session: Session, cycle: Cycle, sight: Sight, *, after: str, limit: int) -> list[Document]:
+    """Return a page of the plans that somebody sees with an open remark that was made on them or is due in them."""
+    here = or_(
+        Observation.document_id == Document.id,
+        Observation.due_fiscal_year <= cycle.fiscal_year,
+        exists()
+        .where(Carrying.observation_id == Observation.id, Carrying.document_id == Document.id)
+        .correlate_except(Carrying),
+    )
+    is_left = exists().where(Observation.unit == Document.unit, Observation.state == ObservationState.OPEN, here)
+    is_left = is_left.where(remarks_in_family(cycle.kind))
+    wanted = (
+        select(Document)
+        .join(CycleUnit, (CycleUnit.cycle_id == Document.cycle_id) & (CycleUnit.unit == Document.unit))
+        .where(Document.cycle_id == cycle.id, Document.unit > after, sight.of_units(), is_left)
+    )
+    return list(session.scalars(wanted.order_by(Document.unit).limit(limit)))
+
+
+def standings_by_decision(
+    session: Session, units: Collection[str], decisions: Collection[int]
+) -> dict[int | None, dict[str, RemarkStanding]]:
+    """Return how the remarks of some decisions stand by now, by decision and text."""
+    carried = exists().where(Carrying.observation_id == Observation.id, Carrying.why != CarriedBy.ANNOUNCEMENT)
+    wanted = select(Observation.decision_id, Observation.text, Observation.state, carried)
+    found: dict[int | None, dict[str, RemarkStanding]] = defaultdict(dict)
+    for decision, text, state, is_carried in session.execute(
+        wanted.where(Observation.unit.in_(units), Observation.decision_id.in_(decisions))
+    ):
+        unanswered = RemarkStanding.CARRIED if is_carried else RemarkStanding.OPEN
+        found[decision][text] = unanswered if state == ObservationState.OPEN else RemarkStanding.ANSWERED
+    return found

@@ -1,0 +1,177 @@
+"""Stores and withdraws the versions of a tree, and reads its JSON format."""
+
+from __future__ import annotations
+
+import datetime as dt
+import hashlib
+import re
+from collections.abc import Sequence
+from dataclasses import asdict, dataclass
+from typing import Final
+
+import orjson
+from sqlalchemy import insert, select
+from sqlalchemy.orm import Session
+
+from workflows.core.errors import DomainError
+from workflows.organization.geography import NATION
+from workflows.organization.roles import UnitKind
+from workflows.organization.units import get_unit
+from workflows.plans.references.models import WITHDRAWS, TreeNode, TreeVersion
+from workflows.plans.references.shipped import shipped_trees
+from workflows.plans.references.trees import all_versions
+
+LARGEST: Final = 20_000_000
+MOST_NODES: Final = 20_000
+TREE_CODE: Final = re.compile(r"[a-z][a-z0-9_-]{0,39}")
+_LONGEST_ID: Final = 100
+
+
+class TreeRefused(DomainError):
+    """Expected a tree of codes as nested JSON, but got something else; nothing was imported."""
+
+    code = "tree_refused"
+
+
+@dataclass(frozen=True, slots=True)
+class Node:
+    """A node as a file has it."""
+
+    code: str
+    parent: str | None
+    name: str
+    kpi: str
+    selectable: bool
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Heading:
+    """What is said of a tree beside its nodes."""
+
+    code: str
+    title: str
+    from_year: int
+    source: str
+    area: str = NATION
+
+
+@dataclass(frozen=True, slots=True)
+class Imported:
+    """What an import has come to; `dropped` are the nodes that only the version before has."""
+
+    is_new: bool
+    nodes: int
+    dropped: Sequence[str]
+    version_id: int | None = None  # of a new version
+
+
+def read_nodes(file: bytes) -> list[Node]:
+    """Return the nodes of a file, parents before their children.
+
+    Raises:
+        TreeRefused: It is no such tree; the message says where.
+    """
+    if len(file) > LARGEST:
+        raise TreeRefused(f"Expected at most {LARGEST} bytes, but the file has more.")
+    try:
+        said = orjson.loads(file.removeprefix(b"\xef\xbb\xbf"))
+    except orjson.JSONDecodeError as error:
+        raise TreeRefused(f"Expected JSON in UTF-8, but line {error.lineno} is none: {error.msg}.") from error
+    nodes: dict[str, Node] = {}
+    tops = said if isinstance(said, list) else [said]
+    waiting: list[tuple[object, str | None]] = [(one, None) for one in reversed(tops)]
+    while waiting:
+        node, children = _node(*waiting.pop())
+        if node.code in nodes:
+            raise TreeRefused(f"Expected each id once, but {node.code!r} stands twice.")
+        nodes[node.code] = node
+        waiting += [(child, node.code) for child in reversed(children)]
+    _ensure_size(len(nodes))
+    return list(nodes.values())
+
+
+def import_tree(session: Session, heading: Heading, nodes: Sequence[Node], *, now: dt.datetime) -> Imported:
+    """Keep a new version of a tree; the one that holds already is not kept twice.
+
+    Raises:
+        TreeRefused: Its code, title or source cannot stand, or its area is no region.
+        UnknownUnit: There is no such area.
+    """
+    check_heading(session, heading)
+    _ensure_size(len(nodes))
+    last = current_version(session, heading)
+    if is_stored_as(last, heading, nodes):
+        return Imported(is_new=False, nodes=len(nodes), dropped=())
+    dropped = sorted(nodes_of(session, last).keys() - {node.code for node in nodes})
+    version = TreeVersion(**_columns(heading, nodes), imported_at=now)
+    session.add(version)
+    session.flush()
+    rows = [{**asdict(node), "tree_id": version.id, "position": place} for place, node in enumerate(nodes)]
+    session.connection().execute(insert(TreeNode), rows)
+    return Imported(is_new=True, nodes=len(nodes), dropped=dropped, version_id=version.id)
+
+
+def withdraw_version(session: Session, version: TreeVersion, *, now: dt.datetime) -> None:
+    """Record that a version no longer applies. The record's own year is one that no plan reaches."""
+    same = {name: getattr(version, name) for name in ("code", "title", "area", "source")}
+    session.add(TreeVersion(**same, from_year=dt.MAXYEAR, sha256=f"{WITHDRAWS}{version.id}", imported_at=now))
+
+
+def current_version(session: Session, heading: Heading, *, without: int | None = None) -> TreeVersion | None:
+    """Return the imported or built-in version that an import with this heading replaces."""
+    built_in = [one.version for one in shipped_trees().values() if heading.from_year <= one.last_year]
+    versions = [*built_in, *(one for one in all_versions(session) if one.id != without)]
+    same = (one for one in reversed(versions) if (one.code, one.area) == (heading.code, heading.area))
+    return next((one for one in same if one.from_year <= heading.from_year), None)
+
+
+def nodes_of(session: Session, version: TreeVersion | None) -> dict[str, Node]:
+    """Return the nodes of an imported or built-in version by their codes."""
+    if version is None:
+        return {}
+    shipped = shipped_trees().get(version.code)
+    stored = select(TreeNode).filter_by(tree_id=version.id).order_by(TreeNode.position)
+    rows = shipped.nodes.values() if shipped and shipped.version is version else session.scalars(stored)
+    return {one.code: Node(one.code, one.parent, one.name, one.kpi, one.selectable) for one in rows}
+
+
+def is_stored_as(version: TreeVersion | None, heading: Heading, nodes: Sequence[Node]) -> bool:
+    """Tell whether a version has exactly this heading and these nodes."""
+    return version is not None and all(getattr(version, key) == one for key, one in _columns(heading, nodes).items())
+
+
+def _columns(heading: Heading, nodes: Sequence[Node]) -> dict[str, object]:
+    return {**asdict(heading), "sha256": hashlib.sha256(orjson.dumps(nodes)).hexdigest()}
+
+
+def _ensure_size(count: int) -> None:
+    if not 0 < count <= MOST_NODES:
+        raise TreeRefused(f"Expected from 1 to {MOST_NODES} nodes, but got {count}.")
+
+
+def check_heading(session: Session, heading: Heading) -> None:
+    """Raise `TreeRefused` or `UnknownUnit` if a tree cannot have this heading."""
+    if not TREE_CODE.fullmatch(heading.code):
+        raise TreeRefused(f"Expected a code of small letters, digits, - and _, but got {heading.code!a}.")
+    if not all(text.strip() and text.isprintable() for text in (heading.title, heading.source, heading.area)):
+        raise TreeRefused("Expected a title, a source and an area of one line each, but one of them is none.")
+    if heading.area != NATION and get_unit(session, heading.area).kind != UnitKind.REGION:
+        raise TreeRefused(f"Expected a region, but {heading.area} is none.")
+
+
+def _node(said: object, parent: str | None) -> tuple[Node, list[object]]:
+    where = "at the top" if parent is None else f"below {parent!r}"
+    if not isinstance(said, dict):
+        raise TreeRefused(f"Expected objects {where}, but got a {type(said).__name__}.")
+    code, name = _text(said.get("id")), _text(said.get("name"))
+    if not code or not name or len(code) > _LONGEST_ID:
+        raise TreeRefused(f"Expected an id of at most {_LONGEST_ID} signs and a name in each node {where}, but not so.")
+    children, selectable = said.get("children") or [], said.get("selectable", True)
+    if not isinstance(children, list) or not isinstance(selectable, bool):
+        raise TreeRefused(f"Expected a list of children, and true or false as selectable, but not so in {code!r}.")
+    return Node(code, parent, name, _text(said.get("kpi")), selectable), children
+
+
+def _text(said: object) -> str:
+    text = str(said) if isinstance(said, str | int) and not isinstance(said, bool) else ""
+    return "".join(sign for sign in " ".join(text.split()) if sign.isprintable())

@@ -1,0 +1,101 @@
+"""Reads and applies the import of a reference tree. The page and the command share this module."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from dataclasses import asdict, dataclass
+from typing import Final
+
+from sqlalchemy import select
+from typing_extensions import override
+
+from engine import SYSTEM, NotAuthorized, UnitOfWork
+from workflows.imports.codec import build, dump, parse
+from workflows.imports.models import ImportKind, StoredImport
+from workflows.imports.readers.findings import Finding
+from workflows.imports.readers.interpretation.choices import Choices
+from workflows.imports.readers.sheets import Opened
+from workflows.imports.reading import TableReader
+from workflows.imports.store import Parsed, mark_applied, require_ready
+from workflows.imports.undo import TreeRecord
+from workflows.organization.authority import administers
+from workflows.organization.geography import NATION
+from workflows.organization.models import Unit
+from workflows.organization.positions.acting_orders import lock
+from workflows.plans.references.importing import Heading, Imported, Node, import_tree, read_nodes
+
+_JSON: Final = re.compile(rb'(?:\xef\xbb\xbf)?\s*(?:\[\s*[\]\[{"]|\{\s*["}])')
+
+
+@dataclass(frozen=True, slots=True)
+class StoredTree:
+    """The content of an import of a tree."""
+
+    heading: Heading
+    nodes: Sequence[Node]
+    findings: Sequence[Finding] = ()
+
+
+class TreeReader(TableReader):
+    """Reads a tree from a spreadsheet or from nested JSON."""
+
+    kinds = (ImportKind.REFERENCES.value,)
+
+    def __init__(self, heading: Heading) -> None:
+        self.heading, self.options = heading, {"heading": asdict(heading)}
+
+    @override
+    def read(self, opened: Opened, _kind: str, choices: Choices, /) -> Parsed:
+        from workflows.imports.readers.trees.reader import read_tree
+
+        source = self.mask(opened, choices)
+        tree = read_tree(source, choices)
+        nodes = [
+            Node(
+                code=one.code,
+                parent=one.parent.code if one.parent else None,
+                name=one.name,
+                kpi="; ".join(dict.fromkeys(one.kpis)),
+                selectable=one.selectable,
+            )
+            for one in tree.lines
+        ]
+        content = dump(StoredTree(self.heading, nodes, tree.findings))
+        return Parsed(content, tree.interpretation, source, rows=len(nodes))
+
+    def read_json(self, name: str, file: bytes) -> Parsed | None:
+        """Read a JSON file, or raise `TreeRefused`. Return None for any other format."""
+        if not (name.lower().endswith(".json") or _JSON.match(file)):
+            return None
+        nodes = read_nodes(file)
+        return Parsed(dump(StoredTree(self.heading, nodes)), options=self.options, rows=len(nodes))
+
+
+def load_tree(content: str) -> StoredTree:
+    """Return the tree in the content of an import."""
+    return build(parse(content), StoredTree)
+
+
+def lock_trees(uow: UnitOfWork) -> None:
+    """Require an administrator or the operator, and wait for any other change of a tree."""
+    if uow.actor.id != SYSTEM.id and not administers(uow.actor.groups):
+        raise NotAuthorized(f"Expected an administrator, but got {uow.actor.id!r}.", act="import_tree")
+    lock(uow.session, select(Unit.code).where(Unit.code == NATION))
+
+
+def apply_tree(uow: UnitOfWork, stored: StoredImport) -> Imported:
+    """Store the tree as a new version, unless it is the current one, and record the outcome."""
+    lock_trees(uow)
+    require_ready(stored)
+    tree = load_tree(stored.content)
+    done = import_tree(uow.session, tree.heading, tree.nodes, now=uow.now)
+    rest, outcome = dump(StoredTree(tree.heading, (), tree.findings)), {"is_new": done.is_new, "nodes": done.nodes}
+    mark_applied(stored, outcome=outcome, rejected=rest, now=uow.now, item_keys=[tree_key(tree.heading)])
+    stored.undo = dump(TreeRecord(done.version_id))
+    return done
+
+
+def tree_key(heading: Heading) -> str:
+    """Return the key that an import shares with the imports that replace it."""
+    return f"{heading.code} {heading.area} {heading.from_year}"

@@ -1,0 +1,80 @@
+"""Writes registrations to the audit trail, and compares the stored records with it."""
+
+from __future__ import annotations
+
+import hashlib
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy.orm import Session
+
+from workflows.organization.approvals.queries import files_of
+from workflows.organization.assignees import REGISTRATION
+from workflows.plans.editions.lifecycle import get_edition
+from workflows.plans.models import Document
+from workflows.plans.registration.queries import Registered, find_registered
+from workflows.plans.signing.document_evidence import papers_of
+from workflows.plans.states import DocumentState
+from workflows.processes.contracts import Contract, Ground, Reason
+from workflows.processes.definitions import bundle
+from workflows.processes.shipped.commands import deploy_if_missing
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+REGISTERED: Final = "plan_registered"
+SUPERSEDED: Final = "registration_superseded"
+CONTRACT: Final = Contract(
+    REGISTRATION,
+    closed=Reason(
+        Ground.RECORD,
+        "It only holds the audit trail of a plan that a second person has already confirmed as registered.",
+        "กระบวนการนี้ใช้เก็บประวัติการตรวจสอบของแผนที่มีผู้ยืนยันการขึ้นทะเบียนแล้วเท่านั้น",
+    ),
+)
+
+
+def start_chain(uow: UnitOfWork, document: Document) -> int:
+    """Return a new hash chain. Chains belong to process instances, so this runs a process that ends at once."""
+    with uow.as_system():
+        deploy_if_missing(uow, REGISTRATION, bundle)
+        return int(uow.instances.start(REGISTRATION, {}, document.plan_key, version=1).id)
+
+
+def attest(uow: UnitOfWork, new: Registered, superseded: Registered | None) -> None:
+    """Add a registration to its own chain, and to the chain of the one that it supersedes."""
+    uow.history.attest(str(new.registration.instance_id), REGISTERED, _details(uow.session, new), element_id=None)
+    if superseded is not None:
+        details = {"plan": superseded.document.plan_key, "superseded_by": new.document.plan_key, **_people(new)}
+        uow.history.attest(str(superseded.registration.instance_id), SUPERSEDED, details, element_id=None)
+
+
+def matches_trail(read: UnitOfWork, plan_key: str) -> bool:
+    """Tell whether the letter, dates, people, file hashes and state on record are those of the audit trail."""
+    registered = find_registered(read.session, plan_key)
+    if registered is None:
+        return False
+    lines = read.history.of_instance(str(registered.registration.instance_id), kinds=(REGISTERED, SUPERSEDED))
+    expected = [REGISTERED, SUPERSEDED] if registered.document.state == DocumentState.SUPERSEDED else [REGISTERED]
+    if [line.kind for line in lines] != expected:
+        return False
+    return (lines[0].actor, lines[0].details) == (registered.request.asked_by, _details(read.session, registered))
+
+
+def _details(session: Session, registered: Registered) -> dict[str, object]:
+    registration, document, cycle, request = registered
+    earlier = registration.supersedes_id
+    return {
+        **papers_of(session, document, get_edition(session, document, 1)),
+        **_people(registered),
+        "period": f"{cycle.plan_from}-{cycle.plan_to}",
+        "letter": registration.letter,
+        "approved_on": registration.approved_on.isoformat(),
+        "entered": hashlib.sha256(request.payload.encode()).hexdigest(),
+        "attachments": [{"name": file.name, "sha256": file.sha256} for file in files_of(session, request)],
+        "supersedes": session.get_one(Document, earlier).plan_key if earlier else "",
+    }
+
+
+def _people(registered: Registered) -> dict[str, object]:
+    request = registered.request
+    return {"request": request.id, "operator": request.operator, "confirmed_by": request.answered_by or ""}

@@ -1,0 +1,178 @@
+"""The approval command that registers a plan, or supersedes a mistaken registration."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Sequence
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING, ClassVar, Final
+
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session
+from typing_extensions import override
+
+from engine import SYSTEM, describe_subjects
+from workflows.core.calendar.local_time import day_of
+from workflows.core.files.kinds import DOCX, ODT, PDF
+from workflows.core.fiscal_years import fiscal_year
+from workflows.core.letter_numbers import is_same_letter_number, letter_number_key
+from workflows.organization.approvals.commands import Attachment, Command, Target
+from workflows.organization.approvals.models import ApprovalRequest
+from workflows.organization.structure.installation_scope import adopt, adopted_on
+from workflows.organization.units import get_unit
+from workflows.plans.content.objects.rows import as_file, read_file
+from workflows.plans.content.storage.sealing import name_in_draft
+from workflows.plans.content.storage.working_copy import WorkingCopy
+from workflows.plans.editions.lifecycle import add_edition, seal
+from workflows.plans.models import Cycle, Document, PlanFile
+from workflows.plans.registration import audit, errors
+from workflows.plans.registration.lists import Lists
+from workflows.plans.registration.models import Registration
+from workflows.plans.registration.period import Period
+from workflows.plans.registration.queries import (
+    Registered,
+    check_permission,
+    check_unit,
+    find_registered,
+    registered_for,
+)
+from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
+from workflows.plans.schedule.cycles import add_units, open_plans, unit_of_cycle
+from workflows.plans.states import CycleKind, CycleState, DocumentState, EditionState, FileRole, ReviewStage
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+LONGEST_LETTER: Final = 200
+_YEARS_AHEAD: Final = 3
+
+
+@dataclass(frozen=True, kw_only=True)
+class RegisterPlan(Command):
+    """Record an approved plan as one sealed edition, with no steps and no decisions."""
+
+    kind: ClassVar[str] = "register_plan"
+
+    unit: str
+    period: Period
+    approved_on: dt.date
+    letter: str
+    scan: Attachment | None = None  # only the operator may omit it
+    book: Attachment | None = None
+    lists: Lists = field(default_factory=Lists)
+    supersedes: str = ""  # the key of a mistaken registration
+
+    @override
+    def attachments(self) -> Sequence[Attachment]:
+        return [file for file in (self.scan, self.book) if file is not None]
+
+    @override
+    def check(self, uow: UnitOfWork) -> Target:
+        check_unit(uow, uow.actor, self.unit)
+        self._check_date(uow)
+        if not (letter_number_key(self.letter) and self.letter.isprintable() and len(self.letter) <= LONGEST_LETTER):
+            raise errors.LetterInvalid(field="letter")
+        if self.scan is None and uow.actor.id != SYSTEM.id:
+            raise errors.ScanMissing(field="scan")
+        if self.book is not None and self.book.stored.media_type not in {PDF, DOCX, ODT}:
+            raise errors.BookInvalid(field="book")
+        if (earlier := self._superseded(uow.session)) is not None:
+            check_permission(uow, uow.actor, earlier.document.unit)
+        self._check_other_plans(uow.session)
+        title = f"แผนพัฒนา{get_unit(uow.session, self.unit).name_th} พ.ศ. {self.period.text}"
+        return Target(self.unit, f"registration:{self.unit}", title)
+
+    @override
+    def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
+        session, earlier = uow.session, self._superseded(uow.session)
+        adopt(session, self.unit, uow.now)
+        cycle = self._create_cycle(uow)
+        units = add_units(session, cycle, [unit_of_cycle(session, self.unit, uow.now)], joining=0)
+        (document,) = open_plans(session, cycle, units)
+        self._seal_edition(uow, document)
+        document.state, document.review_stage = DocumentState.ANNOUNCED, ReviewStage.REGISTERED
+        document.submitted_at = uow.now  # this opens the edition to everybody who sees the plan
+        registration = Registration(
+            document_id=document.id,
+            request_id=request.id,
+            instance_id=audit.start_chain(uow, document),
+            letter=self.letter,
+            approved_on=self.approved_on,
+            supersedes_id=earlier.document.id if earlier else None,
+        )
+        session.add(registration)
+        if earlier is not None:
+            earlier.document.state = DocumentState.SUPERSEDED
+            earlier.document.title += " (ถูกแทนที่แล้ว)"
+            earlier.cycle.name += " (ถูกแทนที่แล้ว)"
+            describe_subjects(session, {earlier.document.plan_key: earlier.document.title})
+        session.flush()
+        audit.attest(uow, Registered(registration, document, cycle, request), earlier)
+
+    def _check_date(self, uow: UnitOfWork) -> None:
+        if self.approved_on > day_of(uow.now):
+            raise errors.ApprovalInFuture(field="approved_on")
+        if self.approved_on >= adopted_on(uow.session, self.unit, uow.now):
+            raise errors.ApprovalAfterAdoption(field="approved_on")
+        if not self.period.first - _YEARS_AHEAD <= fiscal_year(self.approved_on) <= self.period.last:
+            raise errors.ApprovalOutsidePeriod(field="approved_on")
+
+    def _superseded(self, session: Session) -> Registered | None:
+        if not self.supersedes:
+            return None
+        earlier = find_registered(session, self.supersedes)
+        if earlier is None or earlier.document.state == DocumentState.SUPERSEDED:
+            raise errors.NothingToSupersede(field="supersedes")
+        return earlier
+
+    def _check_other_plans(self, session: Session) -> None:
+        for registration, document, *_rest in registered_for(session, [self.unit]):
+            if document.plan_key != self.supersedes and is_same_letter_number(registration.letter, self.letter):
+                raise errors.LetterRepeated(field="letter", registered=document.plan_key)
+        # A later revision may exist: the registered plan is then the one that it revised.
+        rival = session.scalar(
+            select(Document)
+            .join(Cycle, Cycle.id == Document.cycle_id)
+            .where(Document.unit == self.unit, Document.state == DocumentState.ANNOUNCED)
+            .where(Document.plan_key != self.supersedes, DEVELOPMENT_CYCLE)
+            .where(Cycle.plan_from <= self.period.last, Cycle.plan_to >= self.period.first)
+            .where((Cycle.kind == CycleKind.NEW_PLAN) | (Cycle.fiscal_year <= self.period.first))
+            .limit(1)
+        )
+        if rival is not None:
+            raise errors.PeriodTaken(field="period", registered=rival.plan_key if rival.is_registered else "")
+
+    def _create_cycle(self, uow: UnitOfWork) -> Cycle:
+        """Create the row that holds the plan's years. Its name marks the plan wherever the title appears."""
+        count = uow.session.scalar(select(func.count()).select_from(Registration)) or 0
+        cycle = Cycle(
+            code=f"FY{self.period.first}-REG{count + 1}",
+            name=f"แผนพัฒนา พ.ศ. {self.period.text} (ลงทะเบียนจากหนังสือ {self.letter})",
+            fiscal_year=self.period.first, plan_from=self.period.first, plan_to=self.period.last,
+            kind=CycleKind.NEW_PLAN, state=CycleState.REGISTERED, cabinet_verb="", ending_body="", notice_days=0,
+            bundle=0, gathering=0, opened_at=uow.now, opened_by=uow.actor.id,
+        )  # fmt: skip
+        uow.session.add(cycle)
+        uow.session.flush()
+        return cycle
+
+    def _seal_edition(self, uow: UnitOfWork, document: Document) -> None:
+        session, actor, now = uow.session, uow.actor, uow.now
+        edition, copy = add_edition(session, document, actor=actor, now=now), WorkingCopy(uow, document)
+        if self.book is not None:
+            stored = self.book.stored
+            session.add(
+                PlanFile(
+                    document_id=document.id, edition_id=edition.id, role=FileRole.PLAN, name=self.book.name,
+                    media_type=stored.media_type, size=stored.size, sha256=stored.sha256, uploaded_at=now,
+                    uploaded_by=actor.id, capacity=actor.capacity,
+                )
+            )  # fmt: skip
+        if self.lists.reports:
+            copy.by_list = True
+            for item in read_file(self.lists.content.encode()).items.values():
+                copy.add(item)
+            copy.save()
+        else:
+            name_in_draft(session, edition, as_file(copy.frame, ()), actor=actor, now=now)
+        seal(session, edition, EditionState.DECIDED, now=now, with_papers=False)

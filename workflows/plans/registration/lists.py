@@ -1,0 +1,125 @@
+"""Turns the project and indicator lists of a registration into content, and reports what was not imported."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field, replace
+from types import MappingProxyType
+from typing import Final, NamedTuple
+
+from sqlalchemy.orm import Session
+
+from workflows.core.errors import DomainError
+from workflows.core.fiscal_years import to_common_year
+from workflows.core.numbers import without_exponent
+from workflows.imports.errors import require_answered
+from workflows.imports.readers.errors import no_table
+from workflows.imports.readers.findings import Code, Finding
+from workflows.imports.readers.interpretation.choices import Choices
+from workflows.organization.units import get_unit
+from workflows.plans.content.errors import ContentTooLarge
+from workflows.plans.content.imports.lines import Doubt, ListKind, State
+from workflows.plans.content.imports.preview import Proposal, propose
+from workflows.plans.content.imports.reading import read_list
+from workflows.plans.content.objects.codec import checked, clean
+from workflows.plans.content.objects.kinds import Indicator, Project
+from workflows.plans.content.objects.name_matching import Surroundings
+from workflows.plans.content.objects.rows import MOST_OBJECTS, file_of_items
+from workflows.plans.content.objects.tree import Content, Frame
+from workflows.plans.registration.errors import RowsRejected
+from workflows.plans.registration.period import Period
+
+_LONGEST_NAME: Final = 200
+
+
+class ListFile(NamedTuple):
+    """A list as it was uploaded."""
+
+    name: str
+    data: bytes
+    choices: Choices = MappingProxyType({})
+
+
+@dataclass(frozen=True, slots=True)
+class ListReport:
+    """Which file was read, and what its reader noticed. The file is not kept, because it may hold personal data."""
+
+    kind: str
+    name: str
+    sha256: str
+    size: int
+    findings: tuple[Finding, ...]
+    choices: tuple[tuple[str, str], ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class Lists:
+    """The content that will be sealed, and its totals."""
+
+    reports: tuple[ListReport, ...] = ()
+    content: str = field(default="", compare=False)  # a canonical file; its ids differ at every reading
+    projects: int = 0
+    indicators: int = 0
+    by_year: tuple[tuple[int, int], ...] = ()  # Gregorian year and satang
+    without_year: int = 0  # satang of the projects that state only a total
+
+    @property
+    def satang(self) -> int:
+        """The money of all projects."""
+        return self.without_year + sum(amount for _year, amount in self.by_year)
+
+
+def read_lists(session: Session, unit: str, period: Period, files: Mapping[ListKind, ListFile]) -> Lists:
+    """Read the lists as a content import does.
+
+    Raises:
+        DomainError: A list cannot be read, has an open question or would lose a row. The fact `field` is its kind.
+    """
+    first, last = to_common_year(period.first), to_common_year(period.last)
+    level = get_unit(session, unit).kind
+    content = Content(Frame(plan="", unit=unit, level=level, first_year=first, last_year=last, fiscal_year=first), ())
+    around, reports = Surroundings.of(session, unit), []
+    for kind, file in sorted(files.items()):  # indicators come first, because projects refer to them
+        name = clean(file.name)[:_LONGEST_NAME]
+        try:
+            proposal = _import(content, kind, file, around)
+        except DomainError as error:
+            error.facts |= {"field": str(kind), "file_name": name}
+            raise
+        content, findings = proposal.after, (*proposal.findings, *_unread_cells(proposal))
+        sha256, choices = hashlib.sha256(file.data).hexdigest(), tuple(sorted(file.choices.items()))
+        reports.append(ListReport(str(kind), name, sha256, len(file.data), findings, choices))
+    projects = content.every(Project)
+    return Lists(
+        reports=tuple(reports),
+        content=file_of_items(content.frame, content.items.values()).decode(),
+        projects=len(projects),
+        indicators=len(content.every(Indicator)),
+        by_year=tuple(content.money().items()),
+        without_year=sum(one.body.stated_total or 0 for one in projects if not content.money(one.uid)),
+    )
+
+
+def _import(content: Content, kind: ListKind, file: ListFile, around: Surroundings) -> Proposal:
+    listed = read_list(file.data, content.frame, kind, choices=file.choices)
+    require_answered(listed.interpretation)
+    if not listed.lines:
+        raise no_table(str(kind), [])
+    # The ids in an exported workbook belong to the plan that it was exported from.
+    proposal = propose(content, replace(listed, lines=[replace(one, uid=None) for one in listed.lines]), around)
+    if rejected := [line.at for line in proposal.lines if line.state is State.LEFT]:
+        raise RowsRejected(rows=rejected)
+    if len(proposal.after.items) > MOST_OBJECTS:
+        raise ContentTooLarge
+    for item in proposal.items:
+        checked(item.body)
+    return proposal
+
+
+def _unread_cells(proposal: Proposal) -> Iterator[Finding]:
+    for line in proposal.lines:
+        for cell in line.cells:
+            is_text = cell.doubt is Doubt.SMALL_AMOUNT and isinstance(cell.new, str)
+            if is_text or cell.doubt is Doubt.UNREADABLE or cell.state is State.LEFT:
+                yield Finding(code=Code.UNREADABLE, at=line.at, field=cell.field, text=str(without_exponent(cell.new)))

@@ -1,0 +1,98 @@
+"""Finds registrations, and says who may register a plan for which unit."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from sqlalchemy import ColumnElement, select
+from sqlalchemy.orm import Session, defer
+
+from engine import SYSTEM, NotAuthorized
+from workflows.organization.approvals.models import ApprovalRequest
+from workflows.organization.authority import administers
+from workflows.organization.geography import clusters, provinces
+from workflows.organization.positions.capacities import Directory
+from workflows.organization.roles import group
+from workflows.organization.structure.installation_scope import served_units
+from workflows.plans.models import Cycle, Document
+from workflows.plans.registration.errors import UnitNotServed
+from workflows.plans.registration.models import Registration
+from workflows.plans.states import DocumentState
+
+if TYPE_CHECKING:
+    from engine import Actor, UnitOfWork
+
+REGISTERING_ROLES: Final = ("province_strategy", "province_office_head", "cluster_office")
+"""The planning staff of a unit. Administrators may register for every unit that the installation serves."""
+_LIMIT: Final = 1_000
+_REGISTERED: Final = (
+    select(Registration, Document, Cycle, ApprovalRequest)
+    .join(Document, Document.id == Registration.document_id)
+    .join(Cycle, Cycle.id == Document.cycle_id)
+    .join(ApprovalRequest, ApprovalRequest.id == Registration.request_id)
+    .order_by(Document.id.desc())
+    .limit(_LIMIT)
+)
+
+
+class Registered(NamedTuple):
+    """A registered plan with its source."""
+
+    registration: Registration
+    document: Document
+    cycle: Cycle
+    request: ApprovalRequest
+
+
+def find_registered(session: Session, plan_key: str) -> Registered | None:
+    """Return the registration of a plan, superseded or not."""
+    return next(iter(_find(session, Document.plan_key == plan_key)), None) if plan_key.isprintable() else None
+
+
+def registered_for(session: Session, units: Collection[str]) -> list[Registered]:
+    """Return the registrations of these units that are not superseded, newest first."""
+    return _find(session, Document.unit.in_(units), Document.state == DocumentState.ANNOUNCED)
+
+
+def successor_of(session: Session, document: Document) -> Registered | None:
+    """Return the registration that superseded a plan."""
+    return next(iter(_find(session, Registration.supersedes_id == document.id)), None)
+
+
+def units_for(read: UnitOfWork, actor: Actor) -> set[str]:
+    """Return the units for which somebody may register a plan."""
+    return _permitted(read, actor, _planning_here(read))
+
+
+def check_unit(read: UnitOfWork, actor: Actor, unit: str) -> None:
+    """Check that somebody may register a plan for a unit.
+
+    Raises:
+        UnitNotServed: The unit is unknown or external.
+        NotAuthorized: The actor is neither of its planning staff nor an administrator.
+    """
+    if unit not in _planning_here(read):
+        raise UnitNotServed(field="unit")
+    check_permission(read, actor, unit)
+
+
+def check_permission(read: UnitOfWork, actor: Actor, unit: str) -> None:
+    """Raise `NotAuthorized` unless somebody may change the registrations of a unit."""
+    if not _permitted(read, actor, {unit}):
+        raise NotAuthorized(act="register_plan", capacity=actor.capacity)
+
+
+def _permitted(read: UnitOfWork, actor: Actor, units: set[str]) -> set[str]:
+    if actor.id == SYSTEM.id or administers(groups := Directory().groups_of(read.session, actor, read.now)):
+        return units
+    return {unit for unit in units if any(group(role, unit) in groups for role in REGISTERING_ROLES)}
+
+
+def _planning_here(read: UnitOfWork) -> set[str]:
+    return set(served_units(read.session, read.now) or (*provinces(), *clusters()))
+
+
+def _find(session: Session, *conditions: ColumnElement[bool]) -> list[Registered]:
+    found = session.execute(_REGISTERED.where(*conditions).options(defer(ApprovalRequest.payload)))
+    return [Registered(*row) for row in found]

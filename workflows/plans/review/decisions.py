@@ -1,0 +1,230 @@
+"""Decisions of the bodies, each on an edition and its hash, and the register of their observations."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from engine import Actor, attest
+from workflows.core.form_values import as_one_text, code, day, lines, mapping, text
+from workflows.organization.bodies import SIGNERS, Body, Outcome
+from workflows.plans.editions.lifecycle import drafters_of, files_of, hash_of, hold, seal
+from workflows.plans.editions.required_files import COMMITTEE, SIGNING
+from workflows.plans.errors import NotTheEndingBody, ObservationRequired, ProofRequired, ReasonRequired
+from workflows.plans.models import Cycle, Decision, Document, Edition, Observation, PaperRecord, Pin
+from workflows.plans.review.pinned_remarks import as_remark, pending
+from workflows.plans.rules.meeting_numbers import meeting_number
+from workflows.plans.rules.paper_source import paper_of_latest
+from workflows.plans.signing.document_evidence import DECIDED, decided_on
+from workflows.plans.states import (
+    ENDING,
+    FORWARD,
+    NATIONAL,
+    NEEDS_REASON,
+    DocumentState,
+    EditionState,
+    ObservationState,
+    Subject,
+)
+from workflows.plans.tracking.carried_remarks import due_year, open_again
+from workflows.plans.tracking.decision_notifications import tell_decided
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class About:
+    """What a decision is about: a plan with one of its editions, or (without a document) the cycle's criteria."""
+
+    cycle: Cycle
+    body: Body
+    subject: Subject = Subject.PLAN
+    document: Document | None = None
+    edition: Edition | None = None
+    paper: PaperRecord | None = None  # the letter that reports the decision of an external body
+
+
+def ensure_complete(outcome: str, said: Mapping[str, object]) -> None:
+    """Refuse an outcome that lacks what it asks for; where no observations are asked, the comment stands for them.
+
+    Raises:
+        ReasonRequired: The outcome asks for a reason and there is none.
+        ObservationRequired: It is "with observations" and there is none.
+    """
+    if outcome in NEEDS_REASON and not text(said, "comment"):
+        raise ReasonRequired(f"Expected a reason for {outcome}, but there is none.", outcome=outcome)
+    if outcome == Outcome.APPROVE_WITH_OBSERVATIONS and not lines(said.get("observations", said.get("comment"))):
+        raise ObservationRequired
+
+
+def ensure_may_end(cycle: Cycle, body: str) -> None:
+    """Refuse that a national body ends a plan, unless the cycle names it for that.
+
+    Raises:
+        NotTheEndingBody: The cycle names another.
+    """
+    if body in NATIONAL and body != cycle.ending_body:
+        raise NotTheEndingBody(
+            f"Expected {cycle.ending_body} to end a plan, but {body} would; return it, or pass it on with an opinion.",
+            ending_body=cycle.ending_body,
+        )
+
+
+def record(
+    session: Session, about: About, decision: object, *, actor: Actor, now: dt.datetime, of_agenda: bool = False
+) -> Decision:
+    """Record a decision; the edition it was taken on is decided from now on, and its observations are open.
+
+    Of one `of_agenda` those beside the plan hear with the others of its meeting (`tell_meeting`).
+
+    Raises:
+        NotTheEndingBody: A national body would end a plan, and the cycle names another for that.
+        ReasonRequired: The outcome asks for a reason and there is none.
+        ValueRefused: The outcome is unknown.
+    """
+    values = mapping(decision)
+    outcome = code(Outcome, values.get("outcome"))
+    if about.document is not None and outcome in ENDING:
+        ensure_may_end(about.cycle, about.body)
+    comment = text(values, "comment")
+    if outcome in NEEDS_REASON and not comment:
+        raise ReasonRequired(f"Expected a reason for {outcome}, but there is none.", outcome=outcome)
+    remarks = lines(values.get("observations"))
+    pins = _pins(session, about) if outcome not in {Outcome.SKIPPED, Outcome.RECALLED} else ()
+    objects = {as_remark(pin): pin.uid for pin in pins}
+    remarks += objects
+    if outcome is Outcome.APPROVE_WITH_OBSERVATIONS and not remarks and comment:
+        remarks = [comment]
+    edition = about.edition
+    if edition is not None:
+        hold(session, edition)
+    kept = Decision(
+        cycle_id=about.cycle.id,
+        document_id=about.document.id if about.document is not None else None,
+        body=about.body,
+        subject=about.subject,
+        outcome=outcome,
+        edition_number=edition.number if edition is not None else None,
+        edition_hash=hash_of(files_of(session, edition)) if edition is not None else None,
+        comment=comment,
+        meeting_no=meeting_number(text(values, "meeting_no")),
+        meeting_date=day(values, "meeting_date"),
+        actor=actor.id,
+        capacity=actor.capacity,
+        at=now,
+        word=text(mapping(values.get("words")), outcome),
+        remarks=as_one_text(remarks),
+        task_id=text(values, "task_id") or None,
+        fix_by=day(values, "fix_by") if outcome in {Outcome.RETURN, Outcome.DEFER} else None,
+        paper_id=paper.id if (paper := _paper(session, about)) else None,
+    )
+    session.add(kept)
+    if edition is not None:
+        seal(session, edition, EditionState.DECIDED, now=now)
+    session.flush()
+    if about.document is not None:
+        if edition is not None:
+            attest(session, DECIDED, decided_on(session, about.document, edition, kept), by=actor)
+        open_again(session, kept)
+        for remark in remarks:
+            observe(session, about, remark, decision=kept, now=now).about = objects.get(remark)
+        for pin in pins:
+            pin.decision_id = kept.id
+        tell_decided(session, about.document, kept, beside=not of_agenda, letter=text(values, "document_number"))
+    return kept
+
+
+def _paper(session: Session, about: About) -> PaperRecord | None:
+    if about.body in NATIONAL or about.document is None:
+        return about.paper
+    step = "decide_review" if about.subject is Subject.REVIEW else SIGNING if about.body in SIGNERS else COMMITTEE
+    return paper_of_latest(session, about.document, [step])
+
+
+def _pins(session: Session, about: About) -> Sequence[Pin]:
+    if about.body not in NATIONAL or about.document is None or about.edition is None:
+        return ()
+    return pending(session, about.document, about.edition.number, about.body)
+
+
+def observe(session: Session, about: About, remark: str, *, decision: Decision | None, now: dt.datetime) -> Observation:
+    """Open an observation: owned by the drafters of the unit, due as `due_year` says."""
+    document = about.document
+    assert document is not None
+    observation = Observation(
+        document_id=document.id,
+        decision_id=decision.id if decision is not None else None,
+        unit=document.unit,
+        body=about.body,
+        text=remark,
+        owner=drafters_of(document),
+        raised_on=about.edition.number if about.edition is not None else None,
+        due_fiscal_year=due_year(about.cycle, decision),
+        state=ObservationState.OPEN,
+        raised_at=now,
+        proof="",
+    )
+    session.add(observation)
+    session.flush()
+    return observation
+
+
+def close_observation(
+    session: Session,
+    observation: Observation,
+    *,
+    proof: str,
+    document: Document,
+    edition: int,
+    actor: Actor,
+    now: dt.datetime,
+) -> None:
+    """Close an observation with the proof of how an edition answers it.
+
+    Raises:
+        ProofRequired: There is no proof.
+    """
+    if not proof.strip():
+        raise ProofRequired
+    observation.state = ObservationState.CLOSED
+    observation.proof = proof.strip()
+    observation.closed_in = edition
+    observation.closed_document_id = document.id
+    observation.closed_at = now
+    observation.closed_by = actor.id
+    observation.closed_capacity = actor.capacity
+    session.flush()
+
+
+def open_observations(session: Session, unit: str) -> Sequence[Observation]:
+    """Return what the drafter of a unit's next edition still has to answer, oldest first."""
+    return session.scalars(
+        select(Observation)
+        .where(Observation.unit == unit, Observation.state == ObservationState.OPEN)
+        .order_by(Observation.due_fiscal_year, Observation.id)
+    ).all()
+
+
+def latest(session: Session, document: Document, body: Body) -> Decision | None:
+    """Return a body's last decision on a plan, None where it has not decided."""
+    return session.scalar(
+        select(Decision)
+        .where(Decision.document_id == document.id, Decision.body == body, Decision.subject == Subject.PLAN)
+        .order_by(Decision.id.desc())
+        .limit(1)
+    )
+
+
+def note_outcome(session: Session, document: Document, review: object, *, answered: bool) -> None:
+    """Take the state of a plan from what a national body let it know; a rejection may still be answered by the unit."""
+    values = mapping(review)
+    outcome = code(Outcome, values.get("outcome"))
+    if outcome is Outcome.RETURN:
+        document.state = DocumentState.RETURNED
+    elif outcome is Outcome.REJECT:
+        document.state = DocumentState.RETURNED if answered else DocumentState.REJECTED
+    elif values.get("final") is True and outcome in FORWARD:
+        document.state = DocumentState.APPROVED
+    session.flush()

@@ -1,0 +1,59 @@
+"""Remarks that a reviewing body pins to objects of an edition; with its decision they become observations."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Final
+
+from sqlalchemy import or_, select
+from sqlalchemy.orm import Session
+
+from workflows.core.errors import DomainError
+from workflows.plans.models import STANDS, Decision, Document, Pin
+
+MOST_PINS: Final = 300
+
+
+class NothingToPin(DomainError):
+    """Expected an open task in which a national body decides on a plan with content, but this is another."""
+
+    code = "nothing_to_pin"
+
+
+class TooManyPins(DomainError):
+    """Expected no more remarks on one edition than a register can show, but there would be more; join some."""
+
+    code = "too_many_pins"
+
+
+def pending(session: Session, document: Document, edition: int, body: str) -> Sequence[Pin]:
+    """Return what a body has pinned, and no standing decision has taken up yet."""
+    taken = select(Decision.id).where(Decision.id == Pin.decision_id, STANDS).exists()
+    wanted = select(Pin).where(Pin.document_id == document.id, Pin.edition == edition, Pin.body == body)
+    return session.scalars(wanted.where(or_(Pin.decision_id.is_(None), ~taken)).order_by(Pin.id).limit(MOST_PINS)).all()
+
+
+def add_pin(session: Session, document: Document, pin: Pin) -> None:
+    """Keep a remark until its body decides; one that is sent twice is kept once.
+
+    Raises:
+        TooManyPins: The edition has as many as it may have.
+    """
+    others = pending(session, document, pin.edition, pin.body)
+    if any((one.uid, one.text) == (pin.uid, pin.text) for one in others):
+        return
+    if len(others) >= MOST_PINS:
+        raise TooManyPins
+    session.add(pin)
+    session.flush()
+
+
+def pinned_in(session: Session, task_id: str) -> list[str]:
+    """Return the keys of the plans to which remarks were pinned in a task."""
+    plans = select(Document.plan_key).join(Pin, Pin.document_id == Document.id).where(Pin.task_id == task_id)
+    return list(session.scalars(plans.distinct()))
+
+
+def as_remark(pin: Pin) -> str:
+    """Return it as registers and letters have it, which show no object beside it."""
+    return f"“{pin.name}”: {pin.text}"

@@ -1,0 +1,16 @@
+"""Makes a finished task searchable by the number of its letter or circular."""
+
+from __future__ import annotations
+
+import datetime as dt
+
+from sqlalchemy.orm import Session
+
+import engine
+from workflows.core.form_values import text
+
+
+def keep_letter_number(session: Session, event: object, now: dt.datetime) -> None:  # noqa: ARG001
+    """Give the number to the search (a listener of the engine)."""
+    if isinstance(event, engine.events.TaskCompleted) and (number := text(event.variables, "document_number")):
+        engine.find_task_by(session, event.task_id, number)

@@ -1,0 +1,48 @@
+"""Tells the two families of plans apart: development plans with their revisions, and annual action plans.
+
+A unit has one of each in the same year, and they share projects. A query that picks an earlier, later or current plan,
+or that adds up projects over plans, must therefore stay within one family.
+"""
+
+from __future__ import annotations
+
+from typing import Final
+
+from sqlalchemy import ColumnElement, select
+from sqlalchemy.orm import Session
+
+from workflows.core.database.read_cache import shared_row
+from workflows.plans.models import Cycle, Document, Observation
+from workflows.plans.states import CycleKind
+
+
+def in_family(kind: str) -> ColumnElement[bool]:
+    """Return the condition that a `Cycle` belongs to the same family as cycles of a kind."""
+    is_annual = Cycle.kind == CycleKind.ACTION_PLAN
+    return is_annual if kind == CycleKind.ACTION_PLAN else ~is_annual
+
+
+def plans_in_family(kind: str) -> ColumnElement[bool]:
+    """Return the same condition for a `Document`."""
+    return Document.cycle_id.in_(select(Cycle.id).where(in_family(kind)).correlate(None))
+
+
+def remarks_in_family(kind: str) -> ColumnElement[bool]:
+    """Return the same condition for an `Observation`, by the plan on which it was made."""
+    plan = select(Document.id).where(Document.id == Observation.document_id, plans_in_family(kind))
+    return plan.correlate(Observation).exists()
+
+
+def kind_of(session: Session, document: Document) -> str:
+    """Return the kind of a plan's cycle."""
+    return shared_row(session, Cycle, document.cycle_id).kind
+
+
+def concerns(session: Session, remark: Observation, document: Document) -> bool:
+    """Tell whether a remark was made on a plan of the same unit and family."""
+    origin = session.get_one(Document, remark.document_id)
+    return remark.unit == document.unit and origin.is_action_plan == document.is_action_plan
+
+
+DEVELOPMENT_CYCLE: Final = in_family(CycleKind.NEW_PLAN)
+DEVELOPMENT_PLAN: Final = plans_in_family(CycleKind.NEW_PLAN)

@@ -1,0 +1,67 @@
+"""Tells a governor or the head of a cluster of each task of a plan that somebody has done or recorded in their name."""
+
+from __future__ import annotations
+
+import datetime as dt
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+import engine
+from workflows.notifications.kinds import MessageKind
+from workflows.notifications.messages import Notice, notify
+from workflows.notifications.muting import withdraw
+from workflows.organization.bodies import SIGNERS, Outcome
+from workflows.organization.positions.capacities import holders_of_any, split_capacity
+from workflows.organization.roles import group, split_group
+from workflows.plans.editions.lifecycle import signer_of
+from workflows.plans.editions.required_files import INVITING, SIGNING, SIGNINGS
+from workflows.plans.models import Document, PaperKind, PaperRecord, Step
+from workflows.plans.rules.paper_source import paper_of_task
+from workflows.plans.tracking.decision_notifications import Next
+
+
+def tell_of_signing(session: Session, event: object, now: dt.datetime) -> None:
+    """A listener of the engine; a submission is notified as a decision, with its signer (`decision_notices.py`)."""
+    if not isinstance(event, engine.events.TaskCompleted | engine.events.TaskReopened) or event.element_id == SIGNING:
+        return
+    positions = [one for one in event.candidate_groups if split_group(one)[0] in SIGNERS]
+    key = f"result:signed-for:{event.task_id}"
+    if isinstance(event, engine.events.TaskReopened):
+        if positions:
+            withdraw(session, _holders(session, positions, now), key, now=now)
+        return
+    position, order = split_capacity(event.capacity)
+    paper = paper_of_task(session, event.task_id) if positions and event.element_id in {INVITING, *SIGNINGS} else None
+    source: dict[str, object]
+    if paper is not None and paper.kind == PaperKind.WET_SIGNATURE:
+        position, source = positions[0], {"paper": paper.id}
+        people = {one.person for one in holders_of_any(session, positions, now)}
+    elif order is not None and position in positions:
+        source, people = {"by": event.actor, "capacity": event.capacity}, _holders(session, [position], now)
+    else:
+        return
+    of_task = select(Document.plan_key).join(Step, Step.document_id == Document.id).where(Step.task_id == event.task_id)
+    if (plan := session.scalar(of_task)) is None:
+        return
+    facts: dict[str, object] = {**source, "signed": event.name, "outcome": event.outcome, "reason": event.comment}
+    _send(session, people - {event.actor}, key, {**facts, "business_key": plan, "group": position}, now)
+
+
+def tell_of_paper_order(session: Session, document: Document, paper: PaperRecord, *, title: str, reason: str) -> None:
+    """Notify the signer that an order which belongs to no task was recorded in their name."""
+    position, now = group(signer_of(document), document.unit), paper.entered_at
+    people = {one.person for one in holders_of_any(session, [position], now)} - {paper.recorded_by}
+    facts: dict[str, object] = {"paper": paper.id, "signed": title, "outcome": Outcome.SIGN, "reason": reason}
+    facts |= {"business_key": document.plan_key, "group": position}
+    _send(session, people, f"result:paper-order:{paper.id}", facts, now)
+
+
+def _send(session: Session, people: set[str], key: str, facts: dict[str, object], now: dt.datetime) -> None:
+    facts = {**facts, "next": Next.NOTHING, "as": "concerned"}
+    notices = [Notice(person_id=one, kind=MessageKind.PLAN_RESULT, key=key, facts=facts) for one in sorted(people)]
+    notify(session, notices, now=now)
+
+
+def _holders(session: Session, positions: list[str], now: dt.datetime) -> set[str]:
+    return {one.person for one in holders_of_any(session, positions, now) if one.order is None}

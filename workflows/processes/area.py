@@ -1,0 +1,20 @@
+"""What the processes area contributes to the engine."""
+
+from __future__ import annotations
+
+from typing import Final
+
+import engine
+from workflows.core.ordering import Ordered
+from workflows.organization.authority import Authority
+from workflows.organization.declarations import Area
+
+
+def _scheduled_jobs(_authority: Authority) -> list[Ordered[engine.Duty]]:
+    return [
+        Ordered(70, engine.ApprovedDrafts()),
+        Ordered(80, engine.BatchedMigrations()),
+    ]
+
+
+AREA: Final = Area(scheduled_jobs=_scheduled_jobs)

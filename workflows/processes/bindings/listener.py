@@ -1,0 +1,119 @@
+"""The engine listener that runs the actions of bound processes."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Callable, Iterable
+from functools import partial
+from typing import Any, Final
+
+from sqlalchemy.orm import Session
+
+import engine
+from engine import Actor, EventListener, InstanceState, InvalidArgument, UnitOfWork
+from workflows.core.database.handler_context import Acting
+from workflows.core.process_listeners import by_process, for_processes
+from workflows.organization.assignees import FEATURE_PROCESSES
+from workflows.processes.bindings.binding import STARTING, Binding, Effects, unit_variables
+from workflows.processes.bindings.missing_steps import report_missing_steps
+from workflows.processes.contracts import APPROVE, Action
+
+_TASK_EVENTS: Final = (
+    engine.events.TaskCreated,
+    engine.events.TaskCompleted,
+    engine.events.TaskCancelled,
+    engine.events.TaskReopened,
+    engine.events.TaskMigrated,
+)
+_ADOPTION: Final = "เพิ่มข้อมูลที่ระบบรุ่นใหม่ใช้กำหนดผู้รับผิดชอบ"
+_Effect = Callable[[Acting, Any, Any], None]
+
+
+def action_listener(bindings: Iterable[Binding[Any]]) -> EventListener:
+    """Return the listener for these bindings. An error of an action refuses the command that caused the event."""
+    return by_process(*(for_processes(binding.contract.process_id)(partial(_handle, binding)) for binding in bindings))
+
+
+def _handle(binding: Binding[Any], session: Session, event: object, now: dt.datetime) -> None:
+    if isinstance(event, engine.events.InstanceMigrated | engine.events.InstanceResumed):
+        engine.before_commit(session, (binding, event.instance_id, "adopt"), partial(adopt, binding, event.instance_id))
+    if not isinstance(event, (engine.events.InstanceStarted, engine.events.InstanceEnded, *_TASK_EVENTS)):
+        return
+    acting = Acting(session, Actor(event.actor, event.capacity), now)
+    if isinstance(event, engine.events.InstanceStarted):
+        starting, record = session.info.get(STARTING, (None, None))
+        if starting and starting.column is binding.column and event.parent_id is None:
+            binding.link(session, record, event.instance_id)
+    elif isinstance(event, engine.events.InstanceEnded):
+        _apply(binding, acting, event, [binding.ended])
+        if event.process_id in FEATURE_PROCESSES:
+            _review_later(binding, session, event.instance_id)
+    else:
+        action = binding.contract.action_at(engine.process_of(session, event), event.element_id)
+        if action and isinstance(event, engine.events.TaskCompleted):
+            _expect_one_outcome(action, event)
+        if effects := binding.effects.get(action):
+            _apply(binding, acting, event, _effects_of(effects, event))
+        if binding.missing or binding.moved:
+            _review_later(binding, session, event.instance_id)
+
+
+def _expect_one_outcome(action: Action, event: engine.events.TaskCompleted) -> None:
+    """Refuse an outcome that the record would get but the diagram would not, because gateways read only variables."""
+    variable = event.variables.get("outcome", APPROVE)
+    if "outcome" in action.answers and event.outcome not in (None, variable):
+        raise InvalidArgument(f"Expected the outcome {event.outcome!r} as the variable `outcome` too, but it differs.")
+
+
+def _effects_of(effects: Effects[Any], event: engine.events.TaskEvent) -> list[_Effect | None]:
+    match event:
+        case engine.events.TaskCreated():
+            return [effects.opened]
+        case engine.events.TaskCompleted():
+            return [effects.completed]
+        case engine.events.TaskCancelled():
+            return [effects.cancelled]
+        case engine.events.TaskReopened():
+            return [effects.undone, effects.opened]
+    return []
+
+
+def _apply(
+    binding: Binding[Any], acting: Acting, event: engine.events.InstanceEvent, effects: list[_Effect | None]
+) -> None:
+    record = binding.find(acting.session, event.instance_id) if any(effects) else None
+    if record is None:
+        return
+    if binding.lock:
+        binding.lock(acting, record)
+    for effect in filter(None, effects):
+        effect(acting, record, event)
+    acting.session.flush()
+
+
+def _review_later(binding: Binding[Any], session: Session, instance_id: str) -> None:
+    engine.before_commit(session, (binding, instance_id), partial(review, binding, instance_id))
+
+
+def review(binding: Binding[Any], instance_id: str, uow: UnitOfWork) -> None:
+    """Let a feature answer its instance's move, and open or close the incidents about missing steps."""
+    record = binding.find(uow.session, instance_id)
+    if record is None:
+        return
+    with uow.as_system():
+        if binding.moved:
+            binding.moved(uow, record)
+        report_missing_steps(uow, binding, record)
+
+
+def adopt(binding: Binding[Any], instance_id: str, uow: UnitOfWork) -> None:
+    """Give an instance of an earlier release the variables with which edited steps name their roles, and review it."""
+    uow.instances.hold(instance_id)
+    instance = uow.instances.get(instance_id)
+    unit = instance.variables.get("unit")
+    if instance.process_id in FEATURE_PROCESSES and instance.state is InstanceState.ACTIVE and isinstance(unit, str):
+        lacking = {name: value for name, value in unit_variables(unit).items() if name not in instance.variables}
+        if lacking:
+            with uow.as_system():
+                uow.instances.set_variables(instance_id, lacking, reason=_ADOPTION)
+        review(binding, instance_id, uow)

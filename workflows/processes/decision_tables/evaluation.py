@@ -1,0 +1,123 @@
+"""Loads a table from a deployed version of its process, and evaluates it with the engine."""
+
+from __future__ import annotations
+
+import datetime as dt
+import hashlib
+from collections.abc import Mapping
+from contextlib import suppress
+from dataclasses import dataclass
+from decimal import Decimal
+from functools import lru_cache
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session
+
+import engine
+from workflows.core.calendar import BANGKOK
+from workflows.processes.decision_tables.contracts import CONTRACTS, Row
+
+if TYPE_CHECKING:
+    from engine import Grid, GridRule
+
+_DEFINITION, _FILE, _RESOURCE = (
+    engine.Base.metadata.tables[name].c for name in ("bpm_process_definition", "bpm_bundle_file", "bpm_resource")
+)
+_TYPES: Final = {"string": (str,), "boolean": (bool,), "number": (int, Decimal)}
+_NO_TIME: Final = dt.datetime(1970, 1, 1, tzinfo=dt.UTC)  # results are sealed, so they must not depend on the time
+_CLOCK: Final = frozenset({"now", "today"})
+
+
+@dataclass(frozen=True, slots=True)
+class Hit:
+    """A rule that matched, and its outputs. A table's default output has no rule."""
+
+    rule: GridRule | None
+    row: Row
+
+
+class Table:
+    """A compiled table. If its file is missing or invalid, every evaluation fails."""
+
+    def __init__(self, key: str, data: bytes) -> None:
+        self.key, self.data, self.contract = key, data, CONTRACTS[key]
+        self.sha256 = hashlib.sha256(data).hexdigest()
+        decisions = engine.read_decisions({f"{key}.dmn": data}, engine.Limits())
+        self.problems = decisions.problems
+        self._files = list(decisions.files.values())
+        self._decision = self._files[0].decidable(key) if self._files else None
+        self.grid: Grid | None = None
+        self.mentioned: set[str] = set()  # other inputs cannot affect its results
+        with suppress(engine.DeploymentRejected):
+            file = engine.DecisionGrids(data)
+            self.grid, text = next((one for one in file.grids() if one.id == key), None), file.written().decode()
+            self.mentioned = {name for name in self.contract.inputs if name in text}
+        self.names = {rule.id: _names_in(self.grid, rule) for rule in self.grid.rules} if self.grid else {}
+
+    def hits(self, inputs: Mapping[str, object]) -> list[Hit] | None:
+        """Return the results, or None if the evaluation fails or its results break the contract."""
+        if self._decision is None or self.grid is None:
+            return None
+        try:
+            outcome = engine.decide(self._decision, self._files, inputs, now=_NO_TIME, zone=BANGKOK)
+        except engine.FeelError:
+            return None
+        if outcome.failures or not outcome.tables:
+            return None
+        matched = outcome.tables[-1].matched
+        if self.contract.is_list and (matched or not outcome.value):
+            found = [Hit(self.grid.rules[one.rule - 1], one.outputs) for one in matched]
+        else:
+            outputs = self.grid.outputs
+            found = [Hit(None, {outputs[0].text: outcome.value} if len(outputs) == 1 else outcome.value)]
+        return found if all(self._is_valid(one.row) for one in found) else None
+
+    def rows(self, inputs: Mapping[str, object]) -> list[Row] | None:
+        """Return only the outputs of `hits`."""
+        found = self.hits(inputs)
+        return None if found is None else [one.row for one in found]
+
+    def _is_valid(self, row: object) -> bool:
+        return (
+            isinstance(row, Mapping)
+            and all(type(row.get(name)) in _TYPES[kind] for name, kind in self.contract.outputs.items())
+            and self.contract.accepts(row)
+        )
+
+
+compiled: Final = lru_cache(maxsize=32)(Table)
+
+
+def latest_version(session: Session, process_id: str) -> int:
+    """Return the number of a process's latest version, or 0 if it is not deployed."""
+    return session.scalar(select(func.max(_DEFINITION.version)).where(_DEFINITION.key == process_id)) or 0
+
+
+def table(session: Session, key: str, version: int | None = None) -> Table:
+    """Return a table as a version of its process has it, by default the latest."""
+    process = CONTRACTS[key].process
+    data = session.scalar(
+        select(_RESOURCE.content).where(
+            _DEFINITION.key == process,
+            _DEFINITION.version == (latest_version(session, process) if version is None else version),
+            _FILE.definition_id == _DEFINITION.id,
+            _FILE.name == f"{key}.dmn",
+            _RESOURCE.sha256 == _FILE.sha256,
+        )
+    )
+    return compiled(key, bytes(data or b""))
+
+
+def _names_in(grid: Grid, rule: GridRule) -> frozenset[str]:
+    """Return the names on which a rule depends. The engine's validation reports cells that do not compile."""
+    cells = [(engine.compile_expression, cell) for cell in rule.outputs]
+    for column, cell in zip(grid.inputs, rule.inputs, strict=False):
+        if cell.strip() not in {"", "-"}:
+            cells += [(engine.compile_expression, column.text), (engine.compile_unary_tests, cell)]
+    names: set[str] = set()
+    for compile_text, text in cells:
+        with suppress(engine.FeelError):
+            found = compile_text(text)
+            names |= found.names | (found.may_read & _CLOCK)
+    return frozenset(names - {"?"})

@@ -1,0 +1,35 @@
+"""Checks that the added roles which a diagram names exist in this installation."""
+
+from __future__ import annotations
+
+import re
+from typing import TYPE_CHECKING
+
+from engine import Problem
+from workflows.organization.positions.role_names import renamings_of, role_names
+from workflows.organization.roles import is_added
+from workflows.processes.deploy_rules.validation import UNKNOWN_ROLE
+
+if TYPE_CHECKING:
+    from sqlalchemy.orm import Session
+
+    from engine import Element, Process
+
+
+def roles_of(step: Element) -> list[str]:
+    """Return the codes of the roles that do a step, or that it passes to a called process."""
+    groups = step.user_task.candidate_groups if step.user_task is not None else None
+    texts = (one.text for one in (groups, *(mapping.source for mapping in step.inputs)) if one is not None)
+    return sorted({role for text in texts for role in re.findall(r"\b(\w+)@", text)})
+
+
+def added_roles(session: Session, file: str, process: Process, _in_force: Process | None) -> list[Problem]:
+    """Return a problem for each role that only another installation has added (engine.ChangeRule)."""
+    return [
+        UNKNOWN_ROLE.problem(
+            element_id=step.id, file=file, line=step.line, role=role, known=", ".join(role_names(session).roles)
+        )
+        for step in process.elements.values()
+        for role in roles_of(step)
+        if is_added(role) and not renamings_of(session, role, limit=1)
+    ]

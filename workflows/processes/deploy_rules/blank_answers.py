@@ -1,0 +1,89 @@
+"""What a condition or a table compares is asked for as required: a blank is neither more nor less than anything."""
+
+from __future__ import annotations
+
+import datetime as dt
+import re
+from collections.abc import Iterator, Mapping
+from typing import TYPE_CHECKING, Final
+
+from engine import FeelError, Rule, Severity, compile_expression
+from workflows.core.calendar import BANGKOK
+from workflows.processes.deploy_rules.lost_results import expressions_read, names_read
+from workflows.processes.deploy_rules.outcomes import fields_of
+
+if TYPE_CHECKING:
+    from engine import Element, Process
+
+ANSWER_MAY_BE_BLANK: Final = Rule(
+    "answer_may_be_blank",
+    "“{name}” may be left blank here, but `{other}` compares it: a blank value could block the case or send it down "
+    "the wrong path.",
+    "Open the form of this step, and make this question required.",
+    Severity.WARNING,
+)
+_TABLE: Final = "called decision"
+_ORDERED: Final = frozenset({"number", "datetime"})
+_ASKED: Final = _ORDERED | {"textfield", "textarea", "radio", "select"}
+_MINDS_BLANKS: Final = re.compile(r"\bnull\b|is defined|get or else|instance of")
+_CELL_FOR_BLANKS: Final = re.compile(rb"text>\s*(?:not\(\s*)?null\b")
+_ANY_MOMENT: Final = dt.datetime(2000, 1, 1, tzinfo=dt.UTC)
+
+Field = Mapping[str, object]
+
+
+def blank_answers(
+    process: Process, forms: Mapping[str, Field], files: Mapping[str, bytes]
+) -> Iterator[tuple[Element, str, str]]:
+    """Yield each step that lets a compared answer be blank, with the question's label and the step that compares it."""
+    optional: dict[str, list[tuple[Element, Field]]] = {}
+    for step in process.elements.values():
+        for name, field in _given_by(step, forms):
+            optional.setdefault(name, []).append((step, field))
+    if not optional:
+        return
+    tables_mind = any(_CELL_FOR_BLANKS.search(content) for name, content in files.items() if name.endswith(".dmn"))
+    for at, _line, place, text in expressions_read(process, files):
+        is_table = place == _TABLE
+        if not (place.endswith("condition") or (is_table and not tables_mind)) or _MINDS_BLANKS.search(text):
+            continue
+        names = names_read(text)
+        for name in sorted(names & optional.keys()):
+            alone = not is_table and len(names) == 1
+            asking = [
+                (step, field)
+                for step, field in optional.get(name, ())
+                if (_has_no_answer(text) if alone else field["type"] in _ORDERED)
+            ]
+            reader = process.flows[at].source if at in process.flows else at
+            yield from ((step, str(field.get("label") or field["key"]), reader) for step, field in asking)
+            if asking:
+                del optional[name]  # told once
+
+
+def _has_no_answer(condition: str) -> bool:
+    """Tell whether a condition is neither true nor false where what it reads is blank."""
+    try:
+        return not isinstance(compile_expression(condition).evaluate({}, now=_ANY_MOMENT, zone=BANGKOK), bool)
+    except FeelError:
+        return True
+
+
+def _given_by(step: Element, forms: Mapping[str, Field]) -> Iterator[tuple[str, Field]]:
+    """Yield the optional questions of a step, by the names under which later steps read their answers."""
+    if step.user_task is None or step.multi_instance is not None:
+        return
+    fields = {str(field["key"]): field for field in _optional_in(forms.get(step.user_task.form_id or "", {}))}
+    if step.brings_all or not step.outputs:
+        yield from fields.items()
+    for mapping in step.outputs:
+        if (source := mapping.source.text.strip()) in fields:
+            yield mapping.target, fields[source]
+
+
+def _optional_in(form: Field) -> Iterator[Field]:
+    for part in fields_of(form):
+        if part["key"] and str(part.get("type")) in _ASKED and not (part.get("readonly") or part.get("disabled")):
+            asks = part.get("validate")
+            if not (isinstance(asks, dict) and asks.get("required") is True):
+                yield part

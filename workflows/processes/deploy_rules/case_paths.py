@@ -1,0 +1,284 @@
+"""Finds the paths that a kind of case can take through a draft, taking the conditions on its flows into account.
+
+A condition that depends on anything besides the kind of case and the outcomes of decisions may go either way.
+
+Evaluates the condition of a flow when only some variables are known.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+import re
+from collections.abc import Collection, Iterator, Mapping
+from functools import lru_cache
+from typing import TYPE_CHECKING, Any, Final
+
+from engine import ElementKind, FeelError, compile_expression, walk_from
+from workflows.processes.contracts import APPROVE, Action, Contract
+from workflows.processes.deploy_rules.form_rules import read_forms
+from workflows.processes.deploy_rules.lost_results import Given, names_read
+from workflows.processes.deploy_rules.outcomes import outcome_field
+from workflows.processes.deploy_rules.paths import Line, Ways
+
+if TYPE_CHECKING:
+    from engine import Element, Process
+
+Known = Mapping[str, object]
+"""Values by variable name. The name of a part of a variable has a dot, as in `committee.outcome`."""
+
+_TOKEN: Final = re.compile(r'"(?:\\.|[^"\\])*"|[()\[\]{}]|\w+')
+_TAKES_THE_REST: Final = frozenset({"if", "between", "some", "every", "for", "function"})
+_READS_THE_CLOCK: Final = re.compile(r"\b(now|today)\s*\(")
+_ANY_MOMENT: Final = dt.datetime(2026, 1, 1, tzinfo=dt.UTC)
+
+_PART: Final = re.compile(r"[{,]\s*([^\s:,{}]+)\s*:\s*([^\s,{}]+)\s*(?=[,}])")
+_CHOOSING: Final = frozenset({ElementKind.EXCLUSIVE_GATEWAY, ElementKind.EVENT_BASED_GATEWAY})
+
+
+class CasePaths:
+    """The paths through one version of a shipped process."""
+
+    def __init__(self, contract: Contract, process: Process, files: Mapping[str, bytes]) -> None:
+        self.contract = contract
+        self.process = process
+        self.forms = read_forms(files)
+        self._ways = Ways(process)
+        self._results = Given(process, files).outwards
+        self._approved: dict[str, Known] = {}
+        self._closed_by_values: dict[str, frozenset[Line]] = {}
+        self._actions = {step.id: action for step in process.elements.values() if (action := self._action_of(step))}
+
+    def steps(self, *actions: Action) -> list[str]:
+        """Return the IDs of the steps that have one of these actions."""
+        return [step for step, action in self._actions.items() if action in actions]
+
+    def reached_without(self, action: Action, case: Known, after: Action | None = None) -> set[str]:
+        """Return the steps that a case can reach without an action, while the feature's other decisions approve it.
+
+        With `after`, the case starts behind that step, and the office's own approvals approve it too.
+        """
+        steps = self.steps(action)
+        approving = self.process.elements if after else self._actions
+        known = {**self._approvals(approving.keys() - steps), **self._trusted(case)}
+        closed = {line for step in steps for line in self._ways.leaving(step)} | self._closed(known)
+        if after is None:
+            return self._ways.reached_through_joins(closed)
+        closed |= {(step, event) for step in steps for event in self.process.elements[step].boundary}
+        lines = {line for step in self.steps(after) for line in self._ways.leaving(step)} - closed
+        return {step for _source, start in lines for step in self._ways.reached(closed, start)}
+
+    def reached_after(self, action: Action) -> set[str]:
+        """Return the steps that any case can reach after an action."""
+        starts = (target for step in self.steps(action) for _step, target in self._ways.leaving(step))
+        closed = self._closed({})
+        return {step for start in starts for step in self._ways.reached(closed, start)}
+
+    def reached_when_refused(self, action: Action, case: Known) -> set[str]:
+        """Return the steps that a case can reach after an outcome other than approval, before it is decided again."""
+        steps = self.steps(action)
+        approvals = {**self._trusted(case), **self._approvals(self._actions.keys() - steps)}
+        again = {(source, step) for source in self.process.elements for step in steps}
+        reached: set[str] = set()
+        for step in self._ways.reached(self._closed(approvals)).intersection(steps):
+            interruptions = {(step, event) for event in self.process.elements[step].boundary}
+            for outcome in self.outcomes(step):
+                if outcome != APPROVE:
+                    closed = self._closed({**approvals, **self._decided(step, outcome)})
+                    reached |= self._ways.reached(closed | again | interruptions, step)
+        return reached
+
+    def can_finish_without(self, action: Action, case: Known, after: Action | None = None) -> bool:
+        """Tell whether a case that nobody refuses or interrupts can end without an action."""
+        steps = self.steps(action)
+        closed = self._closed({**self._approvals(self.process.elements.keys() - steps), **self._trusted(case)})
+        moves = {
+            source: [target for target in self._regular_moves(source) if (source, target) not in closed]
+            for source in (self.process.id, *self.process.elements)
+            if source not in steps
+        }
+        ends = (step.id for step in self.process.elements.values() if step.kind is ElementKind.END_EVENT)
+        ending = {end for end in ends if not self._ways.following(end)} - set(steps)
+        starts = self.steps(after) if after else [self.process.id]
+        ahead = [source for source in walk_from(starts, lambda source: moves.get(source, ())) if source in moves]
+        while found := [step for step in ahead if step not in ending and self._can_end(step, moves[step], ending)]:
+            ending.update(found)
+        return not ending.isdisjoint(starts)
+
+    def reached_after_outcomes(self, action: Action, outcomes: Collection[str]) -> set[str]:
+        """Return the steps that any case can reach after an action has had one of some outcomes."""
+        reached: set[str] = set()
+        for step in self.steps(action):
+            for outcome in set(outcomes).intersection(map(str, self.outcomes(step))):
+                closed = self._closed(self._decided(step, outcome))
+                for _step, start in self._ways.leaving(step) - closed:
+                    reached |= self._ways.reached(closed, start)
+        return reached
+
+    def writers(self, step: str, names: Collection[str]) -> set[str]:
+        """Return the elements that can change what a step reads under these names."""
+        writers = {writer for writer, results in self._results.items() if not results.isdisjoint(names)}
+        for element in self.with_scopes(step):
+            local = (*element.data_objects, *(mapping.target.partition(".")[0] for mapping in element.inputs))
+            if not set(local).isdisjoint(names):
+                writers.add(element.id)
+        return writers
+
+    def with_scopes(self, step: str) -> Iterator[Element]:
+        """Yield a step and the sub-processes around it."""
+        while step in self.process.elements:
+            yield self.process.elements[step]
+            step = self.process.elements[step].scope
+
+    def _can_end(self, source: str, targets: Collection[str], ending: Collection[str]) -> bool:
+        """Tell whether a case can end from an element. Where it splits, every branch must be able to."""
+        element = self.process.elements.get(source)
+        certain = []
+        if element is not None and element.kind not in _CHOOSING:
+            flows = (self.process.flows[flow] for flow in element.outgoing if flow != element.default_flow)
+            certain = [flow.target for flow in flows if flow.condition is None and flow.target in targets]
+        return any(target in ending for target in targets) and all(target in ending for target in certain)
+
+    def _regular_moves(self, source: str) -> Iterator[str]:
+        for target in self._ways.following(source):
+            element = self.process.elements[target]
+            if element.attached_to is None and not element.triggered_by_event:
+                yield target
+
+    def _action_of(self, step: Element) -> Action | None:
+        """Return a step's action, unless the step has become something that cannot perform it."""
+        action = self.contract.action_at(self.process, step.id)
+        if action is None or _nature(step) != _nature(self.contract.shipped_step(action)):
+            return None
+        return action
+
+    def _trusted(self, case: Known) -> Known:
+        """Leave out the variables that one of the office's own steps can overwrite."""
+        own_steps = self._results.keys() - self._actions.keys()
+        overwritten = {name for step in own_steps for name in self._results[step]}
+        return {name: value for name, value in case.items() if name.partition(".")[0] not in overwritten}
+
+    def outcomes(self, step: str) -> list[object]:
+        """Return the outcomes that the form of a step offers."""
+        field = outcome_field(self.process.elements[step], self.forms)
+        options = field["values"] if field else ()
+        return [option.get("value") for option in options if isinstance(option, Mapping)]
+
+    def _approvals(self, steps: Collection[str]) -> Known:
+        """Return what the diagram knows after these steps have approved. Without `approve`, the first outcome does."""
+        known: dict[str, object] = {}
+        for step in steps:
+            if step not in self._approved:
+                self._approved[step] = self._approval(step)
+            known |= self._approved[step]
+        return known
+
+    def _approval(self, step: str) -> Known:
+        outcomes = self.outcomes(step)
+        return self._decided(step, APPROVE if APPROVE in outcomes else outcomes[0]) if outcomes else {}
+
+    def _decided(self, step: str, outcome: object) -> Known:
+        """Return the variables that hold a step's outcome, and that no other step writes."""
+        element = self.process.elements[step]
+        field = outcome_field(element, self.forms)
+        key = field["key"] if field else ""
+        names = [] if element.outputs else [key]
+        for mapping in element.outputs:
+            source = mapping.source.text.strip()
+            if source == key:
+                names.append(mapping.target)
+            names += [f"{mapping.target}.{part}" for part, value in _PART.findall(source) if value == key]
+        shared = {name for other, results in self._results.items() if other != step for name in results}
+        return {name: outcome for name in names if name.partition(".")[0] not in shared}
+
+    def _closed(self, known: Known) -> frozenset[Line]:
+        """Return the moves that a case with these values certainly does not make."""
+        values = repr(sorted(known.items()))
+        if values not in self._closed_by_values:
+            self._closed_by_values[values] = frozenset(self._find_closed(known))
+        return self._closed_by_values[values]
+
+    def _find_closed(self, known: Known) -> set[Line]:
+        closed: set[Line] = set()
+        for element in self.process.elements.values():
+            targets = {self.process.flows[flow].target for flow in element.outgoing}
+            closed |= {(element.id, target) for target in targets.difference(self._open_targets(element, known))}
+        return closed
+
+    def _open_targets(self, element: Element, known: Known) -> Iterator[str]:
+        is_taken = False
+        for flow in (self.process.flows[flow] for flow in element.outgoing if flow != element.default_flow):
+            is_conditional = flow.condition is not None and element.kind is not ElementKind.PARALLEL_GATEWAY
+            result = holds(flow.condition.text, known) if flow.condition and is_conditional else True
+            if result is not False:
+                yield flow.target
+            if result and element.kind is ElementKind.EXCLUSIVE_GATEWAY:
+                return
+            is_taken |= is_conditional and result is True
+        if element.default_flow in element.outgoing and not is_taken:
+            yield self.process.flows[element.default_flow].target
+
+
+def _nature(step: Element) -> tuple[object, ...]:
+    """Return what a step must keep to perform its action."""
+    return (
+        step.kind,
+        step.work and step.work.type.text,
+        step.call and step.call.process_id.text,
+        step.decision and step.decision.decision_id.text,
+        step.message and step.message.name.text,
+        [event.message.name.text for event in step.events if event.message],
+    )
+
+
+def holds(condition: str, known: Known) -> bool | None:
+    """Return whether a condition is true, or None if that depends on something that is not known."""
+    for operator, decisive in (("or", True), ("and", False)):
+        operands = _operands(condition, operator)
+        if len(operands) > 1:
+            results = {holds(operand, known) for operand in operands}
+            if decisive in results:
+                return decisive
+            return None if None in results else not decisive
+    if _READS_THE_CLOCK.search(condition) or not all(name in known for name in _leaves(condition)):
+        return None
+    try:
+        return compile_expression(condition).evaluate(_nested(known), now=_ANY_MOMENT, zone=dt.UTC) is True
+    except FeelError:  # the engine's own rules report it
+        return None
+
+
+@lru_cache(maxsize=1024)
+def _operands(condition: str, operator: str) -> tuple[str, ...]:
+    """Split a condition at an operator that stands outside all brackets."""
+    operands = []
+    depth = start = 0
+    for token in _TOKEN.finditer(condition):
+        word = token[0]
+        if word in "([{":
+            depth += 1
+        elif word in ")]}":
+            depth -= 1
+        elif depth == 0 and word in _TAKES_THE_REST:
+            return (condition,)
+        elif depth == 0 and word == operator:
+            operands.append(condition[start : token.start()])
+            start = token.end()
+    return (*operands, condition[start:])
+
+
+@lru_cache(maxsize=1024)
+def _leaves(condition: str) -> frozenset[str]:
+    """Return the names that a condition reads, with `committee.outcome` in the place of `committee`."""
+    names = names_read(condition)
+    return frozenset(names - {name.partition(".")[0] for name in names if "." in name})
+
+
+def _nested(known: Known) -> dict[str, Any]:
+    variables: dict[str, Any] = {}
+    for name, value in known.items():
+        variable, _, part = name.partition(".")
+        if part:
+            variables.setdefault(variable, {})[part] = value
+        else:
+            variables[variable] = value
+    return variables

@@ -1,0 +1,52 @@
+"""Refuses a draft in which an outcome newly follows the default flow of another outcome."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from typing import TYPE_CHECKING, Final
+
+from engine import Problem, Severity
+from workflows.processes.deploy_rules.outcomes import OUTCOME_WITHOUT_WAY, OUTCOMES_ALIKE
+from workflows.processes.deploy_rules.validation import outcomes_of
+
+if TYPE_CHECKING:
+    from engine import Element, Process, SequenceFlow
+    from workflows.processes.deploy_rules.lost_results import Version
+
+_RESULT: Final = re.compile(r"(?<![\w.])(\w+)\.outcome\b")
+
+
+def default_outcomes(problems: Sequence[Problem], file: str, new: Version, in_force: Version | None) -> list[Problem]:
+    """Add an error for each such outcome, in place of the step's other outcome findings (`Ports.proposal_rules`)."""
+    outcomes, before = outcomes_of(*new), outcomes_of(*in_force) if in_force else None
+    found = [(task, facts) for task in new[0].elements.values() for facts in outcomes.without_flow(task, before)]
+    if in_force and before:
+        found += _deleted_flows(new[0], in_force[0], before.variables())
+    added = (OUTCOME_WITHOUT_WAY.problem(element_id=at.id, file=file, line=at.line, **facts) for at, facts in found)
+    replaced = {(rule.code, file, at.id) for at, _facts in found for rule in (OUTCOME_WITHOUT_WAY, OUTCOMES_ALIKE)}
+    return [
+        *(replace(one, severity=Severity.ERROR) for one in added),
+        *(one for one in problems if (one.rule, one.file, one.element_id) not in replaced),
+    ]
+
+
+def _deleted_flows(new: Process, old: Process, from_forms: set[str]) -> Iterator[tuple[Element, dict[str, str]]]:
+    """Yield the gateways that lost the flow of an outcome which no form here lists, such as a national body's."""
+    rewritten = set(map(_condition, new.flows.values())) - set(map(_condition, old.flows.values()))
+    for flow in old.flows.values():
+        gateway, text = new.elements.get(flow.source), _condition(flow)
+        results = set(_RESULT.findall(text)) - from_forms
+        if not results or flow.id in new.flows or gateway is None or gateway.default_flow is None:
+            continue
+        default, values = new.flows[gateway.default_flow], re.findall(r'"[^"]*"', text)
+        candidates = rewritten | ({text} & {_condition(new.flows[one]) for one in gateway.outgoing})
+        is_named = any(results <= set(_RESULT.findall(one)) and all(v in one for v in values) for one in candidates)
+        if not is_named and default.target != flow.target:
+            same = default.name or new.elements[default.target].name or default.id
+            yield gateway, {"name": flow.name or text, "outcomes": f"`{same}`"}
+
+
+def _condition(flow: SequenceFlow) -> str:
+    return flow.condition.text if flow.condition else ""

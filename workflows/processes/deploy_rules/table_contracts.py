@@ -1,0 +1,158 @@
+"""Refuses a process whose decision tables the application could not evaluate."""
+
+from __future__ import annotations
+
+import json
+import random
+import re
+from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
+from difflib import get_close_matches
+from functools import lru_cache
+from typing import TYPE_CHECKING, Final
+
+from engine import GATE_RULES, Problem, Rule, Severity
+from workflows.processes.decision_tables.contracts import contracts_of
+from workflows.processes.decision_tables.evaluation import Table, compiled
+from workflows.processes.deploy_rules.table_inputs import TABLE_INPUT_MISSPELT, misspelt_table_inputs
+
+if TYPE_CHECKING:
+    from engine import Definitions, Grid, GridColumn, GridRule
+
+TABLE_MISSING: Final = Rule(
+    "table_missing",
+    "Expected the decision table `{name}` in the file `{name}.dmn`, but it is not there.",
+    "Import that file from the version in force, and keep its name and its decision ID.",
+)
+TABLE_INPUT: Final = Rule(
+    "table_unknown_input",
+    "Expected an input that the application gives this table, but rule {rule} reads `{name}`.",
+    "Use one of: {known}.",
+)
+TABLE_OUTPUT: Final = Rule(
+    "table_output_missing",
+    "Expected the result `{name}` of type {type} from every rule, but it is missing.",
+    "Keep this result column with its name and type, and fill it in for every rule.",
+)
+TABLE_FAILS: Final = Rule(
+    "table_fails",
+    "Expected a valid result, but the table gives none for {inputs}.",
+    "Try the table with these values. Check its hit policy, gaps and overlaps, and the values of its results.",
+)
+TABLE_RULES: Final = (TABLE_MISSING, TABLE_INPUT, TABLE_OUTPUT, TABLE_FAILS, TABLE_INPUT_MISSPELT)
+_OUTPUT_VALUE: Final = GATE_RULES["decision_output_value"]
+_OUTPUT_COLUMN: Final = GATE_RULES["decision_output_column"]
+DECISION_MISTAKES: Final = frozenset(
+    {
+        "decision_unknown_argument",
+        "decision_missing_argument",
+        "decision_surplus_argument",
+        "decision_unknown_function",
+        "decision_unknown_name",
+        _OUTPUT_VALUE.code,
+        _OUTPUT_COLUMN.code,
+    }
+)
+"""The engine's warnings about decisions that certainly give no result or a wrong one. They block a proposal."""
+_EXPLAIN_A_FAILURE: Final = DECISION_MISTAKES | {"decision_cell"}
+_SAMPLES: Final = 200
+_TEXT: Final = re.compile(r'"([^"\\]*)"')
+
+
+def table_contracts(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:
+    """Return the ways in which the tables of a file's processes do not fit the application or the process."""
+    keys = contracts_of(*(process.id for process in definitions.processes))
+    problems = [problem for key in keys for problem in contract_problems(key, resources.get(f"{key}.dmn", b""))]
+    return [*problems, *misspelt_table_inputs(definitions, resources)]
+
+
+@lru_cache(maxsize=32)
+def contract_problems(key: str, data: bytes) -> tuple[Problem, ...]:
+    """Return the ways in which a file breaks the contract of the table `key`.
+
+    A mistake is an error if the table fails on a sample, and otherwise a warning.
+    """
+    table = compiled(key, data)
+    file = f"{key}.dmn"
+    if table.grid is None:
+        return (TABLE_MISSING.problem(file=file, name=key),)
+    if errors := (*_input_problems(table, table.grid, file), *_output_problems(table, table.grid, file)):
+        return errors
+    mistakes = (*_misspelt_optional_outputs(table, table.grid, file), *_unknown_codes(table, table.grid, file))
+    inputs = _failing_inputs(table)
+    if inputs is None:
+        return mistakes
+    causes = [*(problem for problem in table.problems if problem.rule in _EXPLAIN_A_FAILURE), *mistakes]
+    errors = tuple(replace(problem, severity=Severity.ERROR) for problem in causes)
+    return errors or (TABLE_FAILS.problem(file=file, element_id=key, inputs=inputs),)
+
+
+def _failing_inputs(table: Table) -> str | None:
+    chance = random.Random(0)  # noqa: S311 - repeatable samples
+    for _ in range(_SAMPLES):
+        inputs = {name: chance.choice(expected.samples) for name, expected in table.contract.inputs.items()}
+        if table.hits(inputs) is None:
+            read = {name for names in table.names.values() for name in names} or inputs.keys()
+            return ", ".join(f"{name} = {json.dumps(value)}" for name, value in inputs.items() if name in read)
+    return None
+
+
+def _input_problems(table: Table, grid: Grid, file: str) -> Iterator[Problem]:
+    known = table.contract.inputs.keys()
+    for number, rule in enumerate(grid.rules, 1):
+        for name in sorted(table.names[rule.id] - known):
+            yield TABLE_INPUT.problem(file=file, element_id=rule.id, rule=number, name=name, known=", ".join(known))
+
+
+def _output_problems(table: Table, grid: Grid, file: str) -> Iterator[Problem]:
+    """Yield missing results. Where a column has another name instead, name that column."""
+    unread = _unread_columns(table, grid)
+    for name, kind in table.contract.outputs.items():
+        index = next((index for index, column in enumerate(grid.outputs) if column.text == name), None)
+        if index is None and unread:
+            (closest,) = get_close_matches(name, unread, n=1, cutoff=0)
+            yield replace(_column_problem(table, unread.pop(closest), file), severity=Severity.ERROR)
+            continue
+        lacking = [table.key]
+        if index is not None and grid.outputs[index].type in {kind, ""}:
+            lacking = [rule.id for rule in grid.rules if _cell(rule, index) in {"", "-", "null"}]
+        yield from (TABLE_OUTPUT.problem(file=file, element_id=place, name=name, type=kind) for place in lacking)
+
+
+def _misspelt_optional_outputs(table: Table, grid: Grid, file: str) -> Iterator[Problem]:
+    unread = _unread_columns(table, grid)
+    present = {column.text for column in grid.outputs}
+    for name in table.contract.optional_outputs:
+        if name not in present:
+            yield from (_column_problem(table, unread[text], file) for text in get_close_matches(name, unread, n=1))
+
+
+def _unknown_codes(table: Table, grid: Grid, file: str) -> Iterator[Problem]:
+    """Yield results that the application does not know, unless the column's own allowed values reveal them."""
+    reported = {problem.facts["text"] for problem in table.problems if problem.rule == _OUTPUT_VALUE.code}
+    for index, column in enumerate(grid.outputs):
+        codes = table.contract.meanings.get(column.text, {})
+        allowed = ", ".join(map(json.dumps, codes))
+        cells = [(rule.id, f"rule {number}", _cell(rule, index)) for number, rule in enumerate(grid.rules, 1)]
+        for element_id, place, cell in (*cells, (column.id, "a default output", column.otherwise)):
+            if codes and (code := _TEXT.fullmatch(cell)) and code[1] not in {*codes, *reported}:
+                yield _OUTPUT_VALUE.problem(
+                    file=file, element_id=element_id, place=place, text=code[1], allowed=allowed
+                )
+
+
+def _unread_columns(table: Table, grid: Grid) -> dict[str, GridColumn]:
+    return {column.text: column for column in grid.outputs if column.text not in {"", *_output_names(table)}}
+
+
+def _column_problem(table: Table, column: GridColumn, file: str) -> Problem:
+    allowed = ", ".join(_output_names(table))
+    return _OUTPUT_COLUMN.problem(file=file, element_id=column.id, text=column.text, allowed=allowed)
+
+
+def _output_names(table: Table) -> tuple[str, ...]:
+    return (*table.contract.outputs, *table.contract.optional_outputs)
+
+
+def _cell(rule: GridRule, index: int) -> str:
+    return rule.outputs[index] if index < len(rule.outputs) else ""

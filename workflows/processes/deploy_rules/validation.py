@@ -1,0 +1,398 @@
+"""What the deploy gate asks on top of the engine's own rules: known roles, known fields of forms, known handlers."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import replace
+from typing import TYPE_CHECKING, Final
+
+from engine import DefinitionRule, ElementKind, Problem, Rule, Severity
+from workflows.core.fiscal_years import to_common_year
+from workflows.organization.assignees import OWN_WORK, kinds_of, roles_at_values
+from workflows.organization.directory.vacancies import existing
+from workflows.organization.roles import WITHOUT_TASKS, find_role, is_added, role_of, split_group
+from workflows.processes.calendar_steps import CALENDAR_NAMES
+from workflows.processes.contracts import Contract
+from workflows.processes.cycle_dates import read_cycle_date
+from workflows.processes.deploy_rules.added_steps import STEP_ON_ONE_WAY
+from workflows.processes.deploy_rules.answer_roles import (
+    ANSWER_WITHOUT_ROLE,
+    OTHER_ANSWER_WITHOUT_ROLE,
+    ROLES_ALIKE,
+    answer_findings,
+)
+from workflows.processes.deploy_rules.blank_answers import ANSWER_MAY_BE_BLANK, blank_answers
+from workflows.processes.deploy_rules.decision_roles import ROLE_WITHOUT_AUTHORITY, decision_roles
+from workflows.processes.deploy_rules.declared_steps import DECLARED_STEP_RULES, DeclaredSteps
+from workflows.processes.deploy_rules.fixed_units import UNIT_FIXED, fixed_units
+from workflows.processes.deploy_rules.form_rules import (
+    FORM_FIELD_KEY,
+    FORM_FIELD_TWICE,
+    FORM_FIELD_TYPE,
+    FORM_SHAPE,
+    form_problems,
+    read_forms,
+)
+from workflows.processes.deploy_rules.lost_results import ANSWER_GONE, RESULT_GONE, answers_in
+from workflows.processes.deploy_rules.outcomes import (
+    OUTCOME_NOT_RECORDABLE,
+    OUTCOME_WITHOUT_WAY,
+    OUTCOMES_ALIKE,
+    Outcomes,
+)
+from workflows.processes.deploy_rules.required_steps import LAW_RULES
+from workflows.processes.deploy_rules.shared_results import (
+    ANSWERS_NOT_COLLECTED,
+    RESULT_SHARED,
+    not_collected,
+    shared_results,
+)
+from workflows.processes.deploy_rules.table_contracts import TABLE_RULES, table_contracts
+
+if TYPE_CHECKING:
+    from sqlalchemy.orm import Session
+
+    from engine import Definitions, Element, Expression, Process
+
+UNKNOWN_ROLE: Final = Rule(
+    "unknown_role",
+    "Expected a role of the table of roles, but found `{role}`.",
+    "Choose a role from the list; in the file it is written `role@unit`, with one of: {known}.",
+)
+UNKNOWN_OFFICE: Final = Rule(
+    "unknown_office",
+    "Expected a position that exists, but there is no `{role}` at `{unit}`: the task would reach nobody.",
+    "Choose the role and its unit from the lists.",
+)
+ROLE_NOT_THERE: Final = Rule(
+    "role_not_there",
+    "Expected a role that the unit of this step has, but it has no `{role_name}`: the task would reach nobody.",
+    "Choose its unit, or find an office by its name, beside the role. Or choose another role.",
+)
+ROLE_WITHOUT_TASKS: Final = Rule(
+    "role_without_tasks",
+    "Expected a role that does tasks, but `{role_name}` only reads the records of the system and has none.",
+    "Choose the role of those who do this work.",
+)
+NOBODY_MAY_TAKE_IT: Final = Rule(
+    "nobody_may_take_it",
+    "Expected a role or a person for this task, but it has none.",
+    "Choose who may take it.",
+)
+TASK_WITHOUT_FORM: Final = Rule(
+    "task_without_form",
+    "Expected a form for this task, but it has none.",
+    "Choose the form that the person fills in.",
+)
+STEP_OF_NOBODY: Final = Rule(
+    "step_of_nobody",
+    "Expected a kind of step that somebody or the system does, but this one has none: runs pass it at once.",
+    "Make it a task for somebody, or say what else it is.",
+    Severity.WARNING,
+)
+UNKNOWN_HANDLER: Final = Rule(
+    "unknown_handler",
+    "Expected a built-in type of work, but `{handler}` is not one.",
+    "Choose one of the kinds of work from the list; for a worker of your own, call it `external.{handler}`.",
+)
+UNKNOWN_DUE_STEP: Final = Rule(
+    "unknown_due_step",
+    "Expected a step of the cycle's calendar, but `{step}` is not one.",
+    "Use one of: {known}.",
+)
+BUDDHIST_YEAR: Final = Rule(
+    "buddhist_year",
+    "Expected a year of the common era, but {year} is one of the Buddhist era, centuries from now.",
+    "Write {common}.",
+)
+DOMAIN_RULES: Final = {
+    rule.code: rule
+    for rule in (
+        UNKNOWN_ROLE,
+        UNKNOWN_OFFICE,
+        ROLE_NOT_THERE,
+        ROLE_WITHOUT_TASKS,
+        ROLE_WITHOUT_AUTHORITY,
+        OUTCOMES_ALIKE,
+        OUTCOME_WITHOUT_WAY,
+        OUTCOME_NOT_RECORDABLE,
+        ROLES_ALIKE,
+        NOBODY_MAY_TAKE_IT,
+        ANSWER_WITHOUT_ROLE,
+        OTHER_ANSWER_WITHOUT_ROLE,
+        TASK_WITHOUT_FORM,
+        STEP_OF_NOBODY,
+        FORM_SHAPE,
+        FORM_FIELD_TYPE,
+        FORM_FIELD_KEY,
+        FORM_FIELD_TWICE,
+        UNKNOWN_HANDLER,
+        UNKNOWN_DUE_STEP,
+        BUDDHIST_YEAR,
+        *LAW_RULES,
+        *TABLE_RULES,
+        *DECLARED_STEP_RULES,
+        STEP_ON_ONE_WAY,
+        UNIT_FIXED,
+        RESULT_GONE,
+        ANSWER_GONE,
+        RESULT_SHARED,
+        ANSWERS_NOT_COLLECTED,
+        ANSWER_MAY_BE_BLANK,
+    )
+}
+"""Rule by code: for pages that say it in Thai."""
+NOT_APPROVED: Final = frozenset(
+    rule.code
+    for rule in (OUTCOME_WITHOUT_WAY, OUTCOME_NOT_RECORDABLE, ROLES_ALIKE, RESULT_GONE, ROLE_WITHOUT_AUTHORITY)
+)
+"""Warnings of what runs, but cannot do what it says: no proposal passes with them."""
+
+_BUDDHIST = re.compile(r"(?<!\d)(2[4-6]\d\d)-\d\d-\d\d|\bdate\(\s*(2[4-6]\d\d)\s*,", re.ASCII)
+_GROUP = re.compile(r"\"([^\"@]*)@[^\"]*\"|'([^'@]*)@[^']*'")
+_WHOLE_GROUP = re.compile(r'(?<!\+)(?<!\+ )"([^"@]+@[^"]+)"(?!\s*\+)')
+_ONLY_TEXTS = re.compile(r'[\s\[]*"[^"]*"(?:\s*,\s*"[^"]*")*[\s\]]*')
+
+
+def definition_rules(
+    *, roles: Collection[str], handlers: Collection[str], contracts: Mapping[str, Contract] | None = None
+) -> tuple[DefinitionRule, ...]:
+    """Return the domain's rules over these roles, handler types and contracts of shipped processes."""
+    known = (KnownRoles(roles), KnownForms(), KnownHandlers(handlers), table_contracts, DeclaredSteps(contracts or {}))
+    authority = (roles_that_are_there, decision_roles, fixed_units, outcomes_told_apart)
+    return (
+        *known,
+        *authority,
+        results_kept_apart,
+        compared_answers_are_given,
+        steps_of_nobody,
+        known_due_steps,
+        common_era,
+    )
+
+
+class KnownRoles:
+    """A candidate group is `role@UNIT`; its role must be one of the table of roles."""
+
+    def __init__(self, roles: Collection[str]) -> None:
+        self._roles = frozenset(roles)
+
+    def __call__(self, definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:  # noqa: ARG002
+        """Return the unknown roles of a file."""
+        problems: list[Problem] = []
+        for element in _elements(definitions):
+            named = {role for text in _texts(element) for role in _roles_in(text)}
+            unknown = {role for role in named - self._roles if not is_added(role)}  # `added_roles` checks the rest
+            readers = sorted(named & WITHOUT_TASKS)
+            problems += [_problem(definitions, element, ROLE_WITHOUT_TASKS, role_name=role) for role in readers]
+            problems += [
+                self._unknown(definitions, element, role) for role in (*sorted(unknown), *_without_unit(element))
+            ]
+            settings = element.user_task
+            if settings is not None and settings.assignee is None:
+                groups = settings.candidate_groups
+                nobody = [(NOBODY_MAY_TAKE_IT, {})] if groups is None else answer_findings(_feel(groups))
+                problems += [_problem(definitions, element, rule, **facts) for rule, facts in nobody]
+        return problems
+
+    def _unknown(self, definitions: Definitions, element: Element, role: str) -> Problem:
+        """Name all roles: their list is ours, and is not shortened as what a file says is."""
+        known = ", ".join(sorted(self._roles))
+        problem = _problem(definitions, element, UNKNOWN_ROLE, role=role, known=known)
+        return replace(problem, remedy=UNKNOWN_ROLE.remedy.format(known=known), facts={**problem.facts, "known": known})
+
+
+def known_offices(session: Session, file: str, process: Process, _in_force: Process | None) -> Sequence[Problem]:
+    """A role at a unit that the diagram itself names is a position of the organisation (engine.ChangeRule)."""
+    named = [
+        (element, group)
+        for element in process.elements.values()
+        for text in _texts(element)
+        for group in _WHOLE_GROUP.findall(text)
+        if find_role(split_group(group)[0]) is not None
+    ]
+    there = existing(session, {group for _element, group in named}) if named else set()
+    return [
+        UNKNOWN_OFFICE.problem(element_id=element.id, file=file, line=element.line, role=role, unit=unit)
+        for element, group in named
+        if group not in there
+        for role, unit in [split_group(group)]
+    ]
+
+
+def roles_that_are_there(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:  # noqa: ARG001
+    """A role at the unit of the run, or at the office of a matter, is one that units of this kind have."""
+    problems = []
+    for process in definitions.processes:
+        kinds = kinds_of(process)
+        problems += [
+            _problem(definitions, element, ROLE_NOT_THERE, role_name=role)
+            for element, role, value in roles_at_values(process)
+            if role_of(role).level is not kinds[value] and not _has_its_own(process, element, value)
+        ]
+    return problems
+
+
+def _has_its_own(process: Process, element: Element, value: str) -> bool:
+    """Tell whether a step, or a part of the process around it, gives a value another meaning than the run's."""
+    several = element.multi_instance
+    if any(one.target == value for one in element.inputs) or (several is not None and several.input_element == value):
+        return True
+    return element.scope in process.elements and _has_its_own(process, process.elements[element.scope], value)
+
+
+def outcomes_of(process: Process, resources: Mapping[str, bytes]) -> Outcomes:
+    """Return the outcomes of a process's tasks, given its forms and decision tables."""
+    tables = "".join(content.decode(errors="replace") for name, content in resources.items() if name.endswith(".dmn"))
+    return Outcomes(process, read_forms(resources), tables)
+
+
+def outcomes_told_apart(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:
+    """What somebody chooses to finish a task makes a difference to what follows."""
+    problems = []
+    for process in definitions.processes:
+        outcomes = outcomes_of(process, resources)
+        problems += [
+            _problem(definitions, element, rule, **facts)
+            for element in process.elements.values()
+            for rule, facts in outcomes.findings(element)
+        ]
+    return problems
+
+
+def results_kept_apart(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:
+    """Steps that are open side by side give results of their own."""
+    answers = {name: set(answers_in(form)) for name, form in read_forms(resources).items()}
+    return [
+        _problem(definitions, step, RESULT_SHARED, other=other, value="`, `".join(names))
+        for process in definitions.processes
+        for step, other, names in shared_results(process, answers)
+    ] + [
+        _problem(definitions, step, ANSWERS_NOT_COLLECTED, value="`, `".join(names))
+        for process in definitions.processes
+        for step, names in not_collected(process, answers)
+    ]
+
+
+def compared_answers_are_given(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:
+    """An answer that a condition or a table compares cannot be left blank."""
+    forms = read_forms(resources)
+    return [
+        _problem(definitions, step, ANSWER_MAY_BE_BLANK, name=label, other=reader)
+        for process in definitions.processes
+        for step, label, reader in blank_answers(process, forms, resources)
+    ]
+
+
+class KnownForms:
+    """A task has a form, and the form uses only the fields that pages can show; that it is there, the engine asks."""
+
+    def __call__(self, definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:
+        """Return tasks without form, and fields that are not of the subset."""
+        problems: list[Problem] = []
+        forms = read_forms(resources)
+        used: dict[str, Element] = {}
+        for element in _elements(definitions):
+            if element.user_task is None:
+                continue
+            form_id = element.user_task.form_id
+            if form_id is None:
+                if element.user_task.form_key is None:  # else the engine refuses a form of another system
+                    problems.append(_problem(definitions, element, TASK_WITHOUT_FORM))
+            elif form_id in forms:
+                used.setdefault(form_id, element)
+        for form_id, element in used.items():
+            problems += [
+                _problem(definitions, element, rule, form=form_id, **facts)
+                for rule, facts in form_problems(forms[form_id])
+            ]
+        return problems
+
+
+class KnownHandlers:
+    """A service task's type is one that the product does, or says that a worker of the office does it."""
+
+    def __init__(self, handlers: Collection[str]) -> None:
+        self._handlers = frozenset(handlers)
+
+    def __call__(self, definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:  # noqa: ARG002
+        """Return the unknown handlers of a file."""
+        return [
+            _problem(definitions, element, UNKNOWN_HANDLER, handler=element.work.type.text)
+            for element in _elements(definitions)
+            if element.work is not None and not element.work.type.is_feel
+            if element.work.type.text not in self._handlers and not element.work.type.text.startswith(OWN_WORK)
+        ]
+
+
+def steps_of_nobody(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:  # noqa: ARG001
+    """A step says who or what does it; editors that only draw leave that open."""
+    elements = _elements(definitions)
+    return [_problem(definitions, one, STEP_OF_NOBODY) for one in elements if one.kind is ElementKind.TASK]
+
+
+def known_due_steps(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:  # noqa: ARG001
+    """A due date `cycle:<step>`, or days before or after it, names a step of the calendar."""
+    problems = []
+    for element in _elements(definitions):
+        due = element.user_task.due_date if element.user_task is not None else None
+        text = due.text.strip().strip('"') if due is not None else ""
+        named = read_cycle_date(text)
+        if named is not None and named.step not in CALENDAR_NAMES:
+            known = ", ".join(CALENDAR_NAMES)
+            problems.append(_problem(definitions, element, UNKNOWN_DUE_STEP, step=text, known=known))
+    return problems
+
+
+def common_era(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:  # noqa: ARG001
+    """A timer or due date says its year as the common era counts, by which the engine's calendar goes."""
+    problems = []
+    for element in _elements(definitions):
+        timers = [event.timer for event in element.events if event.timer is not None]
+        said = [text for timer in timers for text in (timer.value, timer.until)]
+        said.append(element.user_task.due_date if element.user_task is not None else None)
+        found = {int(first or second) for text in said if text for first, second in _BUDDHIST.findall(text.text)}
+        problems += [
+            _problem(definitions, element, BUDDHIST_YEAR, year=str(year), common=str(to_common_year(year)))
+            for year in sorted(found)
+        ]
+    return problems
+
+
+def _elements(definitions: Definitions) -> Iterator[Element]:
+    for process in definitions.processes:
+        yield from process.elements.values()
+
+
+def _texts(element: Element) -> Iterator[str]:
+    settings = element.user_task
+    if settings is not None and settings.candidate_groups is not None:
+        groups = settings.candidate_groups
+        yield groups.text if groups.is_feel else ",".join(f'"{name.strip()}"' for name in groups.text.split(","))
+    if element.call is not None:
+        yield from (_feel(mapping.source) for mapping in element.inputs)
+
+
+def _without_unit(element: Element) -> list[str]:
+    """Return the candidate groups that are written out and name no unit."""
+    groups = element.user_task.candidate_groups if element.user_task is not None else None
+    if groups is None:
+        return []
+    if groups.is_feel:
+        names = re.findall(r'"([^"]*)"', groups.text) if _ONLY_TEXTS.fullmatch(groups.text) else []
+    else:
+        names = [name.strip() for name in groups.text.split(",")]
+    return [name for name in names if name and not name.partition("@")[2]]
+
+
+def _feel(expression: Expression) -> str:
+    return expression.text if expression.is_feel else ""
+
+
+def _roles_in(text: str) -> set[str]:
+    return {first or second for first, second in _GROUP.findall(text)} - {""}
+
+
+def _problem(definitions: Definitions, element: Element, rule: Rule, **facts: str) -> Problem:
+    return rule.problem(element_id=element.id, file=definitions.file, line=element.line, **facts)

@@ -1,0 +1,89 @@
+"""Deploys a shipped process, or offers it as a draft where the office has customised the version in force."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Final
+
+from engine import SYSTEM, Actor, DraftState
+from workflows.core.process_ids import SHIPPED
+from workflows.processes import definitions
+from workflows.processes.shipped.history import Files, Update, mark_shipped, updates_of, version_in_force
+
+if TYPE_CHECKING:
+    from engine import Deployment, Draft, ProcessDefinition, ProcessEngine, UnitOfWork
+
+_TITLE: Final = "รุ่นใหม่ที่มากับระบบ: {name:.150}"
+
+
+@dataclass(frozen=True, slots=True)
+class Kept:
+    """The office's version stays in force. `draft` is None if the shipped release has nothing to add to it."""
+
+    definition: ProcessDefinition
+    draft: Draft | None = None
+    is_new_draft: bool = False
+    conflicts: tuple[str, ...] = ()  # element ids and file names
+
+
+def upgrade_all(
+    engine: ProcessEngine, *, actor: Actor = SYSTEM, on_draft: Callable[[UnitOfWork, Draft], None] | None = None
+) -> list[Deployment | Kept]:
+    """Upgrade all shipped processes in one transaction, and call `on_draft` in it for each new draft."""
+    with engine.unit_of_work(actor) as uow:
+        results = [upgrade(uow, process_id, files) for process_id, files in _shipped()]
+        for result in results:
+            if on_draft and isinstance(result, Kept) and result.draft and result.is_new_draft:
+                on_draft(uow, result.draft)
+        return results
+
+
+def customised_versions(uow: UnitOfWork) -> list[ProcessDefinition]:
+    """Return the office's own versions of shipped processes that are in force."""
+    found = ((version_in_force(uow, key, updates_of(uow, key)), files) for key, files in _shipped())
+    return [one.definition for one, files in found if one and one.is_customised and one.files != files]
+
+
+def deploy_if_missing(uow: UnitOfWork, process_id: str, files_of: Callable[[str], Files]) -> bool:
+    """Deploy a shipped process that has no version yet, and return whether it was missing."""
+    if uow.deployments.find(process_id=process_id, limit=1):
+        return False
+    upgrade(uow, process_id, files_of(process_id))
+    return True
+
+
+def upgrade(uow: UnitOfWork, process_id: str, release: Files) -> Deployment | Kept:
+    """Deploy a shipped release unless the version in force is customised. Each release is offered only once."""
+    uow.deployments.lock()
+    updates = updates_of(uow, process_id)
+    current = version_in_force(uow, process_id, updates)
+    if current is None or not current.is_customised or current.files == release:
+        _discard_untouched(uow, updates)
+        deployment = uow.deployments.deploy(release)
+        for definition in deployment.definitions:
+            mark_shipped(uow, definition)
+        return deployment
+    kept = current.definition
+    _discard_untouched(uow, [one for one in updates if one.release != release])
+    if current.release == release:
+        return Kept(kept)
+    offered = next((one.draft for one in updates if one.release == release), None)
+    draft = offered or uow.proposals.offer_update(
+        kept.id, release, ancestor=current.release, title=_TITLE.format(name=kept.name or kept.key)
+    )
+    unmerged = uow.proposals.overtaken(draft.id) if draft else None
+    conflicts = (*unmerged.parts, *unmerged.whole_files) if unmerged else ()
+    return Kept(kept, draft, is_new_draft=draft is not offered, conflicts=conflicts)
+
+
+def _shipped() -> Iterator[tuple[str, Files]]:
+    for process_id in SHIPPED:
+        yield process_id, definitions.bundle(process_id)
+
+
+def _discard_untouched(uow: UnitOfWork, outdated: Sequence[Update]) -> None:
+    for draft in (one.draft for one in outdated if one.draft.state is DraftState.EDITING):
+        actors = {event.actor for event in uow.drafts.events(draft.id)}
+        if actors == {draft.created_by} and not uow.drafts.editors(draft.id):
+            uow.drafts.discard(draft.id, revision=draft.revision)

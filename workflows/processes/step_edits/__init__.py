@@ -1,0 +1,22 @@
+"""Common edits of a draft, each as one function of its files: insert a step or an approval, and remove a step."""
+
+from workflows.processes.step_edits.assignees import role_levels, same_assignee
+from workflows.processes.step_edits.edit import Edit, StepEditRefused, unused_forms
+from workflows.processes.step_edits.insertion import MAX_DAYS, MAX_NAME, NewStep, insert_step
+from workflows.processes.step_edits.outline import CORRECTION, Outline
+from workflows.processes.step_edits.removal import remove_step
+
+__all__ = [
+    "CORRECTION",
+    "MAX_DAYS",
+    "MAX_NAME",
+    "Edit",
+    "NewStep",
+    "Outline",
+    "StepEditRefused",
+    "insert_step",
+    "remove_step",
+    "role_levels",
+    "same_assignee",
+    "unused_forms",
+]

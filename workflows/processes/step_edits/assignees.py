@@ -1,0 +1,61 @@
+"""Which roles can do a new step at a place in a process, and how the diagram names their position."""
+
+from __future__ import annotations
+
+import re
+from typing import Final
+
+from workflows.organization.assignees import AT_LEVEL, BOTH_LEVELS, FEATURE_PROCESSES, OFFICE, PLANNING, UNIT, kinds_of
+from workflows.organization.geography import NATION
+from workflows.organization.roles import IN_PROVINCES, WITHOUT_TASKS, UnitKind, find_role
+from workflows.processes.step_edits.edit import StepEditRefused
+from workflows.processes.step_edits.outline import Outline
+
+_POSITION: Final = re.compile(r'"(\w+)(@[\w-]+"|@"\s*\+\s*[\w.]+)')
+
+
+def role_levels(outline: Outline) -> dict[UnitKind, str]:
+    """Return the kinds of units whose roles can work here, each with a template of their candidate group."""
+    process, levels = outline.process, dict[UnitKind, str]()
+    kinds = kinds_of(process)
+    for one in (outline.step, *process.elements.values()):
+        groups = one.user_task.candidate_groups if one.user_task and one.scope == outline.step.scope else None
+        if groups is not None and one.multi_instance is None:
+            found = _POSITION.fullmatch(groups.text.strip() if groups.is_feel else f'"{groups.text}"')
+            if found and (role := find_role(found[1])):
+                levels.setdefault(role.level, found[2])
+    levels |= {kind: f'@" + {value}' for value, kind in kinds.items() if kind is not None}
+    if process.id not in {*PLANNING, *FEATURE_PROCESSES}:
+        if kinds[UNIT] is None:
+            for kind in (UnitKind.PROVINCE, UnitKind.CLUSTER, UnitKind.REGION):
+                levels.setdefault(kind, f'@" + {UNIT}')
+        if kinds[OFFICE] is None and kinds[UNIT] in (None, UnitKind.PROVINCE):
+            for kind in IN_PROVINCES:
+                levels.setdefault(kind, f'@" + {OFFICE}')
+    levels[UnitKind.NATION] = f'@{NATION}"'
+    templates = {kind: f'="{{role}}{unit}' for kind, unit in levels.items()}
+    if process.id in BOTH_LEVELS:
+        shared = dict.fromkeys((UnitKind.PROVINCE, UnitKind.CLUSTER), AT_LEVEL)
+        return shared | {kind: template for kind, template in templates.items() if kind not in shared}
+    return templates
+
+
+def same_assignee(outline: Outline) -> str:
+    """Return who does the selected step. The result is empty if that depends on the step's own loop."""
+    step = outline.step
+    groups = step.user_task.candidate_groups if step.user_task and step.multi_instance is None else None
+    return "" if groups is None else f"={groups.text}" if groups.is_feel else groups.text
+
+
+def assignee(outline: Outline, code: str) -> str:
+    """Return the candidate group for a role. Without a role, it is that of the selected step.
+
+    Raises:
+        StepEditRefused: The role cannot work here.
+    """
+    if not code and (same := same_assignee(outline)):
+        return same
+    role, levels = find_role(code), role_levels(outline)
+    if role is None or code in WITHOUT_TASKS or role.level not in levels:
+        raise StepEditRefused(f"Expected a role that can work in this process, but got {code!r}.", field="role")
+    return levels[role.level].format(role=code, level=role.level)

@@ -1,0 +1,122 @@
+"""Inserts a step or an approval, complete with its form, gateway and return flow."""
+
+from __future__ import annotations
+
+import hashlib
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from itertools import count
+from typing import Final
+
+from engine import ChangeRefused, DiagramSteps, Step
+from workflows.organization.assignees import role_at_level
+from workflows.organization.positions.lane_roles import role_named
+from workflows.organization.positions.role_names import SHIPPED, RoleNames
+from workflows.processes.deploy_rules.lost_results import names_read
+from workflows.processes.step_edits import templates
+from workflows.processes.step_edits.assignees import assignee, same_assignee
+from workflows.processes.step_edits.edit import Edit, StepEditRefused
+from workflows.processes.step_edits.outline import CORRECTION, Outline
+
+MAX_NAME: Final = 255
+MAX_DAYS: Final = 999
+_DEFAULT_DUE: Final = "working-days:5"
+_DUE: Final = re.compile(r"(?:working|calendar)-days:[1-9][0-9]{0,2}|cycle:\w+", re.ASCII)
+_NOT_XML: Final = re.compile("[\x00-\x1f\ud800-\udfff\ufffe\uffff]")
+
+
+@dataclass(frozen=True, slots=True)
+class NewStep:
+    """The settings of a step to insert."""
+
+    name: str
+    role: str = ""  # empty for whoever does the selected step
+    due: str = _DEFAULT_DUE  # `working-days:N`, `calendar-days:N`, `cycle:STEP`, or empty for none
+    approval: bool = False
+    return_to: str = ""  # the ID of a task, `CORRECTION`, or empty for the recommended task
+
+
+def insert_step(
+    files: Mapping[str, bytes],
+    file: str,
+    new: NewStep,
+    *,
+    before: str = "",
+    after: str = "",
+    names: RoleNames = SHIPPED,
+) -> Edit:
+    """Insert a step before or after another one in the diagram `file`. `names` is used to find the role's lane.
+
+    Raises:
+        ChangeRefused: Nothing can be inserted there.
+        StepEditRefused: A setting of the new step is not valid.
+    """
+    outline = Outline(files, file, before or after)
+    name = " ".join(new.name.split())
+    if not 0 < len(name) <= MAX_NAME or _NOT_XML.search(name):
+        raise StepEditRefused(f"Expected a name of 1 to {MAX_NAME} printable characters.", field="name")
+    if new.due and not _DUE.fullmatch(new.due):
+        raise StepEditRefused(f"Expected a due date such as {_DEFAULT_DUE}, but got {new.due!r}.", field="due")
+    who = assignee(outline, new.role)
+    if before and _is_found_by_step(outline, who):
+        raise ChangeRefused(why="too_early")
+    flows = [flow.id for flow in outline.flows(before=bool(before), approval=new.approval)]
+    diagram, forms = DiagramSteps(files[file], file), dict[str, bytes]()
+
+    def add(places: Sequence[str], title: str, group: str, due: str, *, approval: bool) -> tuple[str, str]:
+        key = _unused_key("approval" if approval else "step", {**files, **forms}, file, title)
+        forms[f"{key}.form"] = templates.form(key, approval=approval)
+        fragment, lane = templates.fragment(key, approval=approval), _lane(diagram, outline.step.id, group, names)
+        task = diagram.insert(fragment, places[0], name=title, lane=lane, joining=places[1:])
+        diagram.assign(task, "role", group)
+        diagram.assign(task, "due", due and f'="{due}"')
+        return task, key
+
+    task, result = add(flows or [after], name, who, new.due, approval=new.approval)
+    if new.approval:
+        target = _return_target(outline, new.return_to, before=bool(before))
+        gateway = _step(diagram, task).ways[0].target
+        back = diagram.connect(gateway, task if target == CORRECTION else target)
+        diagram.decide(back, f'={result}.outcome = "return"')
+        diagram.rename(back, templates.RETURN)
+        if target == CORRECTION:
+            add([back], templates.CORRECT, same_assignee(outline) or who, _DEFAULT_DUE, approval=False)
+    return Edit(files, {file: diagram.written(), **forms}, task)
+
+
+def _is_found_by_step(outline: Outline, group: str) -> bool:
+    """Return whether a candidate group reads a result that only the selected service task gives."""
+    step = outline.step
+    others = (other for other in outline.process.elements.values() if other.id != step.id)
+    results = {output.target for output in step.outputs} - {
+        output.target for other in others for output in other.outputs
+    }
+    return step.work is not None and not results.isdisjoint(names_read(group.removeprefix("=")))
+
+
+def _return_target(outline: Outline, wanted: str, *, before: bool) -> str:
+    targets = outline.return_targets(before=before)
+    if wanted and wanted not in targets:
+        raise StepEditRefused(f"Expected a return to one of {targets}, but got {wanted!r}.", field="return_to")
+    return wanted or targets[0]
+
+
+def _lane(diagram: DiagramSteps, selected: str, group: str, names: RoleNames) -> str:
+    """Return the name of the role's lane, which may be new. Lanes that are not named after roles are left alone."""
+    own, role = _step(diagram, selected).lane, role_at_level(group) or group.lstrip('="').partition("@")[0]
+    lanes = {role_named(lane, names): lane for lane in diagram.inner_lanes()}
+    if not own or role not in names.roles or not any(lanes):
+        return own
+    used = (one.lane for one in diagram.steps() if one.lane and one.settings.get("role") == group)
+    return lanes.get(role) or next(used, names.roles[role].name_th)
+
+
+def _step(diagram: DiagramSteps, step: str) -> Step:
+    return next(one for one in diagram.steps() if one.id == step)
+
+
+def _unused_key(stem: str, files: Mapping[str, bytes], file: str, name: str) -> str:
+    """Return a name for a form and a variable. The hash keeps apart what two people insert at the same time."""
+    keys = (f"{stem}_{hashlib.sha256(files[file] + f'{name}{n}'.encode()).hexdigest()[:6]}" for n in count())
+    return next(key for key in keys if not any(key.encode() in content for content in files.values()))

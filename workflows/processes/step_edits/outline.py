@@ -1,0 +1,146 @@
+"""The surroundings of a step: its decision gateway, the flows before and after it, and where a return can lead."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from engine import ChangeRefused, DiagramSteps, Element, ElementKind, SequenceFlow, walk_from
+from workflows.processes.deploy_rules.added_steps import repeating_flows
+from workflows.processes.deploy_rules.lost_results import Given, names_read
+from workflows.processes.deploy_rules.paths import Ways
+
+CORRECTION: Final = "+"
+"""As `return_to`, this adds a correction step that leads back to the approval."""
+_JOINS: Final = frozenset({ElementKind.PARALLEL_GATEWAY, ElementKind.INCLUSIVE_GATEWAY, ElementKind.COMPLEX_GATEWAY})
+_EVENT_STEPS: Final = frozenset(
+    {ElementKind.SEND_TASK, ElementKind.RECEIVE_TASK, ElementKind.EVENT_BASED_GATEWAY, ElementKind.BOUNDARY_EVENT}
+)
+_OUTCOME: Final = re.compile(r"outcome\b")
+
+
+@dataclass(frozen=True, slots=True)
+class Decision:
+    """The gateway that branches on a task's outcome, and the automatic steps that store the outcome before it."""
+
+    gateway: Element
+    onward: SequenceFlow
+    others: Sequence[SequenceFlow]
+    recorders: Sequence[str]
+
+
+class Outline:
+    """A selected step in its process. An unknown file or step raises `ChangeRefused`."""
+
+    def __init__(self, files: Mapping[str, bytes], file: str, step: str) -> None:
+        processes = DiagramSteps(files[file], file).parsed().processes if file in files else ()
+        process = next((one for one in processes if step in one.elements), None)
+        if process is None:
+            raise ChangeRefused(why="unknown")
+        self.process, self.step = process, process.elements[step]
+        self._results = Given(process, files).outwards
+        self._ways = Ways(process)
+        self._earlier = self._ways.reached(self._ways.leaving(step))
+
+    def decision(self, task: Element) -> Decision | None:
+        """Return the gateway that only this task leads to and that branches on its outcome."""
+        results, recorders, last = self._results[task.id], list[str](), task
+        while task.user_task is not None and len(last.outgoing) == 1:
+            last = self.process.elements[self.process.flows[last.outgoing[0]].target]
+            if len(last.incoming) != 1:
+                break
+            if last.kind is ElementKind.EXCLUSIVE_GATEWAY:
+                flows = [self.process.flows[flow] for flow in last.outgoing]
+                read = {name.partition(".")[0] for flow in flows for name in names_read(_condition(flow) or "true")}
+                if not read <= results or not any(_OUTCOME.search(_condition(flow)) for flow in flows):
+                    break
+                onward = self._onward(task, last, flows)
+                return Decision(last, onward, [flow for flow in flows if flow is not onward], recorders)
+            if last.kind is not ElementKind.SERVICE_TASK:
+                break
+            if any(names_read(one.source.text) & results for one in last.inputs):
+                recorders.append(last.id)
+        return None
+
+    def flows(self, *, before: bool, approval: bool) -> list[SequenceFlow]:
+        """Return the flows that will lead to a new step. The list is empty after a step that leads nowhere yet.
+
+        A plain step is done once, while an approval is also needed when corrected work comes back.
+
+        Raises:
+            ChangeRefused: There is no single place on that side of the step.
+        """
+        flows = self._incoming(approval=approval) if before else self._outgoing()
+        if any(self.process.elements[flow.source].kind is ElementKind.EVENT_BASED_GATEWAY for flow in flows):
+            raise ChangeRefused(why="start")
+        return flows
+
+    def return_targets(self, *, before: bool) -> list[str]:
+        """Return the tasks to which a new approval can return the work, with the recommended one first.
+
+        One that repeats a decision or an automatic step is recommended only if the adjacent decision does the same.
+        """
+        elements = self.process.elements
+
+        def preceding(step: str) -> list[str]:
+            return list(filter(self._can_repeat, (self.process.flows[f].source for f in elements[step].incoming)))
+
+        flows = self.flows(before=before, approval=True)
+        sources = list(filter(self._can_repeat, [flow.source for flow in flows] or [self.step.id]))
+        tasks = [one for one in walk_from(sources, preceding) if elements[one].user_task is not None]
+        tasks = [one for one in tasks if one not in {flow.target for flow in flows}]
+        earlier = [one for one in tasks if one in self._earlier]
+        previous = filter(None, (self.decision(elements[one]) for one in earlier))
+        adjacent = (one for one in previous if one.gateway.id in {*sources, *(flow.target for flow in flows)})
+        decisions = filter(None, (self.decision(self.step), *adjacent))
+        usual = [flow.target for one in decisions for flow in one.others if '"return"' in _condition(flow)]
+        nearest = walk_from(sources, lambda one: preceding(one) if elements[one].kind.endswith("Gateway") else ())
+        direct = [one for one in nearest if one in earlier and not self.decision(elements[one])]
+        return list(dict.fromkeys((*(one for one in usual if one in tasks), *direct, CORRECTION, *earlier)))
+
+    def _can_repeat(self, step: str) -> bool:
+        """Return whether returned work can pass a step again without getting stuck, splitting or being sent twice."""
+        one = self.process.elements[step]
+        if one.kind in _JOINS | _EVENT_STEPS or any(event.kind != "timer" for event in one.events):
+            return False
+        always = any(flow != one.default_flow and not _condition(self.process.flows[flow]) for flow in one.outgoing)
+        return one.kind is ElementKind.EXCLUSIVE_GATEWAY or not (always and len(one.outgoing) > 1)
+
+    def _incoming(self, *, approval: bool) -> list[SequenceFlow]:
+        flows = [self.process.flows[flow] for flow in self.step.incoming]
+        if not flows or (self.step.kind in _JOINS and len(flows) > 1):
+            raise ChangeRefused(why="join" if flows else "start")
+        first = [flow for flow in flows if flow.source in self._earlier] or flows
+        again = repeating_flows(self._ways, self.step.id) if approval else []
+        return [*first, *(flow for flow in again if flow not in first)]
+
+    def _outgoing(self) -> list[SequenceFlow]:
+        if self.step.kind is ElementKind.END_EVENT or len(self.step.outgoing) > 1:
+            raise ChangeRefused(why="several" if self.step.outgoing else "end")
+        decision = self.decision(self.step)
+        if decision is not None:
+            return [decision.onward]
+        flows = [self.process.flows[flow] for flow in self.step.outgoing]
+        # A message that ends the step and leads to the same place is another way in which its work gets done.
+        events = (self.process.elements[event] for event in self.step.boundary)
+        ending = (event for event in events if event.interrupting and event.event_kind == "message")
+        others = (self.process.flows[flow] for event in ending for flow in event.outgoing)
+        return [*flows, *(other for other in others if flows and other.target == flows[0].target)]
+
+    def _onward(self, task: Element, gateway: Element, flows: Sequence[SequenceFlow]) -> SequenceFlow:
+        """Choose the flow of approved work: it does not have to come back, and it says so or is the default."""
+        ending = self._ways.leading_to(self._ways.ends(), self._ways.leaving(task.id))
+        return max(
+            flows,
+            key=lambda flow: (
+                flow.target in ending,
+                bool(re.search(r'(?<!!)=\s*"(approve|sign)"', _condition(flow))),
+                flow.id == gateway.default_flow,
+            ),
+        )
+
+
+def _condition(flow: SequenceFlow) -> str:
+    return flow.condition.text if flow.condition is not None else ""

@@ -1,1 +1,0 @@
-"""Calculates the deadline impact of drafts and the latest safe dates of plans. See docs/deadline-impact.md."""

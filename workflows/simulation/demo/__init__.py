@@ -1,0 +1,1 @@
+"""These modules create the invented data of the demo installation."""

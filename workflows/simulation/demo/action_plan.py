@@ -1,0 +1,85 @@
+"""Demo data: Lampang's action plan, whose proposals are waiting to be ranked."""
+
+from __future__ import annotations
+
+import datetime as dt
+from dataclasses import replace
+from typing import Final
+
+from engine import ProcessEngine, TaskFilter, UnitOfWork
+from workflows.budget.action_plans.process.opening import action_cycle, open_action_plans
+from workflows.budget.action_plans.proposals.copy_projects import pick
+from workflows.budget.action_plans.rules.checks import checks_of
+from workflows.budget.action_plans.rules.overrides import override
+from workflows.core.money import MILLION_BAHT
+from workflows.install import units_for_cycle
+from workflows.organization.structure.installation_scope import planner_of
+from workflows.plans.content.objects.annual_values import Evidence, Request
+from workflows.plans.content.objects.kinds import Activity, Body, Project
+from workflows.plans.content.objects.rule_facts import Facts, Works
+from workflows.plans.content.objects.tree import Item
+from workflows.plans.content.storage.cache import content_of
+from workflows.plans.content.storage.working_copy import writing
+from workflows.plans.editions.lifecycle import get_document
+from workflows.simulation.demo.data_catalogue import UNIT
+from workflows.simulation.replay.fy2570 import NESDC
+from workflows.simulation.replay.people import office_holder
+from workflows.simulation.replay.sample_plans import Invented, Round, Said, invented_uid, said_in
+
+_YEAR: Final = 2571
+KEY: Final = f"{action_cycle(_YEAR).code}/{UNIT}"
+
+
+def add_action_plan(engine: ProcessEngine, now: dt.datetime) -> None:
+    """Open the action plan, and let the planner enter its proposals."""
+    data = said_in(f"{UNIT}-annual")
+    with engine.unit_of_work(office_holder(engine, NESDC, now).actor) as uow:
+        units = units_for_cycle(uow.session, [UNIT], now)
+        open_action_plans(uow, _YEAR, units, envelopes={UNIT: data["envelope"] * MILLION_BAHT})
+    with engine.unit_of_work(office_holder(engine, planner_of(UNIT), now).actor) as uow:
+        propose(uow, KEY, data["proposals"])
+        _override(uow, data["proposals"])
+        (call,) = uow.tasks.find(TaskFilter(business_key=KEY, element_id="call"))
+        uow.tasks.complete(call.id, {"asks_agencies": False})
+
+
+def propose(uow: UnitOfWork, plan_key: str, proposals: Said) -> None:
+    """Enter invented proposals in rank order."""
+    new = {key: spec for key, spec in proposals.items() if "name" in spec}
+    pick(uow, plan_key, [invented_uid(UNIT, key) for key in proposals if key not in new])
+    with writing(uow, plan_key) as copy:
+        plan = Invented(copy.frame, Round.NEXT, {})
+        plan.said.update(new)
+        for key, spec in new.items():
+            for item in plan.items(key):
+                copy.add(_funded_by(item, spec.get("ministry")))
+        projects = {one.uid: one.body for one in copy.content().every(Project)}
+        for rank, (key, spec) in enumerate(proposals.items(), 1):
+            uid = invented_uid(UNIT, key)
+            copy.change(uid, replace(projects[uid], request=_request(spec, rank)))
+
+
+def _funded_by(item: Item[Body], ministry: str | None) -> Item[Body]:
+    if not ministry or not isinstance(item.body, Activity):
+        return item
+    return replace(item, body=replace(item.body, money=tuple(replace(one, source=ministry) for one in item.body.money)))
+
+
+def _request(spec: Said, rank: int) -> Request:
+    return Request(
+        **{name: spec[name] for name in ("part", "flagship", "ministry") if name in spec},
+        from_plan="name" not in spec,
+        order=rank,
+        facts=Facts(works=Works(spec["works"]), handouts="override" in spec),
+        evidence=tuple(Evidence(topic=one, note="ได้รับเอกสารแล้ว (สมมติ)") for one in spec.get("evidence", "").split()),
+    )
+
+
+def _override(uow: UnitOfWork, proposals: Said) -> None:
+    document = get_document(uow.session, KEY)
+    checks = checks_of(uow.session, document, content_of(uow.session, document))
+    for key, spec in proposals.items():
+        if "override" in spec:
+            uid = invented_uid(UNIT, key)
+            (result,) = checks[uid].results
+            override(uow, KEY, uid, result.key, amount=checks[uid].amount, reason=spec["override"])

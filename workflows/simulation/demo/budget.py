@@ -1,0 +1,109 @@
+"""Demo data: Lampang's budget for the current fiscal year, with spending and progress reports."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from decimal import Decimal
+from typing import Final
+
+from engine import ProcessEngine, UnitOfWork
+from workflows.budget.ledger.follow_up import first_day, last_day
+from workflows.budget.ledger.models import BudgetYear, YearActivity
+from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
+from workflows.budget.ledger.states import Expense, Outcome, StatementKind
+from workflows.budget.ledger.years import ActivityRow, ProjectRow, activities_of, open_year, set_screening
+from workflows.budget.monitoring.national.commands import set_targets
+from workflows.budget.monitoring.national.targets import Slot, targets_of
+from workflows.budget.monitoring.releases.commands import release_year
+from workflows.budget.monitoring.reports.recording import NewReport, record_reports
+from workflows.budget.monitoring.reports.states import Milestone, Source
+from workflows.budget.monitoring.year_end.commands import release
+from workflows.core.calendar.local_time import day_of
+from workflows.core.fiscal_years import fiscal_year
+from workflows.core.money import MILLION_BAHT
+from workflows.organization.structure.installation_scope import planner_of
+from workflows.simulation.demo.data_catalogue import UNIT
+from workflows.simulation.replay.people import office_holder
+from workflows.simulation.replay.sample_plans import Round, Said, invented_uid, offices_of, said_in
+
+_SOURCE: Final = "ข้อมูลสมมติ"
+_TARGETS: Final = {"paid": (25, 50, 75, 95), "used": (40, 65, 85, 100)}  # percentages by quarter
+
+_Funded = Mapping[YearActivity, Said]
+
+
+def add_budget_year(engine: ProcessEngine, now: dt.datetime) -> None:
+    """Let the planner register the year. All records are dated between its first day and today."""
+    specs = {invented_uid(UNIT, key): spec for key, spec in said_in(f"{UNIT}-annual")["running"].items()}
+    rows = [_row(uid, spec, rank) for rank, (uid, spec) in enumerate(specs.items(), 1)]
+    results = {uid: (Outcome.Y1 if "milestone" in spec else Outcome.Y2, _satang(spec)) for uid, spec in specs.items()}
+    with engine.unit_of_work(office_holder(engine, planner_of(UNIT), now).actor) as uow:
+        year = open_year(uow, UNIT, fiscal_year(day_of(now)), rows)
+        set_screening(uow, year.id, results, on=first_day(year))
+        activities = activities_of(uow.session, year.id)
+        funded = {one: specs[uid] for uid, one in activities.items() if one.outcome == Outcome.Y1}
+        _record_money(uow, year, funded)
+        record_reports(uow, year.id, list(_reports(year, funded, day_of(now))))
+        _set_targets(uow, year)
+        release_year(uow, year.id)
+
+
+def _satang(spec: Said, name: str = "budget") -> int:
+    return int(spec[name] * MILLION_BAHT)
+
+
+def _row(uid: str, spec: Said, rank: int) -> ProjectRow:
+    owner = f"{UNIT}-{spec['office']}"
+    return ProjectRow(
+        uid,
+        spec["name"],
+        [ActivityRow(uid, spec["name"], _satang(spec))],
+        issue_uid=invented_uid(UNIT, spec["issue"]),
+        issue_name=said_in(UNIT)[Round.DRAFT][spec["issue"]]["name"],
+        owner=owner,
+        owner_name=offices_of(UNIT)[owner],
+        district=spec.get("district", ""),
+        rank=rank,
+    )
+
+
+def _record_money(uow: UnitOfWork, year: BudgetYear, funded: _Funded) -> None:
+    budget, spending = [], []
+    for activity, spec in funded.items():
+        amount, expense = _satang(spec), Expense.CAPITAL if spec.get("capital") else Expense.CURRENT
+        line = NewLine(activity.name, amount, expense=expense, shares={activity.id: amount})
+        budget.append(line)
+        spending.append(replace(line, paid=amount * spec["paid"] // 100, committed=amount * spec["committed"] // 100))
+    record_statement(uow, year.id, NewStatement(StatementKind.REGISTERED, first_day(year), budget, _SOURCE))
+    record_statement(uow, year.id, NewStatement(StatementKind.SPENDING, day_of(uow.now), spending, _SOURCE))
+    leftover = {one.id: _satang(spec, "released") for one, spec in funded.items() if "released" in spec}
+    release(uow, year.id, leftover, "ราคาตามสัญญาต่ำกว่าวงเงินที่ได้รับ (สมมติ)")
+
+
+def _reports(year: BudgetYear, funded: _Funded, today: dt.date) -> Iterator[NewReport]:
+    """Yield two reports for each project. The late project postpones its end in the second."""
+    for activity, spec in funded.items():
+        first = NewReport(activity.project_id, first_day(year), expected_end=last_day(year), source=Source.FORM)
+        yield replace(first, milestone=Milestone.PREPARED)
+        end = last_day(year) + dt.timedelta(days=spec.get("days_late", 0))
+        yield replace(
+            first,
+            as_of=today,
+            milestone=spec["milestone"],
+            expected_end=today if spec["milestone"] == Milestone.FINISHED else end,
+            outputs=spec.get("outputs"),
+            obstacles=spec.get("obstacles"),
+        )
+
+
+def _set_targets(uow: UnitOfWork, year: BudgetYear) -> None:
+    """Invent spending targets, unless the real ones of that year are shipped."""
+    if not targets_of(uow.session, UNIT, year.fiscal_year).slots:
+        targets = {
+            Slot(3 * quarter, "all", measure): Decimal(percent)
+            for measure, percents in _TARGETS.items()
+            for quarter, percent in enumerate(percents, 1)
+        }
+        set_targets(uow, UNIT, year.fiscal_year, targets, _SOURCE)

@@ -1,0 +1,329 @@
+"""Demo data: a cycle of NU1 in mid-air, made by the same services as real work, on a clock that runs up to now."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Callable, Iterator, Sequence
+from concurrent.futures import Executor
+from functools import partial
+from typing import TYPE_CHECKING
+
+from sqlalchemy.orm import Session
+
+from workflows import install
+from workflows.core.calendar import BANGKOK, shipped_calendar
+from workflows.core.errors import DomainError
+from workflows.core.files.store import FileStore
+from workflows.core.models import Setting
+from workflows.organization.geography import NATION
+from workflows.plans import commands
+from workflows.plans.content.assignments.assign_parts import assign
+from workflows.plans.schedule.cycles import NewCycle, UnitOfCycle
+from workflows.plans.states import CycleKind
+from workflows.processes.calendar_steps import CALENDAR
+from workflows.simulation.demo import data_catalogue as demo_data
+from workflows.simulation.demo import plan_book
+from workflows.simulation.demo.action_plan import add_action_plan
+from workflows.simulation.demo.budget import add_budget_year
+from workflows.simulation.demo.history import last_year, with_claims
+from workflows.simulation.demo.paper_reply import record_reply
+from workflows.simulation.demo.registered_plan import register_plan
+from workflows.simulation.demo.visits import add_visits
+from workflows.simulation.replay import fy2570, plan_content
+from workflows.simulation.replay import opinions as hearing
+from workflows.simulation.replay.clock import ScriptClock
+from workflows.simulation.replay.empty_database import holds_work
+from workflows.simulation.replay.participation.committees import add_meeting, add_planned_meeting
+from workflows.simulation.replay.participation.invitations import add_replies
+from workflows.simulation.replay.participation.partnerships import add_partnership
+from workflows.simulation.replay.participation.stakeholders import add_stakeholders
+from workflows.simulation.replay.participation.surveys import add_survey
+from workflows.simulation.replay.people import LOCAL, NU1, PROVINCES, agency_of, district_of, office_holder, seed
+from workflows.simulation.replay.player import Player
+from workflows.simulation.replay.sample_plans import Round, invented_uid
+from workflows.simulation.replay.scenes import BESIDE_CONTENT, meeting
+from workflows.simulation.replay.script import Scene, Writing, at
+
+if TYPE_CHECKING:
+    from engine import ProcessEngine
+
+MARK = "demo"
+_LOADING = "loading"
+FISCAL_YEAR = 2571
+CYCLE = f"FY{FISCAL_YEAR}-NEW"
+_OPENED = 48  # working days ago
+_LETTERS = {"TH-50": "ชม", "TH-51": "ลพ"}  # what the numbers of a province's letters begin with
+_DUE = {  # in working days, as all distances below: nothing happens and nothing is due on a day off
+    "review_decision": -32,
+    "work_plan": -32,
+    "data_returns": -22,
+    "analysis": -18,
+    "survey": -15,
+    "cluster_inputs": -13,
+    "draft": -1,
+    "cluster_draft": 2,
+    "consultation": 17,
+    "committee": 22,
+    "submission": 27,
+    "central_screening": 36,
+    "regional_review": 61,
+    "policy_committee": 86,
+    "cabinet": 114,
+    "notification": 121,
+    "announcement": 143,
+}
+
+Progress = Callable[[int, int], None]
+"""Told how many scenes of how many were played."""
+
+
+class DemoRefused(DomainError):
+    """Expected an empty database or one that the demo made, but this one holds real work."""
+
+    code = "demo_refused"
+
+
+def is_demo(engine: ProcessEngine) -> bool:
+    """Tell whether the demo made this database."""
+    with engine.reading() as read:
+        return read.session.get(Setting, MARK) is not None
+
+
+def load(
+    database_url: str,
+    *,
+    now: dt.datetime,
+    store: FileStore,
+    progress: Progress | None = None,
+    site: str = "",
+    pool: Executor | None = None,
+) -> bool:
+    """Fill an empty database with the demo, whose papers lead to `site`; tells whether it had to.
+
+    With a `pool`, the official forms are rendered in parallel with the rest.
+
+    Raises:
+        DemoRefused: The database holds work that the demo did not make, or only a part of what it makes.
+    """
+    today = now.astimezone(BANGKOK).date()
+    opened = at(_workday(today, -_OPENED).isoformat(), "09:00")
+    history = list(with_claims(last_year()))
+    has_history = history[-1].at < opened
+    clock = ScriptClock(fy2570.OPENED if has_history else opened)
+    engine = install.open_engine(database_url, clock=clock, migrate=True)
+    try:
+        if is_demo(engine):
+            _check_whole(engine)
+            install.deploy_missing(engine)
+            return False
+        if holds_work(engine):
+            raise DemoRefused
+        install.deploy_definitions(engine)
+        with engine.unit_of_work() as uow:
+            uow.session.add(Setting(name=MARK, value=_LOADING))
+            seed(uow.session, uow.now)
+            plan_content.seed_references(uow.session, uow.now)
+            units = install.units_for_cycle(uow.session, [*PROVINCES, NU1], uow.now)
+        player = Player(
+            engine,
+            clock=clock,
+            cast=lambda office, when: office_holder(engine, office, when),
+            store=store,
+            site=site,
+            pool=pool,
+        )
+        scenes = list(with_claims(scene for scene in _scenes(today, store) if scene.at <= now))
+        total = len(scenes) + (len(history) if has_history else 0)
+        done = 0
+        if has_history:  # last year's cycle: plans in force, and a remark that this year's edition must answer
+            fy2570.open_cycle(engine, units)
+            for _lines in player.play(history):
+                done += 1
+                _tell(progress, done, total)
+        player.pass_time(opened)
+        _open_cycle(engine, units, opened)
+        for _lines in player.play(scenes):
+            done += 1
+            _tell(progress, done, total)
+        player.pass_time(now)
+        register_plan(engine, store, now)
+        add_action_plan(engine, now)
+        add_budget_year(engine, now)
+        add_visits(engine, store, now)
+        add_stakeholders(engine, "TH-52")
+        add_partnership(engine, "TH-52")
+        add_survey(engine, "TH-52")
+        add_meeting(engine, "TH-52", now)
+        add_planned_meeting(engine, "TH-51", now)
+        engine.run_due()  # computes the early warnings
+        with engine.unit_of_work() as uow:
+            _mark(uow.session).value = now.isoformat()
+    finally:
+        engine.close()
+    return True
+
+
+def _check_whole(engine: ProcessEngine) -> None:
+    with engine.reading() as read:
+        if _mark(read.session).value == _LOADING:
+            raise DemoRefused(
+                "Expected demo data loaded whole, but loading was interrupted; empty the database and start again."
+            )
+
+
+def _mark(session: Session) -> Setting:
+    found = session.get(Setting, MARK)
+    assert found is not None
+    return found
+
+
+def _open_cycle(engine: ProcessEngine, units: Sequence[UnitOfCycle], opened: dt.datetime) -> None:
+    new = NewCycle(fiscal_year=FISCAL_YEAR, kind=CycleKind.NEW_PLAN, plan_from=2571, plan_to=2575, units=units)
+    with engine.unit_of_work(office_holder(engine, fy2570.NESDC, opened).actor) as uow:
+        commands.open_cycle(uow, new)
+
+
+def _tell(progress: Progress | None, done: int, total: int) -> None:
+    if progress is not None:
+        progress(done, total)
+
+
+def _scenes(today: dt.date, store: FileStore) -> Iterator[Scene | Writing]:
+    yield from _criteria(today)
+    for unit in PROVINCES:
+        yield from _until_survey(today, unit, store)
+    for unit, sent in (("TH-50", -17), ("TH-51", -16), ("TH-52", -27)):
+        yield _scene(
+            today, sent, unit, "cluster_input",
+            projects="เส้นทางท่องเที่ยวเชื่อมโยงสี่จังหวัด\nป้องกันไฟป่าแนวเขตต่อเนื่อง",
+            summary="ทุกโครงการมีพื้นที่ดำเนินการมากกว่าหนึ่งจังหวัด",
+        )  # fmt: skip
+    yield _scene(today, -11, NU1, "consolidate", note="รวมรายการตามประเด็นการพัฒนาแล้ว", duplicates="")
+    for unit, drafted in (("TH-50", -9), ("TH-51", -10), ("TH-52", -2)):
+        yield Scene(at=_moment(today, drafted), key=f"{CYCLE}/{unit}", element="draft", upload=BESIDE_CONTENT)
+    yield from _content(today)
+    yield from _catalogue(today)
+    yield from _hearings(today)
+    yield Writing(at=_moment(today, -3), key=f"{CYCLE}/TH-50", act=add_replies)
+    heard_on = [_moment(today, days) for days in range(-4, 0)]
+    yield from hearing.this_year(f"{CYCLE}/{hearing.UNIT}", heard_on, due=_workday(today, 4))
+    yield Writing(at=_moment(today, -1), key=f"{CYCLE}/TH-51", act=hearing.come_late)
+
+
+def _content(today: dt.date) -> Iterator[Writing]:
+    """The late province has only begun, and given a part away; a visitor begins the cluster, and answers offers."""
+    for unit, days in (("TH-50", -18), ("TH-51", -18), ("TH-52", -5), ("TH-58", -4)):
+        begin = partial(plan_content.begin, until=Round.NEXT, looks_at_all=unit != "TH-58")
+        yield Writing(at=_moment(today, days), key=f"{CYCLE}/{unit}", act=begin)
+    for unit in ("TH-50", "TH-51"):
+        yield Writing(at=_moment(today, -18), key=f"{CYCLE}/{unit}", act=plan_content.offer_shared)
+    give = partial(
+        assign, uid=invented_uid("TH-58", "i2"), position=agency_of("TH-58"), due=_workday(today, 5),
+        note="ขอให้ปรับข้อมูลฐานและค่าเป้าหมายรายปีของตัวชี้วัดด้านการเกษตรให้เป็นปัจจุบัน",
+    )  # fmt: skip
+    yield Writing(at=_moment(today, -3), key=f"{CYCLE}/TH-58", act=give)
+
+
+def _catalogue(today: dt.date) -> Iterator[Writing]:
+    """Lampang cites a provisional value, which is revised after the edition is sealed."""
+    key = f"{CYCLE}/{demo_data.UNIT}"
+    yield Writing(at=_moment(today, -3), key=key, act=partial(demo_data.fill_catalogue, today=today))
+    yield Writing(at=_moment(today, -3), key=key, act=demo_data.link_indicators)
+    yield Writing(at=_moment(today, -3), key=key, act=plan_book.write_chapters)
+    yield Writing(at=_moment(today, -1), key=key, act=partial(demo_data.revise, today=today))
+
+
+def _criteria(today: dt.date) -> Iterator[Scene]:
+    names = {step.code: step.name for step in CALENDAR}
+    calendar = [{"step": code, "label": names[code], "due": _workday(today, days)} for code, days in _DUE.items()]
+    yield Scene(
+        at=_moment(today, -46), key=CYCLE, element="draft_criteria",
+        variables={"basis": "หลักเกณฑ์การจัดทำแผนพัฒนา พ.ศ. 2571–2575", "calendar": calendar},
+    )  # fmt: skip
+    for element, days, number in (("criteria_resolution", -43, "3/2569"), ("cabinet_criteria", -40, "38/2569")):
+        yield Scene(
+            at=_moment(today, days), key=CYCLE, element=element, outcome="approve",
+            variables=meeting(number, _workday(today, days).isoformat()),
+        )  # fmt: skip
+    yield Scene(
+        at=_moment(today, -37), key=CYCLE, element="circular",
+        variables={"document_number": "นร 1100/ว 2571", "document_date": _workday(today, -37)},
+    )  # fmt: skip
+
+
+def _until_survey(today: dt.date, unit: str, store: FileStore) -> Iterator[Scene | Writing]:
+    asked: dict[str, str] = {}  # filled during the play, when the measures get their ids
+    if unit == demo_data.REQUEST_UNIT:
+        prepare = partial(demo_data.prepare_request, today=today, asked=asked)
+        yield Writing(at=_moment(today, -34), key=f"{CYCLE}/{unit}", act=prepare)
+    yield _scene(
+        today, -34, unit, "work_plan", requested_measures=asked,
+        note="ประชุมคณะทำงานทุกสัปดาห์", questions="ผลการดำเนินงาน ปัญหาและความต้องการของพื้นที่",
+    )  # fmt: skip
+    late = unit == "TH-58"  # one agency still owes its data, the province its input to the cluster
+    offices = [f"{LOCAL}@{unit}-PAO", district_of(unit), *([] if late else [agency_of(unit)])]
+    data = {
+        "summary": "ผลการดำเนินงานเป็นไปตามเป้าหมายร้อยละ 82",
+        "needs": "แหล่งน้ำเพื่อการเกษตร",
+        "source": "ทะเบียนของหน่วยงาน",
+    }
+    for days, office in enumerate(offices, start=-28):
+        moment, key = _moment(today, days), f"{CYCLE}/{unit}"
+        if late and office == offices[0]:
+            yield Writing(at=moment, key=key, act=partial(record_reply, office=office, answers=data, store=store))
+        else:
+            yield Scene(at=moment, key=key, element="return_data", office=office, variables=data)
+    if not late:
+        yield _scene(today, -19, unit, "analysis", **plan_book.task_answers(unit, "analysis"))
+        yield _scene(today, -16, unit, "survey", **plan_book.task_answers(unit, "survey"))
+
+
+def _hearings(today: dt.date) -> Iterator[Scene]:
+    for unit, planned, held in (("TH-51", -8, -3), ("TH-50", -6, 4), ("TH-52", -1, 15)):
+        yield _scene(
+            today, planned, unit, "plan_meeting",
+            meeting_date=_workday(today, held), place="หอประชุมศาลากลาง (Provincial Hall)", channel="hybrid",
+            invitations=[
+                {"sector": "civil", "name": "กลุ่มผู้ใช้น้ำ (สมมติ)"},
+                {"sector": "business", "name": "สภาอุตสาหกรรมจังหวัด (สมมติ)"},
+            ],
+        )  # fmt: skip
+        if unit == "TH-52":  # the tour starts here: a returned form is already filled in, and goes to the governor
+            yield Scene(
+                at=_moment(today, planned), key=f"{CYCLE}/{unit}", element="sign_invitation", outcome="return",
+                comment="โปรดตรวจสอบสถานที่แล้วเสนออีกครั้ง / Please check the venue and submit again.",
+            )  # fmt: skip
+            continue
+        number = f"{_LETTERS[unit]} 0017.2/ว 812"
+        yield Scene(
+            at=_moment(today, planned + 1), key=f"{CYCLE}/{unit}", element="sign_invitation", outcome="sign",
+            variables={"document_number": number, "document_date": _workday(today, planned + 1)},
+        )  # fmt: skip
+    opinion = {
+        "sector": "civil",
+        "speaker": "กลุ่มผู้ใช้น้ำ (สมมติ)",
+        "on_what": "โครงการแหล่งน้ำ",
+        "text": "ขอให้ลำดับพื้นที่แล้งซ้ำซากก่อน",
+    }
+    yield _scene(
+        today, -3, "TH-51", "hold_meeting",
+        held_on=_workday(today, -3), attendance={"*": {"status": "attended"}}, opinions=[opinion],
+        summary="ที่ประชุมเห็นพ้องกับประเด็นการพัฒนา",
+    )  # fmt: skip
+    yield _scene(
+        today, -2, "TH-51", "answer",
+        answers={"*": {"disposition": "declined", "reason": "มีอยู่แล้วในแผนงานของกระทรวง"}},
+    )  # fmt: skip
+
+
+def _scene(today: dt.date, days: int, unit: str, element: str, **variables: object) -> Scene:
+    return Scene(at=_moment(today, days), key=f"{CYCLE}/{unit}", element=element, variables=variables)
+
+
+def _moment(today: dt.date, days: int) -> dt.datetime:
+    return at(_workday(today, days).isoformat())
+
+
+def _workday(today: dt.date, days: int) -> dt.date:
+    """Return the day so many working days from today."""
+    return shipped_calendar((NATION,)).days_off.shift(today, days)

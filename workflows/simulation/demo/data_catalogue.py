@@ -1,0 +1,167 @@
+"""The demo's data catalogue. Its numbers are invented, and its periods follow the day on which the demo is loaded."""
+
+from __future__ import annotations
+
+import datetime as dt
+import tomllib
+import zlib
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from decimal import Decimal
+from functools import cache
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, Final
+
+from sqlalchemy.orm import Session
+
+from workflows.data.measures import Description, add_measure, find_measure
+from workflows.data.models import Measure
+from workflows.data.observations import Observation, Origin
+from workflows.data.periods import PeriodKind, containing, first_day, is_fiscal, shifted
+from workflows.data.recording import record
+from workflows.data.releases.commands import release
+from workflows.data.releases.preview import default_terms
+from workflows.data.states import Channel, Direction, Status
+from workflows.organization.geography import NATION, provinces
+from workflows.plans.content.baselines.choices import first_choices
+from workflows.plans.content.baselines.commands import take_baseline
+from workflows.simulation.replay.sample_plans import invented_uid
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+UNIT: Final = "TH-52"
+REQUEST_UNIT: Final = "TH-58"
+"""Its agricultural office has not yet answered the data request."""
+TOUR_INDICATOR: Final = invented_uid(UNIT, "k1")
+SOURCE: Final = "ข้อมูลสมมติสำหรับการสาธิต (invented demo data)"
+_ORIGIN: Final = Origin(Channel.MANUAL, SOURCE, invented=True)
+_MEANING: Final = "ตัวเลขสมมติสำหรับการสาธิต ไม่ใช่สถิติจริง / Invented for the demo; not real statistics."
+_REQUESTED: Final = ("harvest", "farms")
+_DELAY_DAYS: Final = 300
+"""Long enough that no further value expires during the tour."""
+
+_Spec = Mapping[str, Any]
+
+
+def fill_catalogue(uow: UnitOfWork, _plan_key: str, *, today: dt.date) -> None:
+    """Record Lampang's measures and release some of them as open data."""
+    rows = [row for spec in _specs().values() for row in _observations(spec, _add(uow, UNIT, spec, today), today)]
+    record(uow.session, UNIT, rows, _ORIGIN, actor=uow.actor, now=uow.now)
+    for spec in _specs().values():
+        if spec.get("released"):
+            measure = _measure(uow.session, spec)
+            release(uow, measure.id, replace(default_terms(uow.session, measure), contact_email="data@demo.example"))
+
+
+def prepare_request(uow: UnitOfWork, _plan_key: str, *, today: dt.date, asked: dict[str, str]) -> None:
+    """Record the measures that the open data request asks for, and add their offices to `asked` by measure id."""
+    for key in _REQUESTED:
+        spec = {**_specs()[key], "values": [one // 3 for one in _specs()[key]["values"][:-1]], "behind": 1}
+        measure = _add(uow, REQUEST_UNIT, spec, today, grace_days=365)
+        record(uow.session, REQUEST_UNIT, _observations(spec, measure, today), _ORIGIN, actor=uow.actor, now=uow.now)
+        asked[str(measure.id)] = measure.owner
+
+
+def link_indicators(uow: UnitOfWork, plan_key: str) -> None:
+    """Take the baselines of Lampang's indicators from the catalogue."""
+    for spec in _specs().values():
+        if "indicator" in spec:
+            (value,) = first_choices(uow.session, [_measure(uow.session, spec).id], UNIT)
+            take_baseline(uow, plan_key, invented_uid(UNIT, spec["indicator"]), value.key)
+
+
+def revise(uow: UnitOfWork, _plan_key: str, *, today: dt.date) -> None:
+    """Replace provisional values with final ones, after the plan has cited them."""
+    for spec in _specs().values():
+        if "revised" in spec:
+            final = {**spec, "values": [spec["revised"]], "revised": None}
+            rows = _observations(final, _measure(uow.session, spec), today)
+            record(uow.session, UNIT, rows, _ORIGIN, actor=uow.actor, now=uow.now)
+
+
+def measure_id(session: Session, key: str) -> int:
+    """Return the id of the measure that has this key in `demo_data.toml`."""
+    return _measure(session, _specs()[key]).id
+
+
+@cache
+def _specs() -> Mapping[str, _Spec]:
+    return tomllib.loads(Path(__file__).with_suffix(".toml").read_text("utf-8"), parse_float=Decimal)
+
+
+def _measure(session: Session, spec: _Spec) -> Measure:
+    found = find_measure(session, UNIT, spec["name"], spec["unit"])
+    assert found is not None
+    return found
+
+
+def _add(uow: UnitOfWork, unit: str, spec: _Spec, today: dt.date, *, grace_days: int = 30) -> Measure:
+    kind = spec.get("kind", PeriodKind.YEAR)
+    description = Description(
+        name=spec["name"],
+        unit=spec["unit"],
+        meaning=_MEANING,
+        direction=spec.get("direction", Direction.NONE),
+        method=spec.get("method", ""),
+        method_since=first_day(_periods(spec, today)[-spec["years_of_method"]], kind) if "method" in spec else None,
+        owner=f"{unit}-{spec['office']}" if "office" in spec else "",
+        period_kind=kind,
+        delay_days=_DELAY_DAYS,
+        grace_days=grace_days,
+    )
+    return add_measure(uow.session, unit, description, actor=uow.actor, now=uow.now, invented=True)
+
+
+def _periods(spec: _Spec, today: dt.date) -> list[str]:
+    kind = spec.get("kind", PeriodKind.YEAR)
+    last = shifted(containing(today - dt.timedelta(days=90), kind), kind, -1 - spec.get("behind", 0))
+    return [shifted(last, kind, -back * spec.get("every", 1)) for back in reversed(range(len(spec["values"])))]
+
+
+def _observations(spec: _Spec, measure: Measure, today: dt.date) -> list[Observation]:
+    rows, periods = [], _periods(spec, today)
+    for period, value in zip(periods, spec["values"], strict=True):
+        own = Observation(
+            period,
+            measure_id=measure.id,
+            area=measure.catalogue,
+            fiscal=is_fiscal(measure.period_kind),
+            status=Status.PROVISIONAL if spec.get("revised") and period == periods[-1] else Status.FINAL,
+            is_total=True,
+        )
+        if isinstance(value, str):
+            rows.append(own._replace(missing=value))
+            continue
+        total = Decimal(value)
+        rows.append(own._replace(number=total))
+        rows += [own._replace(area=area, number=number) for area, number in _other_areas(spec, period, total)]
+        for group, number in _split(total, spec.get("groups", {})).items():
+            rows.append(own._replace(number=number, dimensions={spec["dimension"]: group}, is_total=False))
+    return rows
+
+
+def _other_areas(spec: _Spec, period: str, total: Decimal) -> Iterator[tuple[str, Decimal]]:
+    from geothai import districts
+
+    def percent(area: str) -> int:
+        return 70 + zlib.crc32(f"{spec['name']}{area}".encode()) % 67 + zlib.crc32(f"{area}{period}".encode()) % 5
+
+    if "districts" in spec.get("areas", ()):
+        shares = {one.code: percent(one.code) for one in districts(UNIT.removeprefix("TH-"))}
+        rates = {area: (total * share / 100).quantize(total) for area, share in shares.items()}
+        yield from (rates if spec.get("rate") else _split(total, shares)).items()
+    if "provinces" in spec.get("areas", ()):
+        others = {code: (total * percent(code) / 100).quantize(total) for code in provinces() if code != UNIT}
+        yield from others.items()
+        for area in (provinces()[UNIT].cluster, provinces()[UNIT].region, NATION):
+            members = [one.code for one in provinces().values() if area in {one.cluster, one.region, NATION}]
+            yield area, (sum(others.get(code, total) for code in members) / Decimal(len(members))).quantize(total)
+
+
+def _split(total: Decimal, shares: Mapping[str, int]) -> dict[str, Decimal]:
+    """Divide a total by shares. The first part takes the rounding difference."""
+    parts = {key: total * share // sum(shares.values()) for key, share in shares.items()}
+    if parts:
+        parts[next(iter(parts))] += total - sum(parts.values())
+    return parts

@@ -1,0 +1,80 @@
+"""The demo's invented timings: a slow committee, two returns, and tasks that wait before somebody claims them."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterable, Iterator
+from dataclasses import replace
+from typing import Final
+
+from workflows.core.calendar import day_of, shipped_calendar
+from workflows.organization.geography import NATION
+from workflows.simulation.replay import fy2570, opinions
+from workflows.simulation.replay.scenes import BESIDE_CONTENT, Year, meeting
+from workflows.simulation.replay.script import Claim, Reissue, Scene, Writing, at
+
+_CLUSTER_INPUTS: Final = {"TH-50": "2025-06-24", "TH-51": "2025-06-26", "TH-52": "2025-06-27"}
+_WAITING_SHARE: Final = {
+    "work_plan": 0.5,
+    "analysis": 0.3,
+    "survey": 0.3,
+    "draft": 0.2,
+    "amend": 0.3,
+    "committee_resolution": 0.85,
+    "sign_submission": 0.7,
+}
+"""The share of the time since the plan's previous step that passes before a task is claimed."""
+
+
+def last_year() -> list[Scene | Reissue | Writing]:
+    """Return the script of fiscal year 2570, changed so that the provinces wait longest for their committees."""
+    years = [_with_slow_committee(year) for year in fy2570.YEARS]
+    scenes = list(opinions.with_last_year(fy2570.script_with_content(years)))
+    scenes = list(opinions.with_last_year(scenes, "TH-52"))
+    return sorted([*scenes, *_returns(scenes)], key=lambda scene: scene.at)
+
+
+def with_claims(scenes: Iterable[Scene | Reissue | Writing]) -> Iterator[Scene | Reissue | Writing | Claim]:
+    """Add a claim before the longer tasks, so that they have both waiting and working time."""
+    days_off = shipped_calendar((NATION,)).days_off
+    previous: dict[str, dt.datetime] = {}
+    for scene in sorted(scenes, key=lambda scene: scene.at):
+        if isinstance(scene, Scene) and scene.element != "cluster_input":  # It runs beside the other steps.
+            since, previous[scene.key] = previous.get(scene.key), scene.at
+            if since is not None and scene.element in _WAITING_SHARE:
+                day = day_of(since + (scene.at - since) * _WAITING_SHARE[scene.element])
+                moment = at((day if days_off.is_working(day) else days_off.shift(day, 1)).isoformat(), "11:00")
+                if since < moment < scene.at:
+                    yield Claim(at=moment, scene=scene)
+        yield scene
+
+
+def _with_slow_committee(year: Year) -> Year:
+    unit = year.key.rpartition("/")[2]
+    year = replace(year, cluster_input=_CLUSTER_INPUTS.get(unit, year.cluster_input))
+    if unit == "TH-50":
+        return replace(year, committee="2025-09-09", sign="2025-09-12", announce="2026-08-31")
+    if unit == "TH-51":
+        return replace(year, committee="2025-09-01", sign="2025-09-03", announce="2026-08-28")
+    if unit in {"TH-52", "TH-58"} and year.hearing is not None:
+        amended = "2025-07-30" if year.hearing.amended else None
+        on_time = replace(year.hearing, held=year.hearing.meeting, answered="2025-07-25", amended=amended)
+        return replace(year, hearing=on_time)
+    return year
+
+
+def _returns(scenes: Iterable[Scene | Reissue | Writing]) -> Iterator[Scene]:
+    key = f"{fy2570.CYCLE}/TH-58"
+    planned = next(one for one in scenes if isinstance(one, Scene) and (one.key, one.element) == (key, "plan_meeting"))
+    yield Scene(
+        at=planned.at + dt.timedelta(hours=1), key=key, element="sign_invitation", outcome="return",
+        comment="โปรดตรวจสอบรายชื่อผู้ได้รับเชิญอีกครั้ง",
+    )  # fmt: skip
+    yield replace(planned, at=planned.at + dt.timedelta(hours=2))
+    yield Scene(
+        at=at("2025-08-28"), key=key, element="committee_resolution", outcome="return",
+        variables=meeting("พิเศษ 1/2568", "2025-08-28"), comment="ให้ปรับรายงานผลการสำรวจให้ครบทุกอำเภอ",
+    )  # fmt: skip
+    yield Scene(
+        at=at("2025-09-03"), key=key, element="amend", upload=BESIDE_CONTENT, variables={"substance_changed": False}
+    )

@@ -1,0 +1,87 @@
+"""Writes the invented chapters of the demo's plan book from `demo_book.toml`."""
+
+from __future__ import annotations
+
+import tomllib
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from functools import cache
+from pathlib import Path
+from typing import TYPE_CHECKING, Any, Final
+
+from sqlalchemy.orm import Session
+
+from workflows.core.richtext.blocks import Align, Block, BlockKind, Cell, NumberFormat, Run
+from workflows.core.richtext.grid import table_of
+from workflows.core.richtext.walk import map_blocks
+from workflows.plans.content.live.building import live_of, text_cell
+from workflows.plans.content.live.task_answers import waiting_answers
+from workflows.plans.content.new_plan.default_chapters import numbered
+from workflows.plans.content.storage.working_copy import writing
+from workflows.simulation.demo.data_catalogue import SOURCE, UNIT, measure_id
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+_THAI_DIGITS: Final = str.maketrans("0123456789", "๐๑๒๓๔๕๖๗๘๙")
+
+
+def task_answers(unit: str, task: str) -> dict[str, Any]:
+    """Return what a province enters in the analysis or survey task."""
+    return dict(_book()["tasks" if unit == UNIT else "tasks_elsewhere"][task])
+
+
+def write_chapters(uow: UnitOfWork, plan_key: str) -> None:
+    """Extend the chapters that the plan took over from last year."""
+    with writing(uow, plan_key) as copy:
+        content = copy.content()
+        answers = waiting_answers(uow, copy.document, content)
+        for number, chapter in numbered(content):
+            ready = {**answers, "last_year": list(chapter.body.blocks)}
+            blocks = [
+                block
+                for spec in _book()["chapters"].get(number, [{"use": "last_year"}])
+                for block in (ready[spec["use"]] if "use" in spec else _blocks(uow.session, spec))
+            ]
+            with_ids = tuple(
+                replace(map_blocks(one, _in_thai_digits), id=one.id or f"book{index}")
+                for index, one in enumerate(blocks)
+            )
+            copy.change(chapter.uid, replace(chapter.body, blocks=with_ids))
+
+
+def _in_thai_digits(block: Block) -> Block:
+    """The demo's authors type the digits that the shipped template prints."""
+    if block.kind is BlockKind.NUMBERED and block.number_format is NumberFormat.DECIMAL:
+        block = replace(block, number_format=NumberFormat.THAI_DIGITS)
+    return replace(block, runs=tuple(replace(run, text=run.text.translate(_THAI_DIGITS)) for run in block.runs))
+
+
+@cache
+def _book() -> Mapping[str, Any]:
+    return tomllib.loads(Path(__file__).with_suffix(".toml").read_text("utf-8"))
+
+
+def _blocks(session: Session, spec: Mapping[str, Any]) -> Iterator[Block]:
+    if "heading" in spec:
+        yield Block(kind=BlockKind.HEADING, runs=(Run(text=spec["heading"]),))
+    if "text" in spec:
+        footnote = [Run(footnote=spec["footnote"])] if "footnote" in spec else []
+        yield Block(runs=(Run(text=spec["text"]), *footnote))
+    for first, *below in spec.get("list", ()):
+        yield Block(kind=BlockKind.NUMBERED, runs=(Run(text=first, bold=True),), pattern="%1)")
+        item = Block(kind=BlockKind.NUMBERED, level=1, number_format=NumberFormat.THAI_LETTERS, pattern="(%2)")
+        yield from (replace(item, runs=(Run(text=one),)) for one in below)
+    if "rows" in spec:
+        rows = [[_cell(one, is_header=at < spec["header"]) for one in row] for at, row in enumerate(spec["rows"])]
+        table = table_of(rows, header_rows=spec["header"])
+        yield Block(kind=BlockKind.TABLE, table=table, caption=spec["caption"], source=SOURCE)
+    for query, view, *key in map(str.split, spec.get("live", ())):
+        yield Block(kind=BlockKind.LIVE, live=live_of(query, view, measure=key and measure_id(session, *key)))
+
+
+def _cell(spec: str | list[Any], *, is_header: bool) -> Cell:
+    parts: list[Any] = [spec, 1, 1] if isinstance(spec, str) else spec
+    text, rowspan, colspan = parts
+    align = Align.CENTER if is_header else Align.RIGHT if text[0].isdecimal() else Align.LEFT
+    return text_cell(text, align, rowspan=rowspan, colspan=colspan)

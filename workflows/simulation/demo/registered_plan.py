@@ -1,0 +1,49 @@
+"""Demo data: the first edition of Lampang's plan, registered from an invented letter."""
+
+from __future__ import annotations
+
+import datetime as dt
+from io import BytesIO
+from typing import TYPE_CHECKING, Final
+
+from workflows.core.files.store import FileStore
+from workflows.organization.approvals.commands import Attachment
+from workflows.organization.approvals.requests import confirm, submit
+from workflows.plans.content.imports.lines import ListKind
+from workflows.plans.registration.commands import RegisterPlan
+from workflows.plans.registration.lists import ListFile, read_lists
+from workflows.plans.registration.period import Period
+from workflows.simulation.replay.people import office_holder
+from workflows.simulation.replay.player import sample_pdf
+
+if TYPE_CHECKING:
+    from engine import ProcessEngine
+
+_UNIT: Final = "TH-52"
+_PERIOD: Final = Period(2566, 2570)
+_PROJECTS: Final = """ชื่อโครงการ,พื้นที่ดำเนินการ,งบประมาณ 2566,งบประมาณ 2567
+ปรับปรุงฝายเพื่อการเกษตร (สมมติ),อำเภอแจ้ห่ม,4500000,3000000
+ยกระดับผลิตภัณฑ์เซรามิก (สมมติ),อำเภอเกาะคา,2400000,2400000
+สร้างแนวกันไฟป่าชุมชน (สมมติ),อำเภอเถิน,1200000,1500000
+"""
+
+
+def register_plan(engine: ProcessEngine, store: FileStore, now: dt.datetime) -> None:
+    """Let the planner register the plan, and the head of the office confirm it."""
+    planner, head = (
+        office_holder(engine, f"{role}@{_UNIT}", now) for role in ("province_strategy", "province_office_head")
+    )
+    with engine.unit_of_work(planner.actor) as uow:
+        files = {ListKind.PROJECTS: ListFile("บัญชีโครงการ.csv", _PROJECTS.encode())}
+        command = RegisterPlan(
+            unit=_UNIT,
+            period=_PERIOD,
+            approved_on=dt.date(2022, 4, 5),
+            letter="นร 1100/ว 2566",
+            scan=Attachment("หนังสือแจ้งการอนุมัติ.pdf", store.put(BytesIO(sample_pdf("Approval letter")))),
+            book=Attachment("เล่มแผน.pdf", store.put(BytesIO(sample_pdf("Plan 2566-2570")))),
+            lists=read_lists(uow.session, _UNIT, _PERIOD, files),
+        )
+        number = submit(uow, command).id
+    with engine.unit_of_work(head.actor) as uow:
+        confirm(uow, number)

@@ -1,0 +1,54 @@
+"""Demo data: two site visits in Lampang's running year. A drawing stands in for their photographs."""
+
+from __future__ import annotations
+
+import datetime as dt
+import io
+from typing import Final
+
+from sqlalchemy import select
+
+from engine import ProcessEngine
+from workflows.budget.ledger.models import BudgetYear
+from workflows.budget.monitoring.reports.status import statuses_of
+from workflows.budget.monitoring.visits.commands import NewVisit, assign_follow_up, record_visit
+from workflows.budget.monitoring.visits.photos import add_photo, approve_photo
+from workflows.core.calendar import read_calendar
+from workflows.core.calendar.local_time import day_of
+from workflows.core.files.photographs import read_photograph
+from workflows.core.files.store import FileStore
+from workflows.core.fiscal_years import fiscal_year
+from workflows.organization.geography import areas_or_nation
+from workflows.organization.structure.installation_scope import planner_of
+from workflows.simulation.demo.data_catalogue import UNIT
+from workflows.simulation.replay.people import office_holder
+
+_VISITORS: Final = "คณะติดตามโครงการของจังหวัด (สมมติ)"
+
+
+def add_visits(engine: ProcessEngine, files: FileStore, now: dt.datetime) -> None:
+    """Give a finished project an approved picture, and the most delayed project a follow-up task."""
+    today, picture = day_of(now), read_photograph(_landscape())
+    with engine.unit_of_work(office_holder(engine, planner_of(UNIT), now).actor) as uow:
+        year_id = uow.session.scalars(select(BudgetYear.id).filter_by(unit=UNIT, fiscal_year=fiscal_year(today))).one()
+        statuses = statuses_of(uow.session, [year_id], today)
+        finished = next(key for key, one in statuses.items() if one.finished_on)
+        visit = record_visit(uow, year_id, finished, NewVisit(today, _VISITORS, "งานแล้วเสร็จครบตามสัญญา (สมมติ)"))
+        approve_photo(uow, year_id, visit, add_photo(uow, files, year_id, visit, picture), "ภาพวาดแทนภาพถ่าย (สมมติ)")
+        late = max(statuses, key=lambda key: statuses[key].days_late)
+        visit = record_visit(uow, year_id, late, NewVisit(today, _VISITORS, "งานในพื้นที่ช้ากว่าแผน (สมมติ)"))
+        add_photo(uow, files, year_id, visit, picture)
+        due = read_calendar(uow.session, areas_or_nation(UNIT)).days_off.shift(today, 10)
+        assign_follow_up(uow, year_id, visit, "ส่งแผนเร่งรัดงาน (สมมติ)", due)
+
+
+def _landscape() -> bytes:
+    from PIL import Image, ImageDraw
+
+    image = Image.new("RGB", (1200, 900), "#cfe6f5")
+    draw = ImageDraw.Draw(image)
+    draw.polygon([(0, 500), (260, 250), (560, 460), (880, 200), (1200, 500)], "#6f9483")
+    draw.rectangle((0, 500, 1200, 900), "#9dbf6b")
+    draw.polygon([(580, 500), (620, 500), (900, 900), (300, 900)], "#8a8d91")
+    image.save(file := io.BytesIO(), "PNG")
+    return file.getvalue()

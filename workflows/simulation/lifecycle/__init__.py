@@ -1,0 +1,40 @@
+"""Simulates one province from its development plan to the start of the next one, with invented dates and figures."""
+
+from __future__ import annotations
+
+from collections.abc import Generator
+from pathlib import Path
+
+from workflows.simulation.lifecycle import planning, running_year
+from workflows.simulation.lifecycle.simulation import Simulation
+from workflows.simulation.replay.clock import ScriptClock
+from workflows.simulation.replay.empty_database import fresh_installation
+from workflows.simulation.replay.fy2570 import OPENED
+from workflows.simulation.replay.report import ReplayResult, StepLine
+
+_STAGES = (
+    planning.development_plan,
+    planning.action_plan,
+    running_year.budget,
+    running_year.partnership,
+    running_year.first_half,
+    running_year.change,
+    running_year.second_half,
+    running_year.evaluation,
+    planning.next_plan,
+)
+
+
+def replay(database_url: str, *, files: Path | None = None) -> Generator[tuple[int, int, StepLine], None, ReplayResult]:
+    """Yield each step with the numbers of finished and total stages. Raise `NotFresh` if the database is in use."""
+    clock = ScriptClock(OPENED)
+    with fresh_installation(database_url, clock, files) as (engine, store):
+        run = Simulation(engine, clock, store)
+        lines: list[StepLine] = []
+        for done, stage in enumerate(_STAGES, start=1):
+            stage(run)
+            for line in run.new_steps():
+                lines.append(line)
+                yield done, len(_STAGES), line
+        report = engine.verify_audit()
+        return ReplayResult(tuple(lines), run.states(), report.entries, report.verified)

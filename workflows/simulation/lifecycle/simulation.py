@@ -1,0 +1,150 @@
+"""Acts for the officials of one province, and reads the finished steps back from the database."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterable, Iterator
+from contextlib import AbstractContextManager, contextmanager
+from functools import partial
+from typing import Final
+
+from sqlalchemy import select
+
+from engine import Actor, ProcessEngine, Task, UnitOfWork
+from workflows.core.calendar import day_of
+from workflows.core.files.store import FileStore
+from workflows.core.form_values import text
+from workflows.deadlines.due_dates.models import Clock
+from workflows.organization.models import Person
+from workflows.organization.positions.titles import position_titles
+from workflows.organization.roles import group
+from workflows.organization.structure.installation_scope import planner_of
+from workflows.plans.documents.render_job import Press
+from workflows.simulation.demo.data_catalogue import UNIT
+from workflows.simulation.replay.clock import ScriptClock
+from workflows.simulation.replay.participation.committees import hold_meeting
+from workflows.simulation.replay.people import office_holder
+from workflows.simulation.replay.player import Player, SceneImpossible
+from workflows.simulation.replay.report import StepLine
+from workflows.simulation.replay.script import Reissue, Scene, Writing, at
+
+YEAR: Final = 2570
+PLANNER: Final = planner_of(UNIT)
+SECRETARY: Final = group("province_committee", UNIT)
+SOURCE: Final = "ข้อมูลสมมติ"
+_LIMIT: Final = 1_000
+
+
+class Simulation:
+    """An installation whose clock the caller moves."""
+
+    def __init__(self, engine: ProcessEngine, clock: ScriptClock, store: FileStore) -> None:
+        self.engine, self.clock, self.store = engine, clock, store
+        self._player = Player(engine, clock=clock, cast=partial(office_holder, engine), store=store)
+        self._closed_by_command: dict[str, Actor] = {}
+        self._reported: set[str] = set()
+
+    @property
+    def today(self) -> dt.date:
+        """The simulated date."""
+        return day_of(self.clock.now())
+
+    def go_to(self, day: str) -> None:
+        """Run the worker until the morning of an ISO date."""
+        self._player.pass_time(at(day))
+
+    def actor(self, position: str = PLANNER) -> Actor:
+        """Return the present holder of a position."""
+        return office_holder(self.engine, position, self.clock.now()).actor
+
+    def acting(self, position: str = PLANNER) -> AbstractContextManager[UnitOfWork]:
+        """Open a transaction for the holder of a position."""
+        return self.engine.unit_of_work(self.actor(position))
+
+    def play(self, scenes: Iterable[Scene | Reissue | Writing]) -> None:
+        """Complete scripted steps of a plan."""
+        list(self._player.play(scenes))
+
+    def task(self, element: str) -> Task:
+        """Return the open task of a step."""
+        for task in self.engine.tasks(element_id=element, limit=1):
+            return task
+        waiting = sorted(one.element_id for one in self.engine.tasks())
+        raise SceneImpossible(f"The task {element} is not open on {self.today}. The open tasks are {waiting}.")
+
+    def complete(self, day: str, element: str, outcome: str | None = None, **answers: object) -> None:
+        """Complete a task on a day as its first candidate. A document number gets that day as its date."""
+        self.go_to(day)
+        task = self.task(element)
+        answers |= {"outcome": outcome} if outcome else {}
+        answers |= {"document_date": self.today} if "document_number" in answers else {}
+        self.engine.complete(task.id, answers, self.actor(task.candidate_groups[0]), outcome=outcome)
+        Press(self.engine, site="").print_due()
+
+    def meet(self, day: str, element: str) -> None:
+        """Hold a committee meeting that approves the waiting task of a step."""
+        self.go_to(day)
+        answers = {self.task(element).id: {"outcome": "approve"}}
+        chair = self.actor(group("governor", UNIT))
+        hold_meeting(self.engine, UNIT, self.actor(SECRETARY), chair, answers, pause=self._pause)
+        Press(self.engine, site="").print_due()
+
+    @contextmanager
+    def working_on(self, day: str, element: str) -> Iterator[UnitOfWork]:
+        """Open a transaction for a command that closes a task, such as recording the budget act."""
+        self.go_to(day)
+        task = self.task(element)
+        with self.acting(task.candidate_groups[0]) as uow:
+            yield uow
+            self._closed_by_command[task.id] = uow.actor
+        self.engine.run_due()
+
+    def new_steps(self) -> list[StepLine]:
+        """Return the steps that were finished since the last call, oldest first."""
+        tasks = [*self.engine.tasks(state="completed", limit=_LIMIT), *map(self.engine.task, self._closed_by_command)]
+        new = {one.id: one for one in tasks if one.id not in self._reported}
+        self._reported |= new.keys()
+        return sorted((self._line(new[key]) for key in sorted(new, key=int)), key=lambda line: line.done)
+
+    def states(self) -> dict[str, str]:
+        """Return the state of each plan and cycle by its key, and of the year and the partnership by process id."""
+        states = {}
+        for one in self.engine.instances(limit=_LIMIT):
+            if one.process_id in {"planning-cycle", "provincial-plan", "action-cycle", "action-plan"}:
+                states[str(one.business_key)] = str(one.state)
+            elif one.process_id in {"follow-up-year", "partnership"}:
+                states[one.process_id] = str(one.state)
+        return dict(sorted(states.items()))
+
+    def _pause(self) -> None:
+        self.clock.go_to(self.clock.now() + dt.timedelta(minutes=30))
+
+    def _line(self, task: Task) -> StepLine:
+        if task.ended_at is None:
+            raise SceneImpossible(f"The task {task.element_id} is still open after its command.")
+        actor, outcome = self._completion(task)
+        position = actor.capacity or task.candidate_groups[0]
+        with self.engine.reading() as read:
+            clock = read.session.scalar(select(Clock).filter_by(task_id=int(task.id)))
+            person = read.session.get(Person, actor.id)
+            return StepLine(
+                unit=UNIT,
+                process=task.process_id,
+                step=task.element_id,
+                name=task.name,
+                actor=person.name if person else actor.id,
+                capacity=position_titles(read.session, [position])[position],
+                due_original=clock.original_due if clock else None,
+                due=clock.due if clock else None,
+                done=task.ended_at,
+                working_days_late=(clock.working_days_late or 0) if clock else 0,
+                outcome=outcome,
+                assumed=True,
+            )
+
+    def _completion(self, task: Task) -> tuple[Actor, str | None]:
+        if task.id in self._closed_by_command:
+            return self._closed_by_command[task.id], None
+        history = self.engine.history(task.instance_id, limit=_LIMIT)
+        entry = next(one for one in history if one.kind == "task_completed" and str(one.details["task"]) == task.id)
+        return Actor(entry.actor, entry.capacity), text(entry.details, "outcome") or None

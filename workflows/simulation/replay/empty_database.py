@@ -1,0 +1,47 @@
+"""Whether a database is fresh: nothing that is played as an example may be mixed with real work."""
+
+from __future__ import annotations
+
+import tempfile
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from sqlalchemy import func, select
+
+from workflows import install
+from workflows.core.errors import DomainError
+from workflows.core.files.store import DirectoryStore
+from workflows.plans.models import Cycle
+from workflows.simulation.replay.people import seed
+from workflows.simulation.replay.plan_content import seed_references
+
+if TYPE_CHECKING:
+    from engine import Clock, ProcessEngine
+
+
+class NotFresh(DomainError):
+    """Expected a fresh database, but this one holds work already; name another one."""
+
+    code = "not_fresh"
+
+
+def holds_work(engine: ProcessEngine) -> bool:
+    """Tell whether anything was ever begun in a database."""
+    with engine.reading() as read:
+        return bool(read.instances.find(limit=1) or read.session.scalar(select(func.count()).select_from(Cycle)))
+
+
+@contextmanager
+def fresh_installation(url: str, clock: Clock, files: Path | None) -> Iterator[tuple[ProcessEngine, DirectoryStore]]:
+    """Set up an empty database with invented staff, or raise `NotFresh`. Without `files`, uploads are temporary."""
+    with closing(install.open_engine(url, clock=clock)) as engine:
+        if holds_work(engine):
+            raise NotFresh
+        install.deploy_definitions(engine)
+        with engine.unit_of_work() as uow:
+            seed(uow.session, uow.now)
+            seed_references(uow.session, uow.now)
+        with tempfile.TemporaryDirectory(prefix="saanphaen-replay-") as folder:
+            yield engine, DirectoryStore(files or Path(folder))

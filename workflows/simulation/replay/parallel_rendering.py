@@ -1,0 +1,57 @@
+"""Renders the official forms in other processes while a script continues."""
+
+from __future__ import annotations
+
+from concurrent.futures import Executor, Future
+from typing import TYPE_CHECKING
+
+from sqlalchemy import select
+from typing_extensions import override
+
+from workflows.plans.documents.forms import Format, printed
+from workflows.plans.documents.models import Printing
+from workflows.plans.documents.print_data import Failed, Manuscript, manuscript_of
+from workflows.plans.documents.render_job import Press
+from workflows.plans.documents.rendering.style import Style
+from workflows.plans.models import Document, PlanFile
+
+if TYPE_CHECKING:
+    from engine import ProcessEngine
+
+
+class ParallelPress(Press):
+    """Starts rendering when an edition is sealed, and waits for the files only when the script needs them."""
+
+    def __init__(self, engine: ProcessEngine, *, site: str, pool: Executor | None) -> None:
+        super().__init__(engine, site=site)
+        self._pool = pool
+        self._plans: dict[int, str] = {}
+        self._results: dict[tuple[int, Format], Future[bytes]] = {}
+
+    def start(self) -> None:
+        """Start rendering the newly sealed editions. Without a pool, render and store them now."""
+        if self._pool is None:
+            self.print_due()
+            return
+        with self._engine.reading() as read:
+            due = set(read.session.scalars(select(Printing.file_id).where(Printing.due_at <= read.now)))
+            for file_id in sorted(due - self._plans.keys()):
+                file = read.session.get_one(PlanFile, file_id)
+                self._plans[file_id] = read.session.get_one(Document, file.document_id).plan_key
+                source = manuscript_of(read.session, file, site=self._site, now=read.now)
+                for form in () if source.annual else Format:  # `finish` renders action plans
+                    result = self._pool.submit(printed, form, source.file, source.imprint, source.styles[0])
+                    self._results[file_id, form] = result
+
+    def finish(self, plan_key: str | None = None) -> None:
+        """Wait for the files of one plan, or of all plans, and store them."""
+        for file_id in [file_id for file_id, key in self._plans.items() if plan_key in {None, key}]:
+            self.print_due(file_id)
+            del self._plans[file_id]
+
+    @override
+    def _render(self, file_id: int, manuscript: Manuscript, form: Format, failed: Failed) -> tuple[bytes, Style]:
+        result = self._results.pop((file_id, form), None)
+        if result is None or result.exception() is not None:  # the normal path retries and records the failure
+            return super()._render(file_id, manuscript, form, failed)
+        return result.result(), manuscript.styles[0]

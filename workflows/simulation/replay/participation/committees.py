@@ -1,0 +1,99 @@
+"""Plays a committee meeting with invented seats."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Callable, Mapping
+from typing import Final
+
+from engine import Actor, ProcessEngine, UnitOfWork
+from workflows.core.calendar import day_of, read_calendar
+from workflows.organization.geography import areas_or_nation
+from workflows.participation.committees import agenda, meetings
+from workflows.participation.committees.errors import NotWaiting
+from workflows.participation.committees.models import Committee, Meeting
+from workflows.participation.committees.pending_items import matters_of, waiting
+from workflows.participation.committees.permissions import head_of, secretary_of
+from workflows.participation.committees.process import MEETING, SIGN
+from workflows.participation.committees.quorum_and_votes import Rules
+from workflows.participation.committees.resolutions import Attendance, record_attendance, resolve
+from workflows.participation.committees.seats import save_committee
+from workflows.simulation.replay.people import office_holder
+
+SEATS: Final = (
+    "ผู้ว่าราชการจังหวัด",
+    "ผู้แทนส่วนราชการ",
+    "นายกองค์การบริหารส่วนจังหวัด",
+    "ประธานหอการค้าจังหวัด",
+    "ประธานสภาอุตสาหกรรมจังหวัด",
+    "ผู้แทนภาคประชาสังคม",
+    "ผู้แทนสถาบันการศึกษา",
+    "หัวหน้าสำนักงานจังหวัด",
+)
+
+
+def plan_today(uow: UnitOfWork, unit: str) -> Meeting:
+    """Plan an urgent meeting for today."""
+    return _plan(uow, unit, day_of(uow.now), "มีเรื่องเร่งด่วน (สมมติ)")
+
+
+def _plan(uow: UnitOfWork, unit: str, day: dt.date, reason: str = "") -> Meeting:
+    """Plan a meeting with one free item, and set up the committee if it has no seats."""
+    if uow.session.get(Committee, unit) is None:
+        save_committee(uow, unit, [(title, "") for title in SEATS], Rules())
+    schedule = meetings.Schedule(day, dt.time(9, 30), "ห้องประชุมศาลากลางจังหวัด (สมมติ)", reason)
+    meeting = meetings.plan_meeting(uow, unit, meetings.next_number(uow.session, unit, day), schedule)
+    agenda.add_free_item(uow, meeting.id, "ความก้าวหน้าของการจัดทำแผน (สมมติ)")
+    return meeting
+
+
+def hold_meeting(
+    engine: ProcessEngine,
+    unit: str,
+    secretary: Actor,
+    chair: Actor,
+    answers: Mapping[str, Mapping[str, object]],
+    *,
+    pause: Callable[[], None] = lambda: None,
+) -> int:
+    """Hold a meeting today, sign its minutes and return its id. It decides the tasks in `answers`, by task id.
+
+    `pause` is called between the steps, so that a replay can move its clock.
+    """
+    pause()
+    with engine.unit_of_work(secretary) as uow:
+        meeting = plan_today(uow, unit)
+        meeting_id = meeting.id
+        keys = [one.key for one in waiting(uow, unit) if one.task and one.task.id in answers]
+        if len(keys) != len(answers):
+            raise NotWaiting
+        agenda.add_waiting(uow, meeting_id, keys)
+        meetings.call(uow, meeting_id)
+        record_attendance(uow, meeting_id, Attendance([one.seat for one in meeting.members], {3: "ผู้แทน (สมมติ)"}))
+        matters = matters_of(uow, meeting)
+    for item_id, matter in matters.items():
+        pause()
+        with engine.unit_of_work(secretary) as uow:
+            resolve(uow, meeting_id, item_id, answers[matter.task.id] if matter.task else {"outcome": "note"})
+    pause()
+    with engine.unit_of_work(secretary) as uow:
+        meetings.close(uow, meeting_id, dt.time(12))
+        task = MEETING.open_task(uow, uow.session.get_one(Meeting, meeting_id), SIGN)
+    assert task is not None
+    pause()
+    signer = chair if head_of(unit) in task.candidate_groups else secretary
+    engine.complete(task.id, {"outcome": "sign"}, signer, outcome="sign")
+    return meeting_id
+
+
+def add_meeting(engine: ProcessEngine, unit: str, now: dt.datetime) -> None:
+    """Give the demo a committee and a signed meeting. Waiting tasks are left to its visitors."""
+    secretary, chair = (office_holder(engine, one, now).actor for one in (secretary_of(unit), head_of(unit)))
+    hold_meeting(engine, unit, secretary, chair, {})
+
+
+def add_planned_meeting(engine: ProcessEngine, unit: str, now: dt.datetime) -> None:
+    """Give the demo a meeting in three weeks on everything that waits for a unit's committee."""
+    with engine.unit_of_work(office_holder(engine, secretary_of(unit), now).actor) as uow:
+        day = read_calendar(uow.session, areas_or_nation(unit)).days_off.shift(day_of(now), 15)
+        agenda.add_waiting(uow, _plan(uow, unit, day).id, [one.key for one in waiting(uow, unit)])

@@ -1,0 +1,65 @@
+"""An invented partnership, in steps between which a replay can let time pass."""
+
+from __future__ import annotations
+
+import datetime as dt
+from typing import TYPE_CHECKING, Final
+
+from engine import SYSTEM, Actor, Task, UnitOfWork
+from workflows.core.calendar import day_of, read_calendar
+from workflows.organization.geography import areas_or_nation
+from workflows.participation.partnerships import commands, deliveries
+from workflows.participation.partnerships.choices import targets_of
+from workflows.participation.partnerships.command_support import Proof
+from workflows.participation.partnerships.models import Partnership
+from workflows.participation.partnerships.process import AGREEMENT
+from workflows.participation.partnerships.states import Kind
+from workflows.participation.partnerships.terms import Pledge, Terms
+
+if TYPE_CHECKING:
+    from engine import ProcessEngine
+
+_SOURCE: Final = "ข้อมูลสมมติ"
+
+
+def add_partnership(engine: ProcessEngine, unit: str, planner: Actor = SYSTEM, about: str = "") -> int:
+    """Record a signed agreement whose cash is partly paid and whose help in kind has arrived. Return its id."""
+    with engine.unit_of_work(planner) as uow:
+        proof = Proof(day_of(uow.now), _SOURCE)
+        partnership = commands.create(uow, unit, _terms(uow, unit, about), proof)
+        for commitment, part in zip(partnership.commitments, (200_000_00, None), strict=True):
+            deliveries.deliver(uow, partnership.id, commitment.id, proof, part)
+        return partnership.id
+
+
+def propose(engine: ProcessEngine, unit: str, planner: Actor, about: str = "") -> tuple[int, Task]:
+    """Propose an agreement for the project with the uid `about`. Return its id and the committee's task."""
+    with engine.unit_of_work(planner) as uow:
+        partnership = commands.create(uow, unit, _terms(uow, unit, about))
+        return partnership.id, AGREEMENT.open_tasks(uow, partnership)[0]
+
+
+def sign(engine: ProcessEngine, partnership_id: int, planner: Actor) -> None:
+    """Record today's signature of an approved agreement."""
+    with engine.unit_of_work(planner) as uow:
+        commands.sign(uow, partnership_id, Proof(day_of(uow.now), _SOURCE))
+
+
+def deliver_and_close(engine: ProcessEngine, partnership_id: int, planner: Actor) -> None:
+    """Record today's delivery of all that remains, and close the agreement."""
+    with engine.unit_of_work(planner) as uow:
+        for one in uow.session.get_one(Partnership, partnership_id).commitments:
+            if one.is_open:
+                deliveries.deliver(uow, partnership_id, one.id, Proof(day_of(uow.now), _SOURCE))
+    with engine.unit_of_work(planner) as uow:
+        commands.close(uow, partnership_id, f"ภาคีส่งมอบครบตามข้อตกลง ({_SOURCE})")
+
+
+def _terms(uow: UnitOfWork, unit: str, about: str) -> Terms:
+    about = about or next((uid for uid, one in targets_of(uow.session, unit).items() if not one.is_issue), "")
+    due = read_calendar(uow.session, areas_or_nation(unit)).days_off.next_working(day_of(uow.now) + dt.timedelta(60))
+    pledges = [
+        Pledge("บริษัท ร่วมพัฒนาสมมติ จำกัด", "สมทบค่าวัสดุและอุปกรณ์", 500_000_00, due, about=about, sector="business"),
+        Pledge("มูลนิธิชุมชนสมมติ", "อาสาสมัคร 40 คน", 80_000_00, due, in_kind=True, about=about, sector="civil"),
+    ]
+    return Terms(f"ความร่วมมือกับภาคเอกชนและชุมชน ({_SOURCE})", Kind.CO_INVESTMENT, pledges, is_public=True)

@@ -1,0 +1,45 @@
+"""An invented survey for the demo."""
+
+from __future__ import annotations
+
+import datetime as dt
+import random
+from collections.abc import Iterator
+from typing import Final
+
+from engine import ProcessEngine
+from workflows.core.calendar import day_of
+from workflows.participation.surveys.commands import create_survey, open_until
+from workflows.participation.surveys.models import Survey
+from workflows.participation.surveys.queries import districts_of
+from workflows.participation.surveys.questions import DEFAULT_TITLE, Answer, Question, QuestionKind
+from workflows.participation.surveys.replies import NewReply, store_replies
+from workflows.plans.states import Sector
+
+_WISHES: Final = ("ขุดลอกลำห้วยก่อนฤดูฝน", "เพิ่มรถโดยสารไปโรงพยาบาล", "หาตลาดรับซื้อผลผลิต", "ติดไฟถนนเข้าหมู่บ้าน")
+
+
+def add_survey(engine: ProcessEngine, unit: str, replies: int = 240) -> int:
+    """Open the default survey, add open and invited replies, and return its id."""
+    with engine.unit_of_work() as uow:
+        survey = create_survey(uow, unit, f"{DEFAULT_TITLE} (ข้อมูลสมมติ)")
+        open_until(uow, survey.id, day_of(uow.now) + dt.timedelta(days=30))
+        store_replies(uow, survey, list(invented_replies(survey, replies, "open")))
+        store_replies(uow, survey, list(invented_replies(survey, replies // 8, "invited")), invited=True)
+        return survey.id
+
+
+def invented_replies(survey: Survey, count: int, seed: str) -> Iterator[NewReply]:
+    """Yield the same random replies for the same seed."""
+    dice = random.Random(seed)  # noqa: S311 (sample data)
+    questions, districts = survey.questions, list(districts_of(survey.unit))
+    for number in range(count):
+        answers = {one.key: _answer(one, dice) for one in questions}
+        yield NewReply(f"{seed}-{number}", answers, dice.choice(districts), dice.choice(list(Sector)).value)
+
+
+def _answer(question: Question, dice: random.Random) -> Answer:
+    if question.kind is QuestionKind.TEXT:
+        return Answer(text=dice.choice(_WISHES))
+    draws = range(4 if question.kind is QuestionKind.MULTIPLE else 1)
+    return Answer(tuple({int(dice.triangular(1, len(question.options) + 1, 3.5)) for _draw in draws}))

@@ -1,0 +1,287 @@
+"""Plays scenes: moves the clock, finds the task, lets the holder of the office complete it as the pages would."""
+
+from __future__ import annotations
+
+import datetime as dt
+import io
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from concurrent.futures import Executor
+from typing import TYPE_CHECKING
+
+from sqlalchemy import select
+
+from engine import Actor, Task
+from workflows.core.calendar import OFFICE_OPENS, day_of, moment_of
+from workflows.core.errors import DomainError
+from workflows.core.files.store import FileStore
+from workflows.core.form_values import mapping, rows, text
+from workflows.notifications.new_tasks import LATER
+from workflows.organization.roles import split_group
+from workflows.plans import commands
+from workflows.plans.content.queries import edition_content
+from workflows.plans.editions.lifecycle import drafters_of, get_document
+from workflows.plans.editions.required_files import AMENDING, ANSWERING, DECIDING, PUBLISHING
+from workflows.plans.models import Pin, Step
+from workflows.plans.queries import subjects
+from workflows.plans.review.pinned_remarks import add_pin
+from workflows.plans.schedule.cycles import due_row, get_cycle
+from workflows.plans.states import FileRole
+from workflows.simulation.replay.clock import ScriptClock
+from workflows.simulation.replay.opinion_answers import answer_rest, show_effects
+from workflows.simulation.replay.parallel_rendering import ParallelPress
+from workflows.simulation.replay.people import Performer
+from workflows.simulation.replay.report import StepLine
+from workflows.simulation.replay.script import Claim, Reissue, Scene, Writing
+
+if TYPE_CHECKING:
+    from engine import ProcessEngine
+
+NATION = "TH"
+_STOPS = (dt.time(0, 5), OFFICE_OPENS)
+_FILE_NAMES = {
+    FileRole.PLAN: "เล่มแผน.pdf",
+    FileRole.FORMS: "แบบ จ.1.pdf",
+    FileRole.MINUTES: "รายงานการประชุม.pdf",
+    FileRole.SURVEY: "รายงานผลการสำรวจ.pdf",
+    FileRole.ATTACHMENT: "เอกสารประกอบ.pdf",
+}
+
+
+class SceneImpossible(DomainError):
+    """Expected the script to fit the process, but no such task is open."""
+
+    code = "scene_impossible"
+
+
+Cast = Callable[[str, dt.datetime], Performer]
+"""Names the holder of an office (role@unit) at a moment."""
+
+
+class Player:
+    """Plays a script on an engine."""
+
+    def __init__(
+        self,
+        engine: ProcessEngine,
+        *,
+        clock: ScriptClock,
+        cast: Cast,
+        store: FileStore,
+        site: str = "",
+        pool: Executor | None = None,
+    ) -> None:
+        self._engine = engine
+        self._clock = clock
+        self._cast = cast
+        self._store = store
+        self._press = ParallelPress(engine, site=site, pool=pool)
+
+    def play(self, scenes: Iterable[Scene | Reissue | Writing | Claim]) -> Iterator[Sequence[StepLine]]:
+        """Play scenes in the order of their moments; yields the lines of each.
+
+        Raises:
+            SceneImpossible: The process is not where the script expects it.
+        """
+        for scene in sorted(scenes, key=lambda scene: scene.at):
+            self.pass_time(scene.at)
+            if isinstance(scene, Claim):
+                task = self._find(scene.scene)
+                self._engine.claim(task.id, self._cast(scene.scene.office or task.candidate_groups[0], scene.at).actor)
+                yield ()
+                continue
+            if isinstance(scene, Writing):
+                self._write(scene)
+                yield ()
+                continue
+            lines = self._reissue(scene) if isinstance(scene, Reissue) else self._complete(scene)
+            self._press.start()
+            self._engine.run_due()  # whoever has to go on with it hears so now, not over night
+            yield lines
+        self._press.finish()
+
+    def pass_time(self, until: dt.datetime) -> None:
+        """Let the days go by, each with what falls due over night and what offices are told when they open."""
+        now = self._clock.now()
+        days = (day_of(now) + dt.timedelta(days=n) for n in range((day_of(until) - day_of(now)).days + 1))
+        stops = [now + LATER, *(moment_of(day, time) for day in days for time in _STOPS)]
+        due: dt.datetime | None = min(now, until)
+        for moment in stops:
+            if self._clock.now() < moment < until and due is not None and due <= moment:  # as the worker, which sleeps
+                self._clock.go_to(moment)
+                due = self._engine.work().next_at
+        self._clock.go_to(until)
+        if due is not None and due <= until:
+            self._engine.run_due()
+
+    def _complete(self, scene: Scene) -> Sequence[StepLine]:
+        if scene.element in DECIDING:
+            self._press.finish(scene.key)
+        task = self._find(scene)
+        performer = self._cast(scene.office or task.candidate_groups[0], scene.at)
+        variables = dict(scene.variables)
+        if scene.upload:
+            variables["edition"] = self._upload(scene, performer.actor)
+        if scene.outcome is not None:
+            variables["outcome"] = scene.outcome
+        if scene.comment is not None:
+            variables["comment"] = scene.comment
+        if isinstance(task.variables.get("unanswered"), int) and "answers" in variables:  # else its form has rows
+            with self._engine.unit_of_work(performer.actor) as uow:
+                answer_rest(uow, scene.key, mapping(mapping(variables.pop("answers")).get("*")))
+        self._fill_rows(task, variables)
+        if scene.pins:
+            self._pin(scene, task, performer.actor)
+        self._engine.complete(task.id, variables, performer.actor, outcome=scene.outcome, comment=scene.comment)
+        return [*self._lines(scene, task, performer, variables), *self._publish(scene, performer.actor)]
+
+    def _publish(self, scene: Scene, actor: Actor) -> Sequence[StepLine]:
+        """Publish answers as soon as they are ready; no script says so, since older diagrams have no such step."""
+        is_ready = scene.element in {ANSWERING[1], AMENDING.element_id}
+        if not is_ready or not self._engine.tasks(business_key=scene.key, element_id=PUBLISHING[1]):
+            return ()
+        with self._engine.unit_of_work(actor) as uow:
+            show_effects(uow, scene.key)
+        return self._complete(Scene(at=scene.at, key=scene.key, element=PUBLISHING[1], outcome="publish"))
+
+    def _write(self, scene: Writing) -> None:
+        with self._engine.reading() as read:
+            writers = drafters_of(get_document(read.session, scene.key))
+        with self._engine.unit_of_work(self._cast(writers, scene.at).actor) as uow:
+            scene.act(uow, scene.key)
+
+    def _pin(self, scene: Scene, task: Task, actor: Actor) -> None:
+        with self._engine.unit_of_work(actor) as uow:
+            document = get_document(uow.session, scene.plan or scene.key)
+            found = edition_content(uow, document.plan_key)
+            for uid, remark in scene.pins.items():
+                pin = Pin(
+                    document_id=document.id, edition=found.edition, body=split_group(task.candidate_groups[0])[0],
+                    task_id=task.id, uid=uid, name=found.content.items[uid].body.name, text=remark, actor=actor.id,
+                    capacity=actor.capacity, at=uow.now,
+                )  # fmt: skip
+                add_pin(uow.session, document, pin)
+
+    def _find(self, scene: Scene) -> Task:
+        found = self._engine.tasks(business_key=scene.key, element_id=scene.element, limit=1_000)
+        for task in found:
+            if scene.office is not None and scene.office not in task.candidate_groups:
+                continue
+            if scene.plan is not None:
+                task = self._engine.task(task.id)  # noqa: PLW2901 - the same task, with its variables
+                if text(mapping(task.variables.get("plan")), "plan_key") != scene.plan:
+                    continue
+            return self._engine.task(task.id)
+        waiting = sorted({task.element_id for task in self._engine.tasks(business_key=scene.key, limit=1_000)})
+        raise SceneImpossible(
+            f"Expected an open task {scene.element} of {scene.key} at {scene.at.isoformat()}, but open are {waiting}."
+        )
+
+    def _fill_rows(self, task: Task, variables: dict[str, object]) -> None:
+        """Answer lists with given rows as the form does: the rows of the process, with what the script says of each."""
+        if "invitations" in variables:  # the form proposes whom to invite; the script adds its own
+            variables["invitations"] = [*rows(task.variables.get("suggested")), *rows(variables["invitations"])]
+        for name, source, key in (
+            ("attendance", "invited", "name"),
+            ("answers", "unanswered", "text"),
+            ("outcomes", "plans", "unit"),
+        ):
+            said = variables.get(name)
+            if isinstance(said, Mapping):
+                given = rows(task.variables.get(source))
+                usual = mapping(said.get("*"))
+                variables[name] = [{**row, **usual, **mapping(said.get(text(row, key)))} for row in given]
+
+    def _upload(self, scene: Scene, actor: Actor) -> int:
+        edition = None
+        for role in scene.upload:
+            stored = self._store.put(io.BytesIO(sample_pdf(f"{scene.plan or scene.key} {role} {scene.at.isoformat()}")))
+            with self._engine.unit_of_work(actor) as uow:
+                key = scene.plan or scene.key
+                edition = commands.attach_file(uow, key, stored, name=_FILE_NAMES[role], role=role).edition
+        assert edition is not None
+        return edition
+
+    def _reissue(self, scene: Reissue) -> Sequence[StepLine]:
+        performer = self._cast(scene.office, scene.at)
+        with self._engine.reading() as read:
+            before = due_row(read.session, get_cycle(read.session, scene.cycle), scene.step, "")
+            original = before.original_due if before is not None else None
+        with self._engine.unit_of_work(performer.actor) as uow:
+            kept = commands.reissue_due(
+                uow,
+                scene.cycle,
+                step=scene.step,
+                due=scene.due,
+                reason=scene.reason,
+                order_ref=scene.order_ref,
+            )
+            due = kept.new_due
+        return [
+            StepLine(
+                unit=NATION,
+                process=commands.CYCLE_PROCESS,
+                step=f"reissue_{scene.step}",
+                name=f"ปรับกำหนดเวลา: {scene.reason}",
+                actor=performer.name,
+                capacity=performer.capacity,
+                due_original=original,
+                due=due,
+                done=self._clock.now(),
+                working_days_late=0,
+                outcome="reissued",
+                assumed=scene.assumed,
+            )
+        ]
+
+    def _lines(
+        self, scene: Scene, task: Task, performer: Performer, variables: Mapping[str, object]
+    ) -> Sequence[StepLine]:
+        with self._engine.reading() as read:
+            step = read.session.scalar(select(Step).where(Step.task_id == task.id))
+            assert step is not None
+            original, due, late = step.original_due, step.due, step.working_days_late or 0
+            done = step.done_at or self._clock.now()
+            plan = scene.plan or scene.key
+            names = subjects(read.session, [plan])
+        own = plan.rpartition("/")[2] if plan in names and names[plan].plan_key else NATION
+        outcomes: dict[str, str | None] = {
+            text(row, "unit"): text(row, "decision") for row in rows(variables.get("outcomes"))
+        }
+        return [
+            StepLine(
+                unit=unit,
+                process=task.process_id,
+                step=task.element_id,
+                name=task.name,
+                actor=performer.name,
+                capacity=performer.capacity,
+                due_original=original,
+                due=due,
+                done=done,
+                working_days_late=late,
+                outcome=outcome or None,
+                assumed=scene.assumed,
+            )
+            for unit, outcome in (outcomes or {own: scene.outcome}).items()
+        ]
+
+
+def sample_pdf(words: str) -> bytes:
+    """A small but real PDF: one empty page, whose title says what it stands for."""
+    parts = [
+        b"<< /Type /Catalog /Pages 2 0 R >>",
+        b"<< /Type /Pages /Kids [3 0 R] /Count 1 >>",
+        b"<< /Type /Page /Parent 2 0 R /MediaBox [0 0 595 842] >>",
+        b"<< /Title <feff" + words.encode("utf-16-be").hex().encode() + b"> >>",
+    ]
+    content = b"%PDF-1.7\n"
+    places = []
+    for number, part in enumerate(parts, start=1):
+        places.append(len(content))
+        content += b"%d 0 obj\n%b\nendobj\n" % (number, part)
+    table = b"".join(b"%010d 00000 n \n" % place for place in places)
+    count = len(parts) + 1
+    return content + (
+        b"xref\n0 %d\n0000000000 65535 f \n%btrailer\n<< /Size %d /Root 1 0 R /Info 4 0 R >>\nstartxref\n%d\n%%%%EOF\n"
+        % (count, table, count, len(content))
+    )

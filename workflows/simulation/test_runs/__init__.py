@@ -1,0 +1,1 @@
+"""These modules run draft processes on a separate store with a simulated clock."""

@@ -1,1 +1,0 @@
-"""The commands that undo an import, one for each kind. See docs/development/undoing-imports.md."""
