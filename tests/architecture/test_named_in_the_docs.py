@@ -45,8 +45,29 @@ def test_every_module_of_the_recipes_is_there() -> None:
     assert {name for name in named if not _is_module(name)} == set()
 
 
-def test_the_plan_of_the_house_has_every_room_and_no_other() -> None:
-    plan = PAGES[ROOT / "docs" / "architecture.md"]
+def test_the_architecture_names_every_area_and_only_folders_that_exist() -> None:
+    page = PAGES[ROOT / "docs" / "architecture.md"]
+    areas = re.findall(r"^\| `(\w+)` \|(.*)\|(.*)\|$", page, re.MULTILINE)
+    missing = [
+        f"{package}/{area}/{name}"
+        for area, *cells in areas
+        for package, cell in zip(("workflows", "web"), cells, strict=True)
+        for name in re.findall(r"`([\w./]+)`", cell)
+        if not (ROOT / package / area / name).exists()
+    ]
+    names = {area for area, *_cells in areas}
+
+    assert missing == []
+    assert {path.parent.name for path in (ROOT / "workflows").glob("*/__init__.py")} == names
+    assert [
+        path.parent.name
+        for path in (ROOT / "web").glob("*/__init__.py")
+        if path.parent.name not in names and f"`web/{path.parent.name}/" not in page
+    ] == []
+
+
+def test_the_tour_has_every_package_of_the_engine_and_no_other() -> None:
+    plan = PAGES[ROOT / "docs" / "development" / "code-tour.md"]
     for package, listed in re.findall(r"^## `(\w+)/`.*?```text\n(.*?)```", plan, re.MULTILINE | re.DOTALL):
         first_words = " ".join(re.split(r"  +", line)[0] for line in listed.splitlines()).split()
         rooms = {path.parent.name for path in (ROOT / package).glob("*/__init__.py")}
