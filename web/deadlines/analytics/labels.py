@@ -11,7 +11,6 @@ from flask_babel import ngettext
 
 from workflows.deadlines.analytics import Spread, Subset
 
-_TYPICAL_FROM: Final = 3  # cases
 TABS: Final = {
     "heatmap": _l("Time per step"),
     "waiting": _l("Waiting and working"),
@@ -33,7 +32,7 @@ SUBSETS: Final = {
 
 def slowest_task(name: str, time: Spread) -> str:
     """Name the slowest task. Its time is called typical only if there are enough cases."""
-    if time.count >= _TYPICAL_FROM:
+    if time.is_typical:
         return str(_("The slowest task is “%(step)s”, which typically takes %(time)s.", step=name, time=median(time)))
     return str(_("So far, the slowest task is “%(step)s”: %(time)s.", step=name, time=median(time)))
 
@@ -45,7 +44,7 @@ def median(time: Spread) -> str:
     )
     if time.median_at_least:
         text = _("at least %(time)s", time=text)
-    if time.count < _TYPICAL_FROM:
+    if not time.is_typical:
         text = ngettext("%(time)s, from only %(num)d case", "%(time)s, from only %(num)d cases", time.count, time=text)
     return str(text)
 

@@ -6,7 +6,6 @@ from workflows.core.calendar.area_calendar import AwaitedDay, Calendar
 from workflows.core.calendar.commands import Change, add_holidays, change_calendar, seed_holidays, withdraw_holiday
 from workflows.core.calendar.counting import Count, Unit, count, end_of_period
 from workflows.core.calendar.due_dates import AreasOf, DueDates, UnitCalendar, WorkingDaysBetween, due_of
-from workflows.core.calendar.holidays import DayOff, DaysOff
 from workflows.core.calendar.lateness import came_late, how_pressing, late_from
 from workflows.core.calendar.local_time import (
     BANGKOK,
@@ -22,6 +21,7 @@ from workflows.core.calendar.period_changes import days_left, extend, go_on
 from workflows.core.calendar.periods import THAT_DAY, CountedDate, Period, read_period
 from workflows.core.calendar.reader import own_hours, read_calendar, shipped_calendar
 from workflows.core.calendar.shipped_holidays import Kind, SeedHoliday
+from workflows.core.calendar.working_days import DayOff, DaysOff
 from workflows.core.calendar.working_hours import USUAL, Hours
 
 __all__ = [

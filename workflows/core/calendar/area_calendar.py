@@ -6,8 +6,8 @@ import datetime as dt
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
-from workflows.core.calendar.holidays import DayOff, DaysOff
 from workflows.core.calendar.local_time import moment_of
+from workflows.core.calendar.working_days import DayOff, DaysOff
 from workflows.core.calendar.working_hours import Hours, hours_on
 
 

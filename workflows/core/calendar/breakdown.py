@@ -6,7 +6,7 @@ import datetime as dt
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
-from workflows.core.calendar.holidays import DayOff
+from workflows.core.calendar.working_days import DayOff
 
 
 @dataclass(frozen=True, slots=True)

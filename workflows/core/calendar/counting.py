@@ -16,7 +16,7 @@ from enum import StrEnum
 from typing import Final
 
 from workflows.core.calendar.errors import PeriodTooLong
-from workflows.core.calendar.holidays import DayOff, DaysOff
+from workflows.core.calendar.working_days import DayOff, DaysOff
 
 LONGEST: Final = 36_525
 """Days of the longest period that is counted: a hundred years."""

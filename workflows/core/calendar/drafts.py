@@ -9,9 +9,9 @@ from sqlalchemy.orm import Session
 
 from workflows.core.calendar.area_calendar import AwaitedDay, Calendar, calendar_of
 from workflows.core.calendar.commands import Change, announced_until_now
-from workflows.core.calendar.holidays import DayOff
 from workflows.core.calendar.models import Holiday, WorkingHours
 from workflows.core.calendar.shipped_holidays import SeedHoliday
+from workflows.core.calendar.working_days import DayOff
 from workflows.core.calendar.working_hours import Hours
 
 

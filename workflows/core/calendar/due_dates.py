@@ -13,10 +13,10 @@ from sqlalchemy.orm import Session
 from workflows.core.calendar.area_calendar import Calendar
 from workflows.core.calendar.counting import count
 from workflows.core.calendar.errors import PeriodTooLong
-from workflows.core.calendar.holidays import DaysOff
 from workflows.core.calendar.local_time import BANGKOK, day_of
 from workflows.core.calendar.periods import Period, read_period
 from workflows.core.calendar.reader import read_calendar, shipped_calendar
+from workflows.core.calendar.working_days import DaysOff
 
 if TYPE_CHECKING:
     from engine import Variables

@@ -5,7 +5,7 @@ from __future__ import annotations
 import datetime as dt
 
 from workflows.core.calendar.counting import Count, Unit, count
-from workflows.core.calendar.holidays import DaysOff
+from workflows.core.calendar.working_days import DaysOff
 
 
 def days_left(due: dt.date, paused_on: dt.date, unit: Unit, days_off: DaysOff, *, ends: dt.date | None = None) -> int:

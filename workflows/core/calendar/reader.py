@@ -13,9 +13,9 @@ from sqlalchemy.orm import Session
 
 from engine import Cache, Prepared
 from workflows.core.calendar.area_calendar import AwaitedDay, Calendar, calendar_of
-from workflows.core.calendar.holidays import DayOff, DaysOff
 from workflows.core.calendar.models import CalendarRevision, Holiday, WorkingHours
 from workflows.core.calendar.shipped_holidays import ANNOUNCED_UNTIL, shipped_awaited, shipped_holidays
+from workflows.core.calendar.working_days import DayOff, DaysOff
 from workflows.core.calendar.working_hours import Hours
 
 _IN_SESSION: Final = "workflows.core.calendar"

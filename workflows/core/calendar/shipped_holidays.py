@@ -17,7 +17,7 @@ from enum import StrEnum
 from functools import cache
 from typing import Final
 
-from workflows.core.calendar.holidays import DayOff
+from workflows.core.calendar.working_days import DayOff
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.thai import MONTHS
 

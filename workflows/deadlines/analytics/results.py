@@ -11,6 +11,8 @@ from typing import Final
 
 from workflows.deadlines.overview.duration_estimates import Durations
 
+_CASES_FOR_TYPICAL = 3
+
 
 class StepKind(StrEnum):
     """What a step spends its time on."""
@@ -45,6 +47,11 @@ class Spread:
     p90: int | None = None
     median_at_least: bool = False
     p90_at_least: bool = False
+
+    @property
+    def is_typical(self) -> bool:
+        """Whether enough cases were measured to call the median typical."""
+        return self.count >= _CASES_FOR_TYPICAL
 
     @classmethod
     def estimate(cls, ended: Counter[int], unfinished: Counter[int]) -> Spread:
