@@ -2,7 +2,7 @@
 
 import re
 
-from tests.architecture.test_rules_of_the_house import ROOT, SOURCES
+from tests.architecture.test_conventions import ROOT, SOURCES
 
 
 def modules_with(pattern, *, outside=("web/benchmarks/",)):
@@ -11,7 +11,8 @@ def modules_with(pattern, *, outside=("web/benchmarks/",)):
 
 
 def test_features_start_no_threads_of_their_own():
-    found = modules_with(r"\b(Thread|ThreadPoolExecutor)\(", outside=("engine/", "web/cli/", "workflows/core/jobs/"))
+    exempt = ("engine/", "web/benchmarks/", "web/cli/", "workflows/core/jobs/")
+    found = modules_with(r"\b(Thread|ThreadPoolExecutor)\(", outside=exempt)
 
     watcher = "web/api/v2/waiting.py"  # it wakes its own process's long polls, which the worker cannot do
     assert found == {"web/participation/opinions/report_files.py", watcher}, "See docs/development/background-jobs.md."

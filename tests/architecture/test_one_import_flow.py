@@ -15,15 +15,16 @@ def test_every_kind_has_an_importer():
 
 
 def test_only_the_flow_reads_an_uploaded_list():
-    readers = files_with(r"from workflows\.(lists|imports|\w+\.import)", "py")
+    readers = files_with(r"from workflows\.(\w+\.)*(import|readers?\b|\w+_reader\b)", "py")
 
     assert set(files_with(r"request\.files", "py")) & set(readers) == {"imports/flow.py"}
 
 
 def test_only_the_flow_stores_an_import():
     found = files_with(r"\b(StoredImport|add_import|new_import|replace_reading)\(", "py")
+    in_product = [path for path in found if not path.startswith("benchmarks/scenarios/")]  # those are test code
 
-    assert sorted(found) == ["cli/imports.py", "demo/sample_import.py", "imports/flow.py"]
+    assert sorted(in_product) == ["cli/importing/common.py", "imports/flow.py", "simulation/demo/sample_import.py"]
 
 
 def test_only_the_frame_has_an_upload_field_for_lists():

@@ -2,7 +2,7 @@
 
 import re
 
-from tests.architecture.test_rules_of_the_house import ROOT
+from tests.architecture.test_conventions import ROOT
 
 
 def files_with(pattern):

@@ -13,6 +13,22 @@ from tests.support.speedups import turns
 
 ROOT = Path(__file__).resolve().parents[2]
 MODULES = [path.relative_to(ROOT) for path in ROOT.glob("tests/**/test_*.py")]
+# Each of these folders needs a core module of its own. Their subfolders are too small to need one.
+GROUPED = (
+    "tests/acceptance",
+    "tests/browser",
+    "tests/integration/engine",
+    "tests/security",
+    "tests/unit/engine/interpreter",
+    "tests/web",
+    "tests/web/api",
+    "tests/web/api/v1",
+    "tests/web/cli",
+    "tests/web/data",
+    "tests/web/organization/approvals",
+    "tests/web/participation/surveys",
+    "tests/web/plans/cycles",
+)
 
 
 @pytest.fixture(autouse=True)
@@ -58,7 +74,13 @@ def test_every_rule_names_an_existing_test():
         assert not name or f"def {name.partition('[')[0]}" in (ROOT / path).read_text("utf-8"), rule
 
 
-def test_only_fault_injection_has_no_module_in_the_core_suite():
-    covered = {path.parent for path in MODULES if not suites.is_listed(path.as_posix())}
+def group_of(module):
+    """Return the nearest folder of `GROUPED` above a test module, or else the module's own folder."""
+    return next((folder for folder in module.parents if folder.as_posix() in GROUPED), module.parent)
 
-    assert {path.parent for path in MODULES} - covered == {Path("tests/reliability")}
+
+def test_only_fault_injection_has_no_module_in_the_core_suite():
+    covered = {group_of(path) for path in MODULES if not suites.is_listed(path.as_posix())}
+
+    assert [folder for folder in GROUPED if not (ROOT / folder).is_dir()] == []
+    assert {group_of(path) for path in MODULES} - covered == {Path("tests/reliability")}

@@ -8,7 +8,7 @@ import pytest
 from sqlalchemy import select
 
 from engine import SYSTEM, Actor, Base, NotAuthorized, RepairAct, RepairPlan, RepairStep
-from tests.architecture.test_rules_of_the_house import ROOT
+from tests.architecture.test_conventions import ROOT
 from tests.support.clock import ManualClock
 from tests.support.engine.bpmn import process
 from tests.support.organization.approval_cases import CASES, PLANNER
@@ -132,7 +132,11 @@ def uses(source, functions):
     attributes = (node for node in nodes if isinstance(node, ast.Attribute) and node.attr in names)
     found = {(imported.get(ast.unparse(node.value)), node.attr) for node in attributes}
     found |= {path.rpartition(".")[::2] for path in imported.values()}
-    return {name for module, name in functions if {(module, name), (module.rpartition(".")[0], name)} & found}
+    return {  # Any package above a module may export its functions.
+        name
+        for module, name in functions
+        if any(used == name and f"{module}.".startswith(f"{owner}.") for owner, used in found)
+    }
 
 
 @cache
@@ -150,7 +154,7 @@ def test_web_code_reaches_guarded_writes_only_from_commands():
     found = {
         module: names
         for module, source in sources().items()
-        if module.startswith("web.") and not module.startswith(("web.cli.", "web.simulation.demo."))
+        if module.startswith("web.") and not module.startswith(("web.benchmarks.", "web.cli.", "web.simulation.demo."))
         if "def apply(self, uow" not in source and (names := uses(source, guarded_writes()))
     }
 
@@ -161,8 +165,8 @@ def test_web_code_reaches_guarded_writes_only_from_commands():
     "source",
     [
         "from workflows.deadlines.due_dates.escalation_policy_changes import save_ladder as save",
-        "from workflows.plans.documents import versions\nversions.add_version()",
-        "import workflows.deadlines.recalculation\nworkflows.recounts.announce()",
+        "from workflows.plans.documents import form_versions\nform_versions.add_version()",
+        "import workflows.deadlines.recalculation\nworkflows.deadlines.recalculation.announce()",
     ],
 )
 def test_the_search_finds_a_direct_write(source):

@@ -13,10 +13,14 @@ ROOT = Path(__file__).resolve().parents[2]
 SHIPPED = (
     "workflows/processes/definitions/**/*.bpmn",
     "workflows/processes/definitions/**/*.form",
+    "workflows/core/form_values.py",
     "workflows/plans/**/*.py",
+    "workflows/processes/cycle_dates.py",
     "web/core/help/pages/th/*.md",
     "web/notifications/texts/*.th.txt",
 )
+# These packages read other people's documents and fill in official forms, so they need the words used there.
+EXEMPT = (ROOT / "workflows/plans/content", ROOT / "workflows/plans/documents")
 QUOTED = re.compile(r"“([^”%{]*[ก-๙][^”%{]*)”")
 PLACEHOLDER = re.compile(r"\{\w+\}|%\(\w+\)")
 NO_NAMES_OF_OURS = {"เพิ่มไปยังหน้าจอโฮม", "ภาคอื่น", "ข้ามโดย", "ผู้ว่าราชการ"}  # iPhones' menu; parts of sentences
@@ -39,7 +43,7 @@ def _catalogue() -> list[str]:
 
 def _shipped() -> Iterator[str]:
     for pattern in SHIPPED:
-        paths = sorted(ROOT.glob(pattern))
+        paths = sorted(path for path in ROOT.glob(pattern) if not any(map(path.is_relative_to, EXEMPT)))
         assert paths, pattern
         for path in paths:
             yield from (line.strip() for line in path.read_text("utf-8").splitlines() if not line.isascii())

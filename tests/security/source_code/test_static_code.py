@@ -135,7 +135,6 @@ ALLOWED = {
     ): "invented replies for the demo; no secret",
     ("workflows/processes/deploy_rules/table_contracts.py", "guessable numbers"): "repeatable sample inputs; no secret",
     ("workflows/participation/stakeholders/undo.py", "SQL from strings"): "this text() makes a table cell, not SQL",
-    ("workflows/budget/action_plans/screening/undo.py", "SQL from strings"): "this text() makes a table cell, not SQL",
     ("web/budget/action_plans/proposals/proposal.py", "SQL from strings"): "this text() reads a form field, not SQL",
     ("workflows/core/files/virus_scan.py", "connects out"): "the virus scanner, at the address of the settings",
     (
@@ -149,7 +148,7 @@ def _sources() -> Iterator[Path]:
     for folder in FOLDERS:
         for path in sorted((ROOT / folder).rglob("*")):
             inside = path.relative_to(ROOT)
-            built = any(part == "node_modules" or part.startswith("dist") for part in inside.parts)
+            built = any(part in {"node_modules", "dist"} or part.startswith("dist-") for part in inside.parts)
             if path.suffix in {".py", ".html", ".js", ".mjs"} and not built:
                 yield path
 
@@ -180,7 +179,7 @@ def test_nothing_dangerous_stands_outside_the_list(found: list[tuple[str, int, s
 def test_the_list_holds_nothing_that_is_gone(found: list[tuple[str, int, str]]) -> None:
     used = {_reason(name, what) for name, _line, what in found}
 
-    assert {key for key in ALLOWED if (ROOT / key[0]).exists()} - used == set()
+    assert set(ALLOWED) - used == set()
 
 
 @pytest.mark.parametrize(
@@ -257,8 +256,9 @@ def test_the_linter_watches_security_in_everything_that_is_shipped() -> None:
     assert [rule for rule in lint["ignore"] if re.fullmatch(r"S\d*", rule)] == ["S101"], (
         "assert is for the type checker"
     )
+    test_code = ("tests/", "web/benchmarks/scenarios/")  # neither is in the wheel
     for place, rules in lint["per-file-ignores"].items():
-        assert place.startswith("tests/") or not [rule for rule in rules if re.fullmatch(r"S\d*", rule)], place
+        assert place.startswith(test_code) or not [rule for rule in rules if re.fullmatch(r"S\d*", rule)], place
 
 
 def test_a_security_rule_is_switched_off_line_by_line_and_never_for_a_file() -> None:

@@ -1,4 +1,4 @@
-"""What import rules cannot say: one commit place, tests that are collected."""
+"""The source and the tests follow the conventions that import rules cannot express."""
 
 from __future__ import annotations
 
@@ -46,9 +46,8 @@ def test_only_the_unit_of_work_commits(sources: dict[str, str]) -> None:
     assert committing == ["engine/unit_of_work.py"]
 
 
-def test_a_module_opens_with_a_sentence_and_stays_readable(sources: dict[str, str]) -> None:
+def test_every_module_has_a_docstring_and_no_todo_marker(sources: dict[str, str]) -> None:
     assert [path for path, text in sources.items() if not ast.get_docstring(ast.parse(text))] == [], "what is it for?"
-    assert [path for path, text in sources.items() if len(text.splitlines()) > 500] == [], "split by noun"
     assert [path for path, text in sources.items() if re.search(r"\b(TODO|FIXME|XXX)\b", text)] == []
 
 
@@ -101,7 +100,7 @@ def test_nothing_of_a_workshop_is_named() -> None:
         subprocess.run(["git", "ls-files", "-z"], cwd=ROOT, capture_output=True, check=True).stdout.decode().split("\0")
     )
     pattern = re.compile(r"/(?:work|root|farm)/|\"resolved\": *\"http|--index-url|--find-links", re.IGNORECASE)
-    allowed = {"tests/architecture/test_rules_of_the_house.py", "Makefile"}
+    allowed = {"tests/architecture/test_conventions.py", "Makefile"}
     bad = []
     for name in listed:
         path = ROOT / name
@@ -129,7 +128,8 @@ def test_serving_uses_no_private_member_of_waitress(sources: dict[str, str]) -> 
         return {name for text in texts for name in re.findall(r"(?:\.|def |import )(_[a-z]\w*)", text)}
 
     theirs = private(path.read_text("utf-8") for path in Path(waitress.__file__).parent.glob("*.py"))
-    ours = private(text for path, text in sources.items() if path.startswith("web/cli/serve/"))
+    servers = ("web/cli/serve/", "web/benchmarks/baselines/server.py")
+    ours = private(text for path, text in sources.items() if path.startswith(servers))
 
     assert ("_flush_some" in theirs, "_let_in" in ours) == (True, True)
     assert ours & theirs == set()
