@@ -105,8 +105,9 @@ def _services() -> Iterator[str]:
 
 
 def _content(app: Sphinx, page: str) -> str:
-    for path in Path(app.srcdir, "web/cli" if page == "commands" else "engine").rglob("*.py"):
-        app.env.note_dependency(path)
+    for folder in ("web/cli", "web/benchmarks") if page == "commands" else ("engine",):
+        for path in Path(app.srcdir, folder).rglob("*.py"):
+            app.env.note_dependency(path)
     app.env.note_dependency(__file__)
     if page == "commands":
         return "\n".join(_commands(cli, "saanphaen"))
