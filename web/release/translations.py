@@ -96,7 +96,7 @@ def collect() -> Catalog:
         catalogue.add(message, None, auto_comments=comments, context=context)
     for message in in_f_strings(HERE):
         catalogue.add(message, None)
-    for rule in (*GATE_RULES.values(), *DOMAIN_RULES.values()):  # what web.processes.gate_texts says of them
+    for rule in (*GATE_RULES.values(), *DOMAIN_RULES.values()):  # the pages translate their messages
         catalogue.add(rule.message, None)
         catalogue.add(rule.remedy, None)
     for text in (*TEXTS, *REASONS):  # what the scripts of the editor show, and what parsers say

@@ -1,4 +1,4 @@
-"""What an import records so that it can be undone, and why an undo is refused. The commands are in `workflows.undo`."""
+"""What an import records so that it can be undone, and why an undo is refused. Each area has its own undo commands."""
 
 from __future__ import annotations
 

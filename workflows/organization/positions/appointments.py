@@ -130,7 +130,7 @@ def leave(
         still = or_(table.valid_to.is_(None), table.valid_to > at)
         rows += session.scalars(select(table).where(table.person_id == person_id, still))
     for row in rows:
-        if isinstance(row, Holding) or row.absence_id is None:  # the others go with their absence (`following.py`)
+        if isinstance(row, Holding) or row.absence_id is None:  # others end with the absence (`dependent_terms.py`)
             bring_to_end(row, max(at, row.valid_from), reason, actor, now=now, how=How.LEFT)
     session.flush()
 

@@ -20,7 +20,7 @@ ERASED: Final = "[บุคคล "
 """How that begins which stands in the place of a name that was taken out."""
 
 FOR_AUDITORS: Final = "audit:"
-"""How `what` begins where it names no column, but a change that auditors read (`term_changes.py`)."""
+"""How `what` begins where it names no column, but a change that auditors read (`term_history.py`)."""
 _NAMES: Final = (
     select(Person.id, Person.name, Correction.recorded_at, Correction.before)
     .outerjoin(Correction, (Correction.person_id == Person.id) & (Correction.what == "name"))

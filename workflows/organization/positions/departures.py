@@ -1,6 +1,7 @@
 """What goes with somebody who leaves a position: orders that name them end, absences get another substitute.
 
-The command that changes a term sets their ends (`following.py`); on the day the duty passes tasks on (`lapsing.py`).
+The command that changes a term sets their ends (`dependent_terms.py`).
+On that day, a periodic job reassigns the tasks (`task_reassignment.py`).
 """
 
 from __future__ import annotations

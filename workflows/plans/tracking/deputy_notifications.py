@@ -22,7 +22,7 @@ from workflows.plans.tracking.decision_notifications import Next
 
 
 def tell_of_signing(session: Session, event: object, now: dt.datetime) -> None:
-    """A listener of the engine; a submission is notified as a decision, with its signer (`decision_notices.py`)."""
+    """A listener of the engine. `decision_notifications.py` reports a submission as a decision, with its signer."""
     if not isinstance(event, engine.events.TaskCompleted | engine.events.TaskReopened) or event.element_id == SIGNING:
         return
     positions = [one for one in event.candidate_groups if split_group(one)[0] in SIGNERS]

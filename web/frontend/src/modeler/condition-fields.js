@@ -41,7 +41,7 @@ export function likelyValue(values, way) {
   return values.find(({ value }) => beside.includes(value)) ?? own.find(({ against }) => against.length) ?? own.find(({ kind }) => kind === "choice" || kind === "yes-no") ?? values[0];
 }
 
-/** Begin a clause about a value with the answer that its way most likely means (as first_answers.py does), to be changed by whoever added it. */
+/** Begin a clause about a value with the answer that its way most likely means (as condition_form.py does), to be changed by whoever added it. */
 export function firstClause({ value: variable, kind, choices, against = [] }, way) {
   const answers = kind === "yes-no" ? [{ value: "true" }, { value: "false" }] : kind === "choice" ? choices : [];
   const taken = askedBeside(way).filter((clause) => clause.variable === variable && clause.comparison === "=").map(({ value }) => value);

@@ -1,4 +1,4 @@
-// The ways between steps: which lead to one and on from it, and whether one sends a matter back (as first_answers.py tells).
+// The ways between steps: which lead to one and on from it, and whether one sends a matter back (as condition_form.py tells).
 import { is } from "bpmn-js/lib/util/ModelUtil";
 
 const isFlow = (line) => is(line, "bpmn:SequenceFlow");

@@ -112,7 +112,7 @@ class Passage:
     cells: Sequence[Sequence[str]] = ()  # of merged cells the first has the text
     lines: Sequence[str] = ()  # the rows as text
     header_rows: int = 0
-    mark: str = ""  # by which the plan book knows it (`marks.py`)
+    mark: str = ""  # by which the plan book knows it (`bookmarks.py`)
     form: Block = _PARAGRAPH  # its alignment and numbering, or its table, as a block without runs
     attached: Sequence[Block] = ()  # the figures and section breaks up to the next passage
 
