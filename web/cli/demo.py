@@ -16,7 +16,6 @@ from typing import TYPE_CHECKING, Final
 import click
 
 from web.cli.output import progress, say
-from web.core.config.settings_file import VARIABLE
 
 if TYPE_CHECKING:
     from web.core.config.settings import Settings
@@ -178,6 +177,8 @@ class _Asked:
 
 
 def _environment(settings: Settings) -> dict[str, str]:
+    from web.core.config.settings_file import VARIABLE
+
     return {
         VARIABLE: "",
         "SAANPHAEN_DEMO": "1",

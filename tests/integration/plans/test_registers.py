@@ -9,8 +9,8 @@ from sqlalchemy.orm import Session
 
 from tests.integration.plans.conftest import NOW, PLANNER
 from workflows.participation.opinions.errors import OpinionsUnanswered
+from workflows.participation.opinions.process.handlers import keep_spoken
 from workflows.participation.opinions.process.legacy_answers_form import keep_rows
-from workflows.participation.opinions.process.task_opinions import keep_spoken
 from workflows.participation.opinions.process.unanswered_check import ensure_answered
 from workflows.participation.opinions.rounds import Round
 from workflows.plans.consultation import consultations

@@ -23,7 +23,7 @@ from tests.support.speedups.turns import in_turn, one_of_each
 from workflows.deadlines.due_dates.escalation_defaults import DEFAULT
 from workflows.organization.authority import Authority
 from workflows.organization.positions.capacities import Directory
-from workflows.participation.opinions.process.task_opinions import keep_spoken
+from workflows.participation.opinions.process.handlers import keep_spoken
 from workflows.participation.opinions.rounds import Round
 from workflows.plans.commands import attach_file
 from workflows.plans.consultation.consultations import invite, open_consultation

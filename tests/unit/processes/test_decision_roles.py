@@ -5,7 +5,7 @@ import pytest
 from engine.validation import validate
 from workflows.core.process_ids import ORDER
 from workflows.processes.definitions import bundle
-from workflows.processes.deploy_rules.decision_roles import decision_roles
+from workflows.processes.deploy_rules.validation import decision_roles
 
 
 def findings(process_id, *edits):

@@ -19,7 +19,7 @@ from workflows.imports.models import StoredImport
 from workflows.organization.directory.vacancies import count_vacancies
 from workflows.organization.models import Unit
 from workflows.organization.structure.offices import close_office
-from workflows.participation.readers.stakeholders.reader import read_stakeholders
+from workflows.participation.readers.stakeholders import read_stakeholders
 from workflows.participation.stakeholders import commands
 from workflows.participation.stakeholders.classification import district_names
 from workflows.participation.stakeholders.errors import OfficeManaged, StakeholderChanged

@@ -1,4 +1,7 @@
-"""Finds the matters that wait for a committee, and identifies the version of each."""
+"""Finds the matters that wait for a committee, and identifies the version of each.
+
+Words what a project change asks a committee to approve, in Thai.
+"""
 
 from __future__ import annotations
 
@@ -8,6 +11,7 @@ from dataclasses import dataclass, field
 from typing import Any, Final
 
 from sqlalchemy import select
+from sqlalchemy.orm import Session
 
 from engine import Task, TaskFilter, UnitOfWork
 from workflows.budget.evaluation.models import Evaluation
@@ -18,14 +22,17 @@ from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.project_changes import contract as changes
 from workflows.budget.project_changes.decisions import CHANGE
 from workflows.budget.project_changes.models import ProjectChange
+from workflows.budget.project_changes.queries import decisions_of
+from workflows.budget.project_changes.values import Difference, Step
 from workflows.core.calendar import day_of
+from workflows.core.money import format_thai_baht
+from workflows.imports.readers.values.areas import full_name
 from workflows.organization.assignees import COMMITTEE_MEETING
 from workflows.organization.structure.installation_scope import planner_of
 from workflows.participation.committees.models import OPEN, AgendaSection, Item, Meeting, digest
 from workflows.participation.committees.permissions import secretary_of
-from workflows.participation.committees.summaries import change_lines
 from workflows.participation.partnerships import process as partnerships
-from workflows.participation.partnerships.queries import terms_of
+from workflows.participation.partnerships.queries import day_text, terms_of
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.handover.shown_content import shown_by, write_shown
 from workflows.processes.bindings.binding import action_of
@@ -38,6 +45,17 @@ _EVALUATION_OUTCOMES: Final = {APPROVE: "เห็นชอบ", "note": "รั
 _FREE_OUTCOMES: Final = _EVALUATION_OUTCOMES | {"reject": "ไม่เห็นชอบ"}
 _MAX_TASKS: Final = 200
 Component = Mapping[str, Any]
+_FIELDS: Final = {
+    "name": "ชื่อโครงการ",
+    "reason": "หลักการและเหตุผล",
+    "objectives": "วัตถุประสงค์",
+    "output": "ผลผลิต",
+    "outcome": "ผลลัพธ์",
+    "target_group": "กลุ่มเป้าหมาย",
+    "place": "พื้นที่ดำเนินการ",
+    "district": "อำเภอ",
+    "owner_name": "หน่วยงานรับผิดชอบ",
+}
 
 
 @dataclass(frozen=True, slots=True)
@@ -160,3 +178,39 @@ def _evaluations(read: UnitOfWork, unit: str) -> Iterator[Matter]:
         key = f"{'interim' if is_interim else 'evaluation'}:{scope.key}"
         is_ready = open_task is None or any(one.text for one in notes_of(read.session, scope))
         yield Matter(key, title, task=open_task, scope=scope, is_ready=is_ready)
+
+
+def change_lines(session: Session, change: ProjectChange) -> Iterator[str]:
+    """Yield a change's reason, its differences, its funding and the Budget Bureau's opinion."""
+    proposal = change.proposal
+    yield f"เหตุผล: {proposal.reason}"
+    for project in proposal.projects:
+        yield from _differences(project)
+    if balance := proposal.amounts[None]:
+        yield f"{'คืนเงินจากโครงการ' if balance > 0 else 'ใช้เงินที่คืนจากโครงการ'} {format_thai_baht(abs(balance))}"
+    if proposal.leftover:
+        yield f"ส่วนที่เป็นเงินเหลือจ่าย {format_thai_baht(proposal.leftover)}"
+    if given := proposal.compensation:
+        yield f"ชดเชยงบประมาณปี {given.fiscal_year} ที่พับไป: {given.name} {format_thai_baht(given.amount)}"
+    if proposal.skipped:
+        yield f"ข้ามโครงการ Y2 ลำดับที่ {', '.join(map(str, proposal.skipped))}: {proposal.skip_reason}"
+    if opinion := decisions_of(session, change.id).get(Step.OPINION):
+        letter = f"หนังสือ {opinion.reference} ลงวันที่ {day_text(opinion.dated)}"
+        yield f"ความเห็นของสำนักงบประมาณ ({letter}) {opinion.comment}".strip()
+
+
+def _differences(project: Difference) -> Iterator[str]:
+    action = "เพิ่ม" if project.is_new else "แก้ไข" if project.after.active else "ยกเลิก"
+    yield f"{action}โครงการ: {project.before.brief.name or project.after.brief.name}"
+    for key, pair in project.texts.items():
+        if key in _FIELDS:
+            before, after = map(full_name, pair) if key == "district" else pair
+            yield f"- {_FIELDS[key]}: " + (f"จาก “{before}” เป็น “{after or '-'}”" if before else after)
+    for old, new in project.activities:
+        if old.name not in {"", new.name}:
+            yield f"- ชื่อกิจกรรม: จาก “{old.name}” เป็น “{new.name}”"
+        if not old.name:
+            yield f"- กิจกรรมใหม่ “{new.name}” {format_thai_baht(new.budget or 0)}"
+        elif gain := (new.budget or 0) - (old.budget or 0):
+            amounts = f"จาก {format_thai_baht(old.budget or 0)} เป็น {format_thai_baht(new.budget or 0)}"
+            yield f"- กิจกรรม “{new.name}” {amounts} ({'เพิ่ม' if gain > 0 else 'ลด'} {format_thai_baht(abs(gain))})"

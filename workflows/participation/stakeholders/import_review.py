@@ -14,7 +14,7 @@ from workflows.organization.roles import UnitKind
 from workflows.organization.structure.abbreviations import in_full
 from workflows.organization.structure.office_names import key_of, read_office
 from workflows.participation.readers.opinions.vocabulary import SECTORS
-from workflows.participation.readers.stakeholders.reader import StakeholderLine
+from workflows.participation.readers.stakeholders import StakeholderLine
 from workflows.participation.stakeholders import classification
 from workflows.participation.stakeholders.errors import InvalidStakeholder
 from workflows.participation.stakeholders.queries import Stakeholder

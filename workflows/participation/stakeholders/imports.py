@@ -17,7 +17,7 @@ from workflows.imports.readers.interpretation.choices import Choices
 from workflows.imports.readers.sheets import Opened
 from workflows.imports.reading import TableReader
 from workflows.imports.store import Parsed, mark_applied, require_ready
-from workflows.participation.readers.stakeholders.reader import StakeholderLine, mask_except_phones, read_stakeholders
+from workflows.participation.readers.stakeholders import StakeholderLine, mask_except_phones, read_stakeholders
 from workflows.participation.stakeholders.commands import version
 from workflows.participation.stakeholders.import_review import REJECTED, Review
 from workflows.participation.stakeholders.permissions import access_of

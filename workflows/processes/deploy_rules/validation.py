@@ -1,4 +1,11 @@
-"""What the deploy gate asks on top of the engine's own rules: known roles, known fields of forms, known handlers."""
+"""What the deploy gate asks on top of the engine's own rules: known roles, known fields of forms, known handlers.
+
+A task that is given by an answer: each answer has a role, and not all have the same.
+
+A step that is fixed to one unit, in a process that runs for all: that unit would do the work of every other.
+
+Finds resolutions and signatures that a diagram gives to a role without that authority.
+"""
 
 from __future__ import annotations
 
@@ -9,23 +16,17 @@ from typing import TYPE_CHECKING, Final
 
 from engine import DefinitionRule, ElementKind, Problem, Rule, Severity
 from workflows.core.fiscal_years import to_common_year
-from workflows.organization.assignees import OWN_WORK, kinds_of, roles_at_values
+from workflows.organization.assignees import OWN_WORK, fixed_to_a_unit, kinds_of, roles_at_values, runs_for_all_units
+from workflows.organization.bodies import SIGNERS
 from workflows.organization.directory.vacancies import existing
 from workflows.organization.roles import WITHOUT_TASKS, find_role, is_added, role_of, split_group
 from workflows.processes.calendar_steps import CALENDAR_NAMES
 from workflows.processes.contracts import Contract
 from workflows.processes.cycle_dates import read_cycle_date
+from workflows.processes.decision_tasks import deciding_bodies
 from workflows.processes.deploy_rules.added_steps import STEP_ON_ONE_WAY
-from workflows.processes.deploy_rules.answer_roles import (
-    ANSWER_WITHOUT_ROLE,
-    OTHER_ANSWER_WITHOUT_ROLE,
-    ROLES_ALIKE,
-    answer_findings,
-)
 from workflows.processes.deploy_rules.blank_answers import ANSWER_MAY_BE_BLANK, blank_answers
-from workflows.processes.deploy_rules.decision_roles import ROLE_WITHOUT_AUTHORITY, decision_roles
 from workflows.processes.deploy_rules.declared_steps import DECLARED_STEP_RULES, DeclaredSteps
-from workflows.processes.deploy_rules.fixed_units import UNIT_FIXED, fixed_units
 from workflows.processes.deploy_rules.form_rules import (
     FORM_FIELD_KEY,
     FORM_FIELD_TWICE,
@@ -54,6 +55,41 @@ if TYPE_CHECKING:
     from sqlalchemy.orm import Session
 
     from engine import Definitions, Element, Expression, Process
+
+ROLE_WITHOUT_AUTHORITY: Final = Rule(
+    "role_without_authority",
+    "`{role_name}` has no authority for this step's resolution or signature, so Saanphaen will not record it.",
+    "Give the step to the role that has the authority. To let somebody else sign, record an acting order.",
+    Severity.WARNING,
+)
+_ROLE: Final = re.compile(r"\b(\w+)@")
+
+UNIT_FIXED: Final = Rule(
+    "unit_fixed",
+    "This process runs for every unit, but this step always goes to one of them: it would do it for all the others.",
+    "If that is intended, leave it. Otherwise, choose a role of the province or cluster and leave the unit empty, so "
+    "that each does its own. Naming a unit does not limit a change to that unit.",
+    Severity.WARNING,
+)
+
+ANSWER_WITHOUT_ROLE: Final = Rule(
+    "answer_without_role",
+    "Expected a role for each answer by which this task is given, but answer number {row} has none.",
+    "Choose who takes it after that answer.",
+)
+OTHER_ANSWER_WITHOUT_ROLE: Final = Rule(
+    "other_answer_without_role",
+    "Expected a role in the row “For any other answer, or none”, but it has none.",
+    "Choose one there too, so that the task reaches somebody where the question was left unanswered.",
+)
+ROLES_ALIKE: Final = Rule(
+    "roles_alike",
+    "Expected the answer to decide who gets this task, but every answer leads to the same role.",
+    "Choose another role for an answer. If it is always this one, choose it directly instead of the result.",
+    Severity.WARNING,
+)
+_ANSWER = re.compile(r" then (null else)?")
+_CHOSEN = re.compile(r" then (.+?) else (?:(?!if )(.+))?")
 
 UNKNOWN_ROLE: Final = Rule(
     "unknown_role",
@@ -396,3 +432,46 @@ def _roles_in(text: str) -> set[str]:
 
 def _problem(definitions: Definitions, element: Element, rule: Rule, **facts: str) -> Problem:
     return rule.problem(element_id=element.id, file=definitions.file, line=element.line, **facts)
+
+
+def answer_findings(groups: str) -> Iterator[tuple[Rule, dict[str, str]]]:
+    """Yield what is wrong with the expression that says who does a task."""
+    for row, is_empty in enumerate(_ANSWER.findall(groups), 1):
+        if is_empty:
+            yield ANSWER_WITHOUT_ROLE, {"row": str(row)}
+    if groups.rstrip().endswith(" else null"):
+        yield OTHER_ANSWER_WITHOUT_ROLE, {}
+    chosen = {who.strip() for both in _CHOSEN.findall(groups) for who in both if who}
+    if len(chosen) == 1 and chosen != {"null"}:
+        yield ROLES_ALIKE, {}
+
+
+def fixed_units(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:  # noqa: ARG001
+    """Return the tasks that one unit would do for all (engine.DefinitionRule)."""
+    return [
+        UNIT_FIXED.problem(element_id=task.id, file=definitions.file, line=task.line)
+        for process in definitions.processes
+        if runs_for_all_units(process)
+        for task in process.elements.values()
+        if fixed_to_a_unit(task)
+    ]
+
+
+def decision_roles(definitions: Definitions, resources: Mapping[str, bytes]) -> Sequence[Problem]:  # noqa: ARG001
+    """Return a problem for each such role that the diagram spells out (engine.DefinitionRule)."""
+    return [
+        ROLE_WITHOUT_AUTHORITY.problem(element_id=step.id, file=definitions.file, line=step.line, role_name=role)
+        for process in definitions.processes
+        for step, roles in _unauthorised(process)
+        for role in sorted(filter(find_role, roles))  # `unknown_role` reports the others
+    ]
+
+
+def _unauthorised(process: Process) -> Iterator[tuple[Element, set[str]]]:
+    bodies = deciding_bodies(process)
+    for step in process.elements.values():
+        if step.id in bodies and step.user_task is not None and step.user_task.candidate_groups is not None:
+            yield step, set(_ROLE.findall(step.user_task.candidate_groups.text)).difference(bodies[step.id])
+        elif step.call is not None and step.call.process_id.text == "consultation":
+            conveners = " ".join(one.source.text for one in step.inputs if one.target == "convener")
+            yield step, set(_ROLE.findall(conveners)).difference(SIGNERS)

@@ -3,15 +3,17 @@
 Finds the indicator tables of a sheet.
 
 Reduces series to what a plan stores: yearly values of its own area.
+
+Completes the names of regions that a table writes without `ภาค`.
 """
 
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from decimal import Decimal
-from itertools import pairwise, takewhile
+from itertools import pairwise, takewhile, zip_longest
 from typing import Final
 
 from workflows.core.fiscal_years import to_buddhist_year
@@ -24,7 +26,6 @@ from workflows.data.imports.reader.measures import split_unit
 from workflows.data.imports.reader.periods import Frequency, Period, split_period
 from workflows.data.imports.reader.rows import SheetReader
 from workflows.data.imports.reader.series import Figure, IndicatorLine, Run, build_series, group_duplicates
-from workflows.data.imports.reader.short_regions import with_full_regions
 from workflows.imports.readers.columns import Said
 from workflows.imports.readers.figures import TABLE_TITLE, figures_kind, read_figures
 from workflows.imports.readers.findings import Code, Finding
@@ -48,6 +49,9 @@ _MEAN_DIGITS: Final = 4
 _BY_HEADINGS: Final = figures_kind(field_of, is_enough, LABELS, FIELDS, MEASURE)
 _MOST_TITLES: Final = 5  # rows
 _SAMPLE: Final = 20  # rows
+_MAIN: Final = frozenset({"กลาง", "เหนือ", "ตะวันออกเฉียงเหนือ", "ใต้"})
+_ALL: Final = _MAIN | {"ตะวันออก", "ตะวันตก"}
+_REGION_SAMPLE: Final = 100  # rows
 
 
 def own_lines(lines: Sequence[IndicatorLine], file: FileContext, findings: list[Finding]) -> list[IndicatorLine]:
@@ -297,3 +301,26 @@ def _is_statistical(table: Table) -> bool:
 
 
 TABLES: Final = replace(_BY_HEADINGS, detect=_detect)
+
+
+def with_full_regions(sheet: Sheet) -> Sheet:
+    """Complete the rows and columns that list all main regions. Alone, a word such as `กลาง` can mean a size."""
+    top = sheet.rows[:_REGION_SAMPLE]
+    rows = {row.number for row in top if _lists_regions(row.values)}
+    columns = {at for at, cells in enumerate(zip_longest(*(row.values for row in top))) if _lists_regions(cells)}
+    if not rows and not columns:
+        return sheet
+
+    def completed(row: Row) -> Row:
+        cells = enumerate(row.values)
+        return Row(row.number, [_full(one) if row.number in rows or at in columns else one for at, one in cells])
+
+    return replace(sheet, rows=list(map(completed, sheet.rows)))
+
+
+def _lists_regions(values: Iterable[Value]) -> bool:
+    return _MAIN.issubset(value.strip() for value in values if isinstance(value, str))
+
+
+def _full(value: Value) -> Value:
+    return f"ภาค{value.strip()}" if isinstance(value, str) and value.strip() in _ALL else value

@@ -1,18 +1,20 @@
 """Reads the people of one list of staff, row by row.
 
 People whose record is typed over several rows, as on a printed page.
+
+Which rows of a list of staff are people, and which are headings and totals.
 """
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import cache
 from itertools import pairwise
 from typing import Final
 
-from workflows.core.thai import shortened, tidy
+from workflows.core.thai import canonical, shortened, tidy
 from workflows.imports.readers.cells.ditto import Dittos, is_ditto, without_stray_quote
 from workflows.imports.readers.cells.ticks import several_answers, ticked
 from workflows.imports.readers.context import Title, ask_context, decide_context, titles_of
@@ -20,7 +22,7 @@ from workflows.imports.readers.findings import Code, Finding, Place
 from workflows.imports.readers.hidden_data import columns_left_out, row_findings
 from workflows.imports.readers.interpretation.model import RowRole
 from workflows.imports.readers.merged_cells import filled_down
-from workflows.imports.readers.non_data_rows import is_note, is_signature
+from workflows.imports.readers.non_data_rows import TOTAL, is_note, is_signature
 from workflows.imports.readers.pasted import counts
 from workflows.imports.readers.personal_numbers import find_number, mask_numbers, without_number
 from workflows.imports.readers.pipeline.row_roles import RowTally
@@ -30,7 +32,7 @@ from workflows.imports.readers.values.converted_dates import with_restored_dates
 from workflows.imports.readers.values.date_order import month_first_columns
 from workflows.imports.readers.values.dates import ToldDate, read_cell
 from workflows.imports.readers.values.emails import find_addresses
-from workflows.imports.readers.values.name_titles import full_title, is_title
+from workflows.imports.readers.values.name_titles import full_title, is_title, split_title
 from workflows.imports.readers.values.office_headings import (
     heading_office,
     is_office,
@@ -43,12 +45,6 @@ from workflows.imports.readers.values.person_names import is_vacant, people_in, 
 from workflows.imports.readers.values.position_levels import with_level
 from workflows.organization.staff_import.reader import headings as heads
 from workflows.organization.staff_import.reader.records import StaffLine
-from workflows.organization.staff_import.reader.row_kinds import (
-    group_heading,
-    is_signer,
-    is_total,
-    names_staff_category,
-)
 
 _REST: Final = re.compile(r"และ|หรือ|\(|จังหวัด|ระดับ|ชำนาญ|ปฏิบัติ(?:การ|งาน)|เชี่ยวชาญ|ทรงคุณวุฒิ|อาวุโส|พิเศษ")
 _HEAD_OF_AREA: Final = re.compile("(?<!พัฒนา)(?<!สำนักงาน)(?<!ราชการ)(?<!ประจำ)(?:จังหวัด|อำเภอ)")
@@ -60,6 +56,8 @@ _OFTEN: Final = 0.25
 
 Said = Mapping[str, Value]
 """The cells of a row by field."""
+_ALL: Final = re.compile(r"(?:$|[\s\d:(]|ทั้ง|ทุก|จำนวน)")
+_COUNT: Final = re.compile(r"[\d,.\s()%-]*(?:คน|ราย|อัตรา|ตำแหน่ง)?")
 
 
 class PeopleReader:
@@ -386,3 +384,37 @@ def _separator(field: str | None, before: str, text: str, *, is_numbered: bool) 
     if field is None:
         return " " if is_numbered else None
     return " " if is_rest or text.startswith(_UNFINISHED) else None
+
+
+def is_total(texts: Sequence[str]) -> bool:
+    """Tell whether a row counts people: `รวม 45 คน`."""
+    found = TOTAL.fullmatch(canonical(texts[0]))
+    if found is None or any(_COUNT.fullmatch(canonical(text)) is None for text in texts[1:]):
+        return False
+    of = found["of"]
+    return of is None or _ALL.match(of) is not None or is_office(of)
+
+
+def names_staff_category(text: str) -> bool:
+    """Tell whether a text names a category of staff, as group headings do."""
+    return text.startswith(("ข้าราชการ", "พนักงานราชการ", "ลูกจ้าง", "ประเภท"))
+
+
+def is_signer(texts: Sequence[str]) -> bool:
+    """Tell whether a row is only the bracketed name below a signature."""
+    if len(texts) != 1 or texts[0][0] + texts[0][-1] != "()":
+        return False
+    title, name = split_title(texts[0][1:-1])
+    return title is not None and " " in name
+
+
+def group_heading(texts: Mapping[int, str], names: Collection[int], numbers: Collection[int]) -> str | None:
+    """Return the heading of a group: one text alone in its row, perhaps beside a number, that names no person."""
+    words = [(at, text) for at, text in texts.items() if at not in numbers or len(texts) == 1]
+    if len(words) != 1 or not any(map(str.isalpha, words[0][1])):
+        return None
+    ((at, text),) = words
+    if at not in names:
+        return text if len(texts) == 1 else None
+    is_person = split_title(text)[0] is not None or (" " in text and heading_office(text) is not None)
+    return None if is_person and not is_office(text) else text

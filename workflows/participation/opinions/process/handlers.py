@@ -1,37 +1,45 @@
-"""The service tasks of a consultation, and what takes their work back; the run gets ids and counts."""
+"""The service tasks of a consultation, and what takes their work back; the run gets ids and counts.
+
+Opinions that tasks bring into the register: those of an invited office, and those in the minutes.
+"""
 
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import contextmanager
 from functools import partial
 from typing import Final
 
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import BpmnError, HandlerContext, Inverse, TaskHandler
 from workflows.core.errors import DomainError
-from workflows.core.form_values import day, mapping, number, text
+from workflows.core.form_values import code, day, mapping, number, rows, text
 from workflows.participation.opinions.comment_period import open_until, open_window
 from workflows.participation.opinions.early_closing import restore_advertised_date
 from workflows.participation.opinions.errors import OpinionsUnanswered, WindowOpen
-from workflows.participation.opinions.process import legacy_answers_form, task_opinions
+from workflows.participation.opinions.process import legacy_answers_form
 from workflows.participation.opinions.process.closing import close_answers, publish_answers
 from workflows.participation.opinions.process.unanswered_check import tally
 from workflows.participation.opinions.process.waivers import goes_unpublished
+from workflows.participation.opinions.register import NewOpinion, enter
 from workflows.participation.opinions.rounds import Round, lock, round_of
 from workflows.plans.consultation import consultations
 from workflows.plans.consultation.answer_notifications import tell_answered, withdraw_answered
+from workflows.plans.consultation.consultations import BEFORE, MEETING
 from workflows.plans.consultation.parties import Parties
 from workflows.plans.editions import lifecycle
 from workflows.plans.handover.seal_on_send import has_newer_draft
+from workflows.plans.models import Opinion
 from workflows.plans.process.handlers import Answer
 from workflows.plans.process.undo_handlers import only_reads
 from workflows.plans.review.decision_sources import ensure_once, has_invited
-from workflows.plans.states import EditionState
+from workflows.plans.states import EditionState, OpinionState, Sector, Way
 
 _IN_ONE_FORM: Final = "consultation.keep_answers"  # only diagrams from before the register have it
+_TAKEN_BACK: Final = "minutes taken back:"
 
 
 class ConsultationHandlers:
@@ -100,7 +108,7 @@ class ConsultationHandlers:
 
 def _keep_opinions(context: HandlerContext) -> Answer:
     given, party = mapping(context.variables.get("given")), mapping(context.variables.get("participant"))
-    task_opinions.keep_written(context.session, _locked(context), given.get("opinions"), party, context.now)
+    keep_written(context.session, _locked(context), given.get("opinions"), party, context.now)
     return None
 
 
@@ -108,7 +116,7 @@ def _keep_minutes(context: HandlerContext) -> Answer:
     """Keep the minutes, and hand them back without their opinions."""
     round_, minutes = _locked(context), dict(mapping(context.variables.get("minutes")))
     consultations.keep_minutes(context.session, round_.consultation, minutes)
-    task_opinions.keep_spoken(context.session, round_, minutes.pop("opinions", None), context.now)
+    keep_spoken(context.session, round_, minutes.pop("opinions", None), context.now)
     kept = {"minutes": minutes}
     if context.headers.get("opinions") == "register":
         return kept
@@ -178,7 +186,7 @@ def _close(context: HandlerContext) -> Answer:
 def _drop_minutes(context: HandlerContext) -> None:
     round_ = _locked(context)
     consultations.drop_minutes(context.session, round_.consultation)
-    task_opinions.drop_spoken(context.session, round_)
+    drop_spoken(context.session, round_)
     restore_advertised_date(context.session, round_, context.now)
 
 
@@ -232,3 +240,56 @@ CONSULTATION_INVERSES: Final[Mapping[str, Inverse]] = {
     "consultation.close": _consult_again,
 }
 """Publishing has none: people have been told."""
+
+
+def keep_written(
+    session: Session, round_: Round, opinions: object, party: Mapping[str, object], now: dt.datetime
+) -> None:
+    """Keep what an invited office has written."""
+    who = {"speaker": party.get("name"), "sector": party.get("sector")}
+    said = [_read({**row, **who}, Way.INVITED, BEFORE, now) for row in rows(opinions) if text(row, "text")]
+    enter(session, round_, said)
+
+
+def keep_spoken(session: Session, round_: Round, opinions: object, now: dt.datetime) -> None:
+    """Keep what was said in the meeting; words that minutes had before they were taken back keep group and answer."""
+    earlier: dict[str, list[Opinion]] = {}
+    for one in _spoken(session, round_):
+        if (one.once or "").startswith(_TAKEN_BACK):
+            earlier.setdefault(one.text, []).append(one)
+    new = []
+    for said in (_read(row, Way.MEETING, MEETING, now) for row in rows(opinions) if text(row, "text")):
+        if same := earlier.get(said.text):
+            kept = same.pop(0)
+            kept.sector, kept.speaker, kept.on_what, kept.once = said.sector, said.speaker, said.on_what, None
+        else:
+            new.append(said)
+    enter(session, round_, new)
+    for struck in (one for same in earlier.values() for one in same):
+        session.delete(struck)
+
+
+def drop_spoken(session: Session, round_: Round) -> None:
+    """Forget the opinions of minutes that are taken back; those that were worked on wait for the next minutes."""
+    for one in _spoken(session, round_):
+        if one.group_id is None and one.public_text is None and one.state == OpinionState.IN:
+            session.delete(one)
+        else:
+            one.once = f"{_TAKEN_BACK}{one.id}"
+
+
+def _spoken(session: Session, round_: Round) -> Collection[Opinion]:
+    wanted = select(Opinion).where(Opinion.consultation_id == round_.id, Opinion.channel == MEETING)
+    return session.scalars(wanted.order_by(Opinion.id)).all()
+
+
+def _read(row: Mapping[str, object], way: Way, channel: str, now: dt.datetime) -> NewOpinion:
+    return NewOpinion(
+        text=text(row, "text"),
+        way=way,
+        channel=channel,
+        given_at=now,
+        sector=code(Sector, row.get("sector")),
+        speaker=text(row, "speaker"),
+        on_what=text(row, "on_what"),
+    )

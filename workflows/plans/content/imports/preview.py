@@ -1,4 +1,7 @@
-"""What a list would do to a plan, line by line and cell by cell; nothing is written."""
+"""What a list would do to a plan, line by line and cell by cell; nothing is written.
+
+Keeps the lines of an office's list to what is its own.
+"""
 
 from __future__ import annotations
 
@@ -7,7 +10,7 @@ from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
 from itertools import islice
-from typing import Any, Final, Protocol
+from typing import Any, Final, Protocol, cast
 
 from workflows.imports.readers.findings import Code, Finding, Place
 from workflows.plans.content.imports.activities import ActivityLines, activity_cells, other_lines, remainders
@@ -27,10 +30,9 @@ from workflows.plans.content.imports.lines import (
     Value,
     compared,
 )
-from workflows.plans.content.imports.office_scope import fenced
 from workflows.plans.content.imports.projects import ProjectLines, place_name, project_cells
 from workflows.plans.content.imports.row_stamps import caught_up, changed_since, conflicting_years, is_as_stamped
-from workflows.plans.content.objects.kinds import Activity, Body, Project
+from workflows.plans.content.objects.kinds import Activity, Body, Project, ProjectSet
 from workflows.plans.content.objects.name_matching import Surroundings
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Kind
@@ -378,3 +380,27 @@ def _proposed(line: Line, outcome: Outcome, findings: Sequence[Finding], *, is_n
         kind=line.kind, at=line.at, name=line.text(name), uid=outcome.uid or None, state=whole, cells=cells,
         guesses=outcome.guesses, is_struck=line.is_struck,
     )  # fmt: skip
+
+
+def fenced(outcome: Outcome, share: Share, content: Content, *, name: str) -> Outcome:
+    """Return what a line may do; one about anything else is left at its cell `name`, and tells nothing of the plan."""
+    known = content.items.get(outcome.uid)
+    refused = Outcome("", doubts={name: (Doubt.NOT_YOURS, "")})
+    if known is not None and (not share.has(content, known.uid) or (outcome.removes and known.uid in share.parts)):
+        return refused
+    project = cast("Item[Project] | None", next((one for one in outcome.items if isinstance(one.body, Project)), None))
+    if project is None:
+        if known is not None or not outcome.items:
+            return outcome
+        if share.home is None:
+            return refused
+        return replace(outcome, items=[replace(one, parent=share.home.uid) for one in outcome.items])
+    if "set" in outcome.changed and project.parent not in share.within:
+        project = replace(project, parent=known.parent if known else None)
+        outcome.items = [one for one in outcome.items if not isinstance(one.body, ProjectSet)]
+        outcome.changed.remove("set")
+        outcome.doubts["set"] = (Doubt.OTHER_SET, "")
+    if share.is_of_another(project):
+        return Outcome("", doubts={"unit": (Doubt.NOT_YOURS, "")})
+    outcome.items = [project if one.uid == project.uid else one for one in outcome.items]
+    return outcome

@@ -1,11 +1,14 @@
-"""Reads what a drawing holds: images as Word shows them, the data of charts, and the text of diagrams."""
+"""Reads what a drawing holds: images as Word shows them, the data of charts, and the text of diagrams.
+
+Crops, mirrors and rotates an image as Word shows it, so that the hidden part is never published.
+"""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field
-from typing import Final
+from typing import TYPE_CHECKING, Final, NamedTuple
 
 from workflows.core.files.errors import ImageRefused
 from workflows.core.files.reencoding import MAX_BYTES, EncodedImage, reencode
@@ -13,11 +16,13 @@ from workflows.core.richtext.blocks import Block, BlockKind, Image, Run
 from workflows.core.thai import tidy
 from workflows.imports.readers.errors import FileUnreadable, Reason
 from workflows.imports.readers.formats.docx.chart_data import chart_table
-from workflows.imports.readers.formats.docx.cropping import View
 from workflows.imports.readers.formats.docx.elements import NONE, Element, tree_of
 from workflows.imports.readers.formats.docx.passages import MISSING_FIGURE, MOST_IMAGES, Odd
 from workflows.imports.readers.formats.xlsx import related_parts
 from workflows.imports.readers.formats.zip_archives import Package
+
+if TYPE_CHECKING:
+    from PIL.Image import Image as PillowImage
 
 _TWIPS: Final = {"pt": 20, "in": 1440, "cm": 567, "mm": 56.7, "px": 15}
 _EMU_PER_TWIP: Final = 635
@@ -28,6 +33,43 @@ _REFUSALS: Final[dict[object, Odd]] = {
     "too_large": Odd.LARGE_IMAGE, "too_many_pixels": Odd.LARGE_IMAGE, "other_type": Odd.IMAGE_FORMAT,
 }  # fmt: skip
 _CONTENT: Final = ("pic", "blipFill", "blip", "imagedata", "chart", "relIds", "textpath", "txbxContent")
+_SIDES: Final = ("left", "top", "right", "bottom")
+_NUMBER: Final = re.compile(r"(-?(?:\d{1,10}(?:\.\d*)?|\.\d+))([f%]?)")
+_QUARTER_TURN: Final = 5_400_000
+
+
+class View(NamedTuple):
+    """The share cut off each side of an image, and its orientation."""
+
+    crop: tuple[float, ...] = (0, 0, 0, 0)
+    mirrored: bool = False
+    flipped: bool = False
+    quarter_turns: int = 0
+
+    @classmethod
+    def of(cls, picture: Element) -> View:
+        """Return the view of a DrawingML picture or of VML image data."""
+        area, frame = (next(picture.within((name,)), NONE) for name in ("srcRect", "xfrm"))
+        crop = (_share(area.said(side[0]), 100_000) or _share(picture.said(f"crop{side}"), 1) for side in _SIDES)
+        mirrored, flipped = (frame.said(name) in {"1", "true"} for name in ("flipH", "flipV"))
+        turns = round(_share(frame.said("rot"), _QUARTER_TURN)) % 4
+        return cls(tuple(max(0, min(1, one)) for one in crop), mirrored, flipped, turns)
+
+    def apply(self, image: PillowImage) -> PillowImage:
+        """Return the visible part of an image; it has at least one pixel."""
+        from PIL import ImageOps
+
+        sizes = zip(self.crop, image.size * 2, strict=True)
+        left, top, right, bottom = (min(round(share * size), size - 1) for share, size in sizes)
+        image = image.crop((left, top, max(left + 1, image.width - right), max(top + 1, image.height - bottom)))
+        image = ImageOps.mirror(image) if self.mirrored else image
+        image = ImageOps.flip(image) if self.flipped else image
+        return image.rotate(-90 * self.quarter_turns, expand=True)
+
+
+def _share(text: str, whole: int) -> float:
+    found = _NUMBER.fullmatch(text)
+    return float(found[1]) / {"f": 65_536, "%": 100}.get(found[2], whole) if found else 0
 
 
 @dataclass(slots=True)

@@ -1,1 +1,0 @@
-"""Reads an office's list of stakeholders."""
