@@ -2,6 +2,7 @@
 
 Importing this package also keeps the module paths of earlier releases working, for `workflows` and for `web`. The
 table is `moved_modules.txt`. The finder is here because it must be in place before any submodule is imported.
+The front end's build imports this package without the dependencies, so it uses only the standard library.
 """
 
 from __future__ import annotations
@@ -11,7 +12,7 @@ import sys
 from collections.abc import Sequence
 from importlib.machinery import ModuleSpec, SourceFileLoader
 from pathlib import Path
-from types import ModuleType
+from types import CodeType, ModuleType
 from typing import Final
 
 _TABLE: Final = Path(__file__).with_name("moved_modules.txt")
@@ -35,10 +36,21 @@ class _MovedModules:
             return None
         if self._targets.get(name) == _DISSOLVED:
             return ModuleSpec(name, None, is_package=True)
-        present = self._present_path(name)
-        if present == name or importlib.util.find_spec(present) is None:
+        path = self._present_path(name)
+        present = importlib.util.find_spec(path) if path != name else None
+        if present is None:
             return None
-        return ModuleSpec(name, _AliasLoader(present, str(_TABLE)))
+        return ModuleSpec(name, _AliasLoader(present, self), origin=present.origin)
+
+    def protect_names(self, old_package: str, package: ModuleType) -> None:
+        """Keep a function of the package from being replaced when a module of the same name is imported.
+
+        Python assigns each module that it imports to its package, but not one that is in `sys.modules` already.
+        """
+        for name, value in list(vars(package).items()):
+            module = sys.modules.get(self._present_path(f"{old_package}.{name}"))
+            if module is not None and module is not value:
+                sys.modules[f"{old_package}.{name}"] = module
 
     def _present_path(self, name: str) -> str:
         path, *parts = name.split(".")
@@ -53,8 +65,22 @@ class _MovedModules:
 class _AliasLoader(SourceFileLoader):
     """Answers an import with the module under its present path, so that both paths share one module."""
 
+    def __init__(self, present: ModuleSpec, finder: _MovedModules) -> None:
+        super().__init__(present.name, str(present.origin))
+        self._present = present
+        self._finder = finder
+
+    def create_module(self, spec: ModuleSpec) -> ModuleType:  # type: ignore[explicit-override]
+        module = importlib.import_module(self.name)
+        self._finder.protect_names(spec.name, module)
+        return module
+
     def exec_module(self, module: ModuleType) -> None:  # type: ignore[explicit-override]
-        sys.modules[module.__name__] = importlib.import_module(self.name)
+        module.__spec__ = self._present  # Python has just replaced it with that of the old path.
+
+    def get_code(self, fullname: str) -> CodeType | None:  # type: ignore[explicit-override]  # noqa: ARG002
+        """Return the code that `python -m` runs."""
+        return super().get_code(self.name)
 
 
 sys.meta_path.insert(0, _MovedModules(_TABLE.read_text("utf-8")))

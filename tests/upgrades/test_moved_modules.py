@@ -60,6 +60,46 @@ assert len(files) == len(set(files))
     subprocess.run([sys.executable, "-W", "error", "-c", program], cwd=ROOT, check=True)
 
 
+def test_importing_old_paths_replaces_no_name_of_a_package():
+    program = f"""
+import importlib, sys
+moved = {{old: new for old, new in {MOVED!r}.items() if new != "-"}}
+for new in moved.values():
+    importlib.import_module(new)
+packages = [module for name, module in sys.modules.items() if name.startswith(("web", "workflows")) and hasattr(module, "__path__")]
+before = [(package, name, value) for package in packages for name, value in vars(package).items()]
+for old, new in moved.items():
+    importlib.import_module(old)
+    for name in [name for name in sys.modules if name.rpartition(".")[0] == new]:
+        if (child := old + name.removeprefix(new)) not in moved:
+            importlib.import_module(child)
+replaced = [(package.__name__, name) for package, name, value in before if getattr(package, name) is not value]
+assert replaced == [], replaced
+"""
+
+    subprocess.run([sys.executable, "-"], input=program, text=True, cwd=ROOT, check=True)
+
+
+def test_threads_that_import_an_old_path_together_get_the_whole_module():
+    program = """
+import importlib, time
+from concurrent.futures import ThreadPoolExecutor
+def late_import(delay):
+    time.sleep(delay)
+    return importlib.__import__("workflows.budget.statements", fromlist=["NewLine"]).NewLine
+with ThreadPoolExecutor(3) as pool:
+    assert len(set(pool.map(late_import, [0, 0.02, 0.05]))) == 1
+"""
+
+    subprocess.run([sys.executable, "-c", program], cwd=ROOT, check=True)
+
+
+def test_python_runs_a_module_by_its_old_path():
+    command = [sys.executable, "-m", "web.cli.serve.floor", "--help"]
+
+    assert "--workers" in subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=True).stdout
+
+
 @pytest.mark.parametrize("name", ["workflows.nothing", "workflows.content.nothing", "workflows.undo.nothing"])
 def test_a_path_that_never_existed_is_not_found(name):
     assert importlib.util.find_spec(name) is None

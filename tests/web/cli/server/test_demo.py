@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import http.client
+import json
 import os
 import re
 import shutil
@@ -22,6 +23,7 @@ from tests.support.engine.bpmn import process
 from tests.support.engine.host_program import run_host
 from tests.support.environment.packed import contents, contents_of_sdist, install, sdist, wheel_of_a_git_url
 from tests.support.speedups.turns import IN_FULL
+from tests.upgrades.build import PROMISES, RELEASES
 from web.core.config.settings_file import without_installation
 from workflows.install import open_engine
 from workflows.plans.documents.models import Printing
@@ -199,6 +201,25 @@ def test_a_git_url_and_an_sdist_bring_front_end_and_thai(wheel: Path, tmp_path: 
 
 def test_a_host_with_the_same_module_names_embeds_the_wheel(installed: Path, tmp_path: Path) -> None:
     run_host(installed.with_name("python"), tmp_path, "before")
+
+
+def test_the_documented_imports_of_earlier_releases_work_from_the_wheel(installed: Path, tmp_path: Path) -> None:
+    promised = [json.loads(path.read_text("utf-8")).get("imports", ()) for path in RELEASES.glob(f"*/{PROMISES}")]
+    names = sorted({name for names in promised for name in names})
+    program = "import pkgutil, sys; [pkgutil.resolve_name(name) for name in sys.argv[1:]]"
+
+    assert {"workflows.thai.canonical", "web.task_forms"} <= set(names)
+    subprocess.run([installed.with_name("python"), "-I", "-c", program, *names], cwd=tmp_path, check=True)
+
+
+def test_an_installed_product_runs_benchmarks_but_no_scenarios(installed: Path, tmp_path: Path) -> None:
+    def bench(*arguments):
+        command = [installed, "bench", "--quick", "--json", "--store", "sqlite", *arguments]
+        environment = without_installation(os.environ) | {"PYTHONPATH": ""}
+        return subprocess.run(command, env=environment, cwd=tmp_path, check=False, capture_output=True, text=True)
+
+    assert "completion" in [row["name"] for row in json.loads(bench("completion").stdout)]
+    assert "An installed package has no scenarios" in bench("surveys").stderr
 
 
 def test_an_installed_product_begins_an_installation(installed: Path, tmp_path: Path) -> None:
