@@ -262,7 +262,7 @@ def test_print_colours_are_those_of_the_light_theme():
 
 @pytest.mark.parametrize("name", ["targets", "bars", "progress", "phuket"])
 def test_typst_embeds_a_chart_in_the_thai_font(name):
-    svg, fonts = standalone_svg(SAMPLES[name]), str(files("workflows.plans.documents") / "fonts")
+    svg, fonts = standalone_svg(SAMPLES[name]), str(files("workflows.plans.documents.rendering") / "fonts")
 
     pdf = typst.compile(
         b"#image(bytes(sys.inputs.svg))", sys_inputs={"svg": svg}, font_paths=[fonts], ignore_system_fonts=True

@@ -141,7 +141,7 @@ def test_no_page_makes_a_date_field_without_limits() -> None:
         path.name for path, text in texts.items() if made.search(text) and not re.search('"earliest"|limits=', text)
     ]
 
-    assert free == ["kinds.py"], "the editor's new field, which its author gives limits"
+    assert free == ["field_types.py"], "the editor's new field, which its author gives limits"
 
 
 def test_every_shipped_date_has_an_earliest_and_a_latest_day() -> None:
