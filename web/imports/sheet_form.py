@@ -1,6 +1,6 @@
 """Turns a submitted form of the sheet preview into the choices with which the file is read again.
 
-Reads what a user has entered for one choice: an area by its name, or rows that exist in the sheet.
+A user enters an area by its name, and may enter only rows that exist in the sheet.
 """
 
 from __future__ import annotations

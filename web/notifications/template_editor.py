@@ -1,8 +1,7 @@
-"""The pages of message texts, for all processes or in the draft of one: changed, shown as an example, taken back.
+"""The pages that edit, preview and reset message texts, either for all processes or in the draft of one.
 
-What is written in a draft is a file of it, and belongs to the version that comes of it.
-
-Renders an email template with sample data, so that an administrator sees it as its recipients will.
+A text that is written in a draft is a file of that draft, and belongs to the version that the draft becomes. The
+preview uses sample data, so that an administrator sees the email as its recipients will.
 """
 
 from __future__ import annotations

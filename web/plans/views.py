@@ -1,7 +1,4 @@
-"""The list of plans, and the page of a plan with its parts.
-
-The list of plans as its page shows it: what the address asks for, and each row in words.
-"""
+"""The list of plans, filtered as the URL asks, and the page of a plan with its parts."""
 
 from __future__ import annotations
 

@@ -1,7 +1,4 @@
-"""The page of the access table: all of it, or what one role is answered everywhere.
-
-The access table as its page shows it: by room, each line in words.
-"""
+"""Shows the access table in words, grouped by package, either in full or for one role."""
 
 from __future__ import annotations
 

@@ -1,6 +1,7 @@
-"""The register of who changed who may: appointments, orders, absences, and what else two people decide about that.
+"""The register of who changed other people's authority.
 
-The audit entries for the creation and revocation of service accounts.
+It lists appointments, acting orders, absences, the creation and revocation of service accounts, and the other changes
+of authority that need two-person approval.
 """
 
 from __future__ import annotations

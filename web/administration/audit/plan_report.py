@@ -1,6 +1,7 @@
-"""One plan on paper, for a chief: what was decided on which files, who read them, and whether the record holds.
+"""The printable audit report of one plan, written for a senior official.
 
-The decisions on a plan in their order, with their remarks and with what the unit and the desk did between them.
+It lists the decisions in order, with their files and remarks, and with what the unit and the desk did between them. It
+also says who read the files and whether the record is intact.
 """
 
 from __future__ import annotations

@@ -1,8 +1,7 @@
-"""Compares what the report of a plan prints with the lines of its history, which alone are chained and anchored.
+"""Compares what a plan's report prints with the plan's history, because only the history is chained and anchored.
 
-Decisions and signatures on record behind which the history has no act of their body.
-
-Earlier releases let an administrator's repair write them.
+The comparison also finds recorded decisions and signatures for which the history has no action of the responsible body.
+Earlier releases let an administrator's repair write such records.
 """
 
 from __future__ import annotations

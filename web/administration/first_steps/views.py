@@ -1,6 +1,7 @@
-"""The page that leads from an empty installation to its first task: people, accounts, a cycle.
+"""The page that leads from an empty installation to its first task, through people, accounts and a cycle.
 
-The second account of a one-unit installation: one name gives a planner, an account and an invitation slip.
+In a one-unit installation, the administrator enters one name, and the page creates a planner, the second account and an
+invitation slip.
 """
 
 from __future__ import annotations

@@ -1,8 +1,7 @@
-"""What somebody has asked for and a second administrator approves: the list, one of them, and the answer.
+"""The pages on which a second administrator lists, reviews and answers change requests.
 
-Tries a change request, to show the approver what it changes or why it can no longer be approved.
-
-Builds the before-and-after tables for one page of a change request.
+The review tries the request, to show the approver what it changes or why it can no longer be approved. It builds the
+before-and-after tables for one page at a time.
 """
 
 from __future__ import annotations

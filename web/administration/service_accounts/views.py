@@ -1,7 +1,4 @@
-"""Lists, requests and revokes service accounts, and shows each token once.
-
-The form that requests a service account.
-"""
+"""The pages and the form that list, request and revoke service accounts. Each token is shown once."""
 
 from __future__ import annotations
 

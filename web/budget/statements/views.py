@@ -1,7 +1,4 @@
-"""The routes for importing, comparing and matching statements.
-
-The form that divides one budget line among activities.
-"""
+"""The pages that import, compare and match statements, and that divide a budget line among activities."""
 
 from __future__ import annotations
 

@@ -1,6 +1,7 @@
-"""What the doctor asks the database: does it answer, is it of this version, what waits, whose clock is right.
+"""The checks that `saanphaen doctor` runs against the database.
 
-Checks that the file store has the images of chapters.
+They find out whether the database answers, whether it matches this version, which work is waiting, whether the clocks
+agree, and whether the file store has the images that chapters refer to.
 """
 
 from __future__ import annotations

@@ -1,7 +1,4 @@
-"""`saanphaen read`: what is taken from a list that an office has; nothing is stored.
-
-The tables that `saanphaen read` prints for projects and indicators.
-"""
+"""The `saanphaen read` command, which prints what would be imported from an office's list and stores nothing."""
 
 from __future__ import annotations
 

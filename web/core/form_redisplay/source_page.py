@@ -1,8 +1,7 @@
-"""Finds the page from which a refused form was sent, and answers with it; a form's own address leads there.
+"""Answers a refused form with the page from which it was sent.
 
-A request inside the present one, of the same person, to show another page.
-
-What a page tells its script of the limits of requests, so that a form that is too large stays where it is.
+An inner request renders that page for the same person, and opening a form's own URL also leads there. Pages also pass
+the request size limits to their script, so that a form that is too large is not sent and stays on the screen.
 """
 
 from __future__ import annotations

@@ -1,7 +1,4 @@
-"""The routes that change a measure or its values.
-
-Prepares the periods for which sources disagree, and reads the owner's choices.
-"""
+"""The pages that change a measure or its values, and on which the owner chooses between sources that disagree."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
 """Connects a data catalogue to the shared import flow.
 
-Describes the values that an undo changes, and warns about those that are public or cited.
+For an undo, the importer describes the values that change, and warns about those that are public or cited.
 """
 
 from __future__ import annotations

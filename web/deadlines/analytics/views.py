@@ -1,7 +1,4 @@
-"""The "Slow steps" page with its tabs.
-
-Turns the figures of the steps into table rows, colours and badges.
-"""
+"""The "Slow steps" page, whose tabs show the figures of each step as table rows, colours and badges."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
-"""The pages of ladders: the list with for whom each is, and one with its versions.
+"""The pages that list, assign and edit escalation policies, and show the versions of each.
 
-Builds the commands for escalation policies from their forms, and translates their before and after.
+Their forms become commands, whose before and after are translated here for display.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
-"""The import of holidays from a file. One route takes the upload form and the form of the preview.
+"""Imports holidays from a file. One route takes both the upload form and the form of the preview.
 
-Compares the rows of a file of holidays with the calendar, and words what is wrong with them.
+The preview compares the file's rows with the calendar and says what is wrong with them.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
-"""Writes what leaves: a message or a digest in the words of its person's language, plain and as HTML.
+"""Renders a message or a digest as an email in its recipient's language, in plain text and in HTML.
 
-What a letter tells, item by item, and how a list of them is read.
+An email consists of items, and several items are laid out as a list.
 """
 
 from __future__ import annotations

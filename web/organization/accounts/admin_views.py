@@ -1,6 +1,7 @@
-"""Pages on which administrators look after accounts: end sessions, reset a second step, let somebody try again.
+"""The pages on which administrators manage accounts.
 
-The letters with links that an account was sent: when, to which address, and what became of each.
+Administrators end sessions, reset two-factor authentication and let somebody try to sign in again. They also see when
+and to which address each email with a link was sent, and what became of it.
 """
 
 from __future__ import annotations

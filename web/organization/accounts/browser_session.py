@@ -1,6 +1,8 @@
-"""A browser gets its session: opened in the place of an earlier one, renewed when rights grow, given up at the end.
+"""Opens, renews and ends the session of a browser.
 
-A browser in words, "Chrome, Windows", as far as it tells: enough to know one's own, and no more is kept.
+A new session replaces the earlier one, and a session is renewed when its permissions grow. The session stores only a
+short description of the browser, such as "Chrome, Windows", as far as the browser reveals it. That is enough for people
+to recognise their own sessions.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
-"""How the approval pages show the staffing commands: headings, the before and after, and refusals.
+"""Describes the staffing commands on the approval pages, with headings, the before and after, and refusals.
 
-Groups the rows of a staff import for its approver, with ending terms and senior positions first.
+The rows of a staff import are grouped for the approver, with ending terms and senior positions first.
 """
 
 from __future__ import annotations

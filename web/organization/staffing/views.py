@@ -1,8 +1,6 @@
-"""The positions of an office: who holds them, and the acts of administrators and heads on them.
+"""The pages that show who holds an office's positions, and on which administrators and heads change that.
 
-What the page of a position shows: who is in it, what others have done there, and its forms.
-
-What others have done in a position by acting orders or as substitutes, as its page lists it.
+The page of a position also lists what others have done in it under acting orders or as substitutes.
 """
 
 from __future__ import annotations

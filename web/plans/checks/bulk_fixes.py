@@ -1,7 +1,4 @@
-"""The page on which writers fix all findings of one cause.
-
-The labels and error messages of the bulk fix table.
-"""
+"""The page on which writers fix all findings of one cause in a table, with its labels and error messages."""
 
 from __future__ import annotations
 

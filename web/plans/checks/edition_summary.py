@@ -1,6 +1,6 @@
-"""What is signed, on one page: money, changes, targets, findings and remarks of an edition, and its code.
+"""Shows on one page what is signed: an edition's money, changes, targets, findings, remarks and code.
 
-Where the way of an edition fell short of the rules, as the plan's page says it.
+It also shows where the handling of the edition fell short of the rules, in the same words as the plan's page.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """The page on which a national body goes through the objects of an edition and pins its remarks to them.
 
-The objects of an edition that a reviewer asks for: by name, kind, district and money.
+A reviewer can filter the objects by name, kind, district and money.
 """
 
 from __future__ import annotations

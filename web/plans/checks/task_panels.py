@@ -1,6 +1,7 @@
-"""Findings beside a task: what blocks, before its button; what was set aside, before whoever decides.
+"""Shows findings and pinned remarks on the page of a task.
 
-What a form asks once about pinned remarks: a consent that passes over them, an answer that has changed nothing.
+Blocking findings appear before the task's button, and whoever decides sees the findings that were set aside. The form
+asks once for confirmation if a consent passes over pinned remarks, or if an answer to a remark has changed nothing.
 """
 
 from __future__ import annotations

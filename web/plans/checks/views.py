@@ -1,6 +1,6 @@
-"""The findings of a working copy on one page, where its writers set them aside and tell projects apart.
+"""The page on which writers see a working copy's findings, set them aside and tell projects apart.
 
-List the causes of a working copy's findings, each with the page that fixes it.
+It lists the causes of the findings, each with the page that fixes it.
 """
 
 from __future__ import annotations

@@ -1,7 +1,4 @@
-"""What data requests add to the pages of tasks.
-
-The planner's choice of the measures that each office is asked for.
-"""
+"""Adds data requests to the pages of tasks, including the planner's choice of the measures for each office."""
 
 from __future__ import annotations
 

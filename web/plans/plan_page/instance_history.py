@@ -1,10 +1,8 @@
-"""What the registers on a plan's page do not know of its history: each run is read once, and only where it can tell.
+"""Reads from the history of a plan's process instances what the registers on the plan's page do not record.
 
-Files kept with a plan that came or went after a decision, as the history of its run tells them.
-
-Migrations to another process version, as entries of a plan's history.
-
-Steps of a plan that were done and taken back: the plan's own register knows only how they stand now.
+That history shows files that were added or removed after a decision, migrations to another process version, and steps
+that were done and then undone. The plan's own register knows only the present state of a step. Each instance is read
+once, and only if it can have such entries.
 """
 
 from __future__ import annotations

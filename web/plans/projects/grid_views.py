@@ -1,6 +1,6 @@
 """Saves the grid's cells, and previews and applies bulk changes.
 
-What the preview of a bulk change shows: totals by year, each project before and after, and warnings.
+The preview shows the totals by year, each project before and after the change, and warnings.
 """
 
 from __future__ import annotations

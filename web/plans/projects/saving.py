@@ -1,6 +1,6 @@
-"""One save of a project's page, as the workspace saves its forms: merged by field with what stands now.
+"""Saves a project's page by merging it field by field with the current project, as the workspace saves its forms.
 
-Writes the fields that were changed into a project and its activities; what cannot be read is kept as typed.
+Only the changed fields are written to the project and its activities. A value that cannot be read is kept as typed.
 """
 
 from __future__ import annotations

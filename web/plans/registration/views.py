@@ -1,7 +1,4 @@
-"""The page that registers the plan in force.
-
-The registration form, and the command that it makes.
-"""
+"""The page that registers the plan in force, and turns its form into a command."""
 
 from __future__ import annotations
 

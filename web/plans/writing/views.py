@@ -1,8 +1,7 @@
-"""The pages of the workspace, and the save of a form in it.
+"""The pages of the workspace, which show and save the form of each object in a plan.
 
-Charts the actual values and targets of an indicator in a plan.
-
-The form of one object as a page gets it: all its fields, or those that stand on the page of its parent.
+A form has either all fields of its object, or only those that appear on the page of its parent. An indicator also gets
+a chart of its actual values and targets.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """Prepares a draft's deadline impact for `processes/_deadline_impact.html`.
 
-The time axis of the milestone chart. Positions are percentages, so labels keep their size on any screen.
+Positions on the time axis of the milestone chart are percentages, so labels keep their size on any screen.
 """
 
 from __future__ import annotations

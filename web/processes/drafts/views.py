@@ -1,8 +1,7 @@
-"""Drafts of processes: begun from a version or from nothing, proposed, and approved by a second person.
+"""The pages on which somebody begins and proposes a draft of a process, and a second person approves it.
 
-The diagram with which a new process begins: one start, and nothing yet.
-
-A new draft beside the others of its process: it gets a name of its own, and who begins it is told of them.
+A draft begins from a version or, for a new process, from a diagram with only a start event. It gets a name that differs
+from the other drafts of its process, and its author is told about those drafts.
 """
 
 from __future__ import annotations

@@ -1,6 +1,7 @@
-"""The editor of a draft: its page, and what the page asks while somebody draws.
+"""The page of the draft editor, and the requests that it sends while somebody draws.
 
-A drawing that comes late is put together with what was saved meanwhile; only the same step has to be asked about.
+A save is merged with what others have saved in the meantime. The editor asks the user only if both have changed the
+same step.
 """
 
 from __future__ import annotations

@@ -1,6 +1,7 @@
-"""Above a task: what earlier steps answered and what was corrected; in a plan, what the office has added to it.
+"""Shows above a task what earlier steps answered and what was corrected.
 
-What an office has added to a shipped process: steps of its own, and fields in the shipped forms.
+In a plan, it shows only what the office has added to the shipped process: steps of its own, and fields in the shipped
+forms.
 """
 
 from __future__ import annotations

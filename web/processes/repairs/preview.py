@@ -1,8 +1,7 @@
-"""What would come of a repair, or has, in words.
+"""Describes in words what a repair would do, or has done.
 
-What administrators must know of the tasks that a repair ends: who has them, and what their body said last.
-
-What a run has already taken from a value, and keeps when the value is corrected: who, until when, which way.
+For the tasks that the repair ends, administrators learn who has them and what their body last decided. For a corrected
+value, they learn what the instance has already derived from it and keeps: assignees, due dates and paths.
 """
 
 from __future__ import annotations

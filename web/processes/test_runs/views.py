@@ -1,6 +1,7 @@
-"""A draft tried out: one person plays every role, moves the date, and sees what would happen; nothing is touched.
+"""The pages on which one person tests a draft by playing every role and moving the date. No real data changes.
 
-A trial that goes on by itself: everybody answers at noon of the last day, with examples and the first choice.
+A test run can also continue by itself. Everybody then answers at noon of the last day, with example values and the
+first choice.
 """
 
 from __future__ import annotations

@@ -1,6 +1,7 @@
-"""What the deploy gate found, in the language of the page: the engine's and the domain's rules, filled with facts.
+"""Describes the findings of deployment validation in the language of the page.
 
-Describes the path on which a plan gets stuck: a short list of steps, and the elements to highlight.
+It fills the rules of the engine and of the domain with their facts. For a path on which a plan gets stuck, it gives a
+short list of steps and the elements to highlight.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
-"""Deployed processes, and one version of one.
+"""The list of deployed processes, and the page of one version.
 
-The list of all processes: the shipped ones by area, and then the office's own.
+The list shows the shipped processes by area, and then the office's own.
 """
 
 from __future__ import annotations

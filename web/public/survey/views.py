@@ -1,6 +1,6 @@
 """Shows a survey's form and receives its replies, without a script or a cookie.
 
-Reads a filled-in questionnaire. Options are sent as text, so an edit cannot change what somebody chose.
+Options are sent as text, so an edit of the survey cannot change what somebody chose.
 """
 
 from __future__ import annotations

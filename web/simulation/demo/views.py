@@ -1,6 +1,6 @@
-"""Routes and template values of the demo tools. They answer only browsers on the same machine.
+"""The routes and template values of the demo tools, including the mailbox that shows stored emails.
 
-Reads stored emails for the demo's mailbox page.
+The tools answer only browsers on the same machine.
 """
 
 from __future__ import annotations

@@ -1,6 +1,7 @@
-"""What service accounts may do. The engine asks this policy, so the rules hold for every entry point.
+"""Decides what service accounts may do. The engine asks this policy, so the rules hold for every entry point.
 
-Keeps a service account from sending user tasks to units that are neither above nor below its instance's unit.
+Among other rules, a service account may send user tasks only to its instance's unit and to units above or below it,
+unless the account is a national one.
 """
 
 from __future__ import annotations
@@ -41,6 +42,19 @@ from workflows.processes.deploy_rules.required_steps import lawful_steps
 if TYPE_CHECKING:
     from engine import CommandTarget
 
+__all__ = ["STATUTORY", "TENANCY", "ServiceAuthority", "is_statutory"]
+
+_SCOPE_OF: Final = {
+    "start": "start",
+    "deploy": "deploy",
+    **dict.fromkeys(("fetch_jobs", "finish_job", "fail_job", "throw_error"), "jobs"),
+    **dict.fromkeys(("correlate", "broadcast"), "messages"),
+    **dict.fromkeys(("assign", "release", "complete"), "tasks"),
+    **dict.fromkeys(("cancel", "set_variables", "retry_incident"), "operate"),
+}
+_DECIDING_ROLES: Final = frozenset({*HEADS, "deputy_governor", *map(str, Body)})
+_RESERVED: Final = BodiesDecide(lawful_steps)
+
 
 def task_refusal(
     session: Session, at: dt.datetime, *, tenant: str, starter: str, groups: Collection[str], people: Collection[str]
@@ -69,8 +83,6 @@ def positions_refusal(session: Session, tenant: str, positions: Collection[str])
     )
 
 
-__all__ = ["STATUTORY", "TENANCY", "ServiceAuthority", "is_statutory"]
-
 TENANCY: Final = Tenancy(
     unit_of_instance,
     default=NATION,
@@ -79,16 +91,6 @@ TENANCY: Final = Tenancy(
     call_refusal=statutory_processes.call_refusal,
     task_refusal=task_refusal,
 )
-_SCOPE_OF: Final = {
-    "start": "start",
-    "deploy": "deploy",
-    **dict.fromkeys(("fetch_jobs", "finish_job", "fail_job", "throw_error"), "jobs"),
-    **dict.fromkeys(("correlate", "broadcast"), "messages"),
-    **dict.fromkeys(("assign", "release", "complete"), "tasks"),
-    **dict.fromkeys(("cancel", "set_variables", "retry_incident"), "operate"),
-}
-_DECIDING_ROLES: Final = frozenset({*HEADS, "deputy_governor", *map(str, Body)})
-_RESERVED: Final = BodiesDecide(lawful_steps)
 
 
 class ServiceAuthority(Authority):

@@ -1,6 +1,7 @@
-"""Reads evaluations. Whoever reads a unit's ledger may read them, which callers check.
+"""Reads evaluations, and gathers their figures from the plan, the ledger and the reports.
 
-Joins a plan with the ledger and the reports, so that every project has a result or a named gap.
+Every project gets a result or a named gap. Whoever may read a unit's ledger may read its evaluations; callers check
+that permission.
 """
 
 from __future__ import annotations

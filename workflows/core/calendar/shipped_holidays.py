@@ -1,10 +1,8 @@
-"""The holidays of the civil service that the product is shipped with: a pure function of what is written here.
+"""The civil service holidays that ship with the product, computed only from what is written here.
 
-The `holidays` library knows the days of the public; the government's own differ. Labour Day and its substitute are
-working days, Children's Day is none, the Ploughing Day is one, and cabinet added, moved and gave days to regions.
-A source stands only where one is known.
-
-What says so: the announcements and cabinet resolutions behind the shipped holidays, as far as they are known.
+The `holidays` library knows the public holidays, but the government's own differ. Labour Day and its substitute are
+working days, Children's Day is not a holiday, and the Ploughing Day is one. The cabinet has also added days, moved days
+and given days to regions. A holiday cites its announcement or cabinet resolution only where one is known.
 """
 
 from __future__ import annotations

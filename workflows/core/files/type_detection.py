@@ -1,6 +1,7 @@
-"""What a file is, by its content; name and declared type may not say otherwise.
+"""Recognises the type of a file by its content. The name and the declared type must not contradict the content.
 
-Documents that are archives (Office Open XML, OpenDocument): of which kind, and whether they could do harm.
+Documents that are archives (Office Open XML and OpenDocument) are also checked for their kind and for parts that could
+do harm.
 """
 
 from __future__ import annotations

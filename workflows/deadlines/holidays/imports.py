@@ -1,8 +1,7 @@
-"""Reads days off from files of other programs: tables of office tools and iCalendar, in all their encodings.
+"""Reads days off from the files of other programs: office spreadsheets and iCalendar, in all their encodings.
 
-Notes are no lines. Each line comes back with what it says, or with why it cannot be used.
-
-What the sheets of a workbook show as text, so that it can be mended on a page before it is read.
+Notes are skipped. Each line is returned with its content, or with the reason why it cannot be used. The sheets of a
+workbook can also be turned into text, so that a user can correct it on a page before it is read.
 """
 
 from __future__ import annotations
@@ -41,15 +40,14 @@ from workflows.imports.readers.sheets import Opened, Row, Sheet, shown
 from workflows.imports.readers.values.dates import month_of
 from workflows.imports.readers.values.holiday_dates import read_days
 
+__all__ = ["HolidayList", "ReadLine", "Trouble", "decode", "open_holidays", "read_holidays", "read_lines"]
+
 _SHEET: Final = re.compile(r"^=== (.+) ===[ \t]*\r?\n", re.MULTILINE)
 """Stands above the lines of each sheet, unless the only sheet has a default name."""
 _DEFAULT_NAME: Final = re.compile(r"(?:sheet|table|แผ่น(?:งาน)?|ชีต) ?\d?|", re.IGNORECASE)
 _IN_NUMBERS: Final = re.compile(r"(?<!\d)(?:\d{1,2}[/.-]\d{1,2}[/.-]\d{2,4}|4\d{4}$)")
 _AFTER_DAY: Final = re.compile(r"(?<!\d)\d{1,2}\s*([ก-๙][ก-๙.]*)")
 _WIDEST_GAP: Final = 1_000  # empty rows that are written, so that lines are counted as in Excel
-
-__all__ = ["HolidayList", "ReadLine", "Trouble", "decode", "open_holidays", "read_holidays", "read_lines"]
-
 MOST_LINES: Final = 5_000
 _ENTRY_HEADINGS: Final = ("iCalendar entry", "Date", "End", "Name", "Status", "Kind", "Area", "Source", "Announced on")
 _KIND: Final = TableKind(

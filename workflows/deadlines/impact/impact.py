@@ -1,6 +1,6 @@
 """Compares the schedule of a draft with that of the versions in force.
 
-Turns the dates of a network's nodes into steps, milestones and critical paths.
+A schedule consists of steps, milestones and critical paths, which come from the dates of a network's nodes.
 """
 
 from __future__ import annotations

@@ -1,7 +1,4 @@
-"""Announces a change of the calendar: one revision, and the recount of the open due dates that comes of it.
-
-What the room of recounts refuses, and why.
-"""
+"""Announces a change of the calendar as one revision, which causes the open due dates to be recalculated."""
 
 from __future__ import annotations
 

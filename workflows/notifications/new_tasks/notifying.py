@@ -1,8 +1,7 @@
-"""Tells people of tasks that have come to them: a duty of the engine, many at a time, each person once.
+"""The scheduled job that notifies people of their new tasks. It works in batches and notifies each person once.
 
-Tells whoever comes into a position, or acts in it from today on, of the tasks that wait there.
-
-Whoever holds the position hears at the latest now of the orders that let others act in it.
+Whoever enters a position, or acts in it from today on, is notified of the tasks that wait there. By then at the latest,
+the holder of the position is also notified of the orders that let others act in it.
 """
 
 from __future__ import annotations

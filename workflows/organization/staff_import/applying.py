@@ -1,8 +1,7 @@
-"""Takes a list into the register as it was looked at: offices, people, who holds what; all of it or nothing.
+"""Imports a staff list into the register as it was previewed: offices, people and their positions, all or nothing.
 
-Reads from the register what a list of a province may be about: a handful of questions, however long the list is.
-
-What came of a list in numbers that add up: its lines are people and people named again; these are here or gone.
+A handful of queries read what the register has about the list's province, however long the list is. The numbers in the
+result add up: each line is a person or a repeated person, and each person is present, yet to come or gone.
 """
 
 from __future__ import annotations
@@ -40,6 +39,8 @@ from workflows.organization.staff_import.reader import StaffList
 from workflows.organization.staff_import.register_snapshot import KnownOffice, KnownPerson, KnownTerm, Register
 from workflows.organization.structure.offices import OWING, add_office
 from workflows.organization.structure.undone_imports import is_undone_office, is_undone_term, undone_people
+
+__all__ = ["ListChanged", "Taken", "compare", "take"]
 
 _SPELT: Final = ("name", "email", "title", "valid_to")
 
@@ -256,9 +257,6 @@ def _appoint(
         follows = term.follows.id if term.follows else None
         wanted.append(Appointment(ids[id(term.who)], position, start, term.end, term.title, follows))
     appoint_all(session, wanted, actor=actor, now=now)
-
-
-__all__ = ["ListChanged", "Taken", "compare", "take"]
 
 
 def look_up(session: Session, province: str, emails: Collection[str], now: dt.datetime) -> Register:

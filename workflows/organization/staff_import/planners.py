@@ -1,6 +1,7 @@
-"""Who in a staff list gets an office's planning role. Working at the office is not enough; the others are skipped.
+"""Decides by job title who in a staff list gets an office's planning role.
 
-What a job title says about planning duties. A title that no pattern matches gives none.
+Working at the office is not enough. A title that no pattern matches gives no planning duties, and people without such
+duties are skipped.
 """
 
 from __future__ import annotations

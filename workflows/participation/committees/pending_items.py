@@ -1,6 +1,6 @@
 """Finds the matters that wait for a committee, and identifies the version of each.
 
-Words what a project change asks a committee to approve, in Thai.
+For a project change, it describes in Thai what the committee is asked to approve.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
-"""Reads organisations from a table in which heading rows can give the sector or the district.
+"""Finds the tables and columns of an office's stakeholder list, and reads its organisations.
 
-Recognises the tables and columns of a stakeholder list.
+Heading rows in a table can give the sector or the district.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """The results of either the open or the invited replies. Nothing here adds the two together.
 
-Decides which districts and sectors can be shown without revealing the answers of a small group.
+A district or a sector is shown only if that does not reveal the answers of a small group.
 """
 
 from __future__ import annotations

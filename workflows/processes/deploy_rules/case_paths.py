@@ -1,8 +1,7 @@
 """Finds the paths that a kind of case can take through a draft, taking the conditions on its flows into account.
 
-A condition that depends on anything besides the kind of case and the outcomes of decisions may go either way.
-
-Evaluates the condition of a flow when only some variables are known.
+Conditions are evaluated with only some variables known. A condition that depends on anything besides the kind of case
+and the outcomes of decisions may go either way.
 """
 
 from __future__ import annotations

@@ -1,6 +1,7 @@
-"""Refuses a process whose decision tables the application could not evaluate.
+"""Checks the decision tables of a process before it is deployed.
 
-Warns about a table column that reads a misspelling of a value that the process supplies.
+The check refuses a process whose tables the application could not evaluate. It warns about a column that reads a
+misspelling of a value that the process supplies.
 """
 
 from __future__ import annotations

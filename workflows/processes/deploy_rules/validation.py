@@ -1,10 +1,8 @@
-"""What the deploy gate asks on top of the engine's own rules: known roles, known fields of forms, known handlers.
+"""The rules that deployment checks on top of the engine's own: known roles, form fields and handlers.
 
-A task that is given by an answer: each answer has a role, and not all have the same.
-
-A step that is fixed to one unit, in a process that runs for all: that unit would do the work of every other.
-
-Finds resolutions and signatures that a diagram gives to a role without that authority.
+The rules also check who gets a task. If an answer decides that, each answer needs a role, and not all may have the same
+one. A step in a process that runs for all units should not be fixed to one unit, which would do the work of every
+other. Resolutions and signatures need a role that has that authority.
 """
 
 from __future__ import annotations
@@ -62,8 +60,6 @@ ROLE_WITHOUT_AUTHORITY: Final = Rule(
     "Give the step to the role that has the authority. To let somebody else sign, record an acting order.",
     Severity.WARNING,
 )
-_ROLE: Final = re.compile(r"\b(\w+)@")
-
 UNIT_FIXED: Final = Rule(
     "unit_fixed",
     "This process runs for every unit, but this step always goes to one of them: it would do it for all the others.",
@@ -71,7 +67,6 @@ UNIT_FIXED: Final = Rule(
     "that each does its own. Naming a unit does not limit a change to that unit.",
     Severity.WARNING,
 )
-
 ANSWER_WITHOUT_ROLE: Final = Rule(
     "answer_without_role",
     "Expected a role for each answer by which this task is given, but answer number {row} has none.",
@@ -88,9 +83,6 @@ ROLES_ALIKE: Final = Rule(
     "Choose another role for an answer. If it is always this one, choose it directly instead of the result.",
     Severity.WARNING,
 )
-_ANSWER = re.compile(r" then (null else)?")
-_CHOSEN = re.compile(r" then (.+?) else (?:(?!if )(.+))?")
-
 UNKNOWN_ROLE: Final = Rule(
     "unknown_role",
     "Expected a role of the table of roles, but found `{role}`.",
@@ -189,6 +181,9 @@ _BUDDHIST = re.compile(r"(?<!\d)(2[4-6]\d\d)-\d\d-\d\d|\bdate\(\s*(2[4-6]\d\d)\s
 _GROUP = re.compile(r"\"([^\"@]*)@[^\"]*\"|'([^'@]*)@[^']*'")
 _WHOLE_GROUP = re.compile(r'(?<!\+)(?<!\+ )"([^"@]+@[^"]+)"(?!\s*\+)')
 _ONLY_TEXTS = re.compile(r'[\s\[]*"[^"]*"(?:\s*,\s*"[^"]*")*[\s\]]*')
+_ROLE: Final = re.compile(r"\b(\w+)@")
+_ANSWER = re.compile(r" then (null else)?")
+_CHOSEN = re.compile(r" then (.+?) else (?:(?!if )(.+))?")
 
 
 def definition_rules(

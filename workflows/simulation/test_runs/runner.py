@@ -1,6 +1,6 @@
-"""A draft played by one person in all roles: the engine itself, on a store and a clock that end with the trial.
+"""Runs a draft for one person who plays all roles. It uses the real engine, on a temporary store and clock.
 
-What the engine tells of a trial while it goes on: tasks with the rules of their due dates, and messages.
+During the test run, it records the tasks that the engine reports, with the rules of their due dates, and the messages.
 """
 
 from __future__ import annotations

@@ -1,7 +1,4 @@
-"""The pages that open an action plan and change its envelope.
-
-The fields for opening an action plan and for its envelope.
-"""
+"""The pages and forms that open an action plan and change its envelope."""
 
 from __future__ import annotations
 

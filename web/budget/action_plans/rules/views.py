@@ -1,7 +1,4 @@
-"""The pages that show an action plan's results and the decision tables in force.
-
-Prepares decision tables and their results for templates.
-"""
+"""The pages that show the decision tables in force and their results for an action plan."""
 
 from __future__ import annotations
 

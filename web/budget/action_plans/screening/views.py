@@ -1,6 +1,6 @@
-"""The Screening tab of an action plan.
+"""The Screening tab of an action plan, with its grid.
 
-Reads the screening grid. Only the rows that the user has edited count, so colleagues can work at once.
+A save counts only the rows that the user has edited, so colleagues can work at the same time.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
-"""The Monitoring entry: one unit's summary, or several units side by side.
+"""The Monitoring pages, which show one unit's summary or several units side by side.
 
-Words partners' support as one line of the summary, apart from the state's money.
+The summary shows partners' support on a line of its own, apart from the state's money.
 """
 
 from __future__ import annotations

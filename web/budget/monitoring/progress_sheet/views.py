@@ -1,7 +1,4 @@
-"""The routes for registering a year, and for importing and downloading its sheet.
-
-The import of a progress sheet or project list into a fiscal year.
-"""
+"""The pages that register a fiscal year, import its progress sheet or project list, and download the sheet."""
 
 from __future__ import annotations
 

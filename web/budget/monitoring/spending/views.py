@@ -1,6 +1,6 @@
-"""The routes of the spending pages. Those without a budget year take `scope` and `fiscal_year` from the query.
+"""The spending pages, including the import of the Comptroller General's weekly report.
 
-The import of the Comptroller General's weekly report.
+Routes without a budget year take `scope` and `fiscal_year` from the query.
 """
 
 from __future__ import annotations

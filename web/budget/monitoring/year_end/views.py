@@ -1,6 +1,6 @@
-"""The Year end tab, its smaller forms, and the leftover money on a project's page.
+"""The Year end tab with its forms, and the leftover money on a project's page.
 
-The year-end list as a form that keeps what was typed.
+The year-end list is a form that keeps what the user typed.
 """
 
 from __future__ import annotations

@@ -1,8 +1,7 @@
-"""Lines of a table that are pasted into a list of a form: each goes into its row, as if it had been typed there.
+"""Puts pasted table lines into the rows of a form's list as if they had been typed, and undoes a paste.
 
-Pasted names that are no row of a table with fixed rows go into the table that it names as `others`.
-
-Taking a paste back: the rows that it has added go, and the cells that it has filled hold what they held.
+If a table has fixed rows, pasted names that match no row go into the table that it names as `others`. An undo removes
+the rows that the paste added and restores the cells that it filled.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
-"""Cells of Excel or Word that are pasted into a list shown as a table: each keeps its column and its text.
+"""Pastes cells from Excel or Word into a list that is shown as a table. Each cell keeps its column and its text.
 
-The sector of a pasted name that says by itself what it is: ทต.คลองขุด is a local government.
+A pasted name that reveals its sector also gets that sector. For example, ทต.คลองขุด is a local government.
 """
 
 from __future__ import annotations

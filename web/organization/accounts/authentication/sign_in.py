@@ -1,6 +1,7 @@
-"""Pages of signing in and out: name and password, second step, capacity, the demo's one click.
+"""The pages for signing in and out.
 
-Why the session of this browser is over, in words: for the page of signing in, and for a form that came too late.
+They cover the name and password, two-factor authentication, the choice of a capacity and the demo's one-click sign-in.
+The sign-in page, and the answer to a form that came too late, say why the browser's session has ended.
 """
 
 from __future__ import annotations
@@ -60,6 +61,9 @@ _POSITION_OVER: dict[EndReason | None, ErrorText] = {
     ),
 }
 
+blueprint = Blueprint("accounts", __name__)
+blueprint.record_once(lambda state: state.app.extensions.update({WHY_SIGNED_OUT: position_over}))
+
 
 def position_over() -> ErrorText | None:
     """Return the words for a form that was sent after a position had ended; it is shown, but not sent again."""
@@ -76,10 +80,6 @@ def why_here() -> EndReason | None:
         return None
     with reading() as read:
         return sessions.why_ended(read.session, token, now=read.now, settings=composition().settings)
-
-
-blueprint = Blueprint("accounts", __name__)
-blueprint.record_once(lambda state: state.app.extensions.update({WHY_SIGNED_OUT: position_over}))
 
 
 @blueprint.get("/sign-in")

@@ -1,8 +1,7 @@
-"""Pages on which administrators invite people: by mail, or by slips of paper that are printed, cut and handed over.
+"""The pages on which administrators invite people, by email or with slips that they print, cut and hand over.
 
-What became of invitations: until when each can be used, and whether its letter has left.
-
-A slip of paper for one person: under which name to sign in, the address and code to type, the same as a picture.
+A slip gives one person's sign-in name, and the URL and code both as text to type and as a QR code. The pages also show
+until when each invitation can be used, and whether its email has been sent.
 """
 
 from __future__ import annotations

@@ -1,8 +1,7 @@
 """The import of projects and indicators into a plan, and the export that can be imported again.
 
-A list that an office has attached to its data: the way from there into the plan.
-
-Keeps the ticks and answers of a list's preview across its pages and across corrections.
+The list is either uploaded or one that an office has attached to its data. The preview keeps its ticks and answers
+across its pages and across corrections.
 """
 
 from __future__ import annotations

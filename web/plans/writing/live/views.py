@@ -1,8 +1,7 @@
-"""The routes and template helpers of live blocks.
+"""The routes and template helpers with which a writer picks and previews live blocks.
 
-The choices of the picker. A choice that does not fit the selected data falls back to the first one that does.
-
-Shows a live block to a writer. Those who read the catalogue see its current data, marked if it is not released.
+A choice in the picker that does not fit the selected data falls back to the first one that does. Writers who may read
+the catalogue see its current data, which is marked if it is not released.
 """
 
 from __future__ import annotations

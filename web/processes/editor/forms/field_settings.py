@@ -1,6 +1,6 @@
-"""What is asked about one field of a form, as a form of its own, and how the field's JSON says it.
+"""Shows the settings of one form field as a form of their own, and reads and writes them in the field's JSON.
 
-When a field is shown, as sentences to choose from; a form says the opposite: when it is hidden.
+The user chooses a sentence that says when the field is shown. The JSON stores the opposite: when it is hidden.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
-"""The page on which a form is edited: its fields, what is asked about one of them, and the form as people get it.
+"""The page on which a form is edited. It shows the fields, the settings of one field, and a preview of the form.
 
-Whether diagrams and tables ask for an answer of a form: then it keeps its name.
+A field keeps its name if a diagram or a decision table reads its answer.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
-"""The form of one step: what it is called, who does it, until when, or what the system does there.
+"""The form of one step, which sets its name, who does it and by when, or what the system does there.
 
-In the form of a step: a role from a result, and who does the step for each of its answers.
+The role can depend on a result. The form then asks who does the step for each answer of that result.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
-"""What somebody reads who has finished a task: what it was, on which edition, and what comes next.
+"""The confirmation of a finished task, which names the task, its edition and what comes next.
 
-What follows a finished task where no task of its run is open yet: the worker starts it, or another run has it.
+If no task of the instance is open yet, the worker is about to start the next step or another instance has it.
 """
 
 from __future__ import annotations

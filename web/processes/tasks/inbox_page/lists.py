@@ -1,6 +1,7 @@
-"""The lists of the inbox: which tasks, in which group of urgency, with what each is about.
+"""Selects the tasks of the inbox, groups them by urgency, and says what each is about.
 
-What a search that finds nothing may mean: offices by their short names, a stage of the path, a word in parts.
+If a search finds nothing, its text is tried as the short name of an office, as a stage of the process, and as a word in
+parts.
 """
 
 from __future__ import annotations

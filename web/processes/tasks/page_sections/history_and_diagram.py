@@ -1,6 +1,6 @@
-"""The history and the diagram of a task, which are read only when somebody opens them.
+"""The history and the diagram of a task's process instance, which are read only when somebody opens them.
 
-What has happened with a task's run, in words; what began or ended side by side for many offices is one line.
+The history is in words. Steps that began or ended in parallel for many offices share one line.
 """
 
 from __future__ import annotations

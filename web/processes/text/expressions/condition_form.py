@@ -1,6 +1,6 @@
-"""The form of a condition in the list editor: each clause has the control that fits its value, and one may be added.
+"""The form of a condition in the list editor. Each clause has the control that fits its value, and one may be added.
 
-The answer that a way most likely means, as the first one of its condition; condition-fields.js does the same.
+The condition of a flow starts with the answer that the flow most likely means. condition-fields.js does the same.
 """
 
 from __future__ import annotations

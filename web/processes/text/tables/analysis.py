@@ -1,9 +1,8 @@
-"""What the rules of a table do not show: what none fits and its result then, values that never come, dead rules.
+"""Finds and describes in words what the rules of a decision table do not show.
 
-The constants of a column divide its values into a few groups, so that trying one of each is as good as trying all.
-Of a cell that asks for more than constants nothing is claimed.
-
-The cases that no rule of a table fits, in words.
+It reports the cases that no rule matches and their result, values that never occur, and rules that never apply. The
+constants of a column divide its values into a few groups, so trying one value of each group is as good as trying all.
+The analysis claims nothing about a cell that tests more than constants.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
-"""Changes the ranked list. Each command locks the plan, and refuses a page whose `version` of the list is outdated.
+"""The commands that change the ranked list, and the errors with which they refuse a change.
 
-Why a change to the ranked list is refused.
+Each command locks the plan, and refuses a page whose `version` of the list is outdated.
 """
 
 from __future__ import annotations

@@ -1,8 +1,7 @@
 """Reads a list of screening results against the submitted projects.
 
-Finds the projects and activities that the rows of a screening list name. Similar names never match.
-
-The headings and outcomes of screening lists, as people write them.
+The reader recognises headings and outcomes as people write them, and finds the project or activity that each row names.
+Names that are only similar never match.
 """
 
 from __future__ import annotations

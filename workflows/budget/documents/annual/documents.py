@@ -1,6 +1,6 @@
 """Prints the documents of an action plan's edition.
 
-The form จ.1-1 for one year, with each project's request and readiness.
+They include the form จ.1-1 for one year, with each project's request and readiness.
 """
 
 from __future__ import annotations

@@ -1,8 +1,7 @@
 """Imports a sheet into a fiscal year: new projects, their budget, spending and progress, in one transaction.
 
-Turns a sheet's rows into progress reports. Activities that the sheet omits keep what was last said about them.
-
-Turns the reviewed rows into ledger lines.
+The reviewed rows become ledger lines and progress reports. Activities that the sheet omits keep what was last reported
+about them.
 """
 
 from __future__ import annotations

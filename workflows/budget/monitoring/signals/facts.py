@@ -1,6 +1,6 @@
-"""Gathers what the rules read about a batch of years.
+"""Gathers the facts that the rules read about a batch of years.
 
-Finds the topics that many people raised in recent, published consultations.
+The facts include the topics that many people raised in recent, published consultations.
 """
 
 from __future__ import annotations

@@ -1,6 +1,7 @@
 """The job that applies the rules every day, and whenever a year's data has changed.
 
-Scores a flagged item: True if the problem occurred or the opportunity was used, and None until that is known.
+The job also scores each flagged item. The outcome is True if the problem occurred or the opportunity was used, and None
+until that is known.
 """
 
 from __future__ import annotations

@@ -1,10 +1,7 @@
-"""Reads a file of indicators as series of values.
+"""Finds the indicator tables in a file and reads them as series of values.
 
-Finds the indicator tables of a sheet.
-
-Reduces series to what a plan stores: yearly values of its own area.
-
-Completes the names of regions that a table writes without `ภาค`.
+The reader completes the names of regions that a table writes without `ภาค`. For a plan, the series can be reduced to
+what it stores: the yearly values of its own area.
 """
 
 from __future__ import annotations

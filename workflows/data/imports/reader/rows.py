@@ -1,6 +1,6 @@
 """Reads the values of one sheet. Each gets its measure, unit, area and period from its row, its column or a title.
 
-Completes the labels of rows, which tables write only once for a group or wrap over several rows.
+The reader completes row labels that a table writes only once for a group or wraps over several rows.
 """
 
 from __future__ import annotations

@@ -1,8 +1,7 @@
-"""The first step of reading any list: applies everything that can be decided from the cells alone.
+"""The first step of reading any list, which applies everything that can be decided from the cells alone.
 
-Footnote marks that are typed as characters: 7.5¹, 7.5 1/ and 7.5*.
-
-Struck-out rows and cells: they are skipped unless the user chooses otherwise, and always reported.
+It recognises footnote marks that are typed as characters, as in 7.5¹, 7.5 1/ and 7.5*. It skips struck-out rows and
+cells unless the user chooses otherwise, and always reports them.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
-"""Opens a file of any kind that people bring as sheets of cells, by its content, whatever its name says.
+"""Opens an uploaded file of any format as sheets of cells. The content decides the format, whatever the name says.
 
-The text of a file, whatever program wrote it: UTF-8, UTF-16, Thai Windows (874, TIS-620).
+Text may be in UTF-8, UTF-16 or Thai Windows encoding (874, TIS-620), whichever program wrote it.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
-"""Tables of web pages, which many systems of offices save with the name .xls.
+"""Reads the tables of web pages, which many office systems save with the extension .xls.
 
-The part of CSS that hides, strikes out or raises the text of a web page.
+The reader understands the part of CSS that hides, strikes out or raises text.
 """
 
 from __future__ import annotations

@@ -1,7 +1,4 @@
-"""Workbooks of LibreOffice (.ods): the cells of all sheets that people see.
-
-The cell, text and number styles of a LibreOffice workbook.
-"""
+"""Reads the cells of all visible sheets of a LibreOffice workbook (.ods), with their cell, text and number styles."""
 
 from __future__ import annotations
 

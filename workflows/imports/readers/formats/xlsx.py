@@ -1,6 +1,6 @@
-"""Workbooks of Excel (.xlsx, .xlsm, also Strict Open XML): which sheets they have, their texts and formats.
+"""Reads Excel workbooks (.xlsx and .xlsm, also in Strict Open XML), with their sheets, texts and formats.
 
-The cells of one sheet of a workbook of Excel, told element by element.
+The cells of a sheet are parsed one XML element at a time.
 """
 
 from __future__ import annotations

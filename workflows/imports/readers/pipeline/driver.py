@@ -1,8 +1,7 @@
 """Runs the reader of any kind of list, checks its result against the file, and reports what remains open.
 
-Gives every non-empty row a role, so that no row is dropped without a finding.
-
-Keeps the Comptroller General's report out of the other readers, which would misread its national figures.
+Every non-empty row gets a role, so that no row is dropped without a finding. The Comptroller General's report is kept
+out of the other readers, which would misread its national figures.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """Finds the tables of a sheet under the user's choices, and records their layout.
 
-Finds where a list ends and a table of another kind begins below it, such as a summary by district.
+A list ends where a table of another kind begins below it, such as a summary by district.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
-"""Reads all sheets of a file as one tree.
+"""Reads all sheets of a file as one tree of goals.
 
-Gives every goal a unique code and its parent, and sorts parents before their children.
+Every goal gets a unique code and its parent, and parents are sorted before their children.
 """
 
 from __future__ import annotations

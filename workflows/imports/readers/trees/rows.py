@@ -1,6 +1,6 @@
 """Reads the rows of one table as goals. A list with one name column is a table with one level.
 
-Splits a row whose cells list several numbered goals, one below the other.
+A row is split if its cells list several numbered goals, one below the other.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
-"""Lists of staff: who has which position in which office, from when until when.
+"""Reads staff lists, which say who holds which position in which office, from when until when.
 
-People who stand in a list twice, and addresses that two people share.
+The reader also finds people who are listed twice, and email addresses that two people share.
 """
 
 from __future__ import annotations
@@ -38,9 +38,9 @@ from workflows.organization.staff_import.reader.headings import (
 from workflows.organization.staff_import.reader.records import StaffLine
 from workflows.organization.staff_import.reader.rows import PeopleReader
 
-_MOST_NAMESAKES: Final = 50  # with whom a line is compared
-
 __all__ = ["StaffLine", "StaffList", "mask_staff", "read_staff"]
+
+_MOST_NAMESAKES: Final = 50  # with whom a line is compared
 _COUNTED: Final = "คน|ราย|ท่าน|อัตรา|ตำแหน่ง|people|persons"
 
 

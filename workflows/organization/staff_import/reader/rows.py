@@ -1,8 +1,7 @@
-"""Reads the people of one list of staff, row by row.
+"""Reads the people of one staff list, row by row.
 
-People whose record is typed over several rows, as on a printed page.
-
-Which rows of a list of staff are people, and which are headings and totals.
+The reader tells people from headings and totals, and joins a record that is typed over several rows, as on a printed
+page.
 """
 
 from __future__ import annotations

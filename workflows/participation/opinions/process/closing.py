@@ -1,8 +1,8 @@
-"""What a round must have before its answers are closed and published, and a plan before it goes on.
+"""Closes and publishes the answers of a consultation round, and checks the preconditions for that.
 
-All of it is asked under the lock of the round, in the transaction of the step.
-
-Publishing a round: its proofs are kept as they stand, and what is promised enters the register of remarks.
+A plan must meet the same preconditions before it goes on. All checks run under the lock of the round, in the
+transaction of the step. Publishing keeps the round's evidence as it is, and enters what was promised in the register of
+remarks.
 """
 
 from __future__ import annotations

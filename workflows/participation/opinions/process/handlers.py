@@ -1,6 +1,7 @@
-"""The service tasks of a consultation, and what takes their work back; the run gets ids and counts.
+"""The service tasks of a consultation, and the handlers that undo their work.
 
-Opinions that tasks bring into the register: those of an invited office, and those in the minutes.
+The tasks store the opinions of invited offices, and those in the minutes, in the register. The process instance gets
+only ids and counts.
 """
 
 from __future__ import annotations

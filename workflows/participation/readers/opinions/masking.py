@@ -1,6 +1,6 @@
 """Removes from an opinion list what identifies its senders, before the sheet is stored or shown.
 
-Decides by its cells whether a column that is not imported could identify the senders.
+For a column that is not imported, its cells decide whether it could identify the senders.
 """
 
 from __future__ import annotations

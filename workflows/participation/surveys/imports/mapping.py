@@ -1,9 +1,8 @@
 """Matches the columns of a file with a survey's questions, and turns its rows into replies.
 
-Infers a question from its answers, and reads answers by a question's options.
-
-Google Forms joins ticked options with ";" and Google Sheets with ", ". Neither escapes a comma inside an option.
-In a typed cell, a line break can separate two options or wrap one.
+A question can be inferred from its answers, and answers are read by the question's options. Google Forms joins ticked
+options with ";" and Google Sheets with ", ". Neither escapes a comma inside an option. In a typed cell, a line break
+can separate two options or wrap one.
 """
 
 from __future__ import annotations

@@ -1,10 +1,7 @@
-"""Finds wrong totals and personal data in chapters, and outdated mentions of tables and figures.
+"""Finds wrong totals, personal data, and outdated mentions of tables and figures in chapters.
 
-Every save lists the findings, so only a table or paragraph that has changed is read again.
-
-Finds phone and ID numbers in chapters, and names their place without quoting them.
-
-Every save lists the findings, so only a row or paragraph that has changed is read again.
+A finding about a phone or ID number names its place without quoting it. Every save lists the findings, so only a table,
+row or paragraph that has changed is read again.
 """
 
 from __future__ import annotations

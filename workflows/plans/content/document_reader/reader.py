@@ -1,12 +1,10 @@
-"""Reads a file as a document of Word, by its content, whatever its name says.
+"""Reads a file as a Word document, by its content and whatever its name says.
 
-Finds a table of contents that was typed by hand: its lines look like headings, and are none.
+The reader recognises a table of contents that was typed by hand, whose lines only look like headings. It removes the
+page numbers and catchwords that people type at page breaks, as in official letters. It reports phone and ID numbers, by
+column if they are in a table.
 
-The product's own plan book when it comes back: only its written chapters count, and its lists are lists again.
-
-Removes the page numbers and catchwords that people type at page breaks, as in official letters.
-
-Reports the phone and ID numbers of a document, and those in a table by column.
+When the product's own plan book comes back, only its written chapters count, and its lists become lists again.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
-"""What a document does to the chapters of a plan: which heading becomes which chapter, and what is left out.
+"""Works out what a document does to a plan's chapters: which heading becomes which chapter, and what is left out.
 
-Finds the numbers that the tables and figures of a document get in its plan.
+It also finds the numbers that the document's tables and figures get in the plan.
 """
 
 from __future__ import annotations

@@ -1,6 +1,7 @@
-"""A chapter of the plan book that comes back: what was changed in Word joins what the plan has got since.
+"""Merges a chapter that was edited in the Word plan book with what has changed in the plan since it was printed.
 
-Tells edits made in the Word book from what printing changes, and applies only the edits to the plan's blocks.
+Printing changes the text too, so the merge tells the edits from those changes and applies only the edits to the plan's
+blocks.
 """
 
 from __future__ import annotations

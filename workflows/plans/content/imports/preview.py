@@ -1,6 +1,6 @@
-"""What a list would do to a plan, line by line and cell by cell; nothing is written.
+"""Works out what a list would do to a plan, line by line and cell by cell, without writing anything.
 
-Keeps the lines of an office's list to what is its own.
+The lines of an office's list may affect only that office's own share of the plan.
 """
 
 from __future__ import annotations

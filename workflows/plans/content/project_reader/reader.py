@@ -1,8 +1,6 @@
-"""Lists of projects: what is to be done where and by whom, with its money year by year.
+"""Finds and reads the tables of a project list: what is to be done, where and by whom, and the money for each year.
 
-Finds the tables of projects in a sheet.
-
-Finds the sheets that would count money twice: copies, summaries and other versions of a list.
+The reader also finds the sheets that would count money twice: copies, summaries and other versions of a list.
 """
 
 from __future__ import annotations
@@ -43,6 +41,8 @@ from workflows.plans.content.project_reader.rows import SheetReader
 from workflows.plans.content.project_reader.totals import Ledger, Total
 from workflows.plans.content.project_reader.units import confirm_units
 
+__all__ = ["ProjectLine", "ProjectList", "read_projects"]
+
 _FEWEST_SHARED: Final = 3
 
 BySheet = Mapping[str, Sequence[ProjectLine]]
@@ -50,8 +50,6 @@ BySheet = Mapping[str, Sequence[ProjectLine]]
 _YEAR: Final = re.compile(r"\d{4}|ปี")
 _FIELDS: Final = (*heads.LABELS, NUMBER, YEAR, heads.MONEY, heads.TOTAL)
 _FIGURES: Final = figures_kind(heads.field_of, heads.is_enough, heads.LABELS, _FIELDS, heads.NAME)
-
-__all__ = ["ProjectLine", "ProjectList", "read_projects"]
 
 
 def sheets_to_skip(lines: Sequence[ProjectLine], interpreter: Interpreter) -> set[str]:

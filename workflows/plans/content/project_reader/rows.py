@@ -1,6 +1,6 @@
 """Reads the tables of projects in a file, sheet by sheet.
 
-Asks about rows, columns and cells whose money or name would otherwise be lost or wrong.
+The reader asks the user about rows, columns and cells whose money or name would otherwise be lost or wrong.
 """
 
 from __future__ import annotations

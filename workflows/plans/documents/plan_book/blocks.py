@@ -1,8 +1,7 @@
 """Turns a chapter's blocks into passages, each on a portrait or a landscape page.
 
-Prints section numbers and the numbers of live blocks in the template's digits.
-
-Chooses the orientation, text size and column widths of a chapter's table.
+Each table gets an orientation, a text size and column widths. Section numbers and the numbers of live blocks are
+printed in the template's digits.
 """
 
 from __future__ import annotations

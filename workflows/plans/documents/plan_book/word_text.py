@@ -1,6 +1,6 @@
 """Writes the paragraphs of the Word book, and collects their lists, footnotes, links and pictures.
 
-Builds the numbering definitions with which Word calculates the same list labels as the editor.
+The lists get numbering definitions with which Word calculates the same labels as the editor.
 """
 
 from __future__ import annotations

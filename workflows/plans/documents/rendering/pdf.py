@@ -1,6 +1,7 @@
-"""Forms, books and letters as PDF: Typst sets a template in a process of its own, and gets all texts as data.
+"""Renders forms, books and letters as PDF with Typst, which runs in a process of its own.
 
-Prepares images for Typst, which may not open files and accepts only text as input.
+Typst gets all texts as data for a template. It may not open files and accepts only text as input, so images are
+converted for it first.
 """
 
 from __future__ import annotations

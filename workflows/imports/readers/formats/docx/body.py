@@ -1,6 +1,6 @@
-"""The body of a document in its order: paragraphs with their styles and numbers, drawings and tables.
+"""Reads the body of a document in order: paragraphs with their styles and numbers, drawings and tables.
 
-Finds what the plan book printed for its live blocks, which must not come back as ordinary tables and images.
+It recognises what the plan book printed for its live blocks, which must not come back as ordinary tables and images.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
-"""Reads what a drawing holds: images as Word shows them, the data of charts, and the text of diagrams.
+"""Reads what a drawing holds: images, the data of charts, and the text of diagrams.
 
-Crops, mirrors and rotates an image as Word shows it, so that the hidden part is never published.
+An image is cropped, mirrored and rotated as Word shows it, so that the hidden part is never published.
 """
 
 from __future__ import annotations

@@ -1,6 +1,6 @@
 """Reads each table of a Word document as a sheet, with the titles above it and the totals and notes below it.
 
-Reads a Word document as paragraphs and tables of formatted text, with each cell in its column.
+The document is first read as paragraphs and tables of formatted text, with each cell in its column.
 """
 
 from __future__ import annotations
