@@ -15,12 +15,13 @@ from workflows.budget.ledger.command_support import MAX_TEXT
 from workflows.budget.ledger.errors import BudgetChanged
 from workflows.budget.ledger.follow_up import DOCUMENTS
 from workflows.budget.ledger.funds import last_transfer
-from workflows.budget.ledger.manual_entry import EntryRow, after_letter, entry_rows
+from workflows.budget.ledger.manual_entry import EntryRow, after_letter, ensure_counted_once, entry_rows
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.ledger.statements import NewLine, NewStatement
 from workflows.budget.ledger.states import StatementKind
 from workflows.core.calendar import day_of
 from workflows.core.form_values import as_day, rows, text
+from workflows.core.letter_numbers import letter_number_key
 from workflows.core.money import MAX_SATANG, format_baht
 from workflows.imports.readers.values.amounts import says_nothing, typed_money
 
@@ -64,6 +65,8 @@ class EntryForm:
         ]
         as_of, total = as_day(form.values["as_of"]), sum(line.amount for line in lines)
         stated = _satang(text(form.values, "stated_total"))
+        if self.is_letter and not letter_number_key(text(form.values, "reference")):
+            add_error(form, "reference", _("Enter the letter's number with its digits."))
         if as_of > day_of(self._read.now):
             add_error(form, "as_of", _("The document's date cannot be in the future."))
         if form.values.get("in_full") and any(row.recorded and row.expected is None for row in self.rows):
@@ -89,6 +92,8 @@ class EntryForm:
             supersedes_id=self.corrected.id if self.corrected else None,
             last_movement=self._last_movement(as_of),
         )
+        if self.corrected:
+            ensure_counted_once(self._read.session, self.corrected, new)
         return after_letter(self._read.session, self.previous, self.rows, new) if self.is_letter else new
 
     def _last_movement(self, as_of: dt.date) -> int:

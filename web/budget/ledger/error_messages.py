@@ -13,5 +13,9 @@ MESSAGES: Final = {
     "budget_shares_exceed_line": _l("The shares add up to more than the budget line. Reduce one of them."),
     "budget_funds_insufficient": _l("Not enough money is available. Reduce the amount or choose another source."),
     "budget_funds_in_use": _l("This money is reserved, moved, returned or lapsed. Withdraw or reverse that first."),
-    "budget_letter_recorded": _l("A letter with this number is already recorded. Check the list of statements."),
+    "budget_letter_recorded": _l(
+        "The totals already include a letter with this number, even if it was later withdrawn or renumbered. To "
+        "change its amounts, open the latest allotment and choose “Correct this statement”. If this is a different "
+        "letter, add its year in brackets after the number."
+    ),
 }

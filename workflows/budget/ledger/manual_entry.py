@@ -6,18 +6,18 @@ import hashlib
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 
-from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.budget.ledger.balances import position_of
 from workflows.budget.ledger.errors import AlreadyRecorded, InvalidEntry, TotalMismatch
 from workflows.budget.ledger.follow_up import DOCUMENTS
-from workflows.budget.ledger.lines import AssignedLine, is_valid
+from workflows.budget.ledger.lines import AssignedLine
 from workflows.budget.ledger.models import Statement
+from workflows.budget.ledger.repeated_letters import repeats_counted_letter
 from workflows.budget.ledger.statements import NewLine, NewStatement
 from workflows.budget.ledger.states import Expense, Outcome, State, StatementKind
 from workflows.budget.ledger.years import activities_of
-from workflows.core.letter_numbers import is_same_letter_number, letter_number_key
+from workflows.core.letter_numbers import letter_number_key
 
 
 @dataclass(frozen=True, slots=True)
@@ -70,9 +70,6 @@ def after_letter(
         raise InvalidEntry(field="reference")
     if previous is None:
         return letter
-    numbers = select(Statement.reference).filter_by(year_id=previous.year_id, kind=letter.kind).where(is_valid())
-    if any(is_same_letter_number(number, letter.reference) for number in session.scalars(numbers)):
-        raise AlreadyRecorded(field="reference")
     added = {line.key: line.amount for line in letter.lines}
     lines = [
         row.with_amount((row.recorded or 0) + added.get(row.line.key, 0))
@@ -80,7 +77,15 @@ def after_letter(
         if row.recorded is not None or row.line.key in added
     ]
     lines += [line for line in letter.lines if not line.key]
-    return replace(letter, lines=lines, stated_total=None, as_of=max(letter.as_of, previous.as_of))
+    totals = replace(letter, lines=lines, stated_total=None, as_of=max(letter.as_of, previous.as_of))
+    ensure_counted_once(session, previous, totals)
+    return totals
+
+
+def ensure_counted_once(session: Session, previous: Statement, totals: NewStatement) -> None:
+    """Refuse a letter or a correction of an allotment if the current totals already count its number."""
+    if totals.kind == StatementKind.ALLOTMENT and repeats_counted_letter(session, previous, totals):
+        raise AlreadyRecorded(field="reference")
 
 
 def _copy(assigned: AssignedLine) -> NewLine:

@@ -1,43 +1,110 @@
-"""Finds allotment letters whose money the current totals count more than once.
+"""Finds the allotment letters whose money the current totals count, and those that they count more than once.
 
-Earlier versions compared letter numbers exactly, so they accepted another spelling as a new letter. A statement stores
-only the totals to date. The amount of a letter is therefore the difference from the statement that it built on.
+A statement stores only the totals to date. The amounts of a letter are therefore the difference from the statement that
+it built on. The entry form and the doctor both read the letters from this history, so that they agree.
 """
 
 from __future__ import annotations
 
 import datetime as dt
-from collections import defaultdict
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, replace
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.budget.ledger.models import BudgetYear, Statement, Withdrawal
+from workflows.budget.ledger.models import BudgetYear, Line, Statement, Withdrawal
+from workflows.budget.ledger.statements import NewLine, NewStatement
 from workflows.budget.ledger.states import StatementKind
-from workflows.core.letter_numbers import letter_number_key
+from workflows.core.letter_numbers import is_same_letter_number, letter_number_key
+
+Amounts = Mapping[str, int]
+"""Satang by budget line, without the lines whose amount is zero."""
 
 
 @dataclass(frozen=True, slots=True)
 class RepeatedLetter:
-    """A later entry of a letter that was already counted."""
+    """A later entry of a letter number that was already counted."""
 
     year: BudgetYear
+    statement: Statement  # the entry, or the correction that gave it this number
+    amounts: Amounts
+    earlier_amounts: Amounts
+    is_certain: bool  # whether both entries have the same number and the same amounts
+
+
+@dataclass(eq=False, slots=True)
+class _Letter:
+    """An entry with its corrections."""
+
     statement: Statement
-    satang: int  # what the entry still adds to the totals; negative if the letter recalls money
+    key: str  # empty if the letter has no number, or if its money has left the totals
+    versions: list[Amounts]  # its amounts as entered and after each correction
+    former_keys: set[str] = field(default_factory=set)
+    is_withdrawn: bool = False
+    is_settled: bool = False  # whether it cannot be a repeat, for example because a file has replaced the totals
+
+    @property
+    def amounts(self) -> Amounts:
+        return self.versions[-1]
+
+    def is_repeated_by(self, key: str, amounts: Amounts) -> bool:
+        """A replaced number may belong to another letter, so it matches only together with the amounts."""
+        return bool(key) and (key == self.key or (key in self.former_keys and amounts in self.versions))
+
+    def release_numbers(self) -> None:
+        self.key = ""
+        self.former_keys.clear()
 
 
-def repeated_letters(session: Session) -> list[RepeatedLetter]:
-    """Return the repeated entries of all budget years that nobody has reversed."""
-    withdrawn_at = {row.statement_id: row.recorded_at for row in session.scalars(select(Withdrawal))}
-    allotments: defaultdict[int, list[Statement]] = defaultdict(list)
-    for statement in session.scalars(select(Statement).filter_by(kind=StatementKind.ALLOTMENT).order_by(Statement.id)):
-        allotments[statement.year_id].append(statement)
-    repeats: list[RepeatedLetter] = []
-    for year_id, statements in allotments.items():
-        repeats += _repeats_in(session.get_one(BudgetYear, year_id), _counted_statements(statements, withdrawn_at))
-    return repeats
+def repeated_letters(session: Session) -> Iterator[RepeatedLetter]:
+    """Yield the repeated entries of all budget years that nobody has reversed."""
+    year_ids = select(Statement.year_id).filter_by(kind=StatementKind.ALLOTMENT)
+    for year in session.scalars(select(BudgetYear).where(BudgetYear.id.in_(year_ids)).order_by(BudgetYear.id)).all():
+        letters, _totals = _counted_letters(session, year.id)
+        for repeat, earlier in _repeats(letters).items():
+            is_certain = _is_exact_repeat(repeat, earlier)
+            yield RepeatedLetter(year, repeat.statement, repeat.amounts, earlier.amounts, is_certain)
+
+
+def repeats_counted_letter(session: Session, previous: Statement, new: NewStatement) -> bool:
+    """Return whether new totals enter a counted letter again, or give its number to the letter that they correct."""
+    key = letter_number_key(new.reference)
+    if new.supersedes_id and key == letter_number_key(previous.reference):
+        return False
+    letters, totals = _counted_letters(session, previous.year_id)
+    amounts = _difference(_amounts_of(new.lines), totals)
+    if new.supersedes_id and letters:
+        amounts = _sum([letters.pop().amounts, amounts])
+    return any(letter.is_repeated_by(key, amounts) for letter in letters)
+
+
+def _counted_letters(session: Session, year_id: int) -> tuple[list[_Letter], Amounts]:
+    """Return the letters of a year in the order of their entry, and the current totals."""
+    allotments = select(Statement).filter_by(year_id=year_id, kind=StatementKind.ALLOTMENT).order_by(Statement.id)
+    statements = session.scalars(allotments).all()
+    withdrawals = session.scalars(select(Withdrawal).filter_by(year_id=year_id))
+    withdrawn_at = {withdrawal.statement_id: withdrawal.recorded_at for withdrawal in withdrawals}
+    counted = _counted_statements(statements, withdrawn_at)
+    lines: defaultdict[int, list[Line]] = defaultdict(list)
+    for line in session.scalars(select(Line).where(Line.statement_id.in_([statement.id for statement in counted]))):
+        lines[line.statement_id].append(line)
+    letters = _older_files([statement for statement in statements if statement.id not in withdrawn_at], counted)
+    totals: Amounts = {}
+    previous_number = ""
+    for statement in counted:
+        new_totals = _amounts_of(lines[statement.id])
+        change = _difference(new_totals, totals)
+        if statement.supersedes_id and letters:
+            _correct_amounts(letters, change)
+            _correct_number(letters[-1], statement, previous_number)
+        else:
+            _add_letter(letters, statement, change)
+        letters[-1].is_withdrawn = statement.id in withdrawn_at
+        totals = new_totals
+        previous_number = statement.reference
+    return letters, totals
 
 
 def _counted_statements(statements: Sequence[Statement], withdrawn_at: Mapping[int, dt.datetime]) -> list[Statement]:
@@ -63,58 +130,102 @@ def _current(statements: Sequence[Statement], withdrawn: set[int]) -> Statement 
     return max(valid, key=lambda statement: (statement.as_of, statement.id), default=None)
 
 
-def _repeats_in(year: BudgetYear, statements: Sequence[Statement]) -> list[RepeatedLetter]:
-    known_keys: set[str] = set()
-    repeats: list[RepeatedLetter] = []
-    previous_total = 0
-    for statement in statements:
-        change = statement.total - previous_total
-        key = letter_number_key(_corrected_number(statement, statements))
-        if statement.file_name or statement.file_sha256:
-            repeats = []  # A file replaces all totals.
-        elif statement.supersedes_id:
-            repeats = _after_correction(repeats, change)
-        elif change and _is_reversal(repeats, change):
-            repeats = _after_reversal(repeats, change)
-        elif key and key in known_keys:
-            repeats.append(RepeatedLetter(year, statement, change))
-        known_keys.add(key)
-        previous_total = statement.total
+def _older_files(standing: Sequence[Statement], counted: Sequence[Statement]) -> list[_Letter]:
+    """Return the files that were imported out of order. The totals of a file with a later date include them."""
+    newest = max((statement.as_of for statement in counted if _is_file(statement)), default=dt.date.min)
+    return [
+        _Letter(statement, letter_number_key(statement.reference), [{}], is_settled=True)
+        for statement in standing
+        if _is_file(statement) and statement.as_of < newest and statement not in counted
+    ]
+
+
+def _add_letter(letters: list[_Letter], statement: Statement, change: Amounts) -> None:
+    letter = _Letter(statement, letter_number_key(statement.reference), [change])
+    if _is_file(statement):  # A file replaces all totals.
+        letters[:] = [earlier for earlier in letters if not earlier.is_withdrawn]
+        for settled in (*letters, letter):
+            settled.is_settled = True
+    else:
+        letter.is_settled = _take_back(_removable_groups(letters), change)
+    letters.append(letter)
+
+
+def _correct_number(letter: _Letter, correction: Statement, previous_number: str) -> None:
+    """Renumber a letter. A correction without a number leaves the number in use while the letter has amounts."""
+    key = letter_number_key(correction.reference)
+    if not letter.amounts and key != letter.key:
+        letter.release_numbers()
+    if key and not is_same_letter_number(previous_number, correction.reference):
+        letter.former_keys.add(letter.key)
+        letter.key = key
+        letter.statement = correction
+
+
+def _correct_amounts(letters: Sequence[_Letter], change: Amounts) -> None:
+    """Attribute a change to the latest letter, unless it takes entries back, alone or with the preceding changes."""
+    letter = letters[-1]
+    groups = _removable_groups(letters)
+    if _take_back(groups, change):
+        return
+    corrected = _sum([letter.amounts, change])
+    other_groups = [group for group in groups if letter not in group]
+    for version in reversed(letter.versions):
+        if _take_back(other_groups, _difference(corrected, version)):
+            corrected = version
+            break
+    letter.versions.append(corrected)
+
+
+def _removable_groups(letters: Sequence[_Letter]) -> list[list[_Letter]]:
+    """Return the groups of entries that a planner has a reason to take out of the totals, the likeliest first."""
+    repeats = _repeats(letters)
+    exact = [repeat for repeat, earlier in repeats.items() if _is_exact_repeat(repeat, earlier)]
+    doubtful = [earlier for repeat, earlier in repeats.items() if repeat not in exact]
+    withdrawn = [letter for letter in letters if letter.is_withdrawn and letter.key]
+    return [*([letter] for letter in (*reversed(repeats), *doubtful, *withdrawn)), exact, list(repeats)]
+
+
+def _take_back(groups: Iterable[Sequence[_Letter]], change: Amounts) -> bool:
+    """Stop counting the first group whose amounts a change cancels exactly, and return whether there was one."""
+    for group in groups:
+        if change and not _sum([change, *(letter.amounts for letter in group)]):
+            for letter in group:
+                letter.release_numbers()
+                letter.versions = [{}]
+            return True
+    return False
+
+
+def _repeats(letters: Sequence[_Letter]) -> dict[_Letter, _Letter]:
+    """Map each repeated entry to the earlier entry of its letter, preferably one with the same amounts."""
+    repeats = {}
+    for position, letter in enumerate(letters):
+        matches = [earlier for earlier in letters[:position] if earlier.is_repeated_by(letter.key, letter.amounts)]
+        if matches and letter.amounts and not letter.is_settled:
+            repeats[letter] = next((earlier for earlier in matches if _is_exact_repeat(letter, earlier)), matches[0])
     return repeats
 
 
-def _corrected_number(letter: Statement, statements: Sequence[Statement]) -> str:
-    """Return the number of a letter as its last correction states it."""
-    for statement in statements:
-        if statement.supersedes_id == letter.id:
-            letter = statement
-    return letter.reference
+def _is_exact_repeat(repeat: _Letter, earlier: _Letter) -> bool:
+    return repeat.key == earlier.key and repeat.amounts in earlier.versions
 
 
-def _is_reversal(repeats: Sequence[RepeatedLetter], change: int) -> bool:
-    """Return whether a letter cancels one repeated entry or all of them. Any other amount is a real recall."""
-    amounts = [repeat.satang for repeat in repeats]
-    return -change in {*amounts, sum(amounts)}
+def _is_file(statement: Statement) -> bool:
+    return bool(statement.file_name or statement.file_sha256)
 
 
-def _after_reversal(repeats: Sequence[RepeatedLetter], change: int) -> list[RepeatedLetter]:
-    if sum(repeat.satang for repeat in repeats) == -change:
-        return []
-    cancelled = next(repeat for repeat in reversed(repeats) if repeat.satang == -change)
-    return [repeat for repeat in repeats if repeat is not cancelled]
+def _amounts_of(lines: Iterable[Line | NewLine]) -> Amounts:
+    """Identify lines by their words, because a further line that is typed twice receives two pairing keys."""
+    return _sum({"".join(f"{line.umbrella}|{line.category}|{line.text}".split()): line.amount} for line in lines)
 
 
-def _after_correction(repeats: Sequence[RepeatedLetter], change: int) -> list[RepeatedLetter]:
-    """Set a correction of the totals against the repeated entries, and return what remains of them."""
-    if _is_reversal(repeats, change):
-        return _after_reversal(repeats, change)
-    remaining = []
-    for repeat in repeats:
-        if repeat.satang * change >= 0:
-            remaining.append(repeat)
-        elif abs(change) < abs(repeat.satang):
-            remaining.append(replace(repeat, satang=repeat.satang + change))
-            change = 0
-        else:
-            change += repeat.satang
-    return remaining
+def _difference(later: Amounts, earlier: Amounts) -> Amounts:
+    return _sum([later, {line: -satang for line, satang in earlier.items()}])
+
+
+def _sum(parts: Iterable[Amounts]) -> Amounts:
+    total: Counter[str] = Counter()
+    for amounts in parts:
+        total.update(amounts)
+    return {line: satang for line, satang in total.items() if satang}

@@ -12,7 +12,7 @@ from sqlalchemy import select, update
 import engine
 from engine import InstanceState, Task, TaskNotActive
 from workflows.core.calendar import day_of
-from workflows.core.letter_numbers import is_same_letter_number, letter_number_key
+from workflows.core.letter_numbers import is_blank_letter_number, is_same_letter
 from workflows.core.thai import tidy
 from workflows.organization.approvals.commands import Attachment, Target
 from workflows.organization.approvals.models import ApprovalRequest
@@ -40,7 +40,6 @@ if TYPE_CHECKING:
 
 NUMBER: Final = "document_number"
 DATE: Final = "document_date"
-_HALF_A_YEAR: Final = dt.timedelta(days=183)
 
 
 @dataclass(frozen=True, slots=True)
@@ -94,15 +93,14 @@ def ensure_date(uow: UnitOfWork, date: dt.date, *, earliest: dt.date | None, fie
 
 def ensure_new(uow: UnitOfWork, document: Document, letter: Letter, *, kind: PaperKind, sender: str) -> None:
     """Refuse a letter without a number, or one that is on record. Offices restart their numbers each year."""
-    if not letter_number_key(letter.number):
+    if is_blank_letter_number(letter.number):
         raise PaperIncomplete(field=NUMBER)
     same_sender = (PaperRecord.document_id == document.id, PaperRecord.kind == kind, PaperRecord.sender == sender)
     known = [(one.reference, one.dated) for one in uow.session.scalars(select(PaperRecord).where(*same_sender))]
     if kind is PaperKind.WET_SIGNATURE:
         known += submission_letters(uow, document)
     for reference, dated in known:
-        is_same_period = dated.year == letter.dated.year or abs(dated - letter.dated) < _HALF_A_YEAR
-        if is_same_period and is_same_letter_number(reference, letter.number):
+        if is_same_letter(reference, dated, letter.number, letter.dated):
             raise LetterRecordedAlready(field=NUMBER)
 
 

@@ -15,7 +15,7 @@ from engine import SYSTEM, describe_subjects
 from workflows.core.calendar.local_time import day_of
 from workflows.core.files.kinds import DOCX, ODT, PDF
 from workflows.core.fiscal_years import fiscal_year
-from workflows.core.letter_numbers import is_same_letter_number, letter_number_key
+from workflows.core.letter_numbers import is_blank_letter_number, is_same_letter
 from workflows.organization.approvals.commands import Attachment, Command, Target
 from workflows.organization.approvals.models import ApprovalRequest
 from workflows.organization.structure.installation_scope import adopt, adopted_on
@@ -70,7 +70,7 @@ class RegisterPlan(Command):
     def check(self, uow: UnitOfWork) -> Target:
         check_unit(uow, uow.actor, self.unit)
         self._check_date(uow)
-        if not (letter_number_key(self.letter) and self.letter.isprintable() and len(self.letter) <= LONGEST_LETTER):
+        if is_blank_letter_number(self.letter) or not self.letter.isprintable() or len(self.letter) > LONGEST_LETTER:
             raise errors.LetterInvalid(field="letter")
         if self.scan is None and uow.actor.id != SYSTEM.id:
             raise errors.ScanMissing(field="scan")
@@ -127,7 +127,8 @@ class RegisterPlan(Command):
 
     def _check_other_plans(self, session: Session) -> None:
         for registration, document, *_rest in registered_for(session, [self.unit]):
-            if document.plan_key != self.supersedes and is_same_letter_number(registration.letter, self.letter):
+            is_repeated = is_same_letter(registration.letter, registration.approved_on, self.letter, self.approved_on)
+            if is_repeated and document.plan_key != self.supersedes:
                 raise errors.LetterRepeated(field="letter", registered=document.plan_key)
         # A later revision may exist: the registered plan is then the one that it revised.
         rival = session.scalar(

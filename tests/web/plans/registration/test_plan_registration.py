@@ -274,3 +274,11 @@ def test_the_command_names_the_wrong_option(product, cli, option, value, message
 @pytest.mark.parametrize("text", ["พ.ศ. ๒๕๖๖ – ๒๕๗๐", "2566-70", "2566 ถึง 2570"])
 def test_a_period_is_read_as_offices_write_it(text):
     assert Period.parse(text) == Period(2566, 2570)
+
+
+def test_the_plan_of_another_period_can_have_a_letter_with_the_same_number(product):
+    on_page(product, filled(letter=f"{LETTER} ลว. 5 เม.ย. 2565"))
+
+    on_page(product, {**FORM, "period": "2561-2565", "approved_on": "5/4/2560", "scan": filled()["scan"]})
+
+    assert len(plan_keys(product)) == 2
