@@ -35,11 +35,13 @@ def table(title: str, heads: Sequence[str], rows: Iterable[Sequence[object]], *,
     from rich.table import Table
     from rich.text import Text
 
+    from workflows.core.numbers import without_exponent
+
     drawn = Table(title=title or None, title_justify="left", box=box.SIMPLE_HEAD, pad_edge=False)
     for head in heads:
         drawn.add_column(head, justify="right" if head in right else "left", overflow="fold")
     for row in rows:
-        drawn.add_row(*(Text(str(cell)) for cell in row))
+        drawn.add_row(*(Text(str(without_exponent(cell))) for cell in row))
     _console(sys.stdout).print(drawn)
 
 

@@ -19,7 +19,7 @@ from flask_babel import lazy_gettext as _l
 from web.core.task_forms.values import EARLIEST, LATEST
 from web.core.text.formatting import date_time, long_date
 from workflows.core.fiscal_years import to_buddhist_year
-from workflows.core.numbers import format_trimmed
+from workflows.core.numbers import format_plain, format_trimmed
 from workflows.imports.readers.values.dates import read_date
 
 _SHORT_YEAR_FIRST: Final = re.compile(r"^(?=[4-9]\d-\d\d-\d\d$)")  # no day is so high
@@ -129,8 +129,8 @@ _WRITERS: Final[tuple[tuple[Any, Callable[[Any], str]], ...]] = (
     (type(None), lambda _value: "null"),
     (bool, lambda value: "true" if value else "false"),
     (str, lambda value: json.dumps(value, ensure_ascii=False)),
-    (Decimal, lambda value: f"{value:f}"),
-    ((int, float), str),
+    ((Decimal, float), format_plain),
+    (int, str),
     (dt.datetime, lambda value: f'date and time("{_moment(value)}")'),
     (dt.date, lambda value: f'date("{value.isoformat()}")'),
     (dt.time, lambda value: f'time("{_moment(value)}")'),

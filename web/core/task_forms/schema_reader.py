@@ -11,6 +11,7 @@ from web.core.task_forms.checks import read_checks
 from web.core.task_forms.date_limits import NOT_PAST, read_limits
 from web.core.task_forms.patterns import SafePattern, UnsafePattern
 from web.core.task_forms.schema import WITHOUT_VALUE, Field, FieldType, FormSchema, FormSchemaError, Option
+from workflows.core.numbers import without_exponent
 from workflows.processes.deploy_rules.form_rules import IGNORED_TYPES
 
 MAX_FIELDS = 300
@@ -183,10 +184,10 @@ def _mark_all(component: Mapping[str, object]) -> Option | None:
 def read_option(value: object, needs_reason: list[object] | None = None) -> Option:
     """Read one choice: an object with label and value, or a plain value."""
     if not isinstance(value, Mapping):
-        return Option(str(value), value)
+        return Option(str(without_exponent(value)), value)
     code = value.get("value")
     return Option(
-        label=str(value.get("label", code)),
+        label=str(without_exponent(value.get("label", code))),
         value=code,
         explain=str(value.get("explain", "")),
         reason_required=value.get("reasonRequired") is True or code in (needs_reason or []),

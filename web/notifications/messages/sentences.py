@@ -29,6 +29,7 @@ from web.notifications.messages.event_texts import (
 )
 from web.notifications.messages.new_task_texts import name_new_task, name_new_tasks, say_new_task, say_reason
 from web.notifications.messages.result_texts import name_result, say_result
+from workflows.core.numbers import without_exponent
 from workflows.notifications.channels import Channel
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Message
@@ -400,7 +401,7 @@ _TEXTS: dict[MessageKind, Sentence] = {
 
 def _text(facts: Mapping[str, object], name: str) -> str:
     value = facts.get(name)
-    return "" if value is None else str(value)
+    return "" if value is None else str(without_exponent(value))
 
 
 def _number(facts: Mapping[str, object], name: str) -> int:

@@ -9,6 +9,7 @@ from flask_babel import gettext as _
 from web.core.task_forms import Field
 from web.core.task_forms.numbers import with_commas
 from web.processes.text.forms import asked_in
+from workflows.core.numbers import without_exponent
 
 
 def form_sentences(name: str, before: bytes, after: bytes) -> list[str]:
@@ -61,7 +62,7 @@ def _differences(old: Field, new: Field) -> Iterator[str]:
 
 
 def _limit(number: object) -> str:
-    return str(_("none")) if number is None else with_commas(str(number))
+    return str(_("none")) if number is None else with_commas(str(without_exponent(number)))
 
 
 def _behaviour(old: Field, new: Field) -> Iterator[str]:

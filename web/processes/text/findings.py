@@ -24,6 +24,7 @@ from web.core.text.template_texts import language
 from web.core.text.translated_names import translated
 from web.processes.text.diagrams import names_in
 from web.processes.text.parser_reasons import reason_words
+from workflows.core.numbers import without_exponent
 from workflows.organization.translations.catalogue import has_thai
 from workflows.processes.deploy_rules.required_steps import NEED_GROUNDS
 from workflows.processes.deploy_rules.validation import DOMAIN_RULES
@@ -183,7 +184,7 @@ def _answer(answer: PathAnswer) -> str:
     elif isinstance(answer.value, bool):
         value = _("yes") if answer.value else _("no")
     else:
-        value = translated(answer.label) or str(answer.value)
+        value = translated(answer.label) or str(without_exponent(answer.value))
     return f"{translated(answer.question)}: {value}" if answer.question else str(value)
 
 

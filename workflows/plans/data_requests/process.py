@@ -19,6 +19,7 @@ import engine
 from workflows.core.calendar import day_of
 from workflows.core.database.handler_context import Acting
 from workflows.core.form_values import mapping, text
+from workflows.core.numbers import without_exponent
 from workflows.data import recording
 from workflows.data.models import Measure
 from workflows.data.observations import Changes, Origin, Outcome
@@ -151,7 +152,7 @@ def _with_notes(reply: Reply, changes: Changes, unusual: Mapping[str, Note]) -> 
 def _read(rows: Sequence[Row], figures: object, today: dt.date) -> Reply:
     if not isinstance(figures, Mapping) or not isinstance(cells := figures.get("cells", {}), Mapping):
         raise InvalidAnswer
-    texts = {key: str(value) for key, value in cells.items() if value is not None}
+    texts = {key: str(without_exponent(value)) for key, value in cells.items() if value is not None}
     reply = read_reply(rows, texts, text(figures, "rest"), today)
     if wrong := [*reply.problems, *(texts.keys() - {key for row in rows for key in row.cells.values()})]:
         raise InvalidAnswer(cell=wrong[0])

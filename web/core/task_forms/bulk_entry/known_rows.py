@@ -13,6 +13,7 @@ from web.core.task_forms.bulk_entry.headings import field_headed
 from web.core.task_forms.field_tree import Node
 from web.core.task_forms.schema import Field, FieldType
 from web.core.task_forms.values import Raw
+from workflows.core.numbers import without_exponent
 from workflows.core.thai import canonical
 from workflows.imports.readers.pasted import row_holding
 from workflows.organization.structure.abbreviations import in_full
@@ -104,7 +105,10 @@ def known_beside(asked: Sequence[Field], lists: Sequence[Node]) -> list[Known]:
             entry = next((one for one in asked if one.untranslated.label == fact.untranslated.label), None)
             if entry is not None and by is not None and by is not entry:
                 bases = (row.base for row in other.children)
-                rows = [(parts_of(str(base.get(naming.key) or "")), str(base.get(fact.key) or "")) for base in bases]
+                rows = [
+                    (parts_of(str(base.get(naming.key) or "")), str(without_exponent(base.get(fact.key) or "")))
+                    for base in bases
+                ]
                 found.append(Known(entry, by, other.field.label, rows))
     return found
 

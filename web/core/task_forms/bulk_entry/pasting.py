@@ -23,6 +23,7 @@ from web.core.task_forms.bulk_entry.table_pasting import add_rows, put_cells, ta
 from web.core.task_forms.field_tree import MAX_ROWS, Node, Tree
 from web.core.task_forms.schema import Field, FieldType, Option
 from web.core.task_forms.values import Raw, plain_digits, show_value
+from workflows.core.numbers import without_exponent
 from workflows.core.thai import canonical, tidy
 from workflows.imports.readers.pasted import Line, place, read_lines, without_name
 from workflows.imports.readers.values.date_order import writes_month_first
@@ -269,7 +270,7 @@ def _written(field: Field, cell: str, options: OptionsOf, *, month_first: bool) 
 
 
 def _name_of(row: Node) -> str:
-    shown = (str(row.base.get(child.field.key) or "") for child in row.children if child.field.shown)
+    shown = (str(without_exponent(row.base.get(child.field.key) or "")) for child in row.children if child.field.shown)
     return " ".join(filter(None, shown))
 
 

@@ -10,6 +10,7 @@ from typing import Final
 from web.core.task_forms.bulk_entry.known_rows import JOINT, written_out
 from web.core.task_forms.field_tree import Node
 from web.core.task_forms.schema import FieldType
+from workflows.core.numbers import without_exponent
 from workflows.imports.readers.pasted import plain, row_holding, row_named
 
 _POST: Final = re.compile(r"(?:ผู้แทน|แทน|รอง|หัวหน้า|ผู้อำนวยการ|ประธาน(?:กรรมการ)?|นายแพทย์|นายก|ปลัด(?!อำเภอ))")
@@ -42,7 +43,7 @@ class Rows:
             for word in filter(None, [self._plain[at]] if self._is_long else _called(self.names[at])):
                 self._called[word].add(at)
             for fact in facts:
-                self._facts[plain(written_out(str(row.base.get(fact.key) or "")))].add(at)
+                self._facts[plain(written_out(str(without_exponent(row.base.get(fact.key) or ""))))].add(at)
 
     def named(self, cells: Sequence[str]) -> list[int]:
         """Return the rows that cells name in full: several where they do not decide between them."""

@@ -19,6 +19,7 @@ from web.core.text.translated_names import translated
 from web.processes.editor.decisions.submitted_grid import Typed, column_for
 from web.processes.text.expressions.known_values import Known, KnownValue
 from web.processes.text.tables.cells import YES_NO, unit_of, value_of, words_of
+from workflows.core.numbers import without_exponent
 from workflows.processes.decision_tables.contracts import CONTRACTS
 
 _PATH: Final = re.compile(rf"{ONE_WORD}(?:\.{ONE_WORD})*")
@@ -110,4 +111,4 @@ def told_value(value: object) -> str:
         return ", ".join(f"{name}: {told_value(part)}" for name, part in value.items())
     if isinstance(value, list):
         return ", ".join(map(told_value, value)) or str(_("nothing"))
-    return long_date(value) if isinstance(value, dt.date) else translated(str(value))
+    return long_date(value) if isinstance(value, dt.date) else translated(str(without_exponent(value)))

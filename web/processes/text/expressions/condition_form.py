@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Mapping, Sequence
-from decimal import Decimal
 from typing import Final
 
 from flask_babel import gettext as _
@@ -35,6 +34,7 @@ from web.processes.text.expressions.conditions import (
     write_condition,
 )
 from web.processes.text.expressions.known_values import ANY, KnownValue
+from workflows.core.numbers import without_exponent
 
 ALWAYS: Final = "always"
 OTHERWISE: Final = "default"
@@ -146,13 +146,7 @@ class ConditionForm:
         comparison, value = str(values[f"comparison{number}"]), values.get(f"value{number}")
         if comparison in _WITHOUT_VALUE or value is None:
             return Clause(clause.variable, comparison)
-        text = (
-            value.isoformat()
-            if isinstance(value, dt.date)
-            else format(value, "f")
-            if isinstance(value, Decimal)
-            else str(value)
-        )
+        text = value.isoformat() if isinstance(value, dt.date) else str(without_exponent(value))
         kind = known.kind if known is not None else ANY
         if kind == ANY:
             kind = clause.kind if text == clause.value else guessed(text)

@@ -7,6 +7,7 @@ from dataclasses import replace
 from typing import Final
 
 from workflows.core.money import format_fixed_baht
+from workflows.core.numbers import without_exponent
 from workflows.imports.readers.values.amounts import SMALL, would_be_cut
 from workflows.plans.content.imports.lines import MONEY, TOTAL, Doubt, Line, Outcome, Value, compared
 from workflows.plans.content.objects.kinds import Activity, Project
@@ -89,7 +90,7 @@ def _unreadable(value: Value, name: str, outcome: Outcome) -> str | None:
     )
     if isinstance(value, int):
         return format_fixed_baht(value)
-    return str(value)
+    return str(without_exponent(value))
 
 
 def _asked(*activities: Activity) -> list[Money]:
