@@ -47,7 +47,7 @@ def test_every_module_of_the_recipes_is_there() -> None:
 
 def test_the_architecture_names_every_area_and_only_folders_that_exist() -> None:
     page = PAGES[ROOT / "docs" / "architecture.md"]
-    areas = re.findall(r"^\| `(\w+)` \|(.*)\|(.*)\|$", page, re.MULTILINE)
+    areas = re.findall(r"^- \*\*(\w+):\*\*(.*?)(?:\*Web:\*(.*?))?\n(?! )", page, re.MULTILINE | re.DOTALL)
     missing = [
         f"{package}/{area}/{name}"
         for area, *cells in areas
