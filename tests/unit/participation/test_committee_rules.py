@@ -2,7 +2,7 @@
 
 import pytest
 
-from workflows.participation.committees.errors import NotCarried, VotesDiffer
+from workflows.participation.committees.errors import NobodyInFavour, NotCarried, VotesDiffer
 from workflows.participation.committees.quorum_and_votes import Quorum, Rules, Share, Votes, check_votes, count_quorum
 from workflows.participation.committees.seats import read_seats
 
@@ -33,6 +33,7 @@ def test_the_quorum_follows_the_settings(rules, recused, expected):
         (Rules(), Votes(3, 0), VotesDiffer),
         (Rules(), Votes(5, -1), VotesDiffer),
         (Rules(), Votes(2, 2), NotCarried),
+        (Rules(), Votes(0, 0, 4, casting=True), NobodyInFavour),
         (Rules(), Votes(1, 2, 1, casting=True), NotCarried),
         (Rules(casting_vote=False), Votes(2, 2, casting=True), NotCarried),
     ],

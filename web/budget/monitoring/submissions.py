@@ -54,6 +54,8 @@ def _warnings(change: Change) -> list[str]:
     found = []
     if change.jump_from is not None:
         found.append(_("This differs more than tenfold from %(number)s.", number=number_text(change.jump_from)))
+    if change.outcome is Outcome.REVISED and change.before not in {None, change.observation.number}:
+        found.append(_("This replaces the catalogue's number %(number)s.", number=number_text(change.before)))
     if change.outcome is Outcome.DISAGREES:
         found.append(_("Another source's number stays in use until someone chooses between them."))
     return found

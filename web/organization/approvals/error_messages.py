@@ -14,6 +14,10 @@ MESSAGES: Final = {
     "request_outdated": _l("Someone has changed this item since the request was made."),
     "requester_not_authorized": _l("The requester no longer has the permission. Someone else must submit the change."),
     "differences_not_seen": _l("Nothing has changed yet. Review the changes below, then approve them again."),
+    "replaced_values_changed": _l(
+        "Nothing was recorded, because someone changed these values after you opened the page. "
+        "Compare them below, then confirm or return the record."
+    ),
     "second_person_needed": _l(
         "This takes effect only when a second person has approved it. Ask for their approval first."
     ),

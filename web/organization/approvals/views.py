@@ -9,6 +9,7 @@ from werkzeug.wrappers import Response
 
 from engine import NotAuthorized
 from web.core.composition import Reading, directory, reading, transact
+from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.pagination import CursorPage, int_cursor
 from web.core.permissions.route_guards import signed_in
 from web.core.stored_files import not_as_hashed, open_stored, send_bytes
@@ -71,9 +72,11 @@ def confirm(number: int) -> Response | tuple[str, int]:
         if not queries.may_confirm(read.session, asked, current_user.actor, read.now):
             abort(403)
     try:
-        transact(lambda uow: requests.confirm(uow, number))
+        transact(lambda uow: requests.confirm(uow, number, seen=request.form.get("seen")))
     except RequestAnswered:
         raise
+    except requests.ReplacedValuesChanged as error:
+        return _page(number, conflict=str(ERROR_MESSAGES[error.code])), 409
     except NotAuthorized:
         if queries.is_from_system(asked):
             return _page(number, problem=_("The sender's service account has expired or was revoked.")), 409
@@ -110,18 +113,22 @@ def _readable(read: Reading, number: int) -> ApprovalRequest:
     return found if queries.may_read(current_user.actor.groups, found.unit) else abort(404)
 
 
-def _page(number: int, *, problem: str = "") -> str:
+def _page(number: int, *, problem: str = "", conflict: str = "") -> str:
     with reading() as read:
         asked = _readable(read, number)
         waits = asked.state == RequestState.WAITING
         confirmers = (
             sorted(can_sign_in(read.session, queries.confirmers(read.session, asked, read.now))) if waits else []
         )
+        command = command_of(asked)
+        # The version is read first, so that it is never newer than the values on the page.
+        version = requests.version_of(read, command) if waits else ""
         return render_template(
             "approvals/show.html",
             asked=asked,
             heading=HEADINGS[asked.kind],
-            description=describe(read, command_of(asked)),
+            description=describe(read, command),
+            version=version,
             files=queries.files_of(read.session, asked),
             names=directory().names_then(read.session, {asked.asked_by, asked.answered_by or "", *confirmers}),
             confirmers=confirmers,
@@ -130,5 +137,6 @@ def _page(number: int, *, problem: str = "") -> str:
             is_own=asked.asked_by == current_user.person_id,
             may_confirm=waits and queries.may_confirm(read.session, asked, current_user.actor, read.now),
             problem=problem,
+            conflict=conflict,
             now=read.now,
         )

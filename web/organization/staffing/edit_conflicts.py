@@ -21,9 +21,14 @@ FIELD: Final = "shown"
 
 def carried(act: str, present: Mapping[str, object]) -> str:
     """Return what the form of an act showed when it was first opened, for its hidden field."""
-    if request.method == "POST" and request.form.get("act") == act and FIELD in request.form:
+    return shown_values(present) if request.form.get("act") == act else _written(present)
+
+
+def shown_values(present: Mapping[str, object]) -> str:
+    """Return the hidden field of a page's only form. A form that was refused keeps the values that it first showed."""
+    if request.method == "POST" and FIELD in request.form:
         return str(g.get("shown_anew") or request.form[FIELD])
-    return _written({key: plain(value) for key, value in present.items()})
+    return _written(present)
 
 
 def was_shown(form: Mapping[str, str]) -> Mapping[str, str]:
@@ -78,8 +83,8 @@ def _authors(read: Reading, refused: ChangedMeanwhile) -> dict[str, str]:
     return {key: names.get(person or "", str(_("Somebody else"))) for key, person in refused.authors.items()}
 
 
-def _written(values: Mapping[str, str]) -> str:
-    return json.dumps(values, ensure_ascii=False)
+def _written(values: Mapping[str, object]) -> str:
+    return json.dumps({key: plain(value) for key, value in values.items()}, ensure_ascii=False)
 
 
 def _in_words(value: object) -> str:

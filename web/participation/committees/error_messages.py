@@ -21,6 +21,9 @@ MESSAGES: Final = {
     "meeting_not_carried": _l(
         "These votes do not carry this outcome. Record the outcome that won. A casting vote only breaks a tie."
     ),
+    "meeting_nobody_in_favour": _l(
+        "Nobody voted in favour, so this outcome cannot pass, even with a casting vote. Check the three totals."
+    ),
     "meeting_dissent_without_vote": _l("A resolution with dissent is not without objection. Enter the vote totals."),
     "meeting_outcome_would_change": _l(
         "With this correction, the resolution would lose its quorum or its majority. "

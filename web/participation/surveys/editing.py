@@ -7,12 +7,14 @@ from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
 from web.core.composition import reading, transact
+from web.core.error_pages.error_messages import ERROR_MESSAGES
 from web.core.permissions.route_guards import signed_in
 from web.core.text.typed_text import with_plain_lines
 from web.participation.surveys import labels
 from web.participation.surveys.blueprint import SURVEY, back_to, blueprint, open_survey
 from workflows.core.thai import tidy
 from workflows.participation.surveys import commands
+from workflows.participation.surveys.errors import OptionsReworded
 from workflows.participation.surveys.queries import get_question
 from workflows.participation.surveys.questions import Question, QuestionKind
 
@@ -63,7 +65,7 @@ def question(survey_id: int, key: int) -> str:
 
 @blueprint.post(f"{SURVEY}/questions/<int:key>")
 @signed_in
-def save_question(survey_id: int, key: int) -> Response:
+def save_question(survey_id: int, key: int) -> Response | tuple[str, int]:
     """Save or remove a question."""
     form, revision = request.form, _number("revision")
     if "remove" in form:
@@ -71,9 +73,15 @@ def save_question(survey_id: int, key: int) -> Response:
     else:
         kind = form.get("kind", QuestionKind.SINGLE, type=QuestionKind)
         new = Question(key, tidy(form.get("text", "")), kind, typed_options("options"), "has_other" in form)
-        transact(
-            lambda uow: commands.save_question(uow, survey_id, new, position=_number("position"), revision=revision)
-        )
+        position, confirmed = _number("position"), form.get("same_meaning", "")
+        try:
+            transact(
+                lambda uow: commands.save_question(
+                    uow, survey_id, new, position=position, revision=revision, confirmed=confirmed
+                )
+            )
+        except OptionsReworded as reworded:
+            return _ask_about_rewording(survey_id, new, reworded), 422
     flash(_("The questionnaire is saved."), "done")
     return back_to("questions", survey_id)
 
@@ -86,6 +94,21 @@ def delete(survey_id: int) -> Response:
         unit = open_survey(read, survey_id, write=True)[0].unit
     transact(lambda uow: commands.delete_survey(uow, survey_id))
     return redirect(url_for("surveys.index", unit=unit), code=303)
+
+
+def _ask_about_rewording(survey_id: int, typed: Question, reworded: OptionsReworded) -> str:
+    with reading() as read:
+        survey, frame = open_survey(read, survey_id, write=True)
+        return render_template(
+            "surveys/question.html",
+            frame=frame,
+            survey=survey,
+            question=typed,
+            position=_number("position"),
+            words=labels,
+            reworded=reworded,
+            message=ERROR_MESSAGES[reworded.code],
+        )
 
 
 def _number(name: str) -> int:

@@ -18,6 +18,10 @@ MESSAGES: Final = {
     "survey_already_answered": _l(
         "People have already answered. You can only correct the wording, and add options at the end."
     ),
+    "survey_options_reworded": _l(
+        "People have already answered. Their answers will count for the new wording, so check that each option "
+        "keeps its meaning."
+    ),
     "survey_last_day_passed": _l("The last day has passed. Choose today or a later day."),
     "survey_closed": _l("This survey has closed, so your answers were not recorded."),
     "survey_column_repeated": _l("Two columns are imported as the same thing. Change or skip one of them."),

@@ -1,13 +1,16 @@
 """Shows a survey's form and receives its replies, without a script or a cookie.
 
-Options are sent as text, so an edit of the survey cannot change what somebody chose.
+Options are sent as text, so an edit of the survey cannot change what somebody chose. Each question is sent with its
+version, so an answer never counts for a question that its sender did not see.
 """
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import re
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from http import HTTPStatus
+from typing import Final
 
 from flask import abort, redirect, render_template, request, url_for
 from flask_babel import gettext as _
@@ -31,8 +34,19 @@ from workflows.participation.surveys.errors import SurveyClosed
 from workflows.participation.surveys.invitees import find_invitee, send_invited_reply
 from workflows.participation.surveys.models import Invitee, Survey
 from workflows.participation.surveys.queries import districts_of, get_survey
-from workflows.participation.surveys.questions import MAX_ANSWER, OTHER, Answer, QuestionKind
+from workflows.participation.surveys.questions import (
+    MAX_ANSWER,
+    MAX_QUESTIONS,
+    OTHER,
+    OTHER_LABEL,
+    Answer,
+    Question,
+    QuestionKind,
+    changed_questions,
+)
 from workflows.participation.surveys.replies import NewReply, send_reply
+
+_VERSION_FIELD: Final = re.compile(r"q([0-9]{1,9})-version")
 
 
 @blueprint.get("/survey/<int:survey_id>", endpoint="survey")
@@ -148,9 +162,36 @@ def read_reply(survey: Survey) -> tuple[NewReply, dict[str, str]]:
             errors[name] = _("Give only one answer. Choose “Other”, or delete the text below it.")
         elif chosen or text:
             answers[one.key] = Answer(tuple(sorted(numbers[label] for label in chosen)), text)
+    errors |= _outdated_answers(questions)
     if not answers and not errors:
         errors[f"q{questions[0].key}"] = _("Answer at least one question.")
     district, sector = form.get("district", ""), form.get("sector", "")
     return NewReply(
         "", answers, district if district in districts_of(survey.unit) else "", sector if sector in SECTORS else ""
     ), errors
+
+
+def _outdated_answers(questions: Sequence[Question]) -> dict[str, str]:
+    """Return an error, which repeats the answer, for each answered question that has changed or is gone."""
+    form = request.form
+    fields = [found for name in form if (found := _VERSION_FIELD.fullmatch(name))][:MAX_QUESTIONS]
+    versions = {int(found[1]): form[found[0]] for found in fields}
+    errors: dict[str, str] = {}
+    removed: list[str] = []
+    for key in changed_questions(questions, versions):
+        parts = (*form.getlist(f"q{key}"), form.get(f"q{key}-text", ""))
+        answer = ", ".join(filter(None, map(tidy, parts)))
+        if any(one.key == key for one in questions):
+            if answer or f"q{key}" in form:
+                errors[f"q{key}"] = _(
+                    "This question has changed since you answered “%(answer)s”. Check your answer and send it again.",
+                    answer=answer or OTHER_LABEL,
+                )
+        elif answer:
+            removed.append(answer)
+    if removed:
+        errors["content"] = _(
+            "The question that you answered with “%(answer)s” has been removed. Check the form and send it again.",
+            answer=" · ".join(removed),
+        )
+    return errors

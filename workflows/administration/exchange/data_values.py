@@ -15,13 +15,14 @@ from workflows.administration.exchange.queries import measure_of
 from workflows.administration.exchange.submissions import InvalidSubmission, Submission
 from workflows.administration.service_accounts.authentication import Caller
 from workflows.core.calendar import day_of
+from workflows.core.errors import DomainError
 from workflows.data import recording
 from workflows.data.errors import InvalidPeriod, MeasureNotFound, PeriodMismatch
 from workflows.data.models import Measure, Series
 from workflows.data.observations import Changes, Observation, Origin, Outcome
 from workflows.data.periods import containing, is_fiscal, require_fit
 from workflows.data.states import Channel, Status
-from workflows.data.versions import source_key
+from workflows.data.versions import lock_catalogue, source_key
 from workflows.organization.approvals.models import ApprovalRequest
 
 
@@ -100,6 +101,18 @@ class SubmitValues(Submission):
         origin, measures = Origin(channel=Channel.API, source=self.source), {one.measure_id for one in self.entries}
         observed = self._observations(uow.session)
         return recording.preview(uow.session, *observed, origin, actor=uow.actor, now=uow.now, requested=measures)
+
+    @override
+    def lock(self, uow: UnitOfWork, /) -> None:
+        lock_catalogue(uow.session, uow.session.get_one(Measure, self.entries[0].measure_id).catalogue)
+
+    @override
+    def replaces(self, uow: UnitOfWork, /) -> Sequence[str]:
+        try:
+            changes = self.preview(uow).items
+        except DomainError:  # `check` refuses such a draft, but its page must still open
+            return ()
+        return [f"{one.outcome} {one.before} {one.before_source}" for one in changes]
 
     @override
     def record(self, uow: UnitOfWork, request: ApprovalRequest, skipped: Collection[int]) -> None:

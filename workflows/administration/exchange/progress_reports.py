@@ -14,6 +14,7 @@ from engine import UnitOfWork
 from workflows.administration.exchange.queries import budget_access
 from workflows.administration.exchange.submissions import InvalidSubmission, Submission
 from workflows.administration.service_accounts.authentication import Caller
+from workflows.budget.ledger.command_support import lock_year
 from workflows.budget.ledger.errors import BudgetNotFound
 from workflows.budget.ledger.follow_up import first_day
 from workflows.budget.ledger.permissions import readable_project, readable_year
@@ -21,7 +22,7 @@ from workflows.budget.monitoring.reports.form_input import problems_of
 from workflows.budget.monitoring.reports.queries import progress_of
 from workflows.budget.monitoring.reports.recording import NewReport, record_reports
 from workflows.budget.monitoring.reports.states import Milestone, Source
-from workflows.budget.monitoring.reports.status import COMPLETE, HALFWAY, Status
+from workflows.budget.monitoring.reports.status import COMPLETE, FIELDS, HALFWAY, Status, statuses_of
 from workflows.core.calendar import day_of
 from workflows.organization.approvals.models import ApprovalRequest
 
@@ -82,6 +83,18 @@ class SubmitProgress(Submission):
             if remedy := _remedy(report, unreported.pop(report.project_id)):
                 raise InvalidSubmission(f"entries.{index}: {remedy}")
         return year.unit
+
+    @override
+    def lock(self, uow: UnitOfWork, /) -> None:
+        lock_year(uow, self.year_id)
+
+    @override
+    def replaces(self, uow: UnitOfWork, /) -> Sequence[str]:
+        statuses = statuses_of(uow.session, [self.year_id], day_of(uow.now))
+        reported = (statuses.get(one.project_id) for one in self.entries)
+        return [
+            str([getattr(status, name) for name in ("report_id", *FIELDS)]) if status else "" for status in reported
+        ]
 
     @override
     def record(self, uow: UnitOfWork, request: ApprovalRequest, skipped: Collection[int]) -> None:

@@ -72,6 +72,13 @@ class Command(ABC):
     def apply(self, uow: UnitOfWork, request: ApprovalRequest) -> None:
         """Make the change in the requester's name. Only `workflows.organization.approvals.requests` calls this."""
 
+    def lock(self, _uow: UnitOfWork, /) -> None:  # noqa: B027 (most commands replace nothing)
+        """Keep others from changing what `replaces` returns until the transaction ends."""
+
+    def replaces(self, _uow: UnitOfWork, /) -> Sequence[str]:
+        """Return the present values that `apply` would replace. A confirmation must have shown the same ones."""
+        return ()
+
     @abstractmethod
     def attachments(self) -> Sequence[Attachment]:
         """Return the files that the second person compares the data with."""

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import datetime as dt
+import hashlib
+import json
 from collections.abc import Mapping
 from typing import TYPE_CHECKING, Final
 
@@ -34,6 +36,12 @@ class NoteRequired(DomainError):
     """Expected a reason of at most 1,000 characters for the refusal."""
 
     code = "refusal_note_required"
+
+
+class ReplacedValuesChanged(DomainError):
+    """Expected the values that the page showed, but somebody has changed what the request replaces."""
+
+    code = "replaced_values_changed"
 
 
 class _Confirmations(Queue[ApprovalRequest]):
@@ -101,18 +109,29 @@ def rehearse(trial: UnitOfWork, command: Command) -> None:
     _run(trial, command, command.check(trial))
 
 
-def confirm(uow: UnitOfWork, number: int) -> ApprovalRequest:
+def version_of(uow: UnitOfWork, command: Command) -> str:
+    """Return a hash by which a page states which present values it showed beside a command."""
+    return hashlib.sha256(json.dumps(list(command.replaces(uow))).encode()).hexdigest()
+
+
+def confirm(uow: UnitOfWork, number: int, *, seen: str | None = None) -> ApprovalRequest:
     """Confirm another person's request and run its command. No setting lets the requester confirm.
+
+    `seen` is the `version_of` the command when it was shown. Without it, the command replaces whatever is recorded.
 
     Raises:
         RequestNotFound: There is no request with this number.
         RequestAnswered: It is no longer waiting.
         NotAuthorized: The actor made the request, or may not confirm for its unit.
+        ReplacedValuesChanged: What the command replaces has changed since it was shown.
     """
     request = _QUEUE.answer(uow, number, RequestState.APPROVED)
     command = command_of(request)
     with as_requester(uow, request):
+        command.lock(uow)
         command.check(uow)
+        if seen is not None and seen != version_of(uow, command):
+            raise ReplacedValuesChanged(request_id=number)
         command.apply(uow, request)
     return request
 

@@ -77,6 +77,12 @@ class NotCarried(DomainError):
     code = "meeting_not_carried"
 
 
+class NobodyInFavour(DomainError):
+    """An outcome needs at least one vote in favour. A vote of 0 to 0 is not a tie."""
+
+    code = "meeting_nobody_in_favour"
+
+
 class DissentWithoutVote(DomainError):
     """A resolution with dissent is not without objection."""
 

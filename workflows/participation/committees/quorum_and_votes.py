@@ -6,7 +6,7 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from enum import StrEnum
 
-from workflows.participation.committees.errors import NotCarried, VotesDiffer
+from workflows.participation.committees.errors import NobodyInFavour, NotCarried, VotesDiffer
 
 
 class Share(StrEnum):
@@ -80,5 +80,7 @@ def check_votes(rules: Rules, quorum: Quorum, votes: Votes) -> None:
     totals, is_tie = (votes.in_favour, votes.against, votes.abstained), votes.in_favour == votes.against
     if min(totals) < 0 or sum(totals) != len(quorum.voters):
         raise VotesDiffer(field="in_favour")
+    if not votes.in_favour:
+        raise NobodyInFavour(field="in_favour")
     if not (is_tie and rules.casting_vote if votes.casting else votes.in_favour > votes.against):
         raise NotCarried(field="in_favour")

@@ -62,6 +62,10 @@ class RecordClosingOrder(Command):
         tell_of_paper_order(uow.session, round_.document, paper, title=_TITLE, reason=self.reason)
 
     @override
+    def replaces(self, uow: UnitOfWork, /) -> Sequence[str]:
+        return [str(get_round(uow.session, self.round_key).consultation.window_closes_at)]
+
+    @override
     def attachments(self) -> Sequence[Attachment]:
         return [self.letter.scan]
 

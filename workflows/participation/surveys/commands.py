@@ -19,6 +19,7 @@ from workflows.participation.stakeholders.permissions import access_of
 from workflows.participation.surveys.errors import (
     AlreadyAnswered,
     LastDayPassed,
+    OptionsReworded,
     SettingsInvalid,
     SurveyChanged,
     SurveyNotFound,
@@ -33,6 +34,8 @@ from workflows.participation.surveys.questions import (
     MAX_ANSWER,
     Question,
     QuestionKind,
+    digest,
+    doubtful_rewordings,
     validate,
 )
 
@@ -85,8 +88,14 @@ def set_questions(survey: Survey, questions: Sequence[Question]) -> None:
     survey.revision += 1
 
 
-def save_question(uow: UnitOfWork, survey_id: int, new: Question, *, position: int, revision: int) -> None:
-    """Change a question, or add one if its key is 0. An answered question can be reworded and get more options."""
+def save_question(
+    uow: UnitOfWork, survey_id: int, new: Question, *, position: int, revision: int, confirmed: str = ""
+) -> None:
+    """Change a question, or add one if its key is 0. An answered question can be reworded and get more options.
+
+    Raises:
+        OptionsReworded: Earlier replies may change their meaning. Its `version`, passed as `confirmed`, accepts that.
+    """
     survey = lock_survey(uow, survey_id, revision)
     if new.kind is QuestionKind.TEXT:
         new = replace(new, options=(), has_other=False)
@@ -101,9 +110,13 @@ def save_question(uow: UnitOfWork, survey_id: int, new: Question, *, position: i
         moved |= not set(old.options).isdisjoint(new.options[len(old.options) :])
         if moved or new.kind is not old.kind or len(new.options) < len(old.options):
             _require_unanswered(uow, survey, old.key)
+        if (rewordings := doubtful_rewordings(old, new)) and _is_answered(uow, survey, old.key):
+            version = digest(*(text for pair in rewordings for text in pair))
+            if confirmed != version:
+                raise OptionsReworded(rewordings, version)
         new = replace(new, heading=old.heading)
     else:
-        new = replace(new, key=max(one.key for one in questions) + 1)
+        new = replace(new, key=survey.next_key)
     questions.insert(min(max(position - 1, 0), len(questions)), new)
     set_questions(survey, questions)
 
@@ -113,6 +126,7 @@ def remove_question(uow: UnitOfWork, survey_id: int, key: int, *, revision: int)
     survey = lock_survey(uow, survey_id, revision)
     _require_unanswered(uow, survey, key)
     set_questions(survey, [one for one in survey.questions if one.key != key])
+    survey.revision = max(survey.revision, key)  # keeps `next_key` above the removed key
 
 
 def open_until(uow: UnitOfWork, survey_id: int, last_day: dt.date | None) -> None:
@@ -141,7 +155,11 @@ def delete_survey(uow: UnitOfWork, survey_id: int) -> None:
     uow.session.delete(survey)
 
 
-def _require_unanswered(uow: UnitOfWork, survey: Survey, key: int) -> None:
+def _is_answered(uow: UnitOfWork, survey: Survey, key: int) -> bool:
     answered = (" " + Reply.choices + " ").contains(f" {key} ")
-    if uow.session.scalar(select(Reply.id).filter_by(survey_id=survey.id).where(answered).limit(1)):
+    return uow.session.scalar(select(Reply.id).filter_by(survey_id=survey.id).where(answered).limit(1)) is not None
+
+
+def _require_unanswered(uow: UnitOfWork, survey: Survey, key: int) -> None:
+    if _is_answered(uow, survey, key):
         raise AlreadyAnswered(field="options")

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+
 from workflows.core.errors import DomainError
 
 
@@ -39,6 +41,17 @@ class AlreadyAnswered(DomainError):
     """Expected a change that keeps the meaning of the existing replies."""
 
     code = "survey_already_answered"
+
+
+class OptionsReworded(DomainError):
+    """Expected a confirmation that the reworded options of an answered question keep their meaning."""
+
+    code = "survey_options_reworded"
+
+    def __init__(self, rewordings: Sequence[tuple[str, str]], version: str) -> None:
+        super().__init__(field="options")
+        self.rewordings = rewordings
+        self.version = version  # the value that confirms exactly these rewordings
 
 
 class LastDayPassed(DomainError):

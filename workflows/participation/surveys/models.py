@@ -39,6 +39,11 @@ class Survey(Base):
         return build(parse(self.questionnaire), list[Question])
 
     @property
+    def next_key(self) -> int:
+        """A key that no question has had. Removing a question raises the revision to at least its key."""
+        return max(self.revision, *(one.key for one in self.questions)) + 1
+
+    @property
     def last_day(self) -> dt.date | None:
         """The last day on which people can reply."""
         return day_of(self.closes_at - dt.timedelta(seconds=1)) if self.closes_at else None

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+import hashlib
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from enum import StrEnum
 from typing import Final, NamedTuple
@@ -17,6 +18,7 @@ OTHER: Final = 0
 """The number of the option "other". The listed options are numbered from 1."""
 OTHER_LABEL: Final = "อื่น ๆ"
 FIVE_LEVELS: Final = ("น้อยที่สุด", "น้อย", "ปานกลาง", "มาก", "มากที่สุด")
+_NEGATION: Final = "ไม่"
 
 
 class QuestionKind(StrEnum):
@@ -44,6 +46,11 @@ class Question:
         return OTHER_LABEL if option == OTHER else self.options[option - 1]
 
     @property
+    def version(self) -> str:
+        """Identifies what is asked. It leaves out the options, because a form sends the chosen ones as text."""
+        return digest(self.kind, self.text)
+
+    @property
     def has_codes(self) -> bool:
         """Whether the paper form numbers the options. It does not if an option is itself a number."""
         return not any(one.isdecimal() for one in self.options)
@@ -60,6 +67,35 @@ class Answer(NamedTuple):
 
     options: tuple[int, ...] = ()
     text: str = ""
+
+
+def digest(*texts: str) -> str:
+    """Return a short hash by which a form states which texts it showed."""
+    return hashlib.sha256("\n".join(texts).encode()).hexdigest()[:12]
+
+
+def changed_questions(questions: Sequence[Question], versions: Mapping[int, str]) -> list[int]:
+    """Return the keys of the questions that were changed or removed after a form showed these versions."""
+    present = {one.key: one.version for one in questions}
+    return [key for key, version in versions.items() if version != present.get(key)]
+
+
+def doubtful_rewordings(old: Question, new: Question) -> list[tuple[str, str]]:
+    """Return the old and new text of each option whose meaning may have changed.
+
+    Every reworded level of a rating is doubtful. Another option is safe if it only gains words that neither negate it
+    nor name a different option.
+    """
+
+    def is_extended(before: str, after: str) -> bool:
+        names_another = any(one in after and one not in before for one in old.options)
+        return before in after and not names_another and before.count(_NEGATION) == after.count(_NEGATION)
+
+    return [
+        (before, after)
+        for before, after in zip(old.options, new.options, strict=False)
+        if before != after and (old.kind is QuestionKind.RATING or not is_extended(before, after))
+    ]
 
 
 def validate(questions: Sequence[Question]) -> None:

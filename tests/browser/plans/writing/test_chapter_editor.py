@@ -282,6 +282,21 @@ def test_paste_from_excel_fills_and_extends_a_table(editor: Editor) -> None:
     assert (total.runs[0].bold, amount.align, block.table.columns[:2]) == (True, "right", GRID.table.columns)
 
 
+def test_pasted_cells_arrive_when_rows_are_merged(editor: Editor) -> None:
+    editor.open([GRID])
+    editor.go_to("a1")
+    paste(editor.page, "<table><tr><td>ฝาย</td><td rowspan=2>ชลประทาน</td></tr><tr><td>สระน้ำ</td></tr></table>")
+    (block,) = editor.saved()
+    assert cell_texts(block) == [["ฝาย", "ชลประทาน"], ["สระน้ำ"]]
+    editor.go_to("สระน้ำ")
+    paste(
+        editor.page,
+        "<table><tr><td>ถนน</td><td>85</td><td rowspan=2>ทางหลวง</td></tr><tr><td colspan=2>รวม</td></tr></table>",
+    )
+    (block,) = editor.saved()
+    assert cell_texts(block) == [["ฝาย", "ชลประทาน", ""], ["ถนน", "85", "ทางหลวง"], ["รวม"]]
+
+
 def test_paste_from_google_docs_and_libreoffice(editor: Editor) -> None:
     editor.open()
     google = (

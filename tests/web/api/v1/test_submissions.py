@@ -3,6 +3,7 @@
 import datetime as dt
 
 import pytest
+from lxml import html
 
 from engine import NotAuthorized
 from tests.support.budget.progress import report
@@ -58,6 +59,33 @@ def test_progress_is_returned_corrected_and_confirmed(office, agency):
     assert planner.get(planner.post(f"/confirmations/{second}/confirm").location).status_code == 200
     assert office.items(projects)[0]["progress"].items() >= {"percent": 55, "asOf": "2026-11-20"}.items()
     assert "went back" in send(agency, office.progress(milestone="started", note=" "), "third").json["detail"]
+
+
+def confirmation_form(page):
+    return {"seen": html.fromstring(page.text).xpath("//input[@name='seen']/@value")[0]}
+
+
+def test_a_confirmation_does_not_replace_a_value_that_its_page_did_not_show(office, agency):
+    first, second = (send(agency, office.values(number=number), number).json["id"] for number in ("23.5", "21"))
+    planner, url = office.browser("planner"), f"/confirmations/{second}"
+    opened = planner.get(url)
+    office.confirm(int(first), by="planner")
+    refused = planner.post(f"{url}/confirm", confirmation_form(opened))
+    assert (refused.status_code, numbers(office)) == (409, ["10.5", "23.5"])
+    assert "จะแทนที่ค่า 23.5" in refused.text
+    assert planner.post(f"{url}/confirm", confirmation_form(refused)).status_code == 303
+    assert numbers(office) == ["10.5", "21"]
+
+
+def test_a_confirmation_does_not_replace_progress_that_its_page_did_not_show(office, agency):
+    first, second = (send(agency, office.progress(percent=percent), str(percent)).json["id"] for percent in (55, 60))
+    planner, url = office.browser("planner"), f"/confirmations/{second}"
+    opened = planner.get(url)
+    office.confirm(int(first), by="planner")
+    refused = planner.post(f"{url}/confirm", confirmation_form(opened))
+    assert (refused.status_code, progress(office)[0]["percent"]) == (409, 55)
+    assert planner.post(f"{url}/confirm", confirmation_form(refused)).status_code == 303
+    assert progress(office)[0]["percent"] == 60
 
 
 def test_a_key_names_one_submission_of_one_account_and_few_may_wait(office, agency):

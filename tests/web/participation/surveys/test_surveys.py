@@ -162,3 +162,49 @@ def test_the_survey_task_counts_every_survey_and_attaches_their_report(office, p
 def test_an_average_is_rounded_half_up():
     rating = Question(key=1, text="พอใจ", kind=QuestionKind.RATING, options=tuple("1234"))
     assert str(Tally(rating, 40, {0: 0, 1: 0, 2: 0, 3: 39, 4: 1}).average) == "3.03"
+
+
+def test_an_answer_to_a_removed_question_does_not_count_for_its_successor(office, planner, citizen):
+    form = filled_form(citizen) | {"q6-text": "สร้างสะพาน"}
+    submit(planner, "/surveys/1/questions/6", remove="1")
+    submit(planner, "/surveys/1/questions/0", text="สิ่งใดที่ไม่ควรทำ", kind="text")
+    assert [one.key for one in office.rows(Survey)[0].questions] == [1, 2, 3, 4, 5, 7]
+    refused = citizen.post(PUBLIC, data=form)
+    assert (refused.status_code, "สร้างสะพาน" in refused.text, office.rows(Reply)) == (422, True, [])
+    assert citizen.post(PUBLIC, data=dict(html.fromstring(refused.text).forms[0].form_values())).status_code == 303
+    assert ([one.choices for one in office.rows(Reply)], office.rows(WrittenAnswer)) == (["1 1.4"], [])
+
+
+@pytest.mark.parametrize(("key", "answer"), [(4, {"q4": "มาก"}), (6, {"q6-text": "สร้างสะพาน"})])
+def test_an_answer_to_a_reworded_question_counts_only_after_its_sender_has_seen_it(
+    office, planner, citizen, key, answer
+):
+    unanswered, answered = filled_form(citizen), filled_form(citizen) | answer
+    submit(planner, f"/surveys/1/questions/{key}", text="ท่านกังวลเรื่องใด")
+    refused = citizen.post(PUBLIC, data=answered)
+    assert (refused.status_code, office.rows(Reply)) == (422, [])
+    again = dict(html.fromstring(refused.text).forms[0].form_values())
+    assert answer.items() <= again.items()
+    assert [citizen.post(PUBLIC, data=form).status_code for form in (again, unanswered)] == [303, 303]
+
+
+@pytest.mark.parametrize(
+    ("key", "before", "after"),
+    [
+        (4, "มาก", "พอใจมากที่สุด\nพอใจมาก\nพอใจปานกลาง\nพอใจน้อย\nพอใจน้อยที่สุด"),
+        (7, "เห็นด้วย", "ไม่เห็นด้วยเลย\nเห็นด้วยมาก"),
+    ],
+)
+def test_rewording_answered_options_needs_a_confirmation(office, planner, citizen, *, key, before, after):
+    submit(planner, "/surveys/1/questions/0", text="ควรสร้างฝายหรือไม่", options="เห็นด้วย\nไม่เห็นด้วย")
+    submit(citizen, PUBLIC, **{f"q{key}": before})
+    url, stored = f"/surveys/1/questions/{key}", office.rows(Survey)[0].questionnaire
+    asked = submit(planner, url, options=after)
+    assert (asked.status_code, f"{before} → " in asked.text) == (422, True)
+    assert office.rows(Survey)[0].questionnaire == stored
+    page = html.fromstring(asked.text)
+    form = dict(page.xpath("//main//form")[0].form_values())
+    form["same_meaning"] = page.xpath("//input[@name='same_meaning']/@value")[0]
+    assert planner.post(url, data=form | {"options": f"ก{after}"}).status_code == 422
+    assert planner.post(url, data=form).status_code == 303
+    assert [one.options for one in office.rows(Survey)[0].questions if one.key == key] == [tuple(after.split("\n"))]

@@ -5,7 +5,7 @@ The year-end list is a form that keeps what the user typed.
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 
 from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
 from flask.typing import ResponseReturnValue
@@ -25,6 +25,7 @@ from web.core.task_forms import FormError
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
 from web.organization.approvals.forms import CommandForm, bind
+from web.organization.staffing.edit_conflicts import shown_values, tell_changes, was_shown
 from workflows.budget.ledger.balances import Position, YearPosition, position_of
 from workflows.budget.ledger.command_support import checked_text
 from workflows.budget.ledger.follow_up import RECORD_YEAR_END, YEAR, carry_over_limits
@@ -39,6 +40,7 @@ from workflows.core.fiscal_years import fiscal_year
 from workflows.core.form_values import as_day, text
 from workflows.core.money import MAX_SATANG, format_baht
 from workflows.imports.readers.values.amounts import says_nothing, typed_money
+from workflows.organization.staffing.conflicts import ChangedMeanwhile
 
 blueprint = Blueprint("year_end", __name__, url_prefix="/budget/<int:year_id>")
 
@@ -176,19 +178,18 @@ def release(year_id: int, project_id: int) -> ResponseReturnValue:
         for one, money in activities.items():
             most = format_baht(money.released + max(0, money.available or 0))
             hint = _("The total to release, at most %(amount)s baht.", amount=most)
-            fields.append(money_field(f"released_{one.id}", f"{len(fields) + 1}. {one.name}", hint))
-        values = {
-            f"released_{one.id}": format_baht(money.released) for one, money in activities.items() if money.released
-        }
+            fields.append(money_field(commands.release_field(one.id), f"{len(fields) + 1}. {one.name}", hint))
+        present = {commands.release_field(one.id): format_baht(money.released) for one, money in activities.items()}
+        values = {field: total for field, total in present.items() if total != format_baht(0)}
         bound = bind(page_form(read, schema("leftover", *fields, reason_field(_("Reason")))), values)
 
     def command(uow: UnitOfWork) -> None:
-        totals = {one.id: satang_of(bound.values, f"released_{one.id}") for one in activities}
+        totals = {one.id: satang_of(bound.values, commands.release_field(one.id)) for one in activities}
         typed = {key: total for key, total in totals.items() if total is not None}
-        commands.release(uow, year_id, typed, text(bound.values, "reason"))
+        commands.release(uow, year_id, typed, text(bound.values, "reason"), shown=was_shown(request.form))
 
     back = url_for("budget.project", year_id=year_id, project_id=project_id, _anchor="leftover")
-    return _ask(CommandForm(bound, []), command, back, _("Release leftover money"), project.name)
+    return _ask(CommandForm(bound, []), command, back, _("Release leftover money"), project.name, present=present)
 
 
 def install_panels(panels: Panels) -> None:
@@ -197,17 +198,29 @@ def install_panels(panels: Panels) -> None:
 
 
 def _ask(
-    form: CommandForm, command: Callable[[UnitOfWork], None], back: str, title: str, lead: str
+    form: CommandForm,
+    command: Callable[[UnitOfWork], None],
+    back: str,
+    title: str,
+    lead: str,
+    *,
+    present: Mapping[str, str] | None = None,
 ) -> ResponseReturnValue:
+    status = 422
     if request.method == "POST" and not form.errors:
         try:
             transact(command)
             flash(_("The record is saved."), "done")
             return redirect(back, 303)
+        except ChangedMeanwhile as conflict:
+            status = 409
+            with reading() as read:
+                tell_changes(read, form.bound, conflict)
         except DomainError as error:
             form.show(error)
-    page = render_template("monitoring/year_end/form.html", form=form, back=back, heading=title, lead=lead)
-    return page, 422 if form.errors else 200
+    shown = shown_values(present) if present else ""
+    page = render_template("monitoring/year_end/form.html", form=form, back=back, heading=title, lead=lead, shown=shown)
+    return page, status if form.errors else 200
 
 
 def _page(read: Reading, frame: YearFrame, form: ListForm) -> str:

@@ -1,6 +1,7 @@
 // Table commands. The table node holds the ids and widths of its columns, so column commands update that list too.
-import { Selection } from "prosemirror-state";
-import { addColumn, addRow, CellSelection, deleteColumn, isInTable, selectedRect, selectionCell } from "prosemirror-tables";
+import { Fragment } from "prosemirror-model";
+import { EditorState, Selection } from "prosemirror-state";
+import { __clipCells, __insertCells, __pastedCells, addColumn, addRow, CellSelection, deleteColumn, isInTable, selectedRect, selectionCell, TableMap, tableNodeTypes } from "prosemirror-tables";
 import { newColumn } from "./ids.js";
 import { toNode } from "./json.js";
 import { newId } from "./schema.js";
@@ -62,6 +63,54 @@ export const evenColumns = tableCommand((tr, rect) => setColumns(tr, rect, rect.
 
 const cellAt = (tr, { map, tableStart }, row, column) => tr.doc.resolve(tableStart + map.map[row * map.width + column]);
 export const selectColumn = tableCommand((tr, rect) => tr.setSelection(CellSelection.colSelection(cellAt(tr, rect, rect.top, rect.left))));
+
+function tableAt(tr, tableStart) {
+  const table = tr.doc.nodeAt(tableStart - 1);
+  return { table, tableStart, map: TableMap.get(table) };
+}
+
+// Split each merged cell that reaches from above into `row`, between the columns `left` and `right`.
+function splitAbove(tr, tableStart, row, left, right) {
+  for (let column = left; column < right; column++) {
+    const { table, map } = tableAt(tr, tableStart);
+    if (row === 0 || row >= map.height || column >= map.width) return;
+    const offset = map.map[row * map.width + column];
+    const span = map.findCell(offset);
+    if (span.top === row) continue;
+    const { type, attrs } = table.nodeAt(offset);
+    tr.insert(tableStart + map.positionAt(row, span.left, table), type.createAndFill({ ...attrs, rowspan: span.bottom - row }));
+    tr.setNodeAttribute(tableStart + offset, "rowspan", row - span.top);
+  }
+}
+
+/**
+ * Paste cells into the table at the selection. prosemirror-tables 1.8.5 fails on cells that are merged over rows, both
+ * in the pasted block and in the table, so it only makes room with empty cells.
+ */
+export function pasteCells({ state, dispatch }, slice) {
+  let cells = isInTable(state) && __pastedCells(slice);
+  if (!cells) return false;
+  const rect = selectedRect(state);
+  const { tableStart, top, left } = rect;
+  // A block is repeated or cut to fit selected cells, unless that would cut through a merged cell.
+  const hasMergedRows = cells.rows.some((row) => row.content.some(({ attrs }) => attrs.rowspan > 1));
+  if (state.selection instanceof CellSelection && !hasMergedRows) cells = __clipCells(cells, rect.right - left, rect.bottom - top);
+  const bottom = top + cells.height;
+  const right = left + cells.width;
+  const { tr } = state;
+  splitAbove(tr, tableStart, top, left, right);
+  splitAbove(tr, tableStart, bottom, left, right);
+  const emptyRow = Fragment.from(Array(cells.width).fill(tableNodeTypes(state.schema).cell.createAndFill()));
+  const emptyCells = { ...cells, rows: cells.rows.map(() => emptyRow) };
+  __insertCells(EditorState.create({ doc: tr.doc }), ({ steps }) => steps.forEach((step) => tr.step(step)), tableStart, rect, emptyCells);
+  const { table, map } = tableAt(tr, tableStart);
+  for (let row = bottom - 1; row >= top; row--) {
+    tr.replaceWith(tableStart + map.positionAt(row, left, table), tableStart + map.positionAt(row, right, table), cells.rows[row - top]);
+  }
+  const filled = tableAt(tr, tableStart);
+  dispatch(tr.setSelection(new CellSelection(cellAt(tr, filled, top, left), cellAt(tr, filled, bottom - 1, right - 1))));
+  return true;
+}
 
 /** Add the next cell to the selection, for touch screens, where dragging scrolls. */
 export const extendSelection = (down, right) =>

@@ -49,7 +49,9 @@ class Preview:
         self.file = build(parse(stored.content), ReplyFile)
         self.survey = get_survey(session, survey_id) if survey_id else None
         self.uses = build(draft_of(stored)["uses"], list[ColumnUse])
-        self.converted = convert(self.file, stored.scope, self.survey.questions if self.survey else [], self.uses)
+        questions = self.survey.questions if self.survey else []
+        first_key = self.survey.next_key if self.survey else 1
+        self.converted = convert(self.file, stored.scope, questions, self.uses, first_key=first_key)
         known = set(session.scalars(select(Reply.key).filter_by(survey_id=survey_id)))
         missing = Counter(key.rpartition(":")[0] for key in known.difference(self.file.keys))
         self.new: list[NewReply] = []

@@ -229,7 +229,9 @@ def require_distinct(uses: Sequence[ColumnUse]) -> None:
         raise ColumnRepeated
 
 
-def convert(file: ReplyFile, unit: str, questions: Sequence[Question], uses: Sequence[ColumnUse]) -> Converted:
+def convert(
+    file: ReplyFile, unit: str, questions: Sequence[Question], uses: Sequence[ColumnUse], *, first_key: int = 1
+) -> Converted:
     """Read all rows. A row without any answer is not a reply."""
     result = Converted(list(questions))
     answers: list[dict[int, Answer]] = [{} for _key in file.keys]
@@ -240,7 +242,7 @@ def convert(file: ReplyFile, unit: str, questions: Sequence[Question], uses: Seq
         if use.target in groups:
             groups[use.target] = codes = _codes(column, use.target, unit, by_number=bool(questions))
             unmatched.update(cell for cell, code in zip(column.cells, codes, strict=True) if cell and not code)
-        elif question := _merge_question(result.questions, column, use):
+        elif question := _merge_question(result.questions, column, use, first_key):
             reader, cells = AnswerReader(question), _for_question(question, column, has_answers).cells
             by_cell = {cell: reader.read(cell) for cell in set(cells)}
             for row, cell in zip(answers, cells, strict=True):
@@ -268,10 +270,10 @@ def _for_question(question: Question, column: Column, has_answers: Sequence[bool
     return Column(column.heading, tick_answers(column.cells, has_answers)) if is_ticked else column
 
 
-def _merge_question(questions: list[Question], column: Column, use: ColumnUse) -> Question | None:
-    """Add or extend the column's question in the list, and return it."""
+def _merge_question(questions: list[Question], column: Column, use: ColumnUse, first_key: int) -> Question | None:
+    """Add or extend the column's question in the list, and return it. A new key is at least `first_key`."""
     if use.target in _KINDS:
-        kind, key = QuestionKind(use.target), max((one.key for one in questions), default=0) + 1
+        kind, key = QuestionKind(use.target), max([first_key, *(one.key + 1 for one in questions)])
         text = shortened(unnumbered(column.heading), MAX_LABEL - 10)
         text += f" ({key})" if any(one.text == text for one in questions) else ""
         questions.append(

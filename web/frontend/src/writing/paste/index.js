@@ -5,6 +5,7 @@ import { isInTable } from "prosemirror-tables";
 import { fitsInCell, insertBlocks, isLandscapeAt } from "../commands.js";
 import { toNode } from "../json.js";
 import { nodes } from "../schema.js";
+import { pasteCells } from "../tables.js";
 import { cleanText } from "./characters.js";
 import { HtmlReader } from "./reader.js";
 
@@ -62,7 +63,7 @@ export function pasting(editor) {
           return taken.has(node.attrs.id) ? node.type.create({ ...node.attrs, id: null }, node.content) : node;
         });
       },
-      handlePaste: (view, _event, slice) => insertSpecially(view, slice),
+      handlePaste: (view, _event, slice) => insertSpecially(view, slice) || pasteCells(view, slice),
       handleDrop(view, event, slice, moved) {
         const target = view.posAtCoords({ left: event.clientX, top: event.clientY });
         if (moved || !target) return false;
