@@ -35,6 +35,33 @@ def test_one_form_opens_the_plan_and_keeps_refused_input(office):
     assert "กรอบวงเงิน 260,000,000 บาท" in planner.get(opened.location).text
 
 
+def test_an_older_form_shows_a_colleagues_envelope_before_it_replaces_it(office):
+    planner = office.browser("planner")
+    plan = planner.post(NEW, fields_of(planner.get(NEW), NEW) | {"v:envelope_TH55": "250,000,000"}).location
+    url = f"/action-plans/{office.rows(Document)[0].id}/envelope"
+    form = fields_of(planner.get(url), url)
+    assert planner.post(url, form | {"v:envelope": "260,000,000"}).status_code == 303
+    refused = planner.post(url, form | {"v:final": "1"})
+    assert (refused.status_code, "“260,000,000”" in refused.text) == (409, True)
+    assert "กรอบวงเงินชั่วคราว 260,000,000 บาท" in planner.get(plan).text
+    assert html.fromstring(refused.text).xpath("//input[@name='v:final'][@checked]")
+    assert planner.post(url, fields_of(refused, url) | {"v:final": "1"}).status_code == 303
+    assert "กรอบวงเงิน 250,000,000 บาท" in planner.get(plan).text
+
+
+def test_an_older_letterhead_form_keeps_a_colleagues_changes(office):
+    planner = office.browser("planner")
+    plan = planner.post(NEW, fields_of(planner.get(NEW), NEW)).location
+    url = f"{plan}/letterhead"
+    form = fields_of(planner.get(f"{plan}/letters"), url)
+    assert planner.post(url, form | {"prefix": "นน 0017.2/", "contact": "โทร 1"}).status_code == 303
+    refused = planner.post(url, form | {"contact": "โทร 2"})
+    assert (refused.status_code, "“โทร 1”" in refused.text) == (409, True)
+    assert planner.post(url, fields_of(refused, url)).status_code == 303
+    saved = fields_of(planner.get(f"{plan}/letters"), url)
+    assert (saved["prefix"], saved["contact"].strip()) == ("นน 0017.2/", "โทร 2")
+
+
 def test_the_nation_opens_several_units_with_their_envelopes(office):
     office.serve("TH")
     admin = office.browser("admin")

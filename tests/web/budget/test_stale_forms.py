@@ -1,5 +1,6 @@
 """A form that was opened earlier never overwrites a colleague's entry silently."""
 
+import datetime as dt
 from contextlib import closing
 
 import pytest
@@ -7,6 +8,8 @@ from lxml import html
 
 from tests.support.budget.ledger import MILLION
 from tests.support.budget.year_end import YearEndOffice
+from workflows.budget.monitoring.visits.commands import NewVisit, correct_visit, record_visit
+from workflows.budget.monitoring.visits.models import Visit
 from workflows.budget.monitoring.year_end.commands import release
 
 PAVING, LEFTOVER = 1, "v:released_1"
@@ -20,7 +23,7 @@ def office(sqlite_url, tmp_path):
 
 
 def form_of(page):
-    return dict(html.fromstring(page.text).xpath("//form[@id='command-form']")[0].form_values())
+    return dict(html.fromstring(page.text).xpath("//form[.//*[@name='shown']]")[0].form_values())
 
 
 def test_an_older_form_shows_both_totals_before_it_changes_a_release(office):
@@ -47,3 +50,17 @@ def test_a_total_that_was_not_edited_keeps_the_colleagues_release(office):
     del form["shown"]
     assert agency.post(url, form).status_code == 303
     assert office.money("released") == {"paving": MILLION // 2}
+
+
+def test_an_older_correction_of_a_visit_keeps_a_colleagues_changes(office):
+    day = dt.date(2026, 9, 1)
+    office.run(record_visit, 1, NewVisit(day, "คณะที่ 1", "ถนนเสร็จครึ่งหนึ่ง"))
+    planner = office.browser("planner")
+    url = f"/budget/{office.year_id}/visits/1"
+    page, action = planner.get(f"{url}?edit=1"), f"{url}/correct"
+    office.run(correct_visit, 1, NewVisit(day, "คณะที่ 2", "ถนนเสร็จแล้ว"))
+    refused = planner.post(action, form_of(page) | {"v:finding": "ถนนชำรุด"})
+    assert (refused.status_code, "“ถนนเสร็จแล้ว”" in refused.text) == (409, True)
+    assert office.rows(Visit)[0].finding == "ถนนเสร็จแล้ว"
+    assert planner.post(action, form_of(refused)).status_code == 303
+    assert [(one.visitors, one.finding) for one in office.rows(Visit)] == [("คณะที่ 2", "ถนนชำรุด")]

@@ -69,13 +69,34 @@ def tell_changes(read: Reading, bound: BoundForm, refused: ChangedMeanwhile) -> 
             "value": next((one.label for one in options if one.code == value), _in_words(value)),
         }
         words = (
-            _("%(who)s has changed this in the meantime to “%(value)s”. Save again if what you typed is right.", **said)
+            _conflict_message(**said)
             if key in refused.mine
             else _("%(who)s has changed this in the meantime to “%(value)s”. That stays as it is.", **said)
         )
         add_error(bound, key, words)
     seen = {key: plain(value) for key, value in refused.theirs.items() if key in refused.mine | taken}
     g.shown_anew = _written({**was_shown(request.form), **seen})
+
+
+def conflict_messages(read: Reading, refused: ChangedMeanwhile) -> dict[str, str]:
+    """Return a message for each field that both people changed, for a page that has no `BoundForm`.
+
+    When the form is sent again, what was typed into these fields counts.
+    """
+    authors = _authors(read, refused)
+    conflicts = {key: value for key, value in refused.theirs.items() if key in refused.mine}
+    g.shown_anew = _written({**was_shown(request.form), **conflicts})
+    return {key: _conflict_message(authors[key], _in_words(value)) for key, value in conflicts.items()}
+
+
+def _conflict_message(who: str, value: str) -> str:
+    return str(
+        _(
+            "%(who)s has changed this in the meantime to “%(value)s”. Save again if what you typed is right.",
+            who=who,
+            value=value,
+        )
+    )
 
 
 def _authors(read: Reading, refused: ChangedMeanwhile) -> dict[str, str]:

@@ -16,12 +16,14 @@ from web.core.pagination import int_cursor, offset_page
 from web.core.permissions.route_guards import signed_in
 from web.core.task_forms import BoundForm, TaskForm
 from web.core.text.typed_text import whole
+from web.organization.staffing.edit_conflicts import shown_values, tell_changes, was_shown
 from web.participation.stakeholders.layout import unit_frame
 from web.participation.surveys import labels
 from web.participation.surveys.blueprint import SURVEY, UNIT, back_to, blueprint, open_survey
 from web.plans.working_copy import place_of
 from workflows.core.calendar import day_of
 from workflows.core.form_values import as_day
+from workflows.organization.staffing.conflicts import ChangedMeanwhile
 from workflows.organization.structure.installation_scope import planner_of
 from workflows.participation.surveys import commands, queries
 from workflows.participation.surveys.models import Survey
@@ -66,15 +68,21 @@ def show(survey_id: int) -> str:
 @signed_in
 def set_period(survey_id: int) -> Response | tuple[str, int]:
     """Open a survey, change its last day, or close it."""
-    last_day = None
-    if "close" not in request.form:
+    if "close" in request.form:
+        transact(lambda uow: commands.open_until(uow, survey_id, None))
+        return back_to("show", survey_id)
+    with reading() as read:
+        open_survey(read, survey_id, write=True)
+        bound = _period_form(read).submit({}, request.form.to_dict(flat=False))
+        if bound.errors:
+            return _overview(read, survey_id, bound), 422
+    last_day = as_day(bound.values["last_day"])
+    try:
+        transact(lambda uow: commands.open_until(uow, survey_id, last_day, shown=was_shown(request.form)))
+    except ChangedMeanwhile as conflict:
         with reading() as read:
-            open_survey(read, survey_id, write=True)
-            bound = _period_form(read).submit({}, request.form.to_dict(flat=False))
-            if bound.errors:
-                return _overview(read, survey_id, bound), 422
-        last_day = as_day(bound.values["last_day"])
-    transact(lambda uow: commands.open_until(uow, survey_id, last_day))
+            tell_changes(read, bound, conflict)
+            return _overview(read, survey_id, bound), 409
     return back_to("show", survey_id)
 
 
@@ -139,4 +147,5 @@ def _overview(read: Reading, survey_id: int, form: BoundForm | None = None) -> s
         "surveys/show.html", frame=frame, survey=survey, counts=counts, words=labels, now=read.now,
         results=Results(read.session, survey, invited=invited), held=queries.held_batches(read.session, survey),
         form=form or _period_form(read).open({"last_day": last_day}),
+        shown=shown_values({"last_day": survey.last_day}),
     )  # fmt: skip

@@ -16,6 +16,7 @@ from werkzeug.wrappers import Response
 from engine import Task
 from web.core.composition import Reading
 from web.core.task_panels.slots import Contribution
+from web.organization.staffing.edit_conflicts import shown_values
 from web.plans.documents.views import answer_paper
 from web.plans.plan_page.page import may_draft
 from web.plans.working_copy import place_of
@@ -133,6 +134,7 @@ def letters_page(
     rows = _rows(readable_letters(read, document), prints)
     stand = {row.kept for row in rows}
     head = letterhead_of(read.session, document, read.now)
+    present = {name: getattr(head, name) for name in TEXTS}
     papers = provenance_in(read.session, [document.id]).values() if my_reader(document) in KNOWS_ALL else ()
     return render_template(
         "papers/letters.html",
@@ -146,7 +148,8 @@ def letters_page(
         today=made_of_today(read.session, document, read.now) if writes else None,
         head=head,
         writers=position_title(read.session, drafters_of(document)) if my_reader(document) in KNOWS_ALL else "",
-        typed=typed or {name: getattr(head, name) for name in TEXTS},
+        typed=typed or present,
+        shown=shown_values(present),
         problems=problems or {},
     )
 

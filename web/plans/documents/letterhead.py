@@ -14,12 +14,14 @@ from web.core.composition import reading, transact
 from web.core.error_pages.field_errors import own_words
 from web.core.http.request_limits import takes_files
 from web.core.permissions.route_guards import signed_in
+from web.organization.staffing.edit_conflicts import conflict_messages, was_shown
 from web.plans.documents.letter_page import letters_page
 from web.plans.documents.reports import ONE_AT_A_TIME
 from web.plans.documents.views import blueprint
 from web.plans.plan_page.page import may_draft, visible_document
 from workflows.core.calendar import day_of
 from workflows.core.thai import tidy
+from workflows.organization.staffing.conflicts import ChangedMeanwhile
 from workflows.plans.documents.errors import EmblemRefused
 from workflows.plans.documents.official_letters.letterheads import (
     LARGEST_EMBLEM,
@@ -57,11 +59,15 @@ def save_letterhead(cycle: str, unit: str) -> Response:
                 check_emblem(emblem or b"", today)
     except EmblemRefused as refused:
         problems["emblem"] = own_words(refused)
+    again = {"emblem": _("Choose the file of the emblem again.")} if sent else {}
     if problems:
-        again = {"emblem": _("Choose the file of the emblem again.")} if sent else {}
         with reading() as read:
             return make_response(letters_page(read, document, typed, again | problems), 422)
-    transact(lambda uow: change_letterhead(uow, document, typed, emblem))
+    try:
+        transact(lambda uow: change_letterhead(uow, document, typed, emblem, shown=was_shown(request.form)))
+    except ChangedMeanwhile as conflict:
+        with reading() as read:
+            return make_response(letters_page(read, document, typed, conflict_messages(read, conflict) | again), 409)
     flash(
         _(
             "The letterhead is saved. Stored letters stay the same until regenerated. A new prefix applies only to "

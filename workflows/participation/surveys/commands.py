@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
@@ -14,6 +14,7 @@ from workflows.core.calendar import day_of, end_of
 from workflows.core.fiscal_years import buddhist_year
 from workflows.core.thai import tidy
 from workflows.imports.codec import dump
+from workflows.organization.staffing.conflicts import ensure_no_overwrite
 from workflows.participation.invitations.models import PersonalLink
 from workflows.participation.stakeholders.permissions import access_of
 from workflows.participation.surveys.errors import (
@@ -129,9 +130,17 @@ def remove_question(uow: UnitOfWork, survey_id: int, key: int, *, revision: int)
     survey.revision = max(survey.revision, key)  # keeps `next_key` above the removed key
 
 
-def open_until(uow: UnitOfWork, survey_id: int, last_day: dt.date | None) -> None:
-    """Open a survey until the end of a day, or close it now if there is none. Its personal links follow."""
+def open_until(
+    uow: UnitOfWork, survey_id: int, last_day: dt.date | None, *, shown: Mapping[str, str] | None = None
+) -> None:
+    """Open a survey until the end of a day, or close it now if there is none. Its personal links follow.
+
+    Raises:
+        ChangedMeanwhile: The survey's last day is no longer the one in `shown`. Closing is always possible.
+    """
     survey = lock_survey(uow, survey_id)
+    if last_day is not None:
+        ensure_no_overwrite({"last_day": last_day}, {"last_day": survey.last_day}, shown or {})
     if last_day is not None and last_day < day_of(uow.now):
         raise LastDayPassed(field="last_day")
     if last_day or survey.is_open(uow.now):

@@ -208,3 +208,16 @@ def test_rewording_answered_options_needs_a_confirmation(office, planner, citize
     assert planner.post(url, data=form | {"options": f"ก{after}"}).status_code == 422
     assert planner.post(url, data=form).status_code == 303
     assert [one.options for one in office.rows(Survey)[0].questions if one.key == key] == [tuple(after.split("\n"))]
+
+
+def test_an_older_form_does_not_reopen_a_survey_that_a_colleague_closed(planner, citizen):
+    def period_form(page):
+        return dict(html.fromstring(page.text).xpath("//form[.//*[@name='shown']]")[0].form_values())
+
+    page = planner.get("/surveys/1")
+    url = html.fromstring(page.text).xpath("//form[.//*[@name='shown']]/@action")[0]
+    submit(planner, "/surveys/1", close="1")
+    refused = planner.post(url, data=period_form(page))
+    assert (refused.status_code, "<form" in citizen.get(PUBLIC).text) == (409, False)
+    assert planner.post(url, data=period_form(refused)).status_code == 303
+    assert "<form" in citizen.get(PUBLIC).text

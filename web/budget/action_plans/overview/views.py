@@ -26,15 +26,16 @@ from web.core.permissions.route_guards import signed_in
 from web.core.task_forms import BoundForm, TaskForm
 from web.core.text.areas import area_name
 from web.core.text.formatting import fiscal_year
+from web.organization.staffing.edit_conflicts import shown_values, tell_changes, was_shown
 from web.plans.cycles.forms import calendar_field, year_field
 from web.plans.cycles.unit_picker import UNITS_ID, none_chosen, read_country
 from web.plans.projects.choices import read_amount
 from web.plans.working_copy import place_of
-from workflows.budget.action_plans.process.opening import action_cycle, open_action_plans, set_envelope
+from workflows.budget.action_plans.process.opening import action_cycle, envelope_fields, open_action_plans, set_envelope
 from workflows.core.calendar import day_of, read_calendar
-from workflows.core.money import format_baht
 from workflows.install import units_for_cycle
 from workflows.organization.geography import NATION
+from workflows.organization.staffing.conflicts import ChangedMeanwhile
 from workflows.organization.structure.calendar_areas import areas_of
 from workflows.plans.content.annual.requests import basis_of
 from workflows.plans.content.storage.cache import content_of
@@ -121,10 +122,7 @@ def create() -> tuple[str, int] | Response:
 def envelope(document_id: int) -> str:
     """Show the envelope for editing."""
     with reading() as read:
-        document = _editable(read, document_id)
-        basis = basis_of(content_of(read.session, document))
-        values = {"envelope": format_baht(basis.envelope), "final": not basis.envelope_provisional} if basis else {}
-        return render_template("action_plans/envelope.html", document=document, form=envelope_form(read).open(values))
+        return _envelope_page(read, document_id)
 
 
 @blueprint.post("/<int:document_id>/envelope")
@@ -136,10 +134,24 @@ def save_envelope(document_id: int) -> tuple[str, int] | Response:
         key, form = document.plan_key, envelope_form(read).submit({}, request.form.to_dict(flat=False))
         satang = satang_in(form, "envelope")
         if form.errors:
-            return render_template("action_plans/envelope.html", document=document, form=form), 422
-    transact(lambda uow: set_envelope(uow, key, satang, provisional=not form.values.get("final")))
+            return _envelope_page(read, document_id, form), 422
+    provisional, shown = not form.values.get("final"), was_shown(request.form)
+    try:
+        transact(lambda uow: set_envelope(uow, key, satang, provisional=provisional, shown=shown))
+    except ChangedMeanwhile as conflict:
+        with reading() as read:
+            tell_changes(read, form, conflict)
+            return _envelope_page(read, document_id, form), 409
     flash(_("The envelope is saved."), "done")
     return redirect(url_for("plans.plan", **place_of(key)), code=303)
+
+
+def _envelope_page(read: Reading, document_id: int, form: BoundForm | None = None) -> str:
+    document = _editable(read, document_id)
+    basis = basis_of(content_of(read.session, document))
+    values = envelope_fields(basis.envelope, provisional=basis.envelope_provisional) if basis else {}
+    form = form or envelope_form(read).open(values)
+    return render_template("action_plans/envelope.html", document=document, form=form, shown=shown_values(values))
 
 
 def _editable(read: Reading, document_id: int) -> Document:

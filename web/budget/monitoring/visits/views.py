@@ -26,6 +26,7 @@ from web.core.permissions.route_guards import signed_in
 from web.core.runtime.cpu_slots import computing
 from web.core.task_forms import BoundForm
 from web.core.task_panels.registry import Panels
+from web.organization.staffing.edit_conflicts import shown_values, tell_changes, was_shown
 from web.plans.attachments.images import send_image
 from workflows.budget.ledger.models import YearProject
 from workflows.budget.ledger.permissions import BudgetAccess
@@ -37,6 +38,7 @@ from workflows.core.calendar import day_of
 from workflows.core.files.errors import FileRefused, ImageRefused
 from workflows.core.files.photographs import read_photograph
 from workflows.core.files.reencoding import MAX_BYTES
+from workflows.organization.staffing.conflicts import ChangedMeanwhile
 
 blueprint = Blueprint("visits", __name__, url_prefix="/budget/<int:year_id>")
 blueprint.record_once(lambda state: state.app.jinja_env.globals.update(visit_words=words))
@@ -90,16 +92,20 @@ def show(year_id: int, visit_id: int) -> str:
 @signed_in
 def correct(year_id: int, visit_id: int) -> Response | tuple[str, int]:
     """Correct what a visit says."""
+    status = 422
     with unit_of_work() as uow:
         site, visit = commands.editable_visit(uow, year_id, visit_id)
         bound = forms.visit_form(uow, site.project, visit)
         try:
             if not bound.errors:
-                commands.correct_visit(uow, year_id, visit_id, forms.new_visit(bound))
+                commands.correct_visit(uow, year_id, visit_id, forms.new_visit(bound), shown=was_shown(request.form))
                 return _saved(year_id, visit_id, _("The visit is saved."))
+        except ChangedMeanwhile as conflict:
+            tell_changes(uow, bound, conflict)
+            status = 409
         except CheckNotOpen as error:
             add_error(bound, "verdict", str(ERROR_MESSAGES[error.code]))
-    return _correction(year_id, visit_id, bound), 422
+    return _correction(year_id, visit_id, bound), status
 
 
 @blueprint.post("/visits/<int:visit_id>/follow-up")
@@ -200,7 +206,8 @@ def _correction(year_id: int, visit_id: int, bound: BoundForm | None = None) -> 
     with reading() as read:
         site, visit = commands.readable_visit(read.session, year_id, visit_id, current_access(BudgetAccess))
         site.require_edit(visit)
-        return _render("form", site, visit=visit, bound=bound or forms.visit_form(read, site.project, visit))
+        bound = bound or forms.visit_form(read, site.project, visit)
+        return _render("form", site, visit=visit, bound=bound, shown=shown_values(commands.visit_fields(visit)))
 
 
 def _page(year_id: int, visit_id: int, bound: BoundForm | None = None, refusals: Sequence[str] = ()) -> str:
