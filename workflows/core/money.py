@@ -10,6 +10,13 @@ MILLION_BAHT: Final = 1_000_000 * SATANG_PER_BAHT
 """One million baht in satang."""
 MAX_SATANG: Final = 10**14
 """The largest amount that a form, an import or a ledger entry accepts: one trillion baht."""
+_UNUSUAL_SATANG: Final = 1_000_000_000 * SATANG_PER_BAHT
+_UNUSUAL_FACTOR: Final = 10  # one zero too many
+
+
+def is_implausible(satang: int, reference: int | None = None) -> bool:
+    """Tell whether an amount is at least ten times its reference, or a billion baht if it has no reference."""
+    return abs(satang) >= (_UNUSUAL_FACTOR * abs(reference) if reference else _UNUSUAL_SATANG)
 
 
 def to_satang(baht: Decimal) -> int:

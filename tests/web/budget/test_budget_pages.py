@@ -91,3 +91,39 @@ def test_a_corrected_owner_reads_the_project(office):
     assert planner.post(url, named(details | {"gfmis": "1"})).status_code == 409
     assert "แม่จริม" in office.browser("agency").get(url).text
     assert "gfmis 0070" in planner.get("/budget/1/history").text
+
+
+def answer(browser, page, **more):
+    """Submit the confirmation page."""
+    (form,) = html.fromstring(page.text).xpath("//*[@data-confirmation]//form")
+    return browser.post(form.action, dict(form.form_values()) | more)
+
+
+@pytest.mark.parametrize(
+    ("amounts", "values", "quoted", "baht"),
+    [
+        (["2,000,000,000"], {}, "2,000,000,000", 2_000_000_000),
+        (["19,000,000", "19,000,000"], {}, "38,000,000", 38_000_000),
+        (["1,000"], {"as_of:year": 2559}, "2559", 1_000),
+    ],
+)
+def test_an_implausible_letter_is_recorded_only_after_confirmation(office, amounts, values, quoted, baht):
+    planner = planner_with_year(office)
+
+    asked = send(planner, *amounts, reference="1", **values)
+
+    assert quoted in html.fromstring(asked.text).xpath("string(//*[@data-questions])")
+    assert f'value="{amounts[0]}"' in answer(planner, asked, effects_leave="1").text
+    assert total(office).allotted is None
+    assert answer(planner, asked).status_code == 303
+    assert total(office).allotted == baht * 100
+
+
+def test_a_confirmation_does_not_cover_another_amount(office):
+    planner = planner_with_year(office)
+    mark = html.fromstring(send(planner, "2,000,000,000", reference="1").text).xpath("string(//*[@name='sure']/@value)")
+
+    asked = send(planner, "3,000,000,000", reference="1")
+
+    assert answer(planner, asked, sure=mark).status_code == 422
+    assert total(office).allotted is None

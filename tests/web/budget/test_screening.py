@@ -143,6 +143,9 @@ def test_a_ministrys_later_answer_counts_even_after_the_announcement(office):
     assert [(one.fiscal_year, one.satang) for one in rows] == [(2571, 90 * MILLION), (2572, 45 * MILLION)]
     assert "45,000,000" in planner.get(f"{office.url}/answers").text
     assert "คค 0601/55" in planner.get(f"/confirmations/{rows[1].request_id}").text
+    asked = planner.post(url, letter() | {"v:answer": "accepted", "v:amount": "900,000,000"})
+    assert "data-questions" in asked.text
+    assert len(office.rows(MinistryAnswer)) == 2
 
 
 def test_the_governors_objection_gives_the_agency_a_task(office):

@@ -160,3 +160,17 @@ def test_a_year_shows_later_support_for_its_projects_unless_they_continue_then(o
     with office.engine.unit_of_work() as uow:
         funded_year(uow, "TH-55", 2571)
     assert PARTNER not in governor.get(f"{LIST}/commitments?year=2570").text
+
+
+def test_an_implausible_commitment_is_confirmed_and_keeps_its_file(office):
+    planner = office.browser("planner")
+    typed = {"title": "ข้อตกลง", "kind": "mou", "partner": PARTNER, "description": "ค่าท่อ", "gives": "cash"}
+    form = fields(planner.get(f"{LIST}/new"), **typed, **dated("v:day"), **dated("due_on"), amount="2,000,000,000")
+
+    asked = planner.post(f"{LIST}/new", form | {"proof": (io.BytesIO(A_PDF), "mou.pdf")})
+
+    assert "2,000,000,000" in html.fromstring(asked.text).xpath("string(//*[@data-questions])")
+    assert not office.rows(Commitment)
+    assert planner.post(f"{LIST}/new", fields(asked)).status_code == 303
+    assert [one.amount for one in office.rows(Commitment)] == [2_000_000_000_00]
+    assert len(office.rows(ProofFile)) == 1

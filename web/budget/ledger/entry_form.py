@@ -9,13 +9,22 @@ from flask import request
 from flask_babel import gettext as _
 
 from web.core.composition import Reading
+from web.core.forms.confirm_questions import amount_question, require_answers
 from web.core.forms.page_forms import add_error, date_field, mark, page_form, schema, text_field
 from web.core.task_forms.bound_form import FormError
+from web.core.text.formatting import long_date
 from workflows.budget.ledger.command_support import MAX_TEXT
 from workflows.budget.ledger.errors import BudgetChanged
 from workflows.budget.ledger.follow_up import DOCUMENTS
 from workflows.budget.ledger.funds import last_transfer
-from workflows.budget.ledger.manual_entry import EntryRow, after_letter, ensure_counted_once, entry_rows
+from workflows.budget.ledger.manual_entry import (
+    EntryRow,
+    after_letter,
+    ensure_counted_once,
+    entry_rows,
+    is_far_from_year,
+    large_amounts,
+)
 from workflows.budget.ledger.models import BudgetYear
 from workflows.budget.ledger.statements import NewLine, NewStatement
 from workflows.budget.ledger.states import StatementKind
@@ -33,6 +42,7 @@ class EntryForm:
 
     def __init__(self, read: Reading, year: BudgetYear) -> None:
         self._read = read
+        self._fiscal_year = year.fiscal_year
         self.kind = next((one for one in DOCUMENTS if one == request.args.get("kind")), StatementKind.ALLOTMENT)
         self.previous, self.rows = entry_rows(read.session, year.id, self.kind)
         self.previous_id = self.previous.id if self.previous else 0
@@ -52,7 +62,11 @@ class EntryForm:
         self.form = self._form.open({**values, "includes_transfers": self._was_ticked})
 
     def submit(self) -> NewStatement | None:
-        """Return the submitted statement, or None after marking what is wrong."""
+        """Return the submitted statement, or None after marking what is wrong.
+
+        Raises:
+            OpenQuestions: An amount or the date is implausible, and the user has not confirmed it.
+        """
         self.form = form = self._form.submit({}, request.form.to_dict(flat=False))
         self.typed = {row.name: request.form.get(row.name, "").strip() for row in self.rows}
         lines = [row.with_amount(amount) for row in self.rows if (amount := self._amount(row)) is not None]
@@ -94,7 +108,18 @@ class EntryForm:
         )
         if self.corrected:
             ensure_counted_once(self._read.session, self.corrected, new)
-        return after_letter(self._read.session, self.previous, self.rows, new) if self.is_letter else new
+        totals = after_letter(self._read.session, self.previous, self.rows, new) if self.is_letter else new
+        require_answers(form, self._questions(new))
+        return totals
+
+    def _questions(self, typed: NewStatement) -> list[str]:
+        large = large_amounts(self._read.session, self._year_id, self.rows, typed.lines, adds=self.is_letter)
+        texts = [amount_question(one.line or _("Total"), one.satang, one.reference) for one in large]
+        is_new_date = self.corrected is None or self.corrected.as_of != typed.as_of
+        if is_new_date and is_far_from_year(typed.as_of, self._fiscal_year):
+            values = {"date": long_date(typed.as_of), "year": self._fiscal_year}
+            texts.append(_("%(date)s is more than a year away from fiscal year %(year)s. Check the year.", **values))
+        return texts
 
     def _last_movement(self, as_of: dt.date) -> int:
         if self.form.values.get("includes_transfers"):

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
@@ -14,6 +15,7 @@ from web.core.forms.confirm_effects import Question, sent_again
 from web.core.task_forms import BoundForm, FormError, TaskForm, told
 from web.core.task_forms.checks import SAID_BEFORE, SURE, confirmed
 from web.core.task_forms.values import Raw
+from workflows.core.money import format_baht
 
 GO_BACK: Final = "effects_leave"
 """The button that leads from the confirmation page back to the form."""
@@ -31,8 +33,9 @@ class Questions:
 class OpenQuestions(Exception):
     """Expected answers that are plausible or confirmed, but the user has not confirmed these."""
 
-    def __init__(self, form: BoundForm, questions: Questions) -> None:
+    def __init__(self, form: BoundForm, questions: Questions, carried: Mapping[str, str] | None = None) -> None:
         super().__init__(questions.mark)
+        self.carried = carried or {}  # further fields that the confirmation page submits
         self.form = form
         self.questions = questions
 
@@ -77,9 +80,29 @@ def read_answers(form: TaskForm, variables: Mapping[str, object], typed: Raw) ->
     return bound, questions
 
 
-def confirming(form: BoundForm, questions: Questions) -> dict[str, object]:
+def require_answers(form: BoundForm, texts: Sequence[str], carried: Mapping[str, str] | None = None) -> None:
+    """Raise `OpenQuestions` unless the user has confirmed exactly these questions, which quote the doubtful values."""
+    mark = hashlib.sha256("\n".join(texts).encode()).hexdigest()[:16]
+    marks = confirmed(request.form.to_dict(flat=False))
+    if texts and mark not in marks:
+        raise OpenQuestions(form, Questions(texts, " ".join(sorted({*marks, mark})), are_open=True), carried)
+
+
+def amount_question(name: str, satang: int, reference: int | None = None) -> str:
+    """Return the question about an implausible amount."""
+    values = {"name": name, "amount": format_baht(satang)}
+    if not reference:
+        return str(_("%(name)s: %(amount)s baht is unusually large. Check the number of zeros.", **values))
+    values["known"] = format_baht(reference)
+    return str(
+        _("%(name)s: %(amount)s baht exceeds the %(known)s baht on record. Check the number of zeros.", **values)
+    )
+
+
+def confirming(form: BoundForm, questions: Questions, carried: Mapping[str, str] | None = None) -> dict[str, object]:
     """Return what `confirm.html` needs to show a form's answers and questions, and to submit them again."""
-    return {"lines": told(form), "questions": questions.texts, "sent": sent_again({SURE: questions.mark})}
+    sent = sent_again({**(carried or {}), SURE: questions.mark})
+    return {"lines": told(form), "questions": questions.texts, "sent": sent}
 
 
 def register(app: Flask) -> None:
@@ -90,4 +113,5 @@ def register(app: Flask) -> None:
 def ask(asked: OpenQuestions) -> tuple[str, int]:
     """Render the confirmation page for open questions."""
     question = Question(_("Nothing has been saved yet."), _("Confirm and continue"))
-    return render_template("confirm.html", question=question, **confirming(asked.form, asked.questions)), 422
+    values = confirming(asked.form, asked.questions, asked.carried)
+    return render_template("confirm.html", question=question, **values), 422

@@ -17,6 +17,7 @@ from werkzeug.wrappers import Response
 from engine import ConcurrentUpdate
 from web.core.composition import Reading, composition, reading, transact, trying
 from web.core.error_pages.field_errors import UNFIT, fields_of
+from web.core.forms.confirm_questions import require_answers
 from web.core.forms.page_forms import mark
 from web.core.http.uploads import receiving
 from web.core.task_forms import BoundForm, FormError, TaskForm
@@ -96,6 +97,10 @@ class CommandForm:
         for file in self.files:
             file.receive()
         return not self.errors
+
+    def ask(self, questions: Sequence[str]) -> None:
+        """Show the confirmation page for unconfirmed questions. That page keeps the files that were received."""
+        require_answers(self.bound, questions, {f"{file.key}:kept": file.token for file in self.files})
 
     def file(self, key: str) -> Attachment | None:
         """Return the file of a field, if the form has that field and it is filled in."""

@@ -11,6 +11,7 @@ from flask_babel import gettext as _
 from engine import UnitOfWork
 from web.core.composition import Reading, transact
 from web.core.forms import page_forms as fields
+from web.core.forms.confirm_questions import amount_question
 from web.core.text.labels import SECTORS
 from web.organization.approvals.forms import CommandForm, FileField, bind
 from web.participation.partnerships.labels import KINDS
@@ -18,7 +19,7 @@ from web.processes.tasks.completion.error_display import mark_refusal
 from workflows.core.calendar import day_of
 from workflows.core.errors import DomainError
 from workflows.core.form_values import day, rows, text
-from workflows.core.money import format_baht
+from workflows.core.money import format_baht, is_implausible
 from workflows.imports.readers.values.amounts import typed_money
 from workflows.participation.partnerships.choices import Target, owners_of, targets_of
 from workflows.participation.partnerships.command_support import Proof
@@ -78,6 +79,7 @@ def submit(form: CommandForm, act: Callable[[UnitOfWork], T]) -> list[T]:
     """Run the command of a valid form, and return its result in a list. A refusal appears at its field."""
     if request.method != "POST" or not form.receive():
         return []
+    form.ask(_large_pledges(form))
     try:
         return [transact(act)]
     except DomainError as error:
@@ -108,6 +110,12 @@ def proof_in(form: CommandForm) -> Proof:
 def part_in(form: CommandForm) -> int | None:
     """Return the satang of a delivery, or None for all that remains."""
     return None if text(form.bound.values, "extent") == "all" else _amount(form.bound.values)
+
+
+def _large_pledges(form: CommandForm) -> list[str]:
+    pledges = rows(form.bound.values.get("commitments"))
+    amounts = [(text(row, "partner"), typed_money(text(row, "amount")) or 0) for row in pledges]
+    return [amount_question(partner, satang) for partner, satang in amounts if is_implausible(satang)]
 
 
 def _amount(values: Values, row: int | None = None) -> int:

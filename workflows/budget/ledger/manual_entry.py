@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 import hashlib
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
@@ -17,7 +18,9 @@ from workflows.budget.ledger.repeated_letters import repeats_counted_letter
 from workflows.budget.ledger.statements import NewLine, NewStatement
 from workflows.budget.ledger.states import Expense, Outcome, State, StatementKind
 from workflows.budget.ledger.years import activities_of
+from workflows.core.fiscal_years import fiscal_year_end, fiscal_year_start
 from workflows.core.letter_numbers import letter_number_key
+from workflows.core.money import is_implausible
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,6 +41,43 @@ class EntryRow:
         """Return the line to record."""
         unchanged = self.line.shares if amount == self.recorded else None
         return replace(self.line, amount=amount, shares={self.activity_id: amount} if self.activity_id else unchanged)
+
+
+@dataclass(frozen=True, slots=True)
+class LargeAmount:
+    """A typed amount that is probably a mistake. `line` is empty for the statement's total."""
+
+    line: str
+    satang: int
+    reference: int  # the line's known amount or the year's budget; 0 if neither is known
+
+
+def large_amounts(
+    session: Session, year_id: int, rows: Sequence[EntryRow], lines: Sequence[NewLine], *, adds: bool
+) -> list[LargeAmount]:
+    """Return the typed lines that far exceed what is known, or else a total of more than twice the year's budget.
+
+    If `adds` is true, the lines add to the recorded amounts. Otherwise they replace them.
+    """
+    year = position_of(session, year_id).total
+    budget = max(one or 0 for one in (year.requested, year.supported, year.bill, year.act, year.budget))
+    known = {row.line.key: max(row.expected or 0, row.recorded or 0) for row in rows}
+    found = []
+    for line in lines:
+        reference = known.get(line.key, 0)
+        exceeds_year = not reference and 0 < budget < line.amount
+        if exceeds_year or is_implausible(line.amount, reference or budget):
+            found.append(LargeAmount(line.text, line.amount, reference or budget))
+    recorded = sum(row.recorded or 0 for row in rows)
+    total = sum(line.amount for line in lines) + (recorded if adds else 0)
+    if not found and budget and total > max(2 * budget, recorded):
+        found.append(LargeAmount("", total, budget))
+    return found
+
+
+def is_far_from_year(day: dt.date, fiscal_year: int) -> bool:
+    """Tell whether a document's date is more than a year before or after its fiscal year."""
+    return not fiscal_year_start(fiscal_year - 1) <= day <= fiscal_year_end(fiscal_year + 1)
 
 
 def entry_rows(session: Session, year_id: int, kind: StatementKind) -> tuple[Statement | None, list[EntryRow]]:

@@ -17,6 +17,7 @@ from web.budget.action_plans.ministries.forms import (
 )
 from web.budget.action_plans.overview.page import action_plan
 from web.core.composition import Reading, reading
+from web.core.forms.confirm_questions import amount_question
 from web.core.forms.page_forms import add_error, page_form, schema, text_field
 from web.core.http.request_limits import takes_files
 from web.core.pagination import offset_page
@@ -35,7 +36,7 @@ from workflows.budget.action_plans.screening.submission import find_submission
 from workflows.core.charts import Bar, BarChart
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.form_values import as_day, text
-from workflows.core.money import format_baht, to_baht
+from workflows.core.money import format_baht, is_implausible, to_baht
 from workflows.imports.readers.values.amounts import typed_money
 from workflows.imports.readers.values.years import read_year
 from workflows.organization.approvals.queries import may_read
@@ -100,6 +101,8 @@ def record(document_id: int, uid: str) -> Answer:
         add_error(form.bound, "year", _("Enter a fiscal year, such as 2571."))
 
     def command() -> RecordAnswer:
+        if satang and is_implausible(satang, row.satang):
+            form.ask([amount_question(_("Supported (baht)"), satang, row.satang)])
         return RecordAnswer(
             document_id=document_id, project=uid, answer=text(values, "answer"), satang=satang,
             fiscal_year=to_buddhist_year(year) if year else None, reason=text(values, "reason"),
