@@ -22,12 +22,13 @@ from workflows.core.form_values import mapping
 from workflows.organization.approvals.authors import staffing_requests_at
 from workflows.organization.bodies import Outcome
 from workflows.organization.roles import ADMIN
+from workflows.organization.safeguards.account_status import RECENT
 from workflows.plans.editions.required_files import SIGNING
 from workflows.plans.queries import PlanPage
 from workflows.plans.queries.registers import DecisionView, FileView, SendingView
 from workflows.plans.queries.skipped_decisions import LeftOutView
 from workflows.plans.rules.steps import CORRECTING
-from workflows.plans.signing.account_access import RECENT, Opening
+from workflows.plans.signing.account_access import Opening
 from workflows.plans.signing.authority_evidence import Given, Warrant, read_warrant, warrant_of
 from workflows.plans.signing.document_evidence import AUTHORITY
 

@@ -13,6 +13,8 @@ from web.core.composition import Reading, directory, reading_at_hand
 from web.core.text import labels
 from web.core.text.formatting import long_date
 from web.core.users.former_names import NamesThen
+from workflows.organization.approvals.authors import lacks_independent_check
+from workflows.organization.approvals.models import ApprovalRequest
 from workflows.organization.approvals.queries import may_read
 from workflows.organization.bodies import Body
 from workflows.plans.models import PaperKind
@@ -20,6 +22,8 @@ from workflows.plans.queries.provenance import Provenance, paper_ids_of, provena
 from workflows.plans.states import Level
 
 _CACHE: Final = "provenance"
+_GRANTS: Final = "grants"
+_WARNINGS: Final = "confirmation_warnings"
 
 
 def provenance_words(paper: Provenance, recorder: str) -> str:
@@ -61,9 +65,34 @@ def staff_provenance(read: Reading, paper_id: int | None) -> str:
     parts = [provenance_words(paper, names.shown(paper.recorded_by, paper.entered_at))]
     if paper.confirmed_by:
         parts.append(_("confirmed by %(who)s", who=names.shown(paper.confirmed_by, paper.entered_at)))
+        if warning := confirmation_warning_in(read, paper.request_id):
+            parts.append(warning)
     if paper.is_before_adoption and paper.reference:
         parts.append(f"{_('Evidence')}: {paper.reference}")
     return " · ".join(parts)
+
+
+def confirmation_warning_in(read: Reading, request_id: int | None) -> str:
+    """Return the warning for a request that one person could have recorded and confirmed; otherwise nothing."""
+    if request_id is None:
+        return ""
+    session = read.session
+    flagged: dict[int, bool] = session.info.setdefault(_WARNINGS, {})
+    if request_id not in flagged:
+        request = session.get(ApprovalRequest, request_id)
+        grants = session.info.setdefault(_GRANTS, {})
+        flagged[request_id] = request is not None and lacks_independent_check(session, request, grants)
+    if not flagged[request_id]:
+        return ""
+    return str(_("Possibly one person: the recorder or the confirmer set up the other's account or position alone"))
+
+
+def confirmation_warning(request_id: int | None) -> str:
+    """Return `confirmation_warning_in` for a template."""
+    if request_id is None:
+        return ""
+    with reading_at_hand() as read:
+        return confirmation_warning_in(read, request_id)
 
 
 def paper_record(paper_id: int | None) -> Provenance | None:
@@ -103,7 +132,7 @@ def real_date(paper_id: int | None, entered_at: dt.datetime) -> dt.date:
 def register(app: Flask) -> None:
     """Make the wording available to templates."""
     helpers = (paper_record, paper_words, paper_url, paper_id_of_task, real_date, provenance_label, public_provenance)
-    app.jinja_env.globals.update({helper.__name__: helper for helper in helpers})
+    app.jinja_env.globals.update({helper.__name__: helper for helper in (*helpers, confirmation_warning)})
 
 
 def _load(read: Reading, paper_id: int | None) -> tuple[Provenance, NamesThen] | None:

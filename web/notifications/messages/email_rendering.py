@@ -31,6 +31,7 @@ from workflows.notifications.kinds import OF_PROCESSES, Arrival, MessageKind
 from workflows.notifications.messages import Message
 from workflows.notifications.template_syntax import DIGEST, NEW_TASKS
 from workflows.notifications.templates import MESSAGE
+from workflows.organization.approvals.notices import NOT_INDEPENDENT
 from workflows.organization.custom_cases import read_key
 
 LONGEST_LIST: Final = 100
@@ -272,7 +273,9 @@ def _why(read: Reading, message: Message) -> str:
         MessageKind.TAKEN_BACK: _("You are receiving this because this task was yours."),
         **dict.fromkeys(IN_ONES_NAME, _("You are receiving this because this lets somebody else act in your name.")),
     }
-    if "api" in message.facts:
+    if message.facts.get("result") == NOT_INDEPENDENT:
+        by_kind[message.kind] = _("You are receiving this because you head the unit that this record belongs to.")
+    elif "api" in message.facts:
         by_kind[message.kind] = _("You are receiving this because a planner must confirm data from other systems.")
     elif "confirmation" in message.facts:
         by_kind[message.kind] = _(

@@ -33,6 +33,7 @@ from workflows.core.numbers import without_exponent
 from workflows.notifications.channels import Channel
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.messages import Message
+from workflows.organization.approvals.notices import NOT_INDEPENDENT
 
 OWNER = "owner"
 WITH_A_REASON = frozenset(
@@ -274,6 +275,10 @@ _REPAIRS: dict[str, LazyString] = {
     "outdated": _l("Your repair request is out of date: %(reason)s"),
 }
 _CONFIRMATIONS: dict[str, LazyString] = {
+    NOT_INDEPENDENT: _l(
+        "Please check this paper record. Its recorder or confirmer set up the other's account or position alone: "
+        "%(plan)s"
+    ),
     "approved": _l("Your paper record was confirmed: %(plan)s"),
     "refused": _l("Your paper record was returned for correction: %(plan)s (%(reason)s)"),
 }

@@ -11,6 +11,7 @@ from flask_login import current_user
 
 from web.core.composition import Reading, directory, reading_at_hand
 from web.core.display.change_authors import by_command
+from web.core.display.provenance import confirmation_warning_in
 from web.core.text.formatting import date_time, long_date
 from web.core.text.translated_names import translated
 from web.organization.approvals.descriptions import Description
@@ -47,7 +48,8 @@ def registration_view(plan_key: str) -> RegistrationView:
         entered = found.cycle.opened_at
         facts = [*_letter_facts(read, command), (_("Registered on"), date_time(entered))]
         if request.answered_by:
-            facts.append((_("Checked by"), names.shown(request.answered_by, entered)))
+            parts = (names.shown(request.answered_by, entered), confirmation_warning_in(read, request.id))
+            facts.append((_("Checked by"), " · ".join(filter(None, parts))))
         reads_request = may_read(current_user.actor.groups, request.unit)
         may_correct = successor is None and request.unit in units_for(read, current_user.actor)
         return RegistrationView(

@@ -4,14 +4,17 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Collection, Sequence
+from dataclasses import dataclass
 from typing import Any, Final, TypeAlias
 
 from sqlalchemy import ColumnElement, or_, select
 from sqlalchemy.orm import QueryableAttribute, Session, defer
 
-from workflows.organization.approvals.models import ChangeRequest, RequestState
+from workflows.organization.approvals.models import ApprovalRequest, ChangeRequest, RequestState
 from workflows.organization.models import ActingOrder, Correction, Holding
 from workflows.organization.positions.term_history import TermChange
+from workflows.organization.roles import ADMIN
+from workflows.organization.safeguards.account_status import OPENINGS, RECENT
 
 Written: TypeAlias = tuple[str, dt.datetime | None, int | None]
 """The writer that a record names, when it was written, and its request id."""
@@ -99,3 +102,49 @@ def _requests(session: Session, records: _Records) -> list[ChangeRequest | None]
         return request if request and request.asked_by == writer else None  # the system writes consequences
 
     return [find(*record) for record in records]
+
+
+@dataclass(frozen=True, slots=True)
+class Grant:
+    """A position or a way into an account that one person gave another without a second approval."""
+
+    at: dt.datetime
+    by_administrator: bool
+
+    def affects(self, moment: dt.datetime) -> bool:
+        """Tell whether it weakens a confirmation. An administrator could wait, so their grants never expire."""
+        return self.at <= moment and (self.by_administrator or moment - self.at <= RECENT)
+
+
+def grants_between(session: Session, people: Collection[str]) -> list[Grant]:
+    """Return what either of two people gave the other alone."""
+    terms: list[Holding | ActingOrder] = [
+        *session.scalars(select(Holding).where(Holding.person_id.in_(people))),
+        *session.scalars(select(ActingOrder).where(ActingOrder.person_id.in_(people))),
+    ]
+    given = [
+        (term.person_id, requester, approver, term.recorded_at)
+        for term, (requester, approver) in zip(terms, authors_of(session, terms), strict=True)
+    ]
+    if (openings := OPENINGS.of(session)) is not None:
+        rows = session.execute(openings.where(openings.selected_columns[0].in_(people)))
+        given += [(owner, requester, approver, at) for owner, _kind, requester, approver, at in rows]
+    administrators = [term for term in terms if term.position == ADMIN]
+    return [
+        Grant(at, any(term.person_id == requester and term.recorded_at <= at for term in administrators))
+        for owner, requester, approver, at in given
+        if requester in people and requester != owner and approver in {"", requester, owner}
+    ]
+
+
+def lacks_independent_check(
+    session: Session, request: ApprovalRequest, known: dict[frozenset[str], list[Grant]] | None = None
+) -> bool:
+    """Tell whether one person could have both recorded and confirmed a request. `known` caches grants for lists."""
+    if request.state != RequestState.APPROVED or not request.answered_by or request.answered_at is None:
+        return False
+    known = {} if known is None else known
+    people = frozenset({request.asked_by, request.answered_by})
+    if people not in known:
+        known[people] = grants_between(session, people)
+    return any(grant.affects(request.answered_at) for grant in known[people])

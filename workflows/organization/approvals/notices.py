@@ -14,6 +14,9 @@ from workflows.organization.approvals.models import RequestState
 from workflows.organization.positions.capacities import holders_of_any
 from workflows.organization.roles import ADMIN
 
+NOT_INDEPENDENT: Final = "not_independent"
+"""The result in a notification to a unit's heads that one person could have recorded and confirmed a request."""
+
 
 @dataclass(frozen=True, slots=True)
 class RequestNotice:

@@ -13,10 +13,15 @@ from typing_extensions import override
 
 from engine import SYSTEM
 from workflows.core.errors import DomainError
+from workflows.organization.approvals.authors import lacks_independent_check
 from workflows.organization.approvals.commands import Command, Target, command_of, payload_of
 from workflows.organization.approvals.lifecycle import Queue, as_requester
 from workflows.organization.approvals.models import ApprovalFile, ApprovalRequest, RequestState
+from workflows.organization.approvals.notices import NOT_INDEPENDENT, NOTIFY_OF_REQUEST, RequestNotice
 from workflows.organization.approvals.queries import confirmers, is_from_system, may_confirm, waiting_for
+from workflows.organization.authority import HEADS
+from workflows.organization.positions.capacities import holders_of_any
+from workflows.organization.roles import group
 from workflows.organization.safeguards.last_administrator import take_turns
 from workflows.organization.safeguards.two_person_rule import SecondPersonNeeded
 
@@ -133,7 +138,17 @@ def confirm(uow: UnitOfWork, number: int, *, seen: str | None = None) -> Approva
         if seen is not None and seen != version_of(uow, command):
             raise ReplacedValuesChanged(request_id=number)
         command.apply(uow, request)
+    if lacks_independent_check(uow.session, request):
+        _notify_heads(uow, request)
     return request
+
+
+def _notify_heads(uow: UnitOfWork, request: ApprovalRequest) -> None:
+    positions = [group(role, request.unit) for role in sorted(HEADS)]
+    heads = {holder.person for holder in holders_of_any(uow.session, positions, uow.now)}
+    facts = {**_QUEUE.facts(uow, request), "result": NOT_INDEPENDENT, "note": ""}
+    key = f"{_QUEUE.prefix}:{request.id}:{NOT_INDEPENDENT}:"
+    NOTIFY_OF_REQUEST.get()(uow.session, RequestNotice(key, RequestState.APPROVED, heads, facts), uow.now)
 
 
 def refuse(uow: UnitOfWork, number: int, note: str) -> ApprovalRequest:

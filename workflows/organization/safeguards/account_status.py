@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import datetime as dt
 from collections.abc import Collection
-from typing import TYPE_CHECKING, Any, TypeAlias
+from typing import TYPE_CHECKING, Any, Final, TypeAlias
 from weakref import WeakKeyDictionary
 
 from sqlalchemy import Engine, Select
@@ -37,3 +38,9 @@ class HostQuestion:
         if question is None:
             return set(otherwise)
         return set(session.scalars(question.where(question.selected_columns[0].in_(people)))) if people else set()
+
+
+OPENINGS: Final = HostQuestion()
+"""The actions that let another person into an account: its owner, the kind, the requester, the approver, the time."""
+RECENT: Final = dt.timedelta(days=30)
+"""How long a new appointment or a new way into an account counts as recent."""

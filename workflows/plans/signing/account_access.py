@@ -5,19 +5,16 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING
 
 from sqlalchemy import Select, func
 from sqlalchemy.orm import Session
 
 from workflows.core.form_values import text
-from workflows.organization.safeguards.account_status import HostQuestion
+from workflows.organization.safeguards.account_status import OPENINGS
 
 if TYPE_CHECKING:
     from engine import ProcessEngine
-
-RECENT: Final = dt.timedelta(days=30)
-_OPENED: Final = HostQuestion()
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,12 +44,12 @@ def read_opening(kept: Mapping[str, object]) -> Opening:
 
 def know_openings(engine: ProcessEngine, question: Select[str, str, str, str, dt.datetime]) -> None:
     """From now on ask this question for such acts: whose account, the kind, who asked, who approved, and when."""
-    _OPENED.know(engine, question)
+    OPENINGS.know(engine, question)
 
 
 def openings_of(session: Session, person: str, until: dt.datetime) -> tuple[Opening, ...]:
     """Return the last one of each kind by each pair of people, the latest first: a harmless one hides no other."""
-    question = _OPENED.of(session)
+    question = OPENINGS.of(session)
     if question is None:
         return ()
     whose, kind, asker, approver, at = question.selected_columns
