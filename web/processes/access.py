@@ -108,6 +108,7 @@ ROUTES: Final = under(
     Route("POST", "processes.keep_scenario", _l("Save your test run as a scenario"), managed_lines()),
     Route("POST", "processes.act_on_scenarios", _l("Replay, accept or remove scenarios of a draft"), managed_lines()),
     Route("GET", "processes.instance", _l("A run of a process"), managed_lines(who=OVERSEERS)),
+    Route("GET", "processes.download_data", _l("Download the complete data"), managed_lines(who=OVERSEERS)),
     Route("POST", "processes.act_on_instance", _l("Pause, resume or end a run"), managed_lines()),
     Route(
         "POST", "processes.choose", _l("Start optional work in any run (participants can do so in their own)"),

@@ -63,7 +63,7 @@ def test_every_page_is_accessible_quiet_and_within_its_width(
         phone.goto(f"{address}{path}")
         _drawn(phone)
         findings[path] = flaws(phone)
-    phone.goto(f"{address}/rights")  # a thousand rows: opened once
+    phone.goto(f"{address}/rights")
     _the_bar_of_places_shows_the_present_one(phone)
     findings["/rights"] = flaws(phone)
     phone.goto(f"{address}/tasks")

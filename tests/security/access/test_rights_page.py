@@ -15,13 +15,24 @@ from web.core.permissions.access_terms import EVERYBODY, IN_OFFICE, NATION, NO_P
 LINES = [line for route in ROUTES for line in route.lines]
 
 
+def all_pages(walls: Walls, who: str, url: str) -> list[str]:
+    pages = [walls.ask(who, "GET", url).text]
+    while following := re.search(r'rel="next" href="([^"]+)"', pages[-1]):
+        pages.append(walls.ask(who, "GET", unescape(following[1])).text)
+    return pages
+
+
+def test_no_page_of_the_table_is_large(walls: Walls) -> None:
+    assert max(len(page.encode()) for page in all_pages(walls, "home-auditor", "/rights")) < 500_000
+
+
 def answers_on(page: str) -> list[str]:
     return re.findall(r'class="rights-(\w+)"', page)
 
 
 @pytest.mark.parametrize("who", ["home-auditor", "home-system_admin", "acting-system_admin"])
 def test_auditors_and_administrators_read_every_address_and_every_line(walls: Walls, who: str) -> None:
-    page = unescape(walls.ask(who, "GET", "/rights").text)
+    page = unescape("".join(all_pages(walls, who, "/rights")))
 
     for rule in walls.product.app.url_map.iter_rules():
         for method in (rule.methods or set()) - {"HEAD", "OPTIONS"}:
@@ -32,13 +43,13 @@ def test_auditors_and_administrators_read_every_address_and_every_line(walls: Wa
 
 @pytest.mark.parametrize("who", ["governor", "auditor", "elsewhere", "no_position", "anonymous"])
 def test_cut_to_one_role_the_page_says_what_the_table_answers_it(walls: Walls, who: str) -> None:
-    page = walls.ask("home-auditor", "GET", f"/rights?who={who}").text
+    page = "".join(all_pages(walls, "home-auditor", f"/rights?who={who}"))
 
     assert answers_on(page) == [line.answer(who).value for line in LINES]
 
 
 def test_a_role_that_there_is_not_counts_as_not_said(walls: Walls) -> None:
-    page = walls.ask("home-auditor", "GET", "/rights?who=%3Cscript%3E").text
+    page = "".join(all_pages(walls, "home-auditor", "/rights?who=%3Cscript%3E"))
 
     assert "<script>" not in page.split("<main")[1]
     assert len(answers_on(page)) > len(LINES)

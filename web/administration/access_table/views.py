@@ -11,12 +11,14 @@ from flask_babel import LazyString
 from flask_login import current_user
 
 from web.administration.access_table.labels import ANSWERS, HEADINGS, THINGS, standings, who_words
+from web.core.pagination import offset_page
 from web.core.permissions.access_expectations import expected_routes
 from web.core.permissions.access_terms import ANONYMOUS, EVERYBODY, Answer, Line, Route
 from web.core.permissions.route_guards import oversees
 from workflows.organization.authority import may
 
 METHODS = ("GET", "POST", "PUT", "PATCH", "DELETE")
+ROUTES_PER_PAGE = 25
 
 blueprint = Blueprint("rights", __name__)
 
@@ -73,11 +75,11 @@ def sorted_by_heading(routes: Sequence[Route]) -> tuple[Route, ...]:
     return tuple(route for heading in HEADINGS for route in routes if route.heading == heading)
 
 
-def rooms(places: Mapping[tuple[str, str], str], who: str) -> list[Room]:
-    """Return the table by room; with `who` only what that standing is answered."""
+def rooms(routes: Sequence[Route], places: Mapping[tuple[str, str], str], who: str) -> list[Room]:
+    """Group sorted routes by heading. With `who`, show only the responses for that role."""
     return [
         Room(code, HEADINGS[code], [_page(route, places, who) for route in inside])
-        for code, inside in groupby(sorted_by_heading(expected_routes()), lambda route: route.heading)
+        for code, inside in groupby(routes, lambda route: route.heading)
     ]
 
 
@@ -109,17 +111,19 @@ def _answers(line: Line, who: str) -> list[ShownAnswer]:
 @blueprint.get("/rights")
 @oversees
 def index() -> str:
-    """Show the table; cut to one role where the address names one."""
+    """Show one page of the table, for all roles or for the one that the query names."""
     known = standings()
     asked = request.args.get("who", "")
     who = asked if asked in known else ""
-    found = rooms(addresses(), who)
+    routes = sorted_by_heading(expected_routes())
+    page = offset_page("page", len(routes), size=ROUTES_PER_PAGE)
     return render_template(
         "rights/index.html",
-        rooms=found,
+        rooms=rooms(page.slice(routes), addresses(), who),
+        pagination=page,
         standings=known,
         who=who,
         may_appoint=may("appoint", current_user.actor.groups),
-        routes=sum(len(room.pages) for room in found),
-        lines=sum(len(page.lines) for room in found for page in room.pages),
+        routes=len(routes),
+        lines=sum(len(route.lines) for route in routes),
     )

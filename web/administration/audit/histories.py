@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
+from dataclasses import replace
 from typing import Final
 
 from flask import url_for
@@ -69,7 +70,8 @@ def _keys(read: Reading, asked: Asked) -> Mapping[str, str]:
 
 def told(read: Reading, entries: Sequence[HistoryEntry]) -> list[Found]:
     """Return lines of any runs in words."""
-    runs = {run: read.instances.get(run) for run in {entry.instance_id for entry in entries}}
+    instance_ids = {entry.instance_id for entry in entries}
+    runs = {run: replace(read.instances.get(run), variables={}) for run in instance_ids}  # variables can be large
     of_version: defaultdict[int, list[HistoryEntry]] = defaultdict(list)
     for entry in entries:
         of_version[runs[entry.instance_id].definition_id].append(entry)

@@ -38,6 +38,7 @@ from web.core.permissions.route_guards import requires_role
 from web.core.task_forms.process_variables import KIND_NAMES, described, feel_text
 from web.processes.repairs.values import RunValues
 from web.processes.tasks.assignees import NAMED, with_the_rest
+from web.processes.text.expressions.instance_data import instance_data
 from web.processes.text.repairs import obstacle_words
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.organization.safeguards.two_person_rule import acts_for_two
@@ -218,6 +219,7 @@ def _render(read: Reading, incident_id: int, typed: TypedRepair) -> str:
     typed.fill_in(variables)
     return render_template(
         "operations/case.html",
+        data=instance_data(line.instance) if line.instance else None,
         line=line,
         is_open=incident.state is IncidentState.OPEN,
         may_repair=line.instance is not None and line.instance.state is InstanceState.ACTIVE,

@@ -25,6 +25,9 @@ from workflows.imports.readers.values.dates import read_date
 _SHORT_YEAR_FIRST: Final = re.compile(r"^(?=[4-9]\d-\d\d-\d\d$)")  # no day is so high
 _ANSWERS: Final = {"true": True, "yes": True, "ใช่": True, "false": False, "no": False, "ไม่ใช่": False, "ไม่": False}
 _SHOWN: Final = 200  # characters; longer values are folded
+_CUT: Final = "…"
+_ITEM_COST: Final = 10  # the characters that are counted for the markup of one item
+_ROW_COST: Final = 50  # the same for a variable, which has a table row of its own
 
 
 class ValueKind(StrEnum):
@@ -72,10 +75,83 @@ class Variable:
 
     name: str
     type_name: str
-    text: str
-    is_long: bool
-    kind: ValueKind
-    typed: str  # how its present value would be typed
+    value: object
+
+    @property
+    def text(self) -> str:
+        """The value in words."""
+        return _shown(self.value)
+
+    @property
+    def is_long(self) -> bool:
+        """Whether a page folds the value."""
+        return len(self.text) > _SHOWN
+
+    @property
+    def kind(self) -> ValueKind:
+        """How the value is typed."""
+        return _as_typed(self.value)[0]
+
+    @property
+    def typed(self) -> str:
+        """The value as a person would type it."""
+        return _as_typed(self.value)[1]
+
+
+class Excerpt:
+    """Shortens values so that together they have about `limit` characters. One value gets at most a third of them."""
+
+    def __init__(self, limit: int) -> None:
+        self.is_cut = False
+        self._left = limit
+        self._longest = limit // 3
+
+    def variables(self, values: Mapping[str, object]) -> dict[str, object]:
+        """Return the variables that fit, with large values shortened."""
+        return self._mapping(values, floor=0, cost=_ROW_COST)
+
+    def texts(self, texts: Sequence[str]) -> list[str]:
+        """Return the texts that fit, with long ones shortened."""
+        return [str(one) for one in self._list(texts, max(0, self._left - self._longest))]
+
+    def text(self, text: str) -> str:
+        """Return the beginning of a long text. It does not count towards the limit."""
+        if len(text) <= self._longest:
+            return text
+        self.is_cut = True
+        return text[: self._longest] + _CUT
+
+    def _value(self, value: object, floor: int) -> object:
+        """Shorten a value, and stop when only `floor` characters are left."""
+        self._left -= _ITEM_COST
+        if isinstance(value, Mapping):
+            return self._mapping(value, floor)
+        if isinstance(value, list | tuple):
+            return self._list(value, floor)
+        if isinstance(value, str):
+            value = self.text(value)
+        self._left -= len(_shown(value))
+        return value
+
+    def _mapping(self, values: Mapping[str, object], floor: int, cost: int = _ITEM_COST) -> dict[str, object]:
+        kept: dict[str, object] = {}
+        for name, value in values.items():
+            if self._left <= floor:
+                self.is_cut = True
+                break
+            shown = self.text(name)
+            self._left -= len(shown) + cost
+            kept[shown] = self._value(value, max(floor, self._left - self._longest))
+        return kept
+
+    def _list(self, items: Sequence[object], floor: int) -> list[object]:
+        kept: list[object] = []
+        for item in items:
+            if self._left <= floor:
+                self.is_cut = True
+                return [*kept, _CUT]
+            kept.append(self._value(item, floor))
+        return kept
 
 
 def described(variables: Mapping[str, object]) -> list[Variable]:
@@ -141,10 +217,8 @@ _WRITERS: Final[tuple[tuple[Any, Callable[[Any], str]], ...]] = (
 
 
 def _describe(name: str, value: object) -> Variable:
-    kind, typed = _as_typed(value)
-    text = _shown(value)
     type_name = next((words for known, words in _TYPE_NAMES if isinstance(value, known)), _l("duration or other"))
-    return Variable(name, str(type_name), text, len(text) > _SHOWN, kind, typed)
+    return Variable(name, str(type_name), value)
 
 
 def _shown(value: object) -> str:

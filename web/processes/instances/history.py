@@ -8,6 +8,7 @@ from dataclasses import dataclass, replace
 from functools import partial
 from typing import Any, Final
 
+from flask import url_for
 from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -15,10 +16,10 @@ from flask_babel import lazy_gettext as _l
 from engine import SYSTEM, HistoryEntry
 from web.core.composition import Reading, directory
 from web.core.display.instance_labels import KINDS
-from web.core.display.provenance import staff_provenance
+from web.core.display.provenance import confirmation_warning_in, staff_provenance
 from web.core.display.skipped_tasks import skipped_lines, skipped_outcome
 from web.core.pagination import CursorPage, cursor_page
-from web.core.task_forms.process_variables import described
+from web.core.task_forms.process_variables import Excerpt, described
 from web.core.text import labels
 from web.core.text.formatting import date_time
 from web.core.users.former_names import NamesThen
@@ -26,6 +27,7 @@ from web.processes.repairs.values import RunValues
 from web.processes.text.expressions.instance_data import ToldData, ToldLine, told_data
 from web.processes.text.expressions.known_values import KnownValues
 from web.processes.text.repairs import done_words, history_details
+from workflows.core.form_values import mapping
 from workflows.organization.bodies import Outcome
 from workflows.organization.positions.capacities import split_capacity
 from workflows.plans.access.masked_variables import masked_variables
@@ -41,6 +43,8 @@ _LABELS: Final[Mapping[str, LazyString]] = {
     "assignee": _l("Handed to"),
     "groups": _l("Offered to"),
 }
+_LARGEST_ID: Final = 2**31 - 1
+_ENTRY_CHARACTERS: Final = 6_000  # of the details of one entry in a list
 
 
 @dataclass(frozen=True, slots=True)
@@ -116,7 +120,17 @@ def run_history(
     lines = [
         replace(line, who=source, alike="") if source else line for line, source in zip(lines, sources, strict=True)
     ]
-    return RunHistory(lines, pagination)
+    return RunHistory([_flagged(read, *pair) for pair in zip(lines, shown, strict=True)], pagination)
+
+
+def _flagged(read: Reading, line: RunLine, entry: HistoryEntry) -> RunLine:
+    """Add the warning about its confirmation to a registration, or to a project change's decision from paper."""
+    paper = mapping(mapping(entry.details.get("variables")).get("paper"))
+    request_id = (entry.details if "confirmed_by" in entry.details else paper).get("request")
+    if not isinstance(request_id, int) or not 0 < request_id <= _LARGEST_ID:
+        return line
+    warning = confirmation_warning_in(read, request_id)
+    return line if warning in line.who else replace(line, who=f"{line.who} · {warning}", alike="")
 
 
 def _line(entry: HistoryEntry, known: _Known) -> RunLine:
@@ -130,14 +144,22 @@ def _line(entry: HistoryEntry, known: _Known) -> RunLine:
         text, ended_so = labels.end_words("cancelled", str(reason)), True
     step = known.steps.get(entry.element_id or "", "")
     is_plain = "task" in entry.details and not any(entry.details.get(said) for said in ("outcome", "comment", "reason"))
+    excerpt = Excerpt(_ENTRY_CHARACTERS)
+    title = excerpt.text(f"{text}: {about}" if about else text)
+    outcome = excerpt.text(known.instead(entry) or labels.outcome_word(entry.details, step))
+    comment = "" if ended_so else excerpt.text(str(entry.details.get("comment") or entry.details.get("reason") or ""))
+    more = _more(entry, known, excerpt)
+    if excerpt.is_cut:
+        url = url_for("processes.download_data", instance_id=entry.instance_id, entry=entry.seq)
+        more = replace(more, complete_url=url)
     return RunLine(
         seq=entry.seq,
         at=entry.at,
-        text=f"{text}: {about}" if about else text,
+        text=title,
         who=" · ".join(part for part in (_who(entry, known.then), _capacity(entry, known)) if part),
-        outcome=known.instead(entry) or labels.outcome_word(entry.details, step),
-        comment="" if ended_so else str(entry.details.get("comment") or entry.details.get("reason") or ""),
-        more=_more(entry, known),
+        outcome=outcome,
+        comment=comment,
+        more=more,
         hash=entry.hash,
         alike=f"{text}: {step}" if step and is_plain else "",
     )
@@ -151,14 +173,16 @@ def _place(entry: HistoryEntry, known: _Known) -> str:
     return " · ".join(part for part in (step, offices) if part)
 
 
-def _more(entry: HistoryEntry, known: _Known) -> ToldData:
+def _more(entry: HistoryEntry, known: _Known, excerpt: Excerpt) -> ToldData:
     if entry.kind in _BY_HAND:
         told = history_details(entry.details, known.steps, known.people, by=entry.actor)
-        return ToldData([ToldLine(*one) for one in told], [])
+        return ToldData([ToldLine(label, excerpt.texts(texts)) for label, texts in told], [])
     values = {name: value for name, value in entry.details.items() if name not in _QUIET and value}
     typed = values.pop("variables", None)
+    values = excerpt.variables(values)
     data = ToldData([], [])
     if isinstance(typed, Mapping):
+        typed = excerpt.variables(typed)
         data = told_data(typed, known.words.asked_at(entry.element_id), lambda _name: known.instead(entry))
     lines = [ToldLine(str(_LABELS[name]), _words(value, known)) for name, value in values.items() if name in _LABELS]
     rest = described({name: value for name, value in values.items() if name not in _LABELS})

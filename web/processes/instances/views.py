@@ -28,6 +28,7 @@ from engine import (
     Task,
     TaskFilter,
     UnitOfWork,
+    write_variables,
 )
 from web.core.composition import Reading, composition, directory, reading, transact
 from web.core.display.diagrams import Step, standing_of, steps_of
@@ -36,6 +37,7 @@ from web.core.display.skipped_tasks import skipped_value
 from web.core.forms.confirm_effects import Question, transact_with_what_follows
 from web.core.forms.repair_fields import reason_problem
 from web.core.http.double_submit import latest_line, was_done
+from web.core.http.downloads import download
 from web.core.pagination import int_cursor
 from web.core.permissions.approvals import ask_second_person
 from web.core.permissions.route_guards import oversees, requires_role
@@ -44,7 +46,7 @@ from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
 from web.processes.instances.history import RunHistory, run_history
 from web.processes.tasks.assignees import holders_of
-from web.processes.text.expressions.instance_data import ToldData, told_data, words_in
+from web.processes.text.expressions.instance_data import ToldData, instance_data, words_in
 from web.processes.text.instance_rows import RunLine, run_lines
 from workflows.core.calendar import late_from
 from workflows.deadlines.due_dates.queries import when_they_came
@@ -54,6 +56,7 @@ from workflows.processes.repairs import needs_second
 
 LINES_OF_PAGE: Final = 50
 MOST_SHOWN: Final = 100
+_LAST_ENTRY: Final = 2**31 - 1  # the largest number that the column holds
 
 
 @dataclass(frozen=True, slots=True)
@@ -133,6 +136,22 @@ def instance(instance_id: str) -> str:
         return _render(read, instance_id)
 
 
+@blueprint.get("/processes/runs/<instance_id>/data")
+@oversees
+def download_data(instance_id: str) -> Response:
+    """Send an instance's complete variables, or with `entry` the complete details of one history entry."""
+    number = int_cursor("entry", strict=True)
+    with reading() as read:
+        found = read.instances.get(instance_id)
+        values = found.variables
+        if number is not None:
+            entries = read.history.of_instance(instance_id, limit=1, after=min(number, _LAST_ENTRY) - 1)
+            entry = next((one for one in entries if one.seq == number), None) or abort(404)
+            values = entry.details
+    content = write_variables(masked_variables(found.process_id, values))
+    return download(content, f"instance-{found.id}.json", "application/json")
+
+
 @blueprint.post("/processes/runs/<instance_id>/<any(suspend, resume, cancel):act>")
 @requires_role(ADMINISTRATOR)
 def act_on_instance(instance_id: str, act: str) -> str | tuple[str, int] | Response:
@@ -207,9 +226,7 @@ def build_page(read: Reading, instance_id: str, *, after: int, every_line: bool)
         done=standing.done,
         skipped=standing.skipped,
         here=standing.here,
-        data=told_data(
-            masked_variables(found.process_id, found.variables), words.everywhere(), partial(skipped_value, read, found)
-        ),
+        data=instance_data(found, words.everywhere(), partial(skipped_value, read, found)),
         tasks=_open_tasks(read, instance_id),
         jobs=read.jobs.find(instance_id=instance_id, limit=MOST_SHOWN),
         incidents=incidents,

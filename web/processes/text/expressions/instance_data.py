@@ -4,19 +4,22 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from decimal import Decimal
 
+from flask import url_for
 from flask_babel import gettext as _
 
-from engine import Bundle
-from web.core.task_forms.process_variables import Variable, described, feel_text
+from engine import Bundle, Instance
+from web.core.task_forms.process_variables import Excerpt, Variable, described, feel_text
 from web.core.text.formatting import date_time, long_date
 from web.processes.text.expressions.known_values import KnownValue, KnownValues
 from workflows.core.numbers import format_number, format_plain
 from workflows.organization.bodies import Outcome
+from workflows.plans.access.masked_variables import masked_variables
 
 _LONGEST_YEAR = 9999
+_PAGE_CHARACTERS = 60_000  # of the variables on the page of one instance
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,6 +36,7 @@ class ToldData:
 
     lines: Sequence[ToldLine]
     rest: Sequence[Variable]
+    complete_url: str = ""  # where all of the data is, if some was shortened
 
 
 def words_in(bundle: Bundle) -> KnownValues:
@@ -60,6 +64,17 @@ def told_data(
         if not parts.keys() <= known.keys():
             rest[name] = value
     return ToldData(lines, described(rest))
+
+
+def instance_data(
+    instance: Instance, asked: Iterable[KnownValue] = (), skipped: Callable[[str], str] = lambda _name: ""
+) -> ToldData:
+    """Return an instance's variables for its page. Large ones are shortened, with a link to all of them."""
+    excerpt = Excerpt(_PAGE_CHARACTERS)
+    data = told_data(excerpt.variables(masked_variables(instance.process_id, instance.variables)), asked, skipped)
+    if excerpt.is_cut:
+        return replace(data, complete_url=url_for("processes.download_data", instance_id=instance.id))
+    return data
 
 
 def in_words(value: object, known: KnownValue) -> list[str]:
