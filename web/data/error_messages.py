@@ -19,6 +19,10 @@ MESSAGES: Final = {
     "data_release_empty": _l(
         "No number would become public. Add values, include provisional figures, or restore an archived measure."
     ),
+    "data_release_individuals": _l(
+        "This table has rows about individual people, so it cannot become open data. "
+        "Import totals by area or group, and release those."
+    ),
     "data_release_too_large": _l("A release holds at most 200,000 values. Divide the table into several measures."),
     "data_release_outdated": _l("The data changed after your preview, so nothing was released. Preview it again."),
     "ckan_failed": _l("The catalogue could not be read. Check the address, or try again later."),

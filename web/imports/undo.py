@@ -54,6 +54,7 @@ def confirmation_page(importer: Importer, import_id: int) -> str:
             page = offset_page("page", len(rows))
             context = {"waits": waits, "page": page, "rows": translate_rows(trial, page.slice(rows))}
             context["warnings"] = importer.undo_warnings(trial, stored)
+            context["offers_withdrawal"] = command.with_withdrawal(trial) is not None
         except ImportInUse as error:
             context = {"refusal": ERROR_MESSAGES[error.code], "dependencies": dependency_sentences(error)}
         except DomainError as error:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from dataclasses import replace
 
 from flask import Blueprint, abort, flash, redirect, request
@@ -16,6 +17,7 @@ from web.imports.importer import Importer, TableImporter, own_office
 from web.imports.pages import import_page, rejected_rows, sheet_of
 from web.imports.sheet_form import submit
 from web.imports.undo import confirmation_page, submit_undo
+from workflows.core.errors import DomainError
 from workflows.imports.errors import PreviewOutdated
 from workflows.imports.remembered_choices import Recalled, forget
 from workflows.imports.store import require_preview
@@ -76,6 +78,9 @@ def undo(import_id: int) -> Response | tuple[str, int]:
     with reading() as read:
         importer, stored = open_import(read, import_id)
         command = undo_command(stored)
+        if "withdraw" in request.form:
+            with suppress(DomainError):  # The undo itself reports why it is not possible.
+                command = command.with_withdrawal(read) or command
     return submit_undo(importer, command)
 
 

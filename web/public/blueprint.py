@@ -11,17 +11,20 @@ from flask import Blueprint, Response, abort, make_response, request, url_for
 from web.core.composition import composition
 from web.core.http.assets import asset
 from web.core.http.public_site import PREFIX
+from web.public.gate import pass_gate, public_on_purpose
 
 PLAN: Final = "/<unit>/<cycle>"
 ROUND: Final = f"{PLAN}/<int:number>"
 KEPT_SECONDS: Final = 60
 
 blueprint = Blueprint("public", __name__, url_prefix=PREFIX)
+blueprint.after_request(pass_gate)
+blueprint.add_app_template_filter(public_on_purpose)
 
 
 def shared(body: str | Response) -> Response:
     """Answer with what is the same for everybody: anybody may keep it for a minute, and then ask whether it holds."""
-    answer = make_response(body)
+    answer = pass_gate(make_response(body))  # A hash of the unmasked page would confirm a guessed number.
     answer.headers["Cache-Control"] = f"public, max-age={KEPT_SECONDS}"
     answer.add_etag(weak=True)  # compressed or not, it says the same
     answer.make_conditional(request)

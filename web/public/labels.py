@@ -9,6 +9,7 @@ from flask_babel import lazy_gettext as _l
 
 from web.core.text.formatting import clock_time, number, short_date, weekday_date
 from web.core.text.labels import BODIES, FORUM_NOTES, label
+from web.public.gate import public_on_purpose
 from workflows.core.money import MILLION_BAHT, format_baht, to_million_baht
 from workflows.participation.opinions.public_queries import Forum, PublicPlan
 from workflows.participation.opinions.public_stages import FORUM, Stage, Station
@@ -73,7 +74,7 @@ def forum_facts(forum: Forum) -> list[tuple[str, str]]:
     """Return when and where a forum is, then what the unit says of it."""
     when = " ".join([weekday_date(forum.day), *([clock_time(forum.time)] if forum.time else [])])
     where = " · ".join(filter(None, [forum.place, _("can be joined online") if forum.is_online else ""]))
-    notes = ((str(FORUM_NOTES[name]), text) for name, text in forum.notes.items())
+    notes = ((str(FORUM_NOTES[name]), public_on_purpose(text, "forum_notes")) for name, text in forum.notes.items())
     return [one for one in ((_("Day and time"), when), (_("Where it is"), where), *notes) if one[1]]
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import datetime as dt
+from dataclasses import replace
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Final
 
@@ -23,6 +24,7 @@ from web.public.forms import Form, places_in
 from web.public.outline import Entry, outline_of
 from web.public.worker import sealed_contact
 from workflows.core.calendar import day_of
+from workflows.core.personal_data.masking import PUBLIC_OUTPUT
 from workflows.core.richtext.blocks import TEXT_KINDS
 from workflows.core.thai import shortened
 from workflows.organization.units import members_at
@@ -113,7 +115,9 @@ def find_entry(session: Session, round_: Round, about: str | None, passage: int 
     whole, *passages = outline_of(content).entries([content.items[about]])
     entry = next((one for one in passages if one.passage == passage), whole)
     is_figure = entry.view is not None and entry.view.block.kind not in TEXT_KINDS
-    return shortened(f"{entry.text} · {whole.text}" if is_figure else whole.text, _LONGEST_NAME), entry
+    # Pages shorten these texts, and the gate would not recognise the first part of a number.
+    name = PUBLIC_OUTPUT.mask(f"{entry.text} · {whole.text}" if is_figure else whole.text)
+    return shortened(name, _LONGEST_NAME), replace(entry, text=PUBLIC_OUTPUT.mask(entry.text))
 
 
 def _keep(uow: UnitOfWork, heard: Round, form: Form) -> str | None:

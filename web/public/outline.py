@@ -20,6 +20,7 @@ from web.core.text.formatting import number
 from web.core.text.periods import period_label
 from web.public.labels import money_words
 from workflows.core.fiscal_years import to_buddhist_year
+from workflows.core.personal_data.masking import PUBLIC_OUTPUT
 from workflows.core.richtext.blocks import TEXT_KINDS
 from workflows.core.richtext.walk import run_text
 from workflows.core.thai import shortened
@@ -105,7 +106,10 @@ class Outline:
         if not self._folded:
             projects = {(one.text, one.satang) for one in self.projects}
             others = (one for own in self._of.values() for one in own if (one.text, one.satang) not in projects)
-            self._folded = [(fold(one.said).translate(_NO_TONES), one) for one in (*self.projects, *others)]
+            # A search that found a masked number would confirm a guess.
+            self._folded = [
+                (fold(PUBLIC_OUTPUT.mask(one.said)).translate(_NO_TONES), one) for one in (*self.projects, *others)
+            ]
         typed = sought_words(_KIND_OF_PLACE.sub(" ", text)) or sought_words(text)
         words = {one.translate(_NO_TONES) for one in typed}
         exact = [entry for said, entry in self._folded if all(word in said for word in words)]
@@ -123,7 +127,7 @@ class Outline:
                 serving[uid].append(project)
         for issue in content.every(Issue):
             own, projects = self.entries(content.within(issue.uid)), self.entries(serving[issue.uid])
-            hint = _sum_words(projects) or shortened(issue.body.objectives, 100)
+            hint = _sum_words(projects) or shortened(PUBLIC_OUTPUT.mask(issue.body.objectives), 100)
             yield Topic(issue.uid, own[0].text, [*own, *projects], hint)
 
 

@@ -18,6 +18,7 @@ from web.core.permissions.route_guards import public
 from web.core.runtime.cpu_slots import computing
 from web.public import labels as plain_words
 from web.public.blueprint import blueprint, full_address, shared
+from web.public.gate import masked
 from web.public.outline import outline_of
 from workflows.core.calendar import BANGKOK
 from workflows.core.thai import shortened
@@ -60,7 +61,7 @@ def notice(unit: str, sheet: str) -> Response:
     """Answer one of them, of the present plan or that of `?year=`."""
     kind = NoticeKind(sheet)
     with reading() as read:
-        said, now = _notice(read, unit, kind), read.now
+        said, now = masked(_notice(read, unit, kind)), read.now
     try:
         made = current_app.extensions.setdefault(__name__, _Shelf()).get(said, now)
     except NotPrinted:
@@ -90,7 +91,7 @@ def _parts(read: Reading, plan: seen.PublicPlan, *, in_full: bool) -> list[Part]
         approved = find_sealed(read.session, plan.document, plan.approved)
         content = approved if plan.approved or heard is None else seen.find_draft(read.session, heard)
         topics = [one for one in outline_of(content).topics if one.hint] if content else []
-        rows = [(shortened(one.name, 120), one.hint) for one in topics[:_MOST_TOPICS]]
+        rows = [(shortened(masked(one.name), 120), one.hint) for one in topics[:_MOST_TOPICS]]
         rows += [(_("Read the other topics on the site"), "")] if topics[_MOST_TOPICS:] else []
         stages = (
             (f"{one.stage}. {plain_words.STAGES[one.stage]}", _day_with_source(plan, one)) for one in plan.stations

@@ -10,6 +10,7 @@ from web.core.composition import Reading, reading
 from web.core.permissions.route_guards import public
 from web.participation.opinions.report_files import FILE, file_of, forms_of
 from web.public.blueprint import ROUND, blueprint, shared
+from web.public.gate import masked
 from web.public.paging import paged
 from workflows.budget.monitoring.releases.queries import released_promises
 from workflows.participation.opinions import public_queries as seen
@@ -60,7 +61,7 @@ def report_file(unit: str, cycle: str, number: int, suffix: str) -> Response:
     """Answer with the table as a file, or with a page that waits for it."""
     with reading() as read:
         heard = _published(read, unit, cycle, number)
-        forms, waiting = forms_of(read, heard), render_template("public/report_coming.html", heard=heard)
+        forms, waiting = masked(forms_of(read, heard)), render_template("public/report_coming.html", heard=heard)
     made = file_of(forms, suffix)
     return shared(made) if made else make_response(waiting, 202, {"Refresh": "3"})
 

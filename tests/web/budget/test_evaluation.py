@@ -24,6 +24,7 @@ from workflows.budget.evaluation.queries import figures_of
 from workflows.budget.evaluation.scopes import Scope
 from workflows.budget.monitoring.actuals import record_actual
 from workflows.budget.monitoring.indicators import Point
+from workflows.budget.monitoring.releases.commands import release_year, withdraw_year
 from workflows.budget.monitoring.reports.status import statuses_of
 from workflows.core.calendar import day_of
 from workflows.data.releases.commands import release
@@ -151,6 +152,7 @@ def test_a_judgement_survives_the_registration_of_a_plan(office):
 def test_the_next_plan_opens_with_results_and_lessons(office, start):
     if start == "last_year":
         register_old_plan(office)
+    run(office, release_year, office.year.id)
     run(office, save_lesson, YEAR, "a", "road", "ขอใช้ที่ดินก่อน")
     planner = office.browser("planner")
     assert "data-open-lessons" in planner.get(f"/tasks/{office.task('work_plan').id}").text
@@ -205,7 +207,21 @@ def test_the_chapter_has_only_public_values(office):
     assert shown() == ["980.5", "ยังไม่เผยแพร่ผล"]
 
 
+def test_the_chapter_has_ledger_totals_only_while_they_are_released(office):
+    def shown():
+        (plan,) = office.rows(Document, Document.plan_key == office.key)
+        text = str(run(office, lambda uow: result_lines(uow.session, plan, day_of(uow.now))))
+        return [one for one in ("เบิกจ่าย 5,000,000 บาท", "ได้รับงบประมาณ 12", "ล่าสุดของปี พ.ศ. 2569") if one in text]
+
+    assert shown() == ["ล่าสุดของปี พ.ศ. 2569"]
+    run(office, release_year, office.year.id)
+    assert shown() == ["เบิกจ่าย 5,000,000 บาท", "ได้รับงบประมาณ 12"]
+    run(office, withdraw_year, office.year.id)
+    assert shown() == ["ล่าสุดของปี พ.ศ. 2569"]
+
+
 def test_budget_years_alone_give_judgements_lessons_and_gaps(office):
+    run(office, release_year, office.year.id)
     run(office, save_judgement, YEAR, "overall", "ช้ากว่าที่คาด")
     run(office, save_judgement, YEAR, figures(office, YEAR).issues[0].key, "ได้ผลบางส่วน")
     for text, used in (("ซื้อก่อนฝน", True), ("รวมงานเล็ก", False)):

@@ -34,7 +34,7 @@ from workflows.data.models import Measure, Series, Value, is_current
 from workflows.data.observations import Outcome
 from workflows.data.periods import kind_of
 from workflows.data.permissions import DataAccess
-from workflows.data.releases.queries import count_releases, list_releases, released_values
+from workflows.data.releases.queries import releases_showing
 from workflows.data.versions import lock_catalogue
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.readers.formats.format_detection import open_file
@@ -143,15 +143,13 @@ def warnings_for(read: Reading, stored: StoredImport) -> Iterator[tuple[str, str
     query = select(Series.measure_id, Series.id, Value.period, Value.number).join(Value, Value.series_id == Series.id)
     rows = session.execute(query.where(Value.batch_id.in_(batches), Value.number.is_not(None), is_current())).all()
     measure_ids, values = {row.measure_id for row in rows}, {(row.id, row.period, row.number) for row in rows}
-    for release in list_releases(session, stored.scope, limit=count_releases(session, stored.scope)):
-        public = released_values(session, release) if release.measure_id in measure_ids else ()
-        if values & {(one.series.series_id, one.period, one.number) for one in public}:
-            sentence = _(
-                "“%(name)s” is public with numbers from this import. They stay public until you release it again "
-                "or withdraw it.",
-                name=release.title,
-            )
-            yield sentence, url_for("data_releases.show", measure_id=release.measure_id)
+    for release in releases_showing(session, batches):
+        sentence = _(
+            "“%(name)s” is public with numbers from this import. They stay public until you release it again "
+            "or withdraw it.",
+            name=release.title,
+        )
+        yield sentence, url_for("data_releases.show", measure_id=release.measure_id)
     for use in CITING_USES.get()(read, stored.scope, measure_ids, values):
         facts = {"plan": use.plan_title, "number": words.number_text(use.baseline), "name": use.indicator}
         yield (

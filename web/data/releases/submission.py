@@ -20,7 +20,7 @@ from workflows.data.errors import InvalidField, MeasureExists
 from workflows.data.measures import name_key
 from workflows.data.models import Measure
 from workflows.data.releases.description import Terms
-from workflows.data.releases.errors import NothingToRelease, ReleaseTooLarge
+from workflows.data.releases.errors import NothingToRelease, ReleaseTooLarge, RowsAreIndividuals
 from workflows.data.releases.preview import Preview
 from workflows.data.releases.proposals import Proposal, propose, release_all
 
@@ -41,7 +41,7 @@ class Submission:
         field = f"name{suffix}"
         try:
             proposal, preview = propose(session, measure, typed[field], typed.get(f"unit{suffix}", ""), terms)
-        except (InvalidField, MeasureExists, NothingToRelease, ReleaseTooLarge) as error:
+        except (InvalidField, MeasureExists, NothingToRelease, ReleaseTooLarge, RowsAreIndividuals) as error:
             add_error(self._form, field, f"{measure.name}: {ERROR_MESSAGES[error.code]}")
             return
         if (

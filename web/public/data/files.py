@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator
 from contextlib import ExitStack
 from decimal import Decimal
 from http import HTTPStatus
-from itertools import chain
+from itertools import chain, groupby
 from tempfile import SpooledTemporaryFile
 from typing import Final
 
@@ -20,10 +20,12 @@ from web.core.composition import reading
 from web.core.http.downloads import download
 from web.core.permissions.route_guards import public
 from web.public.blueprint import KEPT_SECONDS, blueprint
+from web.public.gate import masked, public_on_purpose
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.spreadsheets import Value, csv_lines
 from workflows.data.models import number_text
-from workflows.data.releases.models import Release
+from workflows.data.releases.description import Description
+from workflows.data.releases.models import Release, ReleasedSeries
 from workflows.data.releases.queries import PublicValue, dimension_names, find_release, released_values
 
 _IN_MEMORY: Final = 1_000_000  # bytes; a larger file goes to disk
@@ -66,6 +68,25 @@ def _send(
     return answer
 
 
+def _description(release: Release) -> Description:
+    public_on_purpose(release.description.terms.contact_email, "dataset_contact")
+    return masked(release.description)
+
+
+def _values(session: Session, release: Release) -> Iterator[PublicValue]:
+    """Mask each series and source once. A release can be older than a pattern of the detector."""
+    sources = {one: masked(one) for one in release.description.sources}
+    for series, values in groupby(released_values(session, release), key=lambda one: one.series):
+        copy = ReleasedSeries(
+            area=series.area,
+            area_name=masked(series.area_name),
+            dimensions={name: masked(label) for name, label in series.dimensions.items()},
+            period_kind=series.period_kind,
+            is_total=series.is_total,
+        )
+        yield from (one._replace(series=copy, source=sources[one.source]) for one in values)
+
+
 def _cells(value: PublicValue) -> tuple[Value, ...]:
     series, period, number, status, source = value
     year = to_buddhist_year(int(period[:4]))
@@ -73,29 +94,33 @@ def _cells(value: PublicValue) -> tuple[Value, ...]:
 
 
 def _csv(session: Session, release: Release) -> Iterator[bytes]:
-    about, names = release.description, dimension_names(session, release)
+    about, names = _description(release), dimension_names(session, release)
     fixed = ("measure", "unit", *_COLUMNS, "is_total", "invented")
-    headings = (*fixed, *(f"dimension_{name}" if name in {"", *fixed} else name for name in names))
+    headings = (*fixed, *(f"dimension_{name}" if name in {"", *fixed} else masked(name) for name in names))
     rows = (
         (about.title, about.unit, *_cells(one), str(one.series.is_total).lower(), str(about.invented).lower(),
          *map(one.series.dimensions.get, names))
-        for one in released_values(session, release)
+        for one in _values(session, release)
     )  # fmt: skip
     yield codecs.BOM_UTF8
     yield from (line.encode() for line in csv_lines(chain([headings], rows)))
 
 
 def _json(session: Session, release: Release) -> Iterator[bytes]:
-    about = release.description
+    about = _description(release)
     head = {
         "id": release.measure_id, "measure": about.title, "unit": about.unit, "method": about.method,
         "invented": about.invented, "publisher": about.publisher, "released_at": release.recorded_at,
         "license_url": about.licence.url, "sources": about.sources, "metadata": about.catalog_fields(), "values": [],
     }  # fmt: skip
+    headings = {name: masked(name) for name in dimension_names(session, release)}
     yield orjson.dumps(head).removesuffix(b"]}")
-    for index, one in enumerate(released_values(session, release)):
+    for index, one in enumerate(_values(session, release)):
         row = dict(zip(_COLUMNS, _cells(one), strict=True))
-        more = {"is_total": one.series.is_total, "dimensions": one.series.dimensions}
+        more = {
+            "is_total": one.series.is_total,
+            "dimensions": {headings[name]: label for name, label in one.series.dimensions.items()},
+        }
         yield (b",\n" if index else b"\n") + orjson.dumps(row | more, default=_exact)
     yield b"\n]}\n"
 

@@ -18,6 +18,7 @@ from web.core.task_forms.values import clean_text
 from web.data.labels import kind_label, period_label
 from web.data.releases import labels
 from web.public.blueprint import blueprint, shared
+from web.public.gate import public_on_purpose
 from web.public.paging import MOST_ROWS
 from workflows.core.charts import Bar, BarChart, Break, Line, LineChart, Point
 from workflows.data.periods import containing, first_day
@@ -57,6 +58,7 @@ def dataset(measure_id: int) -> Response:
     with reading() as read:
         session, sought = read.session, _sought()
         release = queries.find_release(session, measure_id) or abort(404)
+        public_on_purpose(release.description.terms.contact_email, "dataset_contact")
         if (series_id := int_cursor("series")) is None:
             series = queries.main_series(session, release)
         else:

@@ -15,6 +15,7 @@ from web.core.http.downloads import download, download_sheet
 from web.core.permissions.route_guards import public
 from web.public.blueprint import blueprint, shared
 from web.public.delivery.views import YEAR, requested_release
+from web.public.gate import masked
 from workflows.budget.monitoring.releases.queries import Released
 from workflows.budget.monitoring.releases.snapshot import OUTSIDE, Amounts, Project
 from workflows.budget.monitoring.reports.states import Milestone
@@ -32,7 +33,7 @@ _Row = dict[str, Any]
 def delivery_csv(unit: str, fiscal_year: int, table: str) -> Response:
     """Send a row for each activity or each district. Either table adds up to the year's total."""
     with reading() as read:
-        release = requested_release(read.session, unit, fiscal_year)
+        release = masked(requested_release(read.session, unit, fiscal_year))
     rows = [_head(release) | one for one in (_activities if table == "projects" else _districts)(release)]
     cells = ([_cell(row.get(name)) for name in rows[0]] for row in rows)
     return shared(download_sheet(Sheet(f"{table}-{release.unit}-{fiscal_year}", list(rows[0]), cells), "csv"))
@@ -43,7 +44,7 @@ def delivery_csv(unit: str, fiscal_year: int, table: str) -> Response:
 def delivery_json(unit: str, fiscal_year: int) -> Response:
     """Send the total, the districts and the projects."""
     with reading() as read:
-        release = requested_release(read.session, unit, fiscal_year)
+        release = masked(requested_release(read.session, unit, fiscal_year))
     projects = [_project(one) | _baht(one.money()) | {"activities": _parts(one)} for one in release.snapshot.projects]
     body = {"total": _baht(release.snapshot.total), "districts": list(_districts(release)), "projects": projects}
     data = orjson.dumps(_head(release) | body, default=lambda number: orjson.Fragment(format_plain(number)))

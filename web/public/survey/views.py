@@ -24,6 +24,7 @@ from web.core.text.labels import SECTORS
 from web.core.text.typed_text import told_too_long
 from web.public.blueprint import blueprint, personal
 from web.public.form_tokens import Shown, Tickets
+from web.public.gate import masked, public_on_purpose
 from web.public.invitation.closed import link_closed
 from web.public.opinion_form import grace_of, source_of
 from workflows.core.thai import tidy
@@ -146,6 +147,15 @@ def _page(
     return personal(page, status)
 
 
+@blueprint.app_template_global()
+def public_options(options: tuple[str, ...]) -> tuple[str, ...]:
+    """Return a question's options as the form shows and sends them."""
+    shown = masked(options)
+    if len(set(shown)) == len(options):
+        return shown
+    return tuple(public_on_purpose(one, "survey_options") for one in options)
+
+
 def read_reply(survey: Survey) -> tuple[NewReply, dict[str, str]]:
     """Return the request's reply, still without a key, and its errors by field."""
     form, questions, answers, errors = request.form, survey.questions, {}, {}
@@ -153,6 +163,7 @@ def read_reply(survey: Survey) -> tuple[NewReply, dict[str, str]]:
         name, is_text = f"q{one.key}", one.kind is QuestionKind.TEXT
         text = tidy(form.get(f"{name}-text", ""))
         numbers = {label: number for number, label in enumerate(("", *one.options), OTHER)}
+        numbers |= {label: number for number, label in enumerate(public_options(one.options), OTHER + 1)}
         chosen = set() if is_text else {*form.getlist(name), *([""] if text else [])}
         if len(text) > MAX_ANSWER:
             errors[name] = told_too_long(len(text), MAX_ANSWER)

@@ -12,6 +12,7 @@
     {{ publisher(unit.code, unit.name_th) if unit }}
     {% for release in releases %}
       {% set about, url = release.description, full_address(url_for("public.dataset", measure_id=release.measure_id)) %}
+      {% set contact = about.terms.contact_email|public_on_purpose("dataset_contact") %}
       {% set fields = about.catalog_fields() %}
       <dcat:dataset>
         <dcat:Dataset rdf:about="{{ url }}">
@@ -25,7 +26,7 @@
           <dct:accessRights rdf:resource="{{ authority }}/access-right/PUBLIC"/>
           <dct:accrualPeriodicity rdf:resource="{{ authority }}/frequency/{{ frequencies[about.frequency] }}"/>
           {{ publisher(release.catalogue, about.publisher) }}
-          <dcat:contactPoint><vcard:Organization><vcard:fn>{{ about.maintainer }}</vcard:fn><vcard:hasEmail rdf:resource="mailto:{{ about.terms.contact_email|urlencode|replace("%40", "@") }}"/></vcard:Organization></dcat:contactPoint>
+          <dcat:contactPoint><vcard:Organization><vcard:fn>{{ about.maintainer }}</vcard:fn><vcard:hasEmail rdf:resource="mailto:{{ contact|urlencode|replace("%40", "@") }}"/></vcard:Organization></dcat:contactPoint>
           <dct:provenance><dct:ProvenanceStatement><rdfs:label>{{ fields.data_source }}</rdfs:label></dct:ProvenanceStatement></dct:provenance>
           <dct:temporal><dct:PeriodOfTime><dcat:startDate rdf:datatype="{{ xsd }}date">{{ about.first_day }}</dcat:startDate><dcat:endDate rdf:datatype="{{ xsd }}date">{{ about.last_day }}</dcat:endDate></dct:PeriodOfTime></dct:temporal>
           {% for name, text in fields.items() %}<gdc:{{ name }}>{{ text }}</gdc:{{ name }}>{% endfor %}

@@ -8,12 +8,16 @@ from typing import Final
 
 from sqlalchemy.orm import Session
 
-from workflows.budget.evaluation.figures import OVERALL, IndicatorResult, IssueResult, Money, Result
+from workflows.budget.evaluation.figures import OVERALL, IndicatorResult, IssueResult, Money, Result, YearResult
 from workflows.budget.evaluation.models import Note
 from workflows.budget.evaluation.next_plan import lessons_for
 from workflows.budget.evaluation.planned_results import public_values
 from workflows.budget.evaluation.queries import figures_of, judgements_by_issue, notes_of
 from workflows.budget.evaluation.scopes import previous_scope
+from workflows.budget.ledger.models import BudgetYear
+from workflows.budget.monitoring.releases.preview import preview
+from workflows.budget.monitoring.releases.queries import current_release
+from workflows.budget.monitoring.releases.snapshot import Amounts, Snapshot, read_snapshot
 from workflows.core.fiscal_years import buddhist_year
 from workflows.core.money import format_baht
 from workflows.core.numbers import format_trimmed
@@ -28,6 +32,7 @@ _AMOUNTS: Final = {
     "committed": "ก่อหนี้ผูกพันรอเบิกจ่าย",
     "unreported": "งบประมาณส่วนที่ไม่มีข้อมูลการเบิกจ่าย",
 }
+_LEDGER_AMOUNTS: Final = ("budget", "paid", "committed")
 _RESULTS: Final = {
     Result.FINISHED: "แล้วเสร็จตามกำหนด",
     Result.FINISHED_LATE: "แล้วเสร็จหลังกำหนด",
@@ -56,7 +61,12 @@ def result_lines(session: Session, document: Document, today: dt.date) -> list[L
     private = {
         (one.key, v.year) for one in figures.indicators for v in one.values if (one.key, v.year, v.actual) not in public
     }
-    summary = [f"ข้อมูล ณ วันที่ {day.day}/{day.month}/{buddhist_year(day)} {_projects(figures.counts, figures.money)}"]
+    unreleased = [str(one.fiscal_year) for one in figures.years if not _is_released(session, one, today)]
+    amounts = ("planned",) if unreleased else tuple(_AMOUNTS)
+    projects = _projects(figures.counts, figures.money, amounts)
+    summary = [f"ข้อมูล ณ วันที่ {day.day}/{day.month}/{buddhist_year(day)} {projects}"]
+    if unreleased:
+        summary.append(f"ยังไม่เผยแพร่ยอดงบประมาณและการเบิกจ่ายล่าสุดของปี พ.ศ. {', '.join(unreleased)}")
     for name, gap in (("budget", "ไม่มีข้อมูลงบประมาณ"), ("paid", "ไม่มีข้อมูลการเบิกจ่าย")):
         if missing := [str(one.fiscal_year) for one in figures.years if name not in one.money]:
             summary.append(f"{gap}ของปี พ.ศ. {', '.join(missing)}")
@@ -66,11 +76,28 @@ def result_lines(session: Session, document: Document, today: dt.date) -> list[L
         lines.append((BlockKind.PARAGRAPH, f"ประเด็นการพัฒนา: {issue.name or 'ไม่ระบุ'}"))
         lines += [
             (BlockKind.BULLET, text)
-            for text in (*_of_issue(issue, private), *_judgements(judged[issue.key], issue.name))
+            for text in (*_of_issue(issue, private, amounts), *_judgements(judged[issue.key], issue.name))
         ]
     if lessons:
         lines += [(BlockKind.PARAGRAPH, "บทเรียนที่นำมาใช้ในแผนนี้"), *((BlockKind.BULLET, text) for text in lessons)]
     return [line for line in lines if line[1].strip()]
+
+
+def _is_released(session: Session, year: YearResult, today: dt.date) -> bool:
+    """Tell whether the public can already read all that the ledger says about a year's money."""
+    if year.year_id is None or not any(year.money.get(name) for name in _LEDGER_AMOUNTS):
+        return True
+    if (release := current_release(session, year.year_id)) is None:
+        return False
+    public = read_snapshot(release.content)
+    # The figures of a concluded evaluation can be older than the ledger, so both are compared.
+    if any(year.money.get(name, 0) != (getattr(public.total, name) or 0) for name in ("budget", "paid")):
+        return False
+    return _money(public) == _money(preview(session, session.get_one(BudgetYear, year.year_id), today))
+
+
+def _money(snapshot: Snapshot) -> tuple[Amounts, dict[int, Amounts]]:
+    return snapshot.outside, {one.id: one.money() for one in snapshot.projects}
 
 
 def _judgements(notes: Iterable[Note], issue_name: str) -> Iterator[str]:
@@ -92,10 +119,10 @@ def _indicators(issue: IssueResult) -> list[IndicatorResult]:
     return [*issue.indicators, *(one for project in issue.projects for one in project.indicators if _values(one))]
 
 
-def _of_issue(issue: IssueResult, private: Collection[tuple[str, int]]) -> Iterator[str]:
+def _of_issue(issue: IssueResult, private: Collection[tuple[str, int]], amounts: Iterable[str]) -> Iterator[str]:
     for one in _indicators(issue):
         yield f"{one.name}{f' ({one.unit})' if one.unit else ''}: {_values(one, private) or 'ไม่มีข้อมูลผล'}"
-    yield _projects(issue.counts, issue.money)
+    yield _projects(issue.counts, issue.money, amounts)
 
 
 def _values(indicator: IndicatorResult, private: Collection[tuple[str, int]] = ()) -> str:
@@ -111,7 +138,7 @@ def _values(indicator: IndicatorResult, private: Collection[tuple[str, int]] = (
     )
 
 
-def _projects(counts: Mapping[Result, int], money: Money) -> str:
+def _projects(counts: Mapping[Result, int], money: Money, shown: Iterable[str]) -> str:
     results = ", ".join(f"{_RESULTS[result]} {count:,}" for result, count in counts.items())
-    amounts = (f"{word} {format_baht(money[name])} บาท" for name, word in _AMOUNTS.items() if name in money)
+    amounts = (f"{_AMOUNTS[name]} {format_baht(money[name])} บาท" for name in shown if name in money)
     return " ".join((f"รวม {sum(counts.values()):,} โครงการ ({results})" if counts else "ไม่มีโครงการ", *amounts))

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping
+from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from typing import Any, Final
 
@@ -52,9 +52,9 @@ class Profile:
         found = {kind for _start, _end, kind in self._spans(mended(text))}
         return [kind for kind in MARKS if kind in found]
 
-    def mask(self, text: str) -> str:
-        """Return a text with a placeholder instead of each piece of personal data."""
-        return "".join(_PLACEHOLDERS.get(kind, piece) for piece, kind in self.pieces(text))
+    def mask(self, text: str, *, keep: Collection[str] = ()) -> str:
+        """Return a text with a placeholder instead of each piece of personal data, except the pieces in `keep`."""
+        return "".join(piece if piece in keep else _PLACEHOLDERS.get(kind, piece) for piece, kind in self.pieces(text))
 
     def mask_all(self, value: Any) -> Any:
         """Mask every text in nested lists and mappings, including the keys."""
@@ -87,6 +87,9 @@ PUBLIC_ANSWER: Final = Profile(PUBLIC.kinds - {"link", "plate"})
 
 PUBLIC_VENUE: Final = Profile(PUBLIC_ANSWER.kinds - {"address"})
 """The place of a public meeting."""
+
+PUBLIC_OUTPUT: Final = Profile(PUBLIC_VENUE.kinds, mistyped=False)
+"""Everything that the public site sends. Plans and statistics may contain codes of 13 digits."""
 
 STAFF: Final = Profile()
 """Opinions for officials who do not moderate them."""

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, ClassVar
 
 from sqlalchemy import select
@@ -12,6 +12,7 @@ from typing_extensions import override
 from workflows.data import decisions
 from workflows.data.models import Measure, Series, Value
 from workflows.data.permissions import access_of
+from workflows.data.releases.queries import releases_showing
 from workflows.data.versions import Version, lock_catalogue
 from workflows.imports.models import ImportKind, StoredImport
 from workflows.imports.undo import UNDO_REASON, DataRecord, Dependency, NothingToUndo
@@ -29,6 +30,13 @@ class UndoDataImport(UndoImport):
 
     kind: ClassVar[str] = "undo_data_import"
     imports: ClassVar[tuple[ImportKind, ...]] = (ImportKind.DATA,)
+
+    withdraws_releases: bool = False
+
+    @override
+    def with_withdrawal(self, uow: UnitOfWork, /) -> UndoImport | None:
+        is_public = releases_showing(uow.session, record_of(self.stored(uow), DataRecord).batches)
+        return replace(self, withdraws_releases=True) if is_public else None
 
     @override
     def authorize(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
@@ -61,6 +69,11 @@ class UndoDataImport(UndoImport):
     @override
     def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
         batches = record_of(stored, DataRecord).batches
+        if self.withdraws_releases:
+            from workflows.data.releases.commands import withdraw  # Opening the engine does not need it.
+
+            for release in releases_showing(uow.session, batches):
+                withdraw(uow, release.measure_id, UNDO_REASON)
         decisions.undo(uow.session, batches, actor=uow.actor, now=uow.now, note=UNDO_REASON)
 
 

@@ -21,3 +21,9 @@ class ReleaseOutdated(DomainError):
     """The measure changed after its owner saw the preview."""
 
     code = "data_release_outdated"
+
+
+class RowsAreIndividuals(DomainError):
+    """The measure has values about single people."""
+
+    code = "data_release_individuals"

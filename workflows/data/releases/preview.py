@@ -4,24 +4,26 @@ from __future__ import annotations
 
 import hashlib
 import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
+from decimal import Decimal
 from functools import cache
 from typing import Any, Final
 
 import orjson
-from sqlalchemy import Row, Select, select
+from sqlalchemy import Select, select, tuple_
 from sqlalchemy.orm import Session
 
-from workflows.core.personal_data.masking import PLAN_TEXT, PUBLIC_VENUE, Profile
+from workflows.core.personal_data.masking import PUBLIC_OUTPUT, PUBLIC_VENUE, Profile
 from workflows.data.models import Batch, Measure, Series, Value, is_current
 from workflows.data.periods import first_day, last_day
 from workflows.data.queries.series import dimensions_label, series_order
 from workflows.data.releases.description import LONGEST_TEXT, Description, Source, Terms
-from workflows.data.releases.errors import NothingToRelease, ReleaseTooLarge
+from workflows.data.releases.errors import NothingToRelease, ReleaseTooLarge, RowsAreIndividuals
 from workflows.data.releases.models import Release, ReleasedSeries
-from workflows.data.releases.queries import PublicValue
-from workflows.data.releases.suppression import HIDDEN, Cell, cells_to_hide
+from workflows.data.releases.queries import PublicValue, find_release, released_values
+from workflows.data.releases.suppression import HIDDEN, THRESHOLD, Cell, are_individuals, cells_to_hide, revealing_rates
 from workflows.data.series_breaks import breaks_of
 from workflows.data.states import Level, Status
 from workflows.data.versions import text_key
@@ -32,6 +34,7 @@ from workflows.organization.models import Person, Unit
 
 MOST_VALUES: Final = 200_000
 _PEOPLE: Final = re.compile(r"(?:คน|ราย|ครัวเรือน|ครอบครัว|people|persons?)(?:\s*(?:/|ต่อ)\s*(?:ปี|เดือน))?", re.IGNORECASE)
+_RATE: Final = re.compile(r"ร้อยละ|เปอร์เซ็นต์|%|อัตรา|สัดส่วน|ต่อ.*(?:พัน|หมื่น|แสน|00)|percent|\brate\b", re.IGNORECASE)
 _PLAIN_URL: Final = re.compile(r"https?://[^\s@?#]+")  # a query or a user name may contain a key
 _LONGEST_TAG: Final = 100  # in CKAN
 _LEVELS: Final[list[str]] = list(Level)
@@ -45,6 +48,7 @@ class Preview:
     values: Sequence[PublicValue]
     left_out: int  # provisional values and estimates
     sha256: str
+    revealed_by: Sequence[str] = ()  # the titles of public measures of the same table that show too much
 
 
 def default_terms(session: Session, measure: Measure) -> Terms:
@@ -90,21 +94,23 @@ def preview_release(session: Session, measure: Measure, terms: Terms, *, name: s
         InvalidField: The terms are incomplete.
         NothingToRelease: No number would become public.
         ReleaseTooLarge: The measure has more than `MOST_VALUES` values.
+        RowsAreIndividuals: The labels name single people.
     """
     terms.check()
     rows = session.execute(_current(measure).order_by(Value.series_id, Value.period).limit(MOST_VALUES + 1)).all()
     if len(rows) > MOST_VALUES:
         raise ReleaseTooLarge(most=MOST_VALUES)
     series = {one.id: one for one in session.scalars(select(Series).filter_by(measure_id=measure.id))}
+    _refuse_individuals(name or measure.name, [series[key] for key in {row.series_id for row in rows}])
     # Values that are left out are protected too, because a released total may include them.
-    hidden = _hidden(rows, series) if terms.hide_small else set()
+    hidden_by_measure = _hidden(session, measure, hide_small=terms.hide_small)
+    hidden = hidden_by_measure.pop(measure.id, set())
     texts = [name or measure.name, measure.method, terms.notes, terms.keywords, terms.default_source]
     texts += {row.source for row in rows} | {
         it for one in series.values() for it in (one.place, *one.dimensions.values())
     }
     names = _staff_names(session, texts)
-    # Labels such as เด็กชาย and นายจ้าง look like names with a title, so labels lose only the names of staff.
-    prose, labels = replace(PUBLIC_VENUE, known_names=names), replace(PLAN_TEXT, known_names=names)
+    prose, labels = replace(PUBLIC_VENUE, known_names=names), replace(PUBLIC_OUTPUT, known_names=names)
     copies = _copies(session, measure, series.values(), labels)
 
     @cache
@@ -127,7 +133,7 @@ def preview_release(session: Session, measure: Measure, terms: Terms, *, name: s
     description = Description(
         terms=replace(terms, notes=prose.mask(terms.notes), keywords=labels.mask(terms.keywords)),
         name=labels.mask(name or measure.name),
-        unit=unit or measure.unit,
+        unit=labels.mask(unit or measure.unit),
         method=prose.mask(measure.method),
         invented=measure.invented,
         publisher=_area_name(session, measure.catalogue),
@@ -140,7 +146,8 @@ def preview_release(session: Session, measure: Measure, terms: Terms, *, name: s
         values=len(values),
         hidden=sum(one.status == HIDDEN for one in values),
     )
-    return Preview(description, values, len(rows) - len(values), _hash(description, values))
+    revealed_by = _revealing_releases(session, hidden_by_measure) if hidden else []
+    return Preview(description, values, len(rows) - len(values), _hash(description, values), revealed_by)
 
 
 def _current(measure: Measure) -> Select[*tuple[Any, ...]]:
@@ -149,14 +156,81 @@ def _current(measure: Measure) -> Select[*tuple[Any, ...]]:
     return wanted.where(Series.measure_id == measure.id, is_current())
 
 
-def _hidden(rows: Sequence[Row[*tuple[Any, ...]]], series: Mapping[int, Series]) -> set[tuple[int, str]]:
+def _refuse_individuals(name: str, series: Iterable[Series]) -> None:
+    labels = defaultdict(set)
+    for one in series:
+        labels[""].add(one.place)
+        for heading, label in one.dimensions.items():
+            labels[heading].add(label)
+    if are_individuals("", [name]) or any(are_individuals(*one) for one in labels.items()):
+        raise RowsAreIndividuals
+
+
+def _siblings(session: Session, measure: Measure) -> Sequence[Measure]:
+    """Return the other measures that came from the same file or answer, which are the other columns of its table."""
+    own = select(Value.batch_id).join(Series, Series.id == Value.series_id).where(Series.measure_id == measure.id)
+    origins = select(Batch.channel, Batch.reference).where(Batch.id.in_(own), Batch.reference != "")
+    same_origin = Batch.id.in_(own) | tuple_(Batch.channel, Batch.reference).in_(origins)
+    batches = select(Batch.id).where(Batch.catalogue == measure.catalogue, same_origin)
+    measures = select(Series.measure_id).join(Value, Series.id == Value.series_id).where(Value.batch_id.in_(batches))
+    return session.scalars(select(Measure).where(Measure.id.in_(measures), Measure.id != measure.id)).all()
+
+
+def _hidden(session: Session, measure: Measure, *, hide_small: bool) -> dict[int, set[tuple[int, str]]]:
+    """Return the series and periods to hide, for a measure and for the other columns of its table."""
+    siblings = _siblings(session, measure)
+    is_rate = not hide_small and not counts_people(measure.unit) and _RATE.search(f"{measure.name} {measure.unit}")
+    protected = {measure.id} if hide_small else set()
+    counts = set() if is_rate else {measure.id}
+    for one in siblings:
+        is_count = counts_people(one.unit) or (one.unit == measure.unit and not is_rate)
+        release = find_release(session, one.id)
+        if (is_count and (hide_small or is_rate)) or (release and release.description.terms.hide_small):
+            protected.add(one.id)
+        if is_count or one.id in protected:
+            counts.add(one.id)
+    if not hide_small and not _has_small_count(session, protected):
+        return {}
+    keys, cells = _cells(session, counts if _has_small_count(session, protected) else {measure.id})
+    indexes = cells_to_hide(cells, protected)
+    hidden = defaultdict(set)
+    for index in indexes:
+        hidden[cells[index].column].add(keys[index])
+    if is_rate:
+        keys, rates = _cells(session, {measure.id})
+        hidden[measure.id] = {keys[index] for index in revealing_rates(rates, cells, indexes)}
+    return hidden
+
+
+def _has_small_count(session: Session, measure_ids: Collection[int]) -> bool:
+    small = Value.number.in_([Decimal(count) for count in range(1, THRESHOLD)])
+    wanted = select(Series.id).join(Value, Series.id == Value.series_id).where(Series.measure_id.in_(measure_ids))
+    return bool(measure_ids) and session.scalar(wanted.where(small, is_current()).limit(1)) is not None
+
+
+def _cells(session: Session, measure_ids: Collection[int]) -> tuple[list[tuple[int, str]], list[Cell]]:
+    """Return the series and period of each current number of some measures, and its cell."""
+    of_measures = Series.measure_id.in_(measure_ids)
     places = {
-        key: (one.period_kind, one.area + text_key(one.place), _parents(one), one.level, _pairs(one), one.is_total)
-        for key, one in series.items()
+        one.id: (one.period_kind, one.area + text_key(one.place), _parents(one), one.level, _pairs(one), one.is_total)
+        for one in session.scalars(select(Series).where(of_measures))
     }
-    numbers = [row for row in rows if row.number is not None]
-    cells = [Cell(row.number, row.period, *places[row.series_id]) for row in numbers]
-    return {(numbers[index].series_id, numbers[index].period) for index in cells_to_hide(cells)}
+    wanted = select(Value.series_id, Value.period, Value.number, Series.measure_id)
+    wanted = wanted.join(Series, Series.id == Value.series_id).where(of_measures, is_current())
+    rows = session.execute(wanted.where(Value.number.is_not(None)).order_by(Value.series_id, Value.period)).all()
+    cells = [Cell(row.number, row.period, *places[row.series_id], row.measure_id) for row in rows]
+    return [(row.series_id, row.period) for row in rows], cells
+
+
+def _revealing_releases(session: Session, hidden: Mapping[int, Collection[tuple[int, str]]]) -> list[str]:
+    """Return the titles of the public releases that show a number which should be hidden."""
+    titles = []
+    for measure_id, keys in sorted(hidden.items()):
+        if release := find_release(session, measure_id):
+            shown = (one for one in released_values(session, release) if one.number is not None)
+            if {(one.series.series_id, one.period) for one in shown}.intersection(keys):
+                titles.append(release.title)
+    return titles
 
 
 def _pairs(series: Series) -> frozenset[tuple[str, str]]:
@@ -176,7 +250,7 @@ def _copies(session: Session, measure: Measure, series: Iterable[Series], labels
     copies, mask, name_of = {}, cache(labels.mask), cache(lambda code: _area_name(session, code))
     for position, one in enumerate(sorted(series, key=order)):
         area = mask(one.place) or name_of(one.area)
-        dimensions = {name: mask(value) for name, value in one.dimensions.items()}
+        dimensions = {mask(name): mask(value) for name, value in one.dimensions.items()}
         copies[one.id] = ReleasedSeries(
             series_id=one.id,
             position=position,

@@ -9,7 +9,7 @@ from typing import Final, NamedTuple
 from sqlalchemy import ColumnElement, Numeric, case, exists, func, select
 from sqlalchemy.orm import InstrumentedAttribute, Session
 
-from workflows.data.models import Measure
+from workflows.data.models import Measure, Series, Value, is_current
 from workflows.data.releases.description import Source
 from workflows.data.releases.models import Release, ReleasedSeries, ReleasedValue
 
@@ -54,6 +54,16 @@ def outdated_measures(session: Session, catalogue: str) -> Sequence[Measure]:
     """Return the public measures that have changed since their release, the latest change first. For staff only."""
     wanted = select(Measure).join(Release).where(*_listed(catalogue, ""), Measure.updated_at > Release.recorded_at)
     return session.scalars(wanted.order_by(Measure.updated_at.desc(), Measure.id).limit(_BATCH)).all()
+
+
+def releases_showing(session: Session, batch_ids: Sequence[int]) -> Sequence[Release]:
+    """Return the public releases that contain a number from one of these batches. For staff only."""
+    public = ReleasedValue
+    same = (Value.series_id == public.series_id) & (Value.period == public.period) & (Value.number == public.number)
+    showing = select(public.release_id).join(Value, same).where(Value.batch_id.in_(batch_ids), is_current())
+    wanted = select(Release).where(_IS_PUBLIC, showing.where(public.release_id == Release.id).exists())
+    measures = select(Series.measure_id).join(Value, Value.series_id == Series.id).where(Value.batch_id.in_(batch_ids))
+    return session.scalars(wanted.where(Release.measure_id.in_(measures)).order_by(Release.measure_id)).all()
 
 
 def count_series(session: Session, release: Release, words: str = "") -> int:

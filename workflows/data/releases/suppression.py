@@ -1,17 +1,43 @@
-"""Chooses the values to hide so that no small count is shown, or follows from one total minus its other parts."""
+"""Protects the people in a table. It recognises rows about individuals, and chooses the values to hide.
+
+No small count is shown, or follows from one total minus its other parts, or from a rate in the same row.
+"""
 
 from __future__ import annotations
 
-from collections import defaultdict, deque
-from collections.abc import Hashable, Iterator, Sequence
+import re
+from collections import Counter, defaultdict, deque
+from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping, Sequence
 from decimal import Decimal
 from functools import lru_cache
+from itertools import combinations, permutations
 from typing import Final, NamedTuple
 
+from workflows.core.personal_data.masking import NO_NAME, NO_NUMBER, PUBLIC_VENUE
+from workflows.core.personal_data.patterns import NAME, NO_PERSON
 from workflows.data.periods import containing, first_day, last_day
+from workflows.imports.readers.values.name_titles import split_title
 
 THRESHOLD: Final = 5
 HIDDEN: Final = "hidden"
+_SAMPLE_ROWS: Final = 24  # in which sums of columns are sought
+_FEW_COLUMNS: Final = 10  # up to this number, every combination of columns is tried
+_STRIDES: Final = (1, 2, 3, 4)  # as in male, female, total, male, female, total
+_RATE_BASES: Final = (100, 1_000, 10_000, 100_000)
+_IDENTIFYING_HEADING: Final = re.compile(
+    r"ชื่อ\W*(?:และ)?สกุล|นามสกุล|เลข(?:ที่)?(?:บัตร|ประจำตัว(?!ผู้เสียภาษี))|^รายชื่อผู้(?!ประกอบ)|^HN$"
+    r"|(?:full|first|last|sur)[ _]?name|(?:citizen|national)[ _]?id",
+    re.IGNORECASE,
+)
+_PERSON_HEADING: Final = re.compile(
+    r"(?:ราย)?ชื่อ|name|(?:(?:ราย)?ชื่อ)?(?:ผู้|เกษตรกร|นักเรียน|สมาชิก|เจ้าของ|หัวหน้าครัวเรือน).*", re.IGNORECASE
+)
+_GROUP_WORDS: Final = re.compile(
+    rf"{NO_PERSON.pattern}|ผู้|อายุ|วัย|ระดับ|ประเภท|ทั้งหมด|รวม|เพศ|อื่น|ชำนาญ|ปฏิบัติ|ทั่วไป|พิการ|โรค|ตำบล|บ้าน|ราย(?:ใหม่|เก่า|ย่อย)"
+)
+_FULL_NAME: Final = re.compile(r"[ก-๎]{2,20} +(?:ณ )?[ก-๎]{2,30}|[A-Z][a-z]+ [A-Z][a-z]+")
+_ROW_NUMBER: Final = re.compile(r"^\d+[.)]? *")
+_REMARK: Final = re.compile(r" *(?:[(\[,\d]|หมู่|บ้านเลขที่|โทร).*")
 
 
 class Cell(NamedTuple):
@@ -25,14 +51,52 @@ class Cell(NamedTuple):
     level: str = ""
     dimensions: frozenset[tuple[str, str]] = frozenset()
     is_total: bool = False
+    column: int = 0  # the measure, if the table has several
+
+    @property
+    def row(self) -> Hashable:
+        """What the cell shares with the cells beside it in other columns."""
+        return self.area, self.dimensions, self.kind, self.period
 
 
-def cells_to_hide(cells: Sequence[Cell]) -> set[int]:
+def are_individuals(heading: str, labels: Collection[str]) -> bool:
+    """Tell whether the distinct labels under a heading stand for single people."""
+    labels = [_ROW_NUMBER.sub("", one.strip()) or one for one in labels if one.strip()]
+    if not labels:
+        return False
+    if _IDENTIFYING_HEADING.search(heading) or any(map(_is_person, labels)):
+        return True
+    # A first name with a title can also be a village, and two words can be anything, so most labels must agree.
+    is_about_people = _PERSON_HEADING.fullmatch(heading.strip()) is not None
+    likely = sum(_begins_with_name(one) or (is_about_people and _is_full_name(one)) for one in labels)
+    return 2 * likely > len(labels) and (is_about_people or likely > 1)
+
+
+def _is_person(label: str) -> bool:
+    if label in {NO_NAME, NO_NUMBER}:
+        return True
+    title, name = split_title(label)
+    if title in {"นาย", "นาง", None}:  # these also begin words such as นายจ้าง, which the detector knows
+        return _begins_with_name(label) and _is_full_name(name)
+    return _is_full_name(name)
+
+
+def _begins_with_name(label: str) -> bool:
+    return PUBLIC_VENUE.pieces(label)[0][1] == NAME
+
+
+def _is_full_name(text: str) -> bool:
+    name = _REMARK.sub("", text)
+    return _FULL_NAME.fullmatch(name) is not None and not any(map(_GROUP_WORDS.match, name.split()))
+
+
+def cells_to_hide(cells: Sequence[Cell], protected_columns: Collection[int] = (0,)) -> set[int]:
     """Return the indexes of the counts above zero and below the threshold, and of the cells that protect them."""
-    hidden = {index for index, cell in enumerate(cells) if 0 < cell.number < THRESHOLD}
+    small = (index for index, cell in enumerate(cells) if 0 < cell.number < THRESHOLD)
+    hidden = {index for index in small if cells[index].column in protected_columns}
     if not hidden:
         return hidden
-    groups = _groups(cells)
+    groups = _groups(cells) + [(members, False) for members in _sums_across_columns(cells)]
     groups_of = defaultdict(list)
     for number, (members, _is_line) in enumerate(groups):
         for index in members:
@@ -47,6 +111,71 @@ def cells_to_hide(cells: Sequence[Cell]) -> set[int]:
                 hidden.update(more)
                 waiting.extend(more)
     return hidden
+
+
+def revealing_rates(rates: Sequence[Cell], counts: Sequence[Cell], hidden: Collection[int]) -> set[int]:
+    """Return the indexes of the rates that are calculated from a hidden count and another count of their row."""
+    rows, found = _rows(counts), set()
+    for index, rate in enumerate(rates):
+        pairs = permutations(rows.get(rate.row, {}).values(), 2)
+        secret = ((counts[part], counts[whole]) for part, whole in pairs if part in hidden or whole in hidden)
+        if any(_is_rate(rate.number, part.number, whole.number) for part, whole in secret):
+            found.add(index)
+    return found
+
+
+def _is_rate(rate: Decimal, part: Decimal, whole: Decimal) -> bool:
+    if not (part and whole):
+        return False
+    last_digit = Decimal(1).scaleb(max(-6, min(0, int(rate.as_tuple().exponent))))
+    return any(abs(base * part / whole - rate) < last_digit for base in _RATE_BASES)
+
+
+def _rows(cells: Sequence[Cell]) -> dict[Hashable, dict[int, int]]:
+    """Return the index of each cell by row and column."""
+    rows: dict[Hashable, dict[int, int]] = {}
+    for index, cell in enumerate(cells):
+        rows.setdefault(cell.row, {})[cell.column] = index
+    return rows
+
+
+def _sums_across_columns(cells: Sequence[Cell]) -> Iterator[list[int]]:
+    """Yield the cells of each row that are a total and its parts. A workbook's tables have different columns."""
+    tables = defaultdict(list)
+    for row in _rows(cells).values():
+        if len(row) > 1:
+            tables[frozenset(row)].append(row)
+    for rows in tables.values():
+        sample = rows[:: len(rows) // _SAMPLE_ROWS + 1]
+        numbers = [{column: cells[index].number for column, index in row.items()} for row in sample]
+        for columns in _adding_columns(numbers):
+            yield from ([row[column] for column in columns] for row in rows)
+
+
+def _adding_columns(rows: Sequence[Mapping[int, Decimal]]) -> list[tuple[int, ...]]:
+    """Return each total with its parts. Headings do not say which these are, so half of the rows must add up."""
+    candidates = list(_possible_parts(sorted(rows[0])))
+    matches: Counter[tuple[int, ...]] = Counter()
+    for row in rows:
+        columns_with = defaultdict(list)
+        for column, number in row.items():
+            columns_with[number].append(column)
+        for parts in candidates:
+            totals = columns_with.get(sum((row[one] for one in parts), Decimal(0)), ())
+            matches.update((total, *parts) for total in totals if total not in parts)
+    return sorted(columns for columns, count in matches.items() if 2 * count >= len(rows))
+
+
+def _possible_parts(columns: Sequence[int]) -> Iterable[tuple[int, ...]]:
+    if len(columns) <= _FEW_COLUMNS:
+        return [parts for size in range(2, len(columns)) for parts in combinations(columns, size)]
+    runs = (
+        tuple(columns[first : last + 1 : stride])
+        for stride in _STRIDES
+        for first in range(len(columns))
+        for last in range(first + stride, len(columns), stride)
+    )
+    return {*combinations(columns, 2), *runs}
 
 
 def _complement(cells: Sequence[Cell], members: list[int], hidden: set[int], *, is_line: bool) -> list[int]:
@@ -64,11 +193,12 @@ def _complement(cells: Sequence[Cell], members: list[int], hidden: set[int], *, 
 
 def _groups(cells: Sequence[Cell]) -> list[tuple[list[int], bool]]:
     """Return the sets of parts with their total, and whether each runs along a single dimension."""
-    at = {(cell.area, cell.dimensions, cell.kind, cell.period): index for index, cell in enumerate(cells)}
+    at = {(cell.column, cell.row): index for index, cell in enumerate(cells)}
     kinds = tuple(sorted({cell.kind for cell in cells}))
     groups: dict[Hashable, tuple[list[int], bool]] = {}
     for index, cell in enumerate(cells):
-        for axis, detail, total in _sums(cell, kinds):
+        for axis, detail, row in _sums(cell, kinds):
+            total = cell.column, row
             # The total of a dimension or of the nearest area is often published elsewhere.
             if total in at or axis in {"dimension", "table", "nearest"}:
                 start = [at[total]] if total in at else []

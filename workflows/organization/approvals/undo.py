@@ -59,6 +59,10 @@ class UndoImport(ChangeCommand[None]):
     def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
         """Restore what the import changed, and write that to the target's history."""
 
+    def with_withdrawal(self, _uow: UnitOfWork, /) -> UndoImport | None:
+        """Return the command that also withdraws the public data from this import, or None if nothing is public."""
+        return None
+
     def target_key(self, _session: Session, stored: StoredImport, /) -> str:
         """Return the key of what the file was imported into, as an operator names it."""
         return stored.scope

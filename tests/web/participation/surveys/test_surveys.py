@@ -11,6 +11,7 @@ from tests.support.participation.stakeholders import fill_register
 from tests.support.participation.surveys import results_of, submit
 from web.administration.privacy.retention import sweep
 from web.core.composition import EXTENSION
+from workflows.imports.codec import dump
 from workflows.participation.surveys.models import Reply, Survey, WrittenAnswer
 from workflows.participation.surveys.questions import Question, QuestionKind
 from workflows.participation.surveys.results import Tally
@@ -50,6 +51,23 @@ def test_a_reply_counts_once_and_its_text_is_masked_and_expires(office, citizen)
     office.clock.advance(days=5 * 366)
     sweep(office.engine, office.settings, office.store)
     assert (office.rows(WrittenAnswer), results_of(office).replies) == ([], 1)
+
+
+@pytest.mark.parametrize(
+    ("options", "shown"),
+    [
+        (("ถนน", "ฝาย โทร 080-000-0123"), ["ถนน", "ฝาย โทร [ไม่แสดงหมายเลข]"]),
+        (("นายสมมติ ทดลองดี", "นางทดสอบ นามแฝง"), ["นายสมมติ ทดลองดี", "นางทดสอบ นามแฝง"]),
+    ],
+)
+def test_options_are_masked_unless_they_would_look_the_same(office, citizen, options, shown):
+    with office.engine.unit_of_work() as uow:
+        survey = uow.session.get(Survey, 1)
+        survey.questionnaire = dump([Question(key=1, kind=QuestionKind.MULTIPLE, text="เลือกข้อใด", options=options)])
+    page = html.fromstring(citizen.get(PUBLIC).text)
+    assert page.xpath("//input[@name='q1']/@value") == shown
+    assert [one.text_content().strip() for one in page.xpath("//label[input[@name='q1']]")] == shown
+    assert citizen.post(PUBLIC, data=filled_form(citizen) | {"q1": shown[1]}).status_code == 303
 
 
 def test_closing_leaves_time_to_finish_a_form(office, planner, citizen):

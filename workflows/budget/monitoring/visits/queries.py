@@ -10,6 +10,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.budget.monitoring.visits.models import Photo, Visit
+from workflows.core.personal_data.masking import PUBLIC_ANSWER
 
 
 class PublicPhoto(NamedTuple):
@@ -37,14 +38,18 @@ def approved_photos(session: Session, project_ids: Collection[int]) -> dict[int,
     """Return the approved photographs by project id, those of the newest visit first."""
     found: dict[int, list[PublicPhoto]] = {}
     for row in session.execute(_APPROVED.where(Visit.project_id.in_(project_ids))):
-        found.setdefault(row.project_id, []).append(PublicPhoto(*row))
+        found.setdefault(row.project_id, []).append(_masked(PublicPhoto(*row)))
     return found
 
 
 def approved_photo(session: Session, photo_id: int) -> PublicPhoto | None:
     """Return a photograph for as long as it is approved."""
     row = session.execute(_APPROVED.where(Photo.id == photo_id)).first() if 0 < photo_id < 2**63 else None
-    return PublicPhoto(*row) if row else None
+    return _masked(PublicPhoto(*row)) if row else None
+
+
+def _masked(photo: PublicPhoto) -> PublicPhoto:
+    return photo._replace(caption=PUBLIC_ANSWER.mask(photo.caption))
 
 
 def unused_by_visits(session: Session, hashes: Collection[str]) -> set[str]:

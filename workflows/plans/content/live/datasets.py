@@ -13,7 +13,7 @@ from sqlalchemy.orm import Session
 from workflows.data.errors import InvalidField
 from workflows.data.models import Measure
 from workflows.data.releases.description import Description
-from workflows.data.releases.errors import NothingToRelease, ReleaseTooLarge
+from workflows.data.releases.errors import NothingToRelease, ReleaseTooLarge, RowsAreIndividuals
 from workflows.data.releases.models import Release, ReleasedSeries
 from workflows.data.releases.preview import MOST_VALUES, default_terms, preview_release
 from workflows.data.releases.queries import PublicValue, list_series, released_values
@@ -80,7 +80,7 @@ def current_dataset(session: Session, cited: Cited) -> Dataset | None:
         for provisional in dict.fromkeys((terms.provisional, True)):
             try:
                 preview = preview_release(session, cited.measure, replace(terms, provisional=provisional))
-            except (InvalidField, NothingToRelease, ReleaseTooLarge):
+            except (InvalidField, NothingToRelease, ReleaseTooLarge, RowsAreIndividuals):
                 continue
             return _in_memory(preview.description, preview.values)
     return released_dataset(session, cited.release) if cited.release else None

@@ -1,0 +1,98 @@
+"""Open data has no rows about individuals, and no column reveals a count that another column hides."""
+
+import csv
+import io
+
+import pytest
+
+from tests.support.plans.data_requests import found
+from tests.support.product import Product
+from tests.web.data.test_data_import import imported
+from tests.web.data.test_open_data import EMAIL, fetch, fields_of, release
+from tests.web.plans.test_plan_pages import PLANNER
+from workflows.data.releases.errors import RowsAreIndividuals
+from workflows.data.releases.suppression import are_individuals
+
+PATIENTS = "ปี,ผู้ป่วยทั้งหมด (คน),ผู้ป่วยชาย (คน),ผู้ป่วยหญิง (คน)\n2566,43,40,3\n2567,52,45,7\n"
+WITH_OTHERS = (
+    "ปี,ผู้ป่วยทั้งหมด (คน),ผู้ป่วยชาย (คน),ผู้ป่วยหญิง (คน),ประชากร (คน),สัดส่วนผู้ป่วยหญิง (ร้อยละ)\n"
+    "2566,43,40,3,900,6.98\n2567,52,45,7,910,13.46\n"
+)
+
+
+@pytest.fixture
+def product(database_url, tmp_path):
+    product = Product(database_url, tmp_path)
+    yield product
+    product.close()
+
+
+def previewed(owner, measure_id):
+    url = f"/data/measures/{measure_id}/release"
+    return owner.post(url, fields_of(owner.get(url)) | {"v:contact_email": EMAIL, "v:default_source": "สำนักงานสมมติ"})
+
+
+def public_numbers(product, measure_id):
+    text = fetch(product, f"/p/data/{measure_id}.csv").data.decode("utf-8-sig")
+    return [row["value"] for row in csv.DictReader(io.StringIO(text))]
+
+
+@pytest.mark.parametrize(
+    ("heading", "labels", "expected"),
+    [
+        ("ผู้รับ", ["นายสมมติ ทดลองดี"], True),
+        ("", ["1. น.ส.ทดสอบ นามแฝง (หมู่ 3)", "รวม"], True),
+        ("", ["เด็กหญิงทดสอบ นามแฝง"], True),
+        ("", ["นายสมมติ", "นางทดสอบ"], True),
+        ("ผู้รับ", ["สมมติ ทดลองดี", "ทดสอบ นามแฝง"], True),
+        ("ชื่อ-สกุล", ["สมมติ"], True),
+        ("กลุ่ม", ["เด็กชายวัยเรียน", "เด็กหญิง อายุ 0-5 ปี", "นายจ้าง", "นายจ้าง ภาคเอกชน"], False),
+        ("ตำแหน่ง", ["นายแพทย์ชำนาญการ พิเศษ", "เภสัชกร", "นายช่าง โยธา"], False),
+        ("ผู้รับ", ["ผู้สูงอายุ ติดเตียง", "คนพิการ"], False),
+        ("", ["นางแล", "แม่ข้าวต้ม", "นางรอง บุรีรัมย์"], False),
+        ("ชื่อพืช", ["ข้าวเจ้า นาปี", "ข้าวเหนียว นาปรัง"], False),
+    ],
+)
+def test_people_are_told_from_groups_and_places(heading, labels, expected):
+    assert are_individuals(heading, labels) is expected
+
+
+def test_a_table_of_named_people_is_refused(product):
+    planner = product.browser(PLANNER)
+    imported(planner, "ปี,ผู้รับ,เงินช่วยเหลือ (บาท)\n2567,นายสมมติ ทดลองดี,12000\n2567,นางสาวทดสอบ นามแฝง,9000\n")
+    refused = previewed(planner, 1)
+    assert (refused.status_code, "รายบุคคล" in refused.text) == (422, True)
+    with pytest.raises(RowsAreIndividuals):
+        release(product)
+
+
+@pytest.mark.parametrize("order", [(1, 2, 3, 4, 5), (5, 4, 3, 2, 1)])
+def test_a_hidden_count_does_not_follow_from_other_columns(product, order):
+    imported(product.browser(PLANNER), WITH_OTHERS)
+    for measure_id in order:
+        release(product, measure_id)
+    numbers = [public_numbers(product, measure_id) for measure_id in sorted(order)]
+    assert numbers == [["43", "52"], ["", "45"], ["", "7"], ["900", "910"], ["", "13.46"]]
+
+
+def test_the_preview_names_a_public_column_that_reveals_a_count(product):
+    planner = product.browser(PLANNER)
+    imported(planner, PATIENTS)
+    release(product, 2, hide_small=False)
+    (warning,) = found(previewed(planner, 3), "//*[@data-revealed]")
+    assert "ผู้ป่วยชาย" in warning
+    release(product, 3)
+    release(product, 2, hide_small=False)
+    assert public_numbers(product, 2) == ["", "45"]
+
+
+def test_an_undo_can_withdraw_what_the_import_made_public(product):
+    planner = product.browser(PLANNER)
+    imported(planner, "ปี,ผลผลิตข้าว (ตัน)\n2566,100\n2567,110\n")
+    url = imported(planner, PATIENTS)
+    release(product, 1)
+    assert not found(planner.get(f"{url}/undo"), "//button[@name='withdraw']")
+    release(product, 2)
+    assert found(planner.get(f"{url}/undo"), "//button[@name='withdraw']")
+    assert [planner.post(f"{url}/undo", {"withdraw": "1"}).status_code for _click in range(2)] == [303, 303]
+    assert [fetch(product, f"/p/data/{one}.csv").status_code for one in (1, 2)] == [200, 404]

@@ -1,0 +1,159 @@
+"""Personal data that is typed into any text field does not reach the public site."""
+
+import io
+import json
+import re
+from collections import Counter, deque
+from contextlib import closing
+from urllib.parse import parse_qs, urljoin, urlsplit
+from zipfile import ZipFile
+
+import pytest
+from flask import Response
+from lxml import html
+
+from engine import Base, Cache
+from tests.support.files.pdf_text import bare, bare_text_of
+from tests.support.participation.opinions import grouped, open_hearing, publish_draft, said, write_draft
+from tests.support.plans.drafting import LAMPANG
+from tests.support.plans.writing import added
+from tests.support.product import Product
+from tests.support.simulation.demo import demo_app
+from web.public import gate
+from workflows.core.richtext.blocks import Block, Run
+from workflows.plans.content import public_editions
+from workflows.plans.content.objects.kinds import Project, Section
+from workflows.plans.content.storage.sealing import sealed_bytes
+
+NAME, PHONE, ID_NUMBER = "สมมติ ทดลองดี", "080-000-0123", "0-0000-00000-00-1"
+PLANTED = f" ของนาย{NAME} โทร {PHONE} เลขบัตร {ID_NUMBER}"
+SECRETS = ("ทดลองดี", bare("ทดลองดี"), PHONE, ID_NUMBER)
+THAI = re.compile("[ก-ฮ]")
+DECLARED_COLUMNS = {"public_text", "for_whom", "joining", "assistance", "other_ways"}
+NOT_CRAWLED = gate.STORED_FILES | {"public.receipt", "public.invitation", "public.invited_survey"}
+PAGES_OF_A_KIND = 4
+ROUND = "/p/TH-52/FY2571-NEW/1"
+DRAFT = f"{ROUND}/draft"
+REPORT_ENDPOINTS = {"public.hearing", "public.report", "public.report_file", "public.answer"}  # not in the demo
+
+
+def planted(value):
+    """Add the personal data to each Thai text. Codes and identifiers are never Thai."""
+    if isinstance(value, dict):
+        return {key: planted(item) for key, item in value.items()}
+    if isinstance(value, list):
+        return [planted(item) for item in value]
+    return value + PLANTED if isinstance(value, str) and THAI.search(value) else value
+
+
+def planted_cell(cell):
+    if not isinstance(cell, str):
+        return cell
+    try:
+        value = json.loads(cell) if cell.startswith(("{", "[")) else None
+    except ValueError:
+        value = None
+    if value is None:
+        return planted(cell)
+    return cell if planted(value) == value else json.dumps(planted(value), ensure_ascii=False)
+
+
+def plant_everywhere(engine):
+    """Change every text column, including the released copies, so that only the gate protects the output."""
+    with engine.unit_of_work() as uow:
+        database = uow.session.connection().connection.driver_connection
+        database.create_function("planted", 1, planted_cell)
+        objects = database.execute("SELECT type, name FROM sqlite_master").fetchall()
+        for name in (name for kind, name in objects if kind == "trigger"):
+            database.execute(f'DROP TRIGGER "{name}"')
+        for table in (name for _kind, name in objects if name in Base.metadata.tables and name != "content_file"):
+            columns = {row[1] for row in database.execute(f'PRAGMA table_info("{table}")')} - DECLARED_COLUMNS
+            changes = ", ".join(f'"{one}" = planted("{one}")' for one in columns)
+            database.execute(f'UPDATE OR IGNORE "{table}" SET {changes}')
+
+
+def planted_edition(session, sha256):
+    """Read a sealed edition with planted texts. Changing the stored one would break its seal."""
+    return planted_cell(sealed_bytes(session, sha256).decode()).encode()
+
+
+def text_of(answer):
+    if answer.mimetype == "application/pdf":
+        return bare_text_of(answer.data)
+    if "spreadsheet" in answer.mimetype:
+        with ZipFile(io.BytesIO(answer.data)) as workbook:
+            return "".join(workbook.read(name).decode() for name in workbook.namelist())
+    return answer.data.decode(errors="ignore")
+
+
+def crawl(app, *addresses):
+    """Yield the endpoint, address and text of some pages and files of each kind."""
+    client, routes = app.test_client(), app.url_map.bind("")
+    waiting, kinds = deque(addresses), Counter()
+    known = set(waiting)
+    while waiting:
+        url = urlsplit(address := waiting.popleft())
+        endpoint = routes.match(url.path)[0]
+        kind = (endpoint, url.path.partition(".")[2], *parse_qs(url.query))
+        kinds[kind] += 1
+        if endpoint in NOT_CRAWLED or kinds[kind] > (1 if "pdf" in kind else PAGES_OF_A_KIND):
+            continue
+        answer = client.get(address, buffered=True)
+        assert answer.status_code == 200, address
+        yield endpoint, address, text_of(answer)
+        if answer.mimetype == "text/html":
+            links = (urljoin(address, one).partition("#")[0] for one in html.fromstring(answer.text).xpath("//a/@href"))
+            new = [one for one in dict.fromkeys(links) if one.startswith("/p/") and one not in known]
+            known.update(new)
+            waiting.extend(new)
+
+
+def leaks(output):
+    return [address for _endpoint, address, text in output if any(one in text for one in SECRETS)]
+
+
+def test_no_text_field_of_the_demo_leaks(tmp_path_factory, monkeypatch):
+    monkeypatch.setattr(public_editions, "sealed_bytes", planted_edition)
+    monkeypatch.setattr(public_editions, "_contents", Cache(100))
+    with demo_app(tmp_path_factory) as app:
+        plant_everywhere(app.extensions["saanphaen"].engine)
+        output = list(crawl(app, "/p/TH-52", "/p/", "/p/data/catalog.rdf"))
+        endpoints = {one.endpoint for one in app.url_map.iter_rules() if "GET" in one.methods}
+    assert leaks(output) == []
+    public = {one for one in endpoints if one.startswith("public.")}
+    assert public - NOT_CRAWLED - {endpoint for endpoint, _address, _text in output} <= REPORT_ENDPOINTS
+    with_masks = {endpoint for endpoint, _address, text in output if "[ไม่แสดงชื่อ]" in text}
+    assert with_masks >= {"public.delivery_project", "public.dataset_csv", "public.survey", "public.draft"}
+
+
+def test_no_text_field_of_a_published_report_leaks(sqlite_url, tmp_path, monkeypatch):
+    monkeypatch.setattr("web.participation.opinions.report_files.PATIENCE", 120)
+    with closing(open_hearing(sqlite_url, tmp_path)) as product:
+        grouped(product, "ถนน", said(product, "ขอถนน"), "declined")
+        product.act(LAMPANG, "hold_meeting", {"held_on": product.day(), "summary": "สรุป"})
+        product.act(LAMPANG, "answer")
+        product.act(LAMPANG, "publish_answers", {}, "publish")
+        plant_everywhere(product.engine)
+        output = list(crawl(product.app, ROUND))
+    assert leaks(output) == []
+    assert {endpoint for endpoint, _address, _text in output} >= REPORT_ENDPOINTS
+
+
+def test_a_sealed_draft_is_masked_across_formatting_and_in_searches(sqlite_url, tmp_path):
+    with closing(Product(sqlite_url, tmp_path)) as product:
+        write_draft(product)
+        runs = (Run(text="ติดต่อ 080-"), Run(text="000", bold=True), Run(text="-0123"))
+        section = added(product, Section(name="ผู้ประสานงาน", blocks=(Block(id="a", runs=runs),)))
+        project = added(product, Project(name=f"โครงการสวน{PLANTED}", reason=f"น้ำท่วมแปลง{PLANTED}"))
+        publish_draft(product)
+        client = product.app.test_client()
+
+        def shown(**query):
+            return html.fromstring(client.get(DRAFT, query_string=query).text).text_content()
+
+        assert "ติดต่อ [ไม่แสดงหมายเลข]" in shown(about=section)
+        assert "น้ำท่วมแปลง ของ[ไม่แสดงชื่อ] โทร [ไม่แสดงหมายเลข] เลขบัตร [ไม่แสดงหมายเลข]" in shown(about=project)
+        assert ["โครงการสวน" in shown(q=words) for words in ("น้ำท่วมแปลง", PHONE)] == [True, False]
+
+        with product.app.test_request_context(DRAFT), pytest.raises(RuntimeError, match="masked"):
+            gate.pass_gate(Response(PHONE, mimetype="text/csv"))

@@ -1,0 +1,124 @@
+"""The gate that every response of the public site passes. It masks personal data unless an exception is declared.
+
+Pages and XML are masked as they leave, so a new template or field is protected without any code of its own. A view that
+writes a file passes its records through `masked` first. Stored documents and pictures are never altered.
+"""
+
+from __future__ import annotations
+
+import html
+import re
+from collections.abc import Iterator, Mapping
+from dataclasses import fields, is_dataclass, replace
+from functools import lru_cache
+from http import HTTPStatus
+from typing import Any, Final, TypeVar, cast
+
+from flask import Response, g, request
+
+from workflows.core.personal_data.masking import PUBLIC_OUTPUT
+
+PUBLIC_ON_PURPOSE: Final = {
+    "dataset_contact": "The office publishes its email address with its data.",
+    "forum_notes": "The office tells citizens how to reach it about a meeting.",
+    "released_opinion": "A moderator has read and released exactly this wording.",
+    "own_words": "The sender reads what they sent, on a page that is not shared.",
+    "survey_options": "A respondent could not tell these options apart if they were masked.",
+}
+"""The fields whose personal data stays, each with its reason."""
+PRIVATE_PAGES: Final = frozenset({"public.invitation", "public.answer_invitation"})
+"""Pages behind a personal link, which name the invitee and the meeting's coordinator."""
+STORED_FILES: Final = frozenset({"public.book", "public.image", "public.delivery_photo"})
+"""Uploads, which a person checks before they are published."""
+
+_MARKUP_TYPES: Final = frozenset({"text/html", "application/rdf+xml"})
+_LONGEST_CACHED: Final = 2_000
+_INLINE_TAG: Final = re.compile(r"(</?(?:strong|em|b|i|u|sub|sup|mark|wbr)>)")
+# A text area holds the visitor's own words. Formatting does not end a text, because it can divide a number.
+_BOUNDARY: Final = re.compile(
+    rf"(<textarea\b.*?</textarea>|<style\b.*?</style>|(?!{_INLINE_TAG.pattern[1:-1]})<[^>]*>)", re.DOTALL
+)
+_TEXT_ATTRIBUTE: Final = re.compile(
+    r'(\s(?:alt|title|content|placeholder|aria-label|data-(?!challenge)[\w-]+)="|\shref="(?:mailto|tel):)([^"]+)'
+)
+_Record = TypeVar("_Record")
+
+
+def public_on_purpose(text: str, field: str) -> str:
+    """Let the personal data in a text stay in this response. `field` is a key of `PUBLIC_ON_PURPOSE`."""
+    if field not in PUBLIC_ON_PURPOSE:
+        raise LookupError(f"Expected a field of PUBLIC_ON_PURPOSE, but got {field!r}.")
+    g.public_pieces = _allowed() | {piece for piece, kind in PUBLIC_OUTPUT.pieces(text) if kind}
+    return text
+
+
+def masked(record: _Record) -> _Record:
+    """Return a text or a nested record without personal data. A view calls this on all that it writes to a file."""
+    g.has_masked_records = True
+    return cast("_Record", _masked_value(record))
+
+
+def pass_gate(response: Response) -> Response:
+    """Mask a page once, and refuse a file whose records were not masked."""
+    if g.get("gated_response") is response or request.endpoint in PRIVATE_PAGES:
+        return response
+    g.gated_response = response
+    if response.mimetype in _MARKUP_TYPES and not response.direct_passthrough:
+        response.set_data(_masked_markup(response.get_data(as_text=True)))
+    elif response.status_code == HTTPStatus.OK and not (request.endpoint in STORED_FILES or "has_masked_records" in g):
+        raise RuntimeError(f"Expected {request.endpoint} to pass its records through `masked`.")
+    return response
+
+
+def _allowed() -> frozenset[str]:
+    return cast("frozenset[str]", g.get("public_pieces", frozenset()))
+
+
+def _masked_value(value: Any) -> Any:
+    if isinstance(value, str):
+        return _masked_text(value, _allowed())
+    if isinstance(value, Mapping):
+        return {_masked_value(key): _masked_value(item) for key, item in value.items()}
+    if isinstance(value, list | tuple):
+        return getattr(value, "_make", type(value))(map(_masked_value, value))
+    if is_dataclass(value) and not isinstance(value, type):
+        return replace(
+            value, **{one.name: _masked_value(getattr(value, one.name)) for one in fields(value) if one.init}
+        )
+    return value
+
+
+def _masked_text(text: str, allowed: frozenset[str]) -> str:
+    mask = _cached_mask if len(text) <= _LONGEST_CACHED else PUBLIC_OUTPUT.mask
+    result = mask(text)
+    if result != text and allowed:
+        result = PUBLIC_OUTPUT.mask(text, keep=allowed)
+    return text if result == text else result  # A string enum keeps its type.
+
+
+@lru_cache(maxsize=8_192)
+def _cached_mask(text: str) -> str:
+    return PUBLIC_OUTPUT.mask(text)
+
+
+def _masked_markup(markup: str) -> str:
+    allowed = _allowed()
+
+    def mask(escaped: str) -> str:
+        text = html.unescape(escaped)
+        result = _masked_text(text, allowed)
+        return escaped if result == text else html.escape(result)
+
+    def parts() -> Iterator[str]:
+        for index, part in enumerate(_BOUNDARY.split(markup)):
+            if index % 2:
+                yield _TEXT_ATTRIBUTE.sub(lambda found: found[1] + mask(found[2]), part)
+            elif not part.strip():
+                yield part
+            else:
+                pieces = _INLINE_TAG.split(part)
+                whole = "".join(pieces[::2])
+                result = mask(whole)
+                yield part if result == whole else result + "".join(pieces[1::2])
+
+    return "".join(parts())
