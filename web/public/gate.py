@@ -8,14 +8,17 @@ from __future__ import annotations
 
 import html
 import re
+from collections import deque
 from collections.abc import Iterator, Mapping
 from dataclasses import fields, is_dataclass, replace
 from functools import lru_cache
 from http import HTTPStatus
+from itertools import accumulate
 from typing import Any, Final, TypeVar, cast
 
 from flask import Response, g, request
 
+from engine import mended
 from workflows.core.personal_data.masking import PUBLIC_OUTPUT
 
 PUBLIC_ON_PURPOSE: Final = {
@@ -116,9 +119,30 @@ def _masked_markup(markup: str) -> str:
             elif not part.strip():
                 yield part
             else:
-                pieces = _INLINE_TAG.split(part)
-                whole = "".join(pieces[::2])
-                result = mask(whole)
-                yield part if result == whole else result + "".join(pieces[1::2])
+                yield _masked_paragraph(part, allowed)
 
     return "".join(parts())
+
+
+def _masked_paragraph(markup: str, allowed: frozenset[str]) -> str:
+    """Mask a text across its formatting. Each tag keeps its place, or follows the placeholder that covers its place."""
+    parts = _INLINE_TAG.split(markup)
+    texts = [html.unescape(one) for one in parts[::2]]
+    whole = "".join(texts)
+    if _masked_text(whole, allowed) == whole:
+        return markup
+    offsets = (len(mended(before)) for before in accumulate(texts[:-1]))
+    tags = deque(zip(offsets, parts[1::2], strict=True))
+    output: list[str] = []
+    start = 0
+    for piece, shown in PUBLIC_OUTPUT.replacements(whole, keep=allowed):
+        last = start + len(piece) if shown == piece else start
+        written = 0
+        while tags and tags[0][0] <= last:
+            offset, tag = tags.popleft()
+            cut = max(written, offset - start)
+            output += [html.escape(shown[written:cut]), tag]
+            written = cut
+        output.append(html.escape(shown[written:]))
+        start += len(piece)
+    return "".join([*output, *(tag for _offset, tag in tags)])

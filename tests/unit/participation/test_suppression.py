@@ -55,3 +55,28 @@ def test_no_row_or_column_of_a_table_with_margins_has_a_single_hidden_number():
         hidden = [places[index] for index in cells_to_hide(cells)]
         assert not {1, 2, 3, 4} & set(visible(cells))
         assert all(sum(other[axis] == one[axis] for other in hidden) > 1 for one in hidden for axis in (0, 1))
+
+
+def hidden_in(rows):
+    """Return the row and column of each hidden cell of a table whose columns are measures."""
+    places = list(product(range(len(rows)), range(len(rows[0]))))
+    cells = [cell(rows[y][x], group=str(y))._replace(column=x) for y, x in places]
+    return {places[index] for index in cells_to_hide(cells, range(len(rows[0])))}
+
+
+def test_rows_of_zeros_do_not_make_columns_add_up():
+    assert hidden_in([[3, 40, 90], [50, 70, 11], [60, 80, 12], *[[0, 0, 0]] * 3]) == {(0, 0), (1, 0)}
+
+
+@pytest.mark.parametrize("empty_rows", [0, 3, 200])
+def test_a_total_is_recognised_among_rows_of_zeros(empty_rows):
+    rows = [[0, 0, 0, 900], [43, 40, 3, 900], *[[0, 0, 0, 900]] * empty_rows]
+    assert hidden_in(rows) >= {(1, 1), (1, 2)}
+
+
+@pytest.mark.parametrize("share", [0.05, 0.2])
+def test_unrelated_sparse_columns_do_not_affect_each_other(share):
+    chance = random.Random(1)
+    rows = [[chance.randint(1, 60) if chance.random() < share else 0 for _column in range(60)] for _row in range(25)]
+    separately = {(y, x) for x in range(60) for y, _x in hidden_in([[row[x]] for row in rows])}
+    assert hidden_in(rows) == separately

@@ -5,11 +5,12 @@ import json
 import re
 from collections import Counter, deque
 from contextlib import closing
+from pathlib import Path
 from urllib.parse import parse_qs, urljoin, urlsplit
 from zipfile import ZipFile
 
 import pytest
-from flask import Response
+from flask import Flask, Response, render_template_string
 from lxml import html
 
 from engine import Base, Cache
@@ -122,6 +123,7 @@ def test_no_text_field_of_the_demo_leaks(tmp_path_factory, monkeypatch):
     assert leaks(output) == []
     public = {one for one in endpoints if one.startswith("public.")}
     assert public - NOT_CRAWLED - {endpoint for endpoint, _address, _text in output} <= REPORT_ENDPOINTS
+    assert [address for _endpoint, address, text in output if re.search(r"(?:080-000|0-0000)[\d-]*…", text)] == []
     with_masks = {endpoint for endpoint, _address, text in output if "[ไม่แสดงชื่อ]" in text}
     assert with_masks >= {"public.delivery_project", "public.dataset_csv", "public.survey", "public.draft"}
 
@@ -157,3 +159,31 @@ def test_a_sealed_draft_is_masked_across_formatting_and_in_searches(sqlite_url, 
 
         with product.app.test_request_context(DRAFT), pytest.raises(RuntimeError, match="masked"):
             gate.pass_gate(Response(PHONE, mimetype="text/csv"))
+
+
+@pytest.mark.parametrize(
+    ("markup", "expected"),
+    [
+        (
+            "<strong>ผู้รับผิดชอบ</strong> นายสมชาย ใจดี พื้นที่ 5 กม.<sup>2</sup> งบ 10<sup>6</sup>",
+            "<strong>ผู้รับผิดชอบ</strong> [ไม่แสดงชื่อ] พื้นที่ 5 กม.<sup>2</sup> งบ 10<sup>6</sup>",
+        ),
+        ("<b>นายสมชาย ใจดี</b> &lt;ก&gt; <i>ข</i>", "<b>[ไม่แสดงชื่อ]</b> &lt;ก&gt; <i>ข</i>"),
+        ("โทร 080-<b>000</b>-0123 <i>ก</i>", "โทร [ไม่แสดงหมายเลข]<b></b> <i>ก</i>"),
+        ("เเปลง\u200b <b>ก</b> นายสมชาย ใจดี", "แปลง <b>ก</b> [ไม่แสดงชื่อ]"),
+        ("<b>นายสมชาย ใจดี</b> ผู้ว่าราชการจังหวัด", "<b>นายสมชาย ใจดี</b> ผู้ว่าราชการจังหวัด"),
+    ],
+)
+def test_a_masked_paragraph_keeps_its_formatting(markup, expected):
+    with Flask(__name__).test_request_context():
+        assert gate.pass_gate(Response(f"<p>{markup}</p>")).get_data(as_text=True) == f"<p>{expected}</p>"
+
+
+def test_a_shortened_heading_shows_no_part_of_an_id_number():
+    source = (Path(gate.__file__).parents[1] / "templates/public/delivery/project.html").read_text("utf-8")
+    heading = source[source.index("{% set name") : source.index("</h1>")]
+    app = Flask(__name__)
+    app.add_template_filter(gate.masked)
+    with app.test_request_context():
+        name = f"{'ก' * 66} เลขบัตร 1 1017 00203 45 0 {'ข' * 40}"
+        assert "1017" not in render_template_string(heading, project={"name": name})

@@ -34,6 +34,7 @@ class Profile:
     kinds: frozenset[str] = frozenset()
     mistyped: bool = True  # whether 13 plain digits with a wrong check digit count as an ID number
     known_names: re.Pattern[str] | None = None
+    strict: bool = False  # whether doubtful names and LINE IDs stay, as official text requires
 
     def pieces(self, text: str) -> list[tuple[str, str]]:
         """Split a text into pieces, each with the kind of its data or with an empty kind."""
@@ -54,7 +55,11 @@ class Profile:
 
     def mask(self, text: str, *, keep: Collection[str] = ()) -> str:
         """Return a text with a placeholder instead of each piece of personal data, except the pieces in `keep`."""
-        return "".join(piece if piece in keep else _PLACEHOLDERS.get(kind, piece) for piece, kind in self.pieces(text))
+        return "".join(shown for _piece, shown in self.replacements(text, keep=keep))
+
+    def replacements(self, text: str, *, keep: Collection[str] = ()) -> list[tuple[str, str]]:
+        """Split a text into pieces, each with the text that `mask` shows for it."""
+        return [(one, one if one in keep else _PLACEHOLDERS.get(kind, one)) for one, kind in self.pieces(text)]
 
     def mask_all(self, value: Any) -> Any:
         """Mask every text in nested lists and mappings, including the keys."""
@@ -67,7 +72,7 @@ class Profile:
     def _spans(self, seen: str) -> list[tuple[int, int, str]]:
         plain = keyboard_form(seen)
         found = [(start, end, kind.value) for start, end, kind in find_numbers(plain, mistyped=self.mistyped)]
-        for kind, pattern in patterns_of(self.kinds):
+        for kind, pattern in patterns_of(self.kinds, strict=self.strict):
             found += [(*one.span(one.lastindex or 0), kind) for one in pattern.finditer(plain)]
         if self.known_names is not None:
             found += [(*one.span(), NAME) for one in self.known_names.finditer(seen)]
@@ -88,7 +93,7 @@ PUBLIC_ANSWER: Final = Profile(PUBLIC.kinds - {"link", "plate"})
 PUBLIC_VENUE: Final = Profile(PUBLIC_ANSWER.kinds - {"address"})
 """The place of a public meeting."""
 
-PUBLIC_OUTPUT: Final = Profile(PUBLIC_VENUE.kinds, mistyped=False)
+PUBLIC_OUTPUT: Final = Profile(PUBLIC_VENUE.kinds, mistyped=False, strict=True)
 """Everything that the public site sends. Plans and statistics may contain codes of 13 digits."""
 
 STAFF: Final = Profile()

@@ -87,9 +87,60 @@ _PATTERNS: Final[Mapping[str, tuple[str, ...]]] = {  # where one has a group, th
     ),
 }
 
+# The strict patterns change official text that nobody reviews afterwards, so they leave a doubtful case alone.
+_BEFORE_A_TITLE: Final = (
+    r"(?:(?<![ก-๎a-z.])(?<!พระ |หอย |หาด )(?<!ตำบล )(?<!อำเภอ )(?<![^ก-๎.][ตอ]\. )|ชื่อ|ข้าพเจ้า|ติดต่อ|โดย|จาก|ของ|ให้|แก่|กับ|"
+    r"และ|คือ|แจ้ง|สอบถาม|หน้าบ้าน|ข้างบ้าน|ผู้รับผิดชอบ|ผู้ประสานงาน|เกษตรกร|แปลง|สวน|ที่ดิน|ว่าที่)"
+)
+_WORDS_WITH_NAI: Final = (
+    r"ก(?:\s|อบ|เทศ|รัฐ|สมาคม|สภา|สโมสร|องค์|อง(?:ตรี|โท|เอก)|พบ|ฯ|[เแโใไ])|อำเภอ|ด่าน|ทุน|จ้าง|หน้า|ช่าง|ทะเบียน|ท้าย|พราน|"
+    r"ทหาร|ตำรวจ|ร้อย|สิบ|เรือ(?!ง)|ตรวจ|เวร|ประกัน|ฮ้อย|แบบ|แพทย์|สัตวแพทย์"
+)
+_WORDS_WITH_NANG: Final = (
+    rf"สาว{WORD_ENDS}|รอง|พยาบาล|งาม|ฟ้า|พญา|แล|ลือ|บวช|ตะเคียน|แดด|นอน|กวัก|เลิ้ง|แบบ|สงกรานต์|จามเทวี|เจ้า|"
+    rf"รม(?![ณย]){WORD_ENDS}|(?:รำ|หลง|นวล|เอก) |แก้ว (?:โพธาราม|ราชบุรี)"
+)
+_PERSONAL_TITLE: Final = (
+    r"(?:นางสาว(?!ไทย)|น\.ส\.|ด\.[ชญต]\.|(?:[ผร]?ศ\. ?)?(?:ดร|นพ|พญ)\.|[ผร]ศ\.|ทพญ?\.|ภ[กญ]\.|"
+    r"(?:พล|[พรส])\.(?:ต\.)?[อทต]\.(?:หญิง)?|จ\.ส\.[อทต]\.|(?:นายแพทย์|แพทย์หญิง)(?!สาธารณสุข|ใหญ่)|"
+    rf"นาง(?!{_WORDS_WITH_NANG})|นาย(?!{_WORDS_WITH_NAI}))"
+)
+_NAME_STARTS: Final = (
+    rf"{WORD_ENDS}{_NO_NAME}(?!ระยะ|ประจำ|จำนวน|เพื่อ|เข้า|ลงพื้นที่|หรือ|พระบรม|ชำนาญการ|ปฏิบัติ|เชี่ยวชาญ|ทรงคุณ|"
+    r"(?:นาย|นาง|นางสาว)(?![ก-๎]))"
+)
+_AFTER_A_NAME: Final = "(?:(?![ก-๎])|(?=โทร|เบอร์|ซึ่ง|และ|ได้รับ|เป็น|อยู่|ที่|หมู่|ตำบล))"
+_POSITION: Final = (
+    r"(?:(?:ดำรง)?ตำแหน่ง[ :]{0,3})?(?:อดีต|รักษาการ|รอง|ผู้ช่วย){0,2}"
+    r"(?:ผู้ว่า(?:ราชการ|ฯ)|ผวจ\.|ปลัด|นายอำเภอ|นายก(?:เทศมนตรี|รัฐมนตรี|องค์การ|เหล่ากาชาด|เมือง| ?อบ[จต])|รัฐมนตรี|อธิบดี|"
+    r"อธิการบดี|เลขาธิการ|ผู้อำนวยการ|ผอ\.|ผู้ตรวจราชการ|ผู้บังคับการ|ผู้บัญชาการ|ผู้กำกับการ|กำนัน|ผู้ใหญ่บ้าน|"
+    r"หัวหน้า(?:สำนัก|กลุ่มงาน|ฝ่าย|ส่วน)|ประธาน(?:หอการค้า|สภา)|สมาชิก(?:สภา|วุฒิสภา)|"
+    r"(?:(?:นายแพทย์)?สาธารณสุข|เกษตร(?:และสหกรณ์)?|ประมง|ปศุสัตว์|พาณิชย์|อุตสาหกรรม|พัฒนาการ|วัฒนธรรม|แรงงาน|พลังงาน|"
+    r"คลัง|สถิติ|ขนส่ง|ท้องถิ่น|ศึกษาธิการ|ประชาสัมพันธ์|โยธาธิการและผังเมือง|ท่องเที่ยวและกีฬา)(?:จังหวัด|อำเภอ))"
+)
+_FULL_NAME: Final = (
+    rf"{_NAME_STARTS}[ก-๎]{{2,20}} {{1,3}}(?!(?:ณ )?[ก-๎]{{2,30}}[\s,()]{{0,4}}{_POSITION})"
+    rf"(?:ณ |นามสกุล ?)?{_NAME_STARTS}[ก-๎]{{2,30}}?{_AFTER_A_NAME}"
+)
+_LINE: Final = r"(?:(?<!ออน|ออฟ|เบส|ซิป)(?<!ไทม์|ไกด์)ไลน์|\bline)"
+_LINE_ID: Final = r"(?!line\b|official|openchat|application)(@?[a-z][\w.-]{3,30}|@\w[\w.-]{3,30})"
+_STRICT_PATTERNS: Final[Mapping[str, tuple[str, ...]]] = {
+    **_PATTERNS,
+    "email": tuple(rf"(?![\w.+-]{{1,64}}@example\.(?:com|net|org)(?!\.?[\w-])){one}" for one in _PATTERNS["email"]),
+    "line_id": (
+        rf"(?:{_LINE} ?(?:id\b|ไอดี)|(?:ไอดี|\bid) ?(?:ไลน์|line\b))(?: ?คือ)?[ :=]{{0,3}}{_LINE_ID}",
+        rf"{_LINE}(?: ?[:=] ?| ?(?=@)| (?=[a-z]{{3,30}}[\d_])){_LINE_ID}",
+    ),
+    NAME: (
+        rf"{_BEFORE_A_TITLE}({_PERSONAL_TITLE} ?{_FULL_NAME})",
+        r"\b(?-i:(?:Mrs?|Ms|Dr)(?:\. ?| )[A-Z][a-z]{1,20} [A-Z][a-z]{1,25})",
+    ),
+}
+
 
 @cache
-def patterns_of(kinds: frozenset[str]) -> list[tuple[str, re.Pattern[str]]]:
+def patterns_of(kinds: frozenset[str], *, strict: bool = False) -> list[tuple[str, re.Pattern[str]]]:
     """Return the compiled patterns of some kinds, each with its kind."""
     flags = re.IGNORECASE | re.ASCII
-    return [(kind, re.compile(one, flags)) for kind, its in _PATTERNS.items() if kind in kinds for one in its]
+    patterns = _STRICT_PATTERNS if strict else _PATTERNS
+    return [(kind, re.compile(one, flags)) for kind, its in patterns.items() if kind in kinds for one in its]

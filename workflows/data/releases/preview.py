@@ -15,7 +15,7 @@ import orjson
 from sqlalchemy import Select, select, tuple_
 from sqlalchemy.orm import Session
 
-from workflows.core.personal_data.masking import PUBLIC_OUTPUT, PUBLIC_VENUE, Profile
+from workflows.core.personal_data.masking import NO_NAME, PUBLIC_OUTPUT, Profile
 from workflows.data.models import Batch, Measure, Series, Value, is_current
 from workflows.data.periods import first_day, last_day
 from workflows.data.queries.series import dimensions_label, series_order
@@ -110,7 +110,8 @@ def preview_release(session: Session, measure: Measure, terms: Terms, *, name: s
         it for one in series.values() for it in (one.place, *one.dimensions.values())
     }
     names = _staff_names(session, texts)
-    prose, labels = replace(PUBLIC_VENUE, known_names=names), replace(PUBLIC_OUTPUT, known_names=names)
+    labels = replace(PUBLIC_OUTPUT, known_names=names)
+    prose = replace(labels, mistyped=True)
     copies = _copies(session, measure, series.values(), labels)
 
     @cache
@@ -162,7 +163,7 @@ def _refuse_individuals(name: str, series: Iterable[Series]) -> None:
         labels[""].add(one.place)
         for heading, label in one.dimensions.items():
             labels[heading].add(label)
-    if are_individuals("", [name]) or any(are_individuals(*one) for one in labels.items()):
+    if PUBLIC_OUTPUT.mask(name) == NO_NAME or any(are_individuals(*one) for one in labels.items()):
         raise RowsAreIndividuals
 
 

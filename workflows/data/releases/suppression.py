@@ -7,13 +7,14 @@ from __future__ import annotations
 
 import re
 from collections import Counter, defaultdict, deque
-from collections.abc import Collection, Hashable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Collection, Hashable, Iterable, Iterator, Sequence
 from decimal import Decimal
 from functools import lru_cache
-from itertools import combinations, permutations
-from typing import Final, NamedTuple
+from itertools import chain, combinations, permutations
+from operator import itemgetter
+from typing import Final, NamedTuple, TypeAlias
 
-from workflows.core.personal_data.masking import NO_NAME, NO_NUMBER, PUBLIC_VENUE
+from workflows.core.personal_data.masking import NO_NAME, NO_NUMBER, PUBLIC_OUTPUT
 from workflows.core.personal_data.patterns import NAME, NO_PERSON
 from workflows.data.periods import containing, first_day, last_day
 from workflows.imports.readers.values.name_titles import split_title
@@ -26,18 +27,19 @@ _STRIDES: Final = (1, 2, 3, 4)  # as in male, female, total, male, female, total
 _RATE_BASES: Final = (100, 1_000, 10_000, 100_000)
 _IDENTIFYING_HEADING: Final = re.compile(
     r"ชื่อ\W*(?:และ)?สกุล|นามสกุล|เลข(?:ที่)?(?:บัตร|ประจำตัว(?!ผู้เสียภาษี))|^รายชื่อผู้(?!ประกอบ)|^HN$"
-    r"|(?:full|first|last|sur)[ _]?name|(?:citizen|national)[ _]?id",
+    r"|ชื่อผู้(?:ป่วย|รับ(?!จ้าง|เหมา|สัมปทาน))|(?:full|first|last|sur)[ _]?name|(?:citizen|national)[ _]?id",
     re.IGNORECASE,
 )
-_PERSON_HEADING: Final = re.compile(
-    r"(?:ราย)?ชื่อ|name|(?:(?:ราย)?ชื่อ)?(?:ผู้|เกษตรกร|นักเรียน|สมาชิก|เจ้าของ|หัวหน้าครัวเรือน).*", re.IGNORECASE
-)
 _GROUP_WORDS: Final = re.compile(
-    rf"{NO_PERSON.pattern}|ผู้|อายุ|วัย|ระดับ|ประเภท|ทั้งหมด|รวม|เพศ|อื่น|ชำนาญ|ปฏิบัติ|ทั่วไป|พิการ|โรค|ตำบล|บ้าน|ราย(?:ใหม่|เก่า|ย่อย)"
+    rf"{NO_PERSON.pattern}|ผู้|อายุ|วัย|ระดับ|ประเภท|ทั้งหมด|รวม|อื่น|ทั่วไป|พิการ|โรค|ตำบล|แรกเกิด|น้ำหนัก|ส่วนสูง|ปฐมวัย|"
+    r"ชั้น|อนุบาล|ประถม|มัธยม|ที่|ใน|นอก|ไทย|ต่าง|ไร้|ยากจน|กำพร้า|ภาวะ|เตี้ย|อ้วน|ผอม|และ|เด็ก|ราย"
 )
-_FULL_NAME: Final = re.compile(r"[ก-๎]{2,20} +(?:ณ )?[ก-๎]{2,30}|[A-Z][a-z]+ [A-Z][a-z]+")
+_CHILD_TITLES: Final = frozenset({"เด็กชาย", "เด็กหญิง"})
+_FULL_NAME: Final = re.compile(r"[ก-๎]{2,20} +(?:ณ )?[ก-๎]{2,30}")
 _ROW_NUMBER: Final = re.compile(r"^\d+[.)]? *")
 _REMARK: Final = re.compile(r" *(?:[(\[,\d]|หมู่|บ้านเลขที่|โทร).*")
+_TOTAL_LABEL: Final = re.compile(r"(?:ยอด|ผล)?รวม|ทั้งหมด|total", re.IGNORECASE)
+_Numbers: TypeAlias = Sequence[Decimal | int]
 
 
 class Cell(NamedTuple):
@@ -64,30 +66,19 @@ def are_individuals(heading: str, labels: Collection[str]) -> bool:
     labels = [_ROW_NUMBER.sub("", one.strip()) or one for one in labels if one.strip()]
     if not labels:
         return False
-    if _IDENTIFYING_HEADING.search(heading) or any(map(_is_person, labels)):
+    if _IDENTIFYING_HEADING.search(heading):
         return True
-    # A first name with a title can also be a village, and two words can be anything, so most labels must agree.
-    is_about_people = _PERSON_HEADING.fullmatch(heading.strip()) is not None
-    likely = sum(_begins_with_name(one) or (is_about_people and _is_full_name(one)) for one in labels)
-    return 2 * likely > len(labels) and (is_about_people or likely > 1)
+    rows = [one for one in labels if not _TOTAL_LABEL.match(one)]
+    return 2 * sum(map(_is_person, rows)) > len(rows)
 
 
 def _is_person(label: str) -> bool:
-    if label in {NO_NAME, NO_NUMBER}:
+    """Tell whether a label begins with a titled full name, or was masked when it was imported."""
+    if label in {NO_NAME, NO_NUMBER} or PUBLIC_OUTPUT.pieces(label)[0][1] == NAME:
         return True
-    title, name = split_title(label)
-    if title in {"นาย", "นาง", None}:  # these also begin words such as นายจ้าง, which the detector knows
-        return _begins_with_name(label) and _is_full_name(name)
-    return _is_full_name(name)
-
-
-def _begins_with_name(label: str) -> bool:
-    return PUBLIC_VENUE.pieces(label)[0][1] == NAME
-
-
-def _is_full_name(text: str) -> bool:
-    name = _REMARK.sub("", text)
-    return _FULL_NAME.fullmatch(name) is not None and not any(map(_GROUP_WORDS.match, name.split()))
+    title, name = split_title(_REMARK.sub("", label))
+    is_full_name = _FULL_NAME.fullmatch(name) is not None
+    return title in _CHILD_TITLES and is_full_name and not any(map(_GROUP_WORDS.match, name.split()))
 
 
 def cells_to_hide(cells: Sequence[Cell], protected_columns: Collection[int] = (0,)) -> set[int]:
@@ -145,25 +136,58 @@ def _sums_across_columns(cells: Sequence[Cell]) -> Iterator[list[int]]:
     for row in _rows(cells).values():
         if len(row) > 1:
             tables[frozenset(row)].append(row)
-    for rows in tables.values():
-        sample = rows[:: len(rows) // _SAMPLE_ROWS + 1]
-        numbers = [{column: cells[index].number for column, index in row.items()} for row in sample]
-        for columns in _adding_columns(numbers):
-            yield from ([row[column] for column in columns] for row in rows)
+    for table, rows in tables.items():
+        columns = sorted(table)
+        indexes = [[row[column] for column in columns] for row in rows]
+        numbers = [[_simplest(cells[index].number) for index in row] for row in indexes]
+        for positions in _adding_columns([row for row in numbers if any(row)]):
+            yield from ([row[position] for position in positions] for row in indexes)
 
 
-def _adding_columns(rows: Sequence[Mapping[int, Decimal]]) -> list[tuple[int, ...]]:
-    """Return each total with its parts. Headings do not say which these are, so half of the rows must add up."""
-    candidates = list(_possible_parts(sorted(rows[0])))
-    matches: Counter[tuple[int, ...]] = Counter()
-    for row in rows:
-        columns_with = defaultdict(list)
-        for column, number in row.items():
-            columns_with[number].append(column)
-        for parts in candidates:
-            totals = columns_with.get(sum((row[one] for one in parts), Decimal(0)), ())
-            matches.update((total, *parts) for total in totals if total not in parts)
-    return sorted(columns for columns, count in matches.items() if 2 * count >= len(rows))
+def _simplest(number: Decimal) -> Decimal | int:
+    """Return a whole number as an integer, which is much faster to add and to look up."""
+    return int(number) if number == int(number) else number
+
+
+def _adding_columns(rows: Sequence[_Numbers]) -> Iterator[tuple[int, ...]]:
+    """Yield the position of each total with those of its parts. Headings do not say which these are."""
+    if not rows:
+        return
+    sample = _sample(rows)
+    positions = [_positions_by_number(row) for row in sample]
+    for parts in sorted(_possible_parts(range(len(rows[0])))):
+        sums = (sum(numbers) for numbers in map(itemgetter(*parts), sample))
+        totals = [found.get(number, ()) for found, number in zip(positions, sums, strict=True) if number]
+        for total, count in Counter(chain.from_iterable(totals)).items():
+            if 2 * count >= len(totals) and total not in parts and _adds_up(rows, total, parts):
+                yield total, *parts
+
+
+def _sample(rows: Sequence[_Numbers]) -> list[_Numbers]:
+    """Return evenly spaced rows, and a further row for each column that has only zeros in those."""
+    sample = list(rows[:: len(rows) // _SAMPLE_ROWS + 1])
+    for position in range(len(rows[0])):
+        if not any(row[position] for row in sample):
+            sample += [row for row in rows if row[position]][:1]
+    return sample
+
+
+def _positions_by_number(row: _Numbers) -> dict[Decimal | int, list[int]]:
+    positions: dict[Decimal | int, list[int]] = {}
+    for position, number in enumerate(row):
+        positions.setdefault(number, []).append(position)
+    return positions
+
+
+def _adds_up(rows: Sequence[_Numbers], total: int, parts: tuple[int, ...]) -> bool:
+    """Tell whether at least half of the rows add up. Rows such as 0 = 0 + 0 prove nothing and are not counted.
+
+    One row must have two parts above zero, because 7 = 7 + 0 also holds for unrelated columns with many zeros.
+    """
+    parts_of = itemgetter(*parts)
+    counted = [row for row in rows if row[total] or any(parts_of(row))]
+    matching = [row for row in counted if row[total] == sum(parts_of(row))]
+    return 2 * len(matching) >= len(counted) and any(sum(map(bool, parts_of(row))) > 1 for row in matching)
 
 
 def _possible_parts(columns: Sequence[int]) -> Iterable[tuple[int, ...]]:
