@@ -84,7 +84,7 @@ def confirmation_warning_in(read: Reading, request_id: int | None) -> str:
         flagged[request_id] = request is not None and lacks_independent_check(session, request, grants)
     if not flagged[request_id]:
         return ""
-    return str(_("Possibly one person: the recorder or the confirmer set up the other's account or position alone"))
+    return str(_("Possibly one person: the recorder or the confirmer set up the other's account alone"))
 
 
 def confirmation_warning(request_id: int | None) -> str:

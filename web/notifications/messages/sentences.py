@@ -276,8 +276,7 @@ _REPAIRS: dict[str, LazyString] = {
 }
 _CONFIRMATIONS: dict[str, LazyString] = {
     NOT_INDEPENDENT: _l(
-        "Please check this paper record. Its recorder or confirmer set up the other's account or position alone: "
-        "%(plan)s"
+        "Please check this paper record. Its recorder or confirmer set up the other's account alone: %(plan)s"
     ),
     "approved": _l("Your paper record was confirmed: %(plan)s"),
     "refused": _l("Your paper record was returned for correction: %(plan)s (%(reason)s)"),

@@ -10,6 +10,7 @@ from typing import Any, Final, TypeAlias
 from sqlalchemy import ColumnElement, or_, select
 from sqlalchemy.orm import QueryableAttribute, Session, defer
 
+from workflows.imports.undo import UNDO_REASON
 from workflows.organization.approvals.models import ApprovalRequest, ChangeRequest, RequestState
 from workflows.organization.models import ActingOrder, Correction, Holding
 from workflows.organization.positions.term_history import TermChange
@@ -106,7 +107,7 @@ def _requests(session: Session, records: _Records) -> list[ChangeRequest | None]
 
 @dataclass(frozen=True, slots=True)
 class Grant:
-    """A position or a way into an account that one person gave another without a second approval."""
+    """A way into another person's account that somebody gained without a second approval."""
 
     at: dt.datetime
     by_administrator: bool
@@ -117,24 +118,46 @@ class Grant:
 
 
 def grants_between(session: Session, people: Collection[str]) -> list[Grant]:
-    """Return what either of two people gave the other alone."""
-    terms: list[Holding | ActingOrder] = [
-        *session.scalars(select(Holding).where(Holding.person_id.in_(people))),
-        *session.scalars(select(ActingOrder).where(ActingOrder.person_id.in_(people))),
-    ]
+    """Return the acts by which either of two people alone gained a way into the other's account."""
+    holdings = session.scalars(select(Holding).where(Holding.person_id.in_(people)).order_by(Holding.id)).all()
+    registering = _registering(holdings)
     given = [
         (term.person_id, requester, approver, term.recorded_at)
-        for term, (requester, approver) in zip(terms, authors_of(session, terms), strict=True)
+        for term, (requester, approver) in zip(registering, authors_of(session, registering), strict=True)
     ]
     if (openings := OPENINGS.of(session)) is not None:
         rows = session.execute(openings.where(openings.selected_columns[0].in_(people)))
         given += [(owner, requester, approver, at) for owner, _kind, requester, approver, at in rows]
+    orders = session.scalars(select(ActingOrder).where(ActingOrder.person_id.in_(people)))
+    terms: list[Holding | ActingOrder] = [*holdings, *orders]
     administrators = [term for term in terms if term.position == ADMIN]
     return [
-        Grant(at, any(term.person_id == requester and term.recorded_at <= at for term in administrators))
+        Grant(at, any(term.person_id == requester and _was_in_force(term, at) for term in administrators))
         for owner, requester, approver, at in given
         if requester in people and requester != owner and approver in {"", requester, owner}
     ]
+
+
+def _registering(holdings: Sequence[Holding]) -> list[Holding]:
+    """Return the appointments that added a person, with their email address, to the register.
+
+    That is a person's first appointment, or the next one if the staff list that added them was undone.
+    `holdings` are in the order in which they were recorded.
+    """
+    found = []
+    registered: set[str] = set()
+    for holding in holdings:
+        if holding.person_id not in registered:
+            found.append(holding)
+        if holding.end_reason != UNDO_REASON:
+            registered.add(holding.person_id)
+    return found
+
+
+def _was_in_force(term: Holding | ActingOrder, moment: dt.datetime) -> bool:
+    """Tell whether the person could act in a term at a moment. A backdated start or end does not change that."""
+    end = term.acted_until or term.valid_to
+    return max(term.recorded_at, term.valid_from) <= moment and (end is None or moment < end)
 
 
 def lacks_independent_check(

@@ -2,16 +2,23 @@
 
 from __future__ import annotations
 
+import datetime as dt
 from contextlib import closing
 
 import pytest
 from sqlalchemy import select
 
+from engine import SYSTEM
 from tests.support.budget.project_changes import ChangeOffice, change_at_committee
 from tests.support.plans.paper_records import LoneOffice
 from web.organization.accounts.account_log import Deed, keep_acts
 from workflows.budget.project_changes.models import ProjectChange
+from workflows.imports.undo import UNDO_REASON
 from workflows.notifications.models import Notification
+from workflows.organization.approvals.authors import grants_between
+from workflows.organization.models import ActingOrder, Holding
+from workflows.organization.positions.acting_orders import ActingKind
+from workflows.organization.positions.appointments import appoint, end_holding
 from workflows.organization.roles import ADMIN
 
 FLAG = "อาจเป็นบุคคลเดียวกัน"
@@ -19,12 +26,18 @@ PLANNER = "province_strategy@TH-55"
 
 
 @pytest.fixture
-def nan(database_url, tmp_path):
+def lone(database_url, tmp_path):
+    """An office with one administrator, where an appointment needs no second person."""
     with closing(LoneOffice(database_url, tmp_path)) as office:
         office.employ("auditor", "auditor@TH")
         office.employ("head", "province_office_head@TH-55")
-        office.employ("root", ADMIN)
         yield office
+
+
+@pytest.fixture
+def nan(lone):
+    lone.employ("root", ADMIN)
+    return lone
 
 
 def invite(office, person, *, by):
@@ -84,6 +97,48 @@ def test_an_independent_confirmation_is_not_flagged(nan):
 
     assert flags(nan, number) == {False}
     assert notices(nan) == []
+
+
+def grants(office, *people):
+    with office.engine.reading() as read:
+        return grants_between(read.session, people)
+
+
+def test_a_further_position_or_an_acting_order_is_not_flagged(lone):
+    with lone.engine.unit_of_work(SYSTEM) as uow:
+        appoint(uow.session, "secretary", PLANNER, start=uow.now, actor=lone.actor("planner"), now=uow.now)
+        order = ActingOrder(person_id="secretary", position="governor@TH-55", kind=ActingKind.IN_PLACE, number="1")
+        order.valid_from, order.recorded_at, order.recorded_by, order.end_reason = uow.now, uow.now, "planner", ""
+        uow.session.add(order)
+    number = lone.submit(lone.earlier_work("committee"))
+
+    lone.confirm(number)
+
+    assert flags(lone, number) == {False}
+    assert notices(lone) == []
+
+
+@pytest.mark.parametrize(("reason", "count"), [(UNDO_REASON, 1), ("ย้าย", 0)], ids=["undone", "ended"])
+def test_a_later_appointment_counts_only_if_an_undo_removed_the_person(lone, reason, count):
+    lone.employ("newcomer", PLANNER)
+    (first,) = lone.rows(Holding, Holding.person_id == "newcomer")
+    with lone.engine.unit_of_work(SYSTEM) as uow:
+        end_holding(uow.session, first.id, end=uow.now, reason=reason, actor=SYSTEM, now=uow.now)
+        appoint(uow.session, "newcomer", PLANNER, start=uow.now, actor=lone.actor("head"), now=uow.now)
+
+    assert len(grants(lone, "head", "newcomer")) == count
+
+
+@pytest.mark.parametrize(("day", "expected"), [(5, False), (15, True), (25, False)])
+def test_somebody_counts_as_an_administrator_only_during_their_term(nan, day, expected):
+    with nan.engine.unit_of_work(SYSTEM) as uow:
+        start, end = uow.now + dt.timedelta(days=10), uow.now + dt.timedelta(days=20)
+        appoint(uow.session, "head", ADMIN, start=start, end=end, actor=SYSTEM, now=uow.now)
+    nan.clock.advance(days=day)
+
+    invite(nan, "planner", by="head")
+
+    assert [grant.by_administrator for grant in grants(nan, "head", "planner")] == [expected]
 
 
 def test_a_project_change_is_flagged_if_the_recorder_appointed_the_confirmer(sqlite_url, tmp_path):
