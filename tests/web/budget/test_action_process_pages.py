@@ -49,6 +49,20 @@ def test_an_older_form_shows_a_colleagues_envelope_before_it_replaces_it(office)
     assert "กรอบวงเงิน 250,000,000 บาท" in planner.get(plan).text
 
 
+def test_an_implausible_envelope_is_saved_only_after_confirmation(office):
+    planner = office.browser("planner")
+    plan = planner.post(NEW, fields_of(planner.get(NEW), NEW) | {"v:envelope_TH55": "250,000,000"}).location
+    url = f"/action-plans/{office.rows(Document)[0].id}/envelope"
+
+    asked = planner.post(url, fields_of(planner.get(url), url) | {"v:envelope": "250,000,000,000"})
+
+    assert "250,000,000,000" in html.fromstring(asked.text).xpath("string(//*[@data-questions])")
+    assert "กรอบวงเงินชั่วคราว 250,000,000 บาท" in planner.get(plan).text
+    (confirmation,) = html.fromstring(asked.text).xpath("//main//form")
+    assert planner.post(url, dict(confirmation.form_values())).status_code == 303
+    assert "กรอบวงเงินชั่วคราว 250,000,000,000 บาท" in planner.get(plan).text
+
+
 def test_an_older_letterhead_form_keeps_a_colleagues_changes(office):
     planner = office.browser("planner")
     plan = planner.post(NEW, fields_of(planner.get(NEW), NEW)).location

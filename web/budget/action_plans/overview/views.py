@@ -11,6 +11,7 @@ from werkzeug.wrappers import Response
 
 from web.budget.action_plans.overview.page import action_plan, action_plan_request, action_plan_tabs
 from web.core.composition import Reading, reading, transact
+from web.core.forms.confirm_questions import amount_question, require_answers
 from web.core.forms.page_forms import (
     A_DUE_DATE,
     ON_A_PAPER,
@@ -33,6 +34,7 @@ from web.plans.projects.choices import read_amount
 from web.plans.working_copy import place_of
 from workflows.budget.action_plans.process.opening import action_cycle, envelope_fields, open_action_plans, set_envelope
 from workflows.core.calendar import day_of, read_calendar
+from workflows.core.money import is_implausible
 from workflows.install import units_for_cycle
 from workflows.organization.geography import NATION
 from workflows.organization.staffing.conflicts import ChangedMeanwhile
@@ -135,6 +137,10 @@ def save_envelope(document_id: int) -> tuple[str, int] | Response:
         satang = satang_in(form, "envelope")
         if form.errors:
             return _envelope_page(read, document_id, form), 422
+        basis = basis_of(content_of(read.session, document))
+        recorded = basis.envelope if basis else None
+        if satang and is_implausible(satang, recorded):
+            require_answers(form, [amount_question(_("Budget envelope (baht)"), satang, recorded)])
     provisional, shown = not form.values.get("final"), was_shown(request.form)
     try:
         transact(lambda uow: set_envelope(uow, key, satang, provisional=provisional, shown=shown))
