@@ -26,6 +26,19 @@ def test_no_page_of_the_table_is_large(walls: Walls) -> None:
     assert max(len(page.encode()) for page in all_pages(walls, "home-auditor", "/rights")) < 500_000
 
 
+def test_each_heading_has_a_link_to_the_page_where_it_starts(walls: Walls) -> None:
+    pages = all_pages(walls, "home-auditor", "/rights?who=governor")
+    starts: dict[str, int] = {}
+    for number, page in enumerate(pages, start=1):
+        for anchor in re.findall(r'<h2 id="(room-[^"]+)"', page):
+            starts.setdefault(anchor, number)
+
+    links = re.findall(r'href="([^"]+#room-[^"]+)"', unescape(pages[-1]))
+
+    assert len(links) > 1
+    assert links == [f"/rights?who=governor&page={number}#{anchor}" for anchor, number in starts.items()]
+
+
 def answers_on(page: str) -> list[str]:
     return re.findall(r'class="rights-(\w+)"', page)
 

@@ -83,6 +83,14 @@ def rooms(routes: Sequence[Route], places: Mapping[tuple[str, str], str], who: s
     ]
 
 
+def first_pages(routes: Sequence[Route]) -> dict[str, int]:
+    """Return the number of the page on which each heading of the sorted routes starts."""
+    pages: dict[str, int] = {}
+    for index, route in enumerate(routes):
+        pages.setdefault(route.heading, index // ROUTES_PER_PAGE + 1)
+    return pages
+
+
 def _page(route: Route, places: Mapping[tuple[str, str], str], who: str) -> ShownPage:
     return ShownPage(
         route.method,
@@ -121,6 +129,8 @@ def index() -> str:
         "rights/index.html",
         rooms=rooms(page.slice(routes), addresses(), who),
         pagination=page,
+        headings=HEADINGS,
+        first_pages=first_pages(routes),
         standings=known,
         who=who,
         may_appoint=may("appoint", current_user.actor.groups),
