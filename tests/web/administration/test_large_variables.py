@@ -2,16 +2,22 @@
 
 from __future__ import annotations
 
+import io
 from contextlib import closing
+from dataclasses import replace
 from decimal import Decimal
 
 import pytest
 from lxml import html
+from openpyxl import load_workbook
 
-from engine import SYSTEM, read_variables
+from engine import SYSTEM, RepairAct, RepairPlan, RepairStep, read_variables
+from tests.support.api.api_models import start
+from tests.support.api.client import Api
 from tests.support.plans.paper_records import LoneOffice
-from web.api.common.problems import ApiProblem
-from web.api.v2.bodies import MAX_VALUES, Body
+from web import create_app
+from web.core.display.people_directory import OrganizationDirectory
+from web.core.task_forms.process_variables import Excerpt
 
 LARGE = {
     "list": {"readings": list(range(40_000))},
@@ -50,8 +56,51 @@ def test_pages_stay_small_and_link_to_the_complete_data(sqlite_url, tmp_path, sh
         assert {auditor.get(f"{of_instance}?entry={number}").status_code for number in (0, 999, 2**40)} == {404}
 
 
-def test_the_api_limits_the_number_of_values():
-    allowed = {"readings": [1] * (MAX_VALUES - 1)}
-    assert Body({"variables": allowed}, ["variables"]).variables() == allowed
-    with pytest.raises(ApiProblem):
-        Body({"variables": {"outer": allowed}}, ["variables"]).variables()
+def test_the_api_accepts_many_values_and_the_audit_page_stays_small(sqlite_url, tmp_path):
+    with closing(LoneOffice(sqlite_url, tmp_path)) as office:
+        office.employ("auditor", "auditor@TH")
+        office.app = create_app(
+            replace(office.settings, api=True), engine=office.engine, people=OrganizationDirectory()
+        )
+        auditor, client = office.browser("auditor"), Api(office).client()
+        deployment = {"resources": (io.BytesIO(DIAGRAM), "readings.bpmn")}
+        assert client.post("/v2/deployments", data=deployment).status_code == 200
+        start(client, "readings", variables={"readings": [1]})
+        before = len(auditor.get("/audit").data)
+
+        start(client, "readings", variables={"readings": list(range(100_000, 160_000))})
+
+        audit = auditor.get("/audit")
+        assert "100001" in audit.text
+        assert len(audit.data) - before < 20_000
+
+
+def test_a_long_reason_stays_whole_on_pages_and_in_the_export(sqlite_url, tmp_path):
+    reason = "ก" * 19_997 + "end"
+    with closing(LoneOffice(sqlite_url, tmp_path)) as office:
+        office.employ("auditor", "auditor@TH")
+        instance_id = office.engine.tasks(business_key=office.key)[0].instance_id
+        office.employ("root", "system_admin@TH")
+        repair = RepairPlan(instance_id, (RepairStep(RepairAct.SET, variables={"note": 1}),))
+        with office.engine.unit_of_work(office.actor("root")) as uow:
+            uow.repairs.approve(repair, reason=reason, asked_by="admin")
+        auditor = office.browser("auditor")
+
+        sheet = load_workbook(io.BytesIO(auditor.get("/audit?sheet=1").data)).active
+
+        assert any(reason in row for row in sheet.iter_rows(values_only=True))
+        for path in ("/audit", f"/audit/plans/{office.key}", f"/processes/runs/{instance_id}"):
+            assert reason in auditor.get(path).text, path
+
+
+@pytest.mark.parametrize(
+    "long", ["x" * 2_500, list(range(2_500)), {"note": "x" * 2_500}], ids=["text", "list", "object"]
+)
+def test_long_values_do_not_displace_short_ones(long):
+    values = {"first": long, "second": long, "third": long, "approved": False, "amount": 5}
+    excerpt = Excerpt(6_000)
+
+    shown = excerpt.variables(values)
+
+    assert list(shown) == list(values)
+    assert (shown["approved"], shown["amount"], excerpt.is_cut) == (False, 5, True)

@@ -3,20 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Collection
-from http import HTTPStatus
 from typing import Any, Final
 
 from flask import request
 
 from engine import InvalidArgument
 from web.api.common.limits import json_body
-from web.api.common.problems import ApiProblem
 
 MAX_INTEGER: Final = 2**31 - 1
 MAX_MILLISECONDS: Final = 10 * 365 * 86_400_000
 MAX_NAME: Final = 255
 MAX_ITEMS: Final = 1_000
-MAX_VALUES: Final = 50_000  # the engine encodes each value while other writers wait
 _BYTES_PER_CHARACTER: Final = 3  # as in Thai; PostgreSQL limits the size of an index entry
 
 
@@ -104,23 +101,10 @@ class Body:
         value = self.fields.get("variables", {})
         if not isinstance(value, dict):
             raise self._wrong("variables", "must be an object")
-        if (count := _count_values(value)) > MAX_VALUES:
-            detail = (
-                f"`variables` may contain at most {MAX_VALUES} values, but contains {count}. "
-                "Send a reference to the data, or send it as one string."
-            )
-            raise ApiProblem(HTTPStatus.REQUEST_ENTITY_TOO_LARGE, "request_too_large", detail)
         return value
 
     def _wrong(self, name: str, problem: str) -> InvalidArgument:
         return invalid(f"`{self._prefix}{name}` {problem}.")
-
-
-def _count_values(value: object) -> int:
-    """Count the items of lists and objects at every depth."""
-    if isinstance(value, dict):
-        value = list(value.values())
-    return len(value) + sum(map(_count_values, value)) if isinstance(value, list) else 0
 
 
 def read_body(*allowed: str, parameters: Collection[str] = ()) -> Body:

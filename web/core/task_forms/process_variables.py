@@ -5,10 +5,11 @@ from __future__ import annotations
 import datetime as dt
 import json
 import re
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from decimal import Decimal, InvalidOperation
 from enum import StrEnum
+from itertools import chain
 from typing import Any, Final
 from zoneinfo import ZoneInfo
 
@@ -134,15 +135,16 @@ class Excerpt:
         return value
 
     def _mapping(self, values: Mapping[str, object], floor: int, cost: int = _ITEM_COST) -> dict[str, object]:
-        kept: dict[str, object] = {}
-        for name, value in values.items():
+        """Keep the shortest values first, so that long ones cannot displace them. The result has the given order."""
+        kept: dict[str, tuple[str, object]] = {}
+        for name in sorted(values, key=lambda one: len(one) + _size(values[one], self._longest)):
             if self._left <= floor:
                 self.is_cut = True
                 break
             shown = self.text(name)
             self._left -= len(shown) + cost
-            kept[shown] = self._value(value, max(floor, self._left - self._longest))
-        return kept
+            kept[name] = shown, self._value(values[name], max(floor, self._left - self._longest))
+        return dict(kept[name] for name in values if name in kept)
 
     def _list(self, items: Sequence[object], floor: int) -> list[object]:
         kept: list[object] = []
@@ -152,6 +154,24 @@ class Excerpt:
                 return [*kept, _CUT]
             kept.append(self._value(item, floor))
         return kept
+
+
+def _size(value: object, limit: int) -> int:
+    """Estimate the characters of a value. Counting stops at `limit`, because the value can be very large."""
+    parts: Iterable[object]
+    if isinstance(value, Mapping):
+        parts = chain.from_iterable(value.items())
+    elif isinstance(value, list | tuple):
+        parts = value
+    else:
+        return min(len(str(value)), limit)
+    size = 0
+    for part in parts:
+        size += _ITEM_COST
+        if size >= limit:
+            return limit
+        size += _size(part, limit - size)
+    return size
 
 
 def described(variables: Mapping[str, object]) -> list[Variable]:

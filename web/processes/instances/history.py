@@ -44,7 +44,7 @@ _LABELS: Final[Mapping[str, LazyString]] = {
     "groups": _l("Offered to"),
 }
 _LARGEST_ID: Final = 2**31 - 1
-_ENTRY_CHARACTERS: Final = 6_000  # of the details of one entry in a list
+_ENTRY_CHARACTERS: Final = 6_000  # of the details of one entry in a list; its comment or reason is never shortened
 
 
 @dataclass(frozen=True, slots=True)
@@ -145,9 +145,11 @@ def _line(entry: HistoryEntry, known: _Known) -> RunLine:
     step = known.steps.get(entry.element_id or "", "")
     is_plain = "task" in entry.details and not any(entry.details.get(said) for said in ("outcome", "comment", "reason"))
     excerpt = Excerpt(_ENTRY_CHARACTERS)
-    title = excerpt.text(f"{text}: {about}" if about else text)
+    title = f"{text}: {about}" if about else text
+    if entry.kind not in _BY_HAND:  # a repair's title quotes what an administrator typed, such as its basis
+        title = excerpt.text(title)
     outcome = excerpt.text(known.instead(entry) or labels.outcome_word(entry.details, step))
-    comment = "" if ended_so else excerpt.text(str(entry.details.get("comment") or entry.details.get("reason") or ""))
+    comment = "" if ended_so else str(entry.details.get("comment") or entry.details.get("reason") or "")
     more = _more(entry, known, excerpt)
     if excerpt.is_cut:
         url = url_for("processes.download_data", instance_id=entry.instance_id, entry=entry.seq)
