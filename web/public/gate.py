@@ -33,6 +33,8 @@ PRIVATE_PAGES: Final = frozenset({"public.invitation", "public.answer_invitation
 """Pages behind a personal link, which name the invitee and the meeting's coordinator."""
 STORED_FILES: Final = frozenset({"public.book", "public.image", "public.delivery_photo"})
 """Uploads, which a person checks before they are published."""
+TICKETS: Final = frozenset({"public.say"})
+"""Pages that also answer with a signed ticket in JSON. It holds no typed text, and masking could damage it."""
 
 _MARKUP_TYPES: Final = frozenset({"text/html", "application/rdf+xml"})
 _LONGEST_CACHED: Final = 2_000
@@ -68,9 +70,13 @@ def pass_gate(response: Response) -> Response:
     g.gated_response = response
     if response.mimetype in _MARKUP_TYPES and not response.direct_passthrough:
         response.set_data(_masked_markup(response.get_data(as_text=True)))
-    elif response.status_code == HTTPStatus.OK and not (request.endpoint in STORED_FILES or "has_masked_records" in g):
+    elif response.status_code == HTTPStatus.OK and not _may_leave():
         raise RuntimeError(f"Expected {request.endpoint} to pass its records through `masked`.")
     return response
+
+
+def _may_leave() -> bool:
+    return request.endpoint in STORED_FILES | TICKETS or "has_masked_records" in g
 
 
 def _allowed() -> frozenset[str]:

@@ -19,7 +19,7 @@ from web.processes.tasks.completion.error_display import mark_refusal
 from workflows.core.calendar import day_of
 from workflows.core.errors import DomainError
 from workflows.core.form_values import day, rows, text
-from workflows.core.money import format_baht, is_implausible
+from workflows.core.money import MAX_SATANG, format_baht, is_implausible
 from workflows.imports.readers.values.amounts import typed_money
 from workflows.participation.partnerships.choices import Target, owners_of, targets_of
 from workflows.participation.partnerships.command_support import Proof
@@ -115,6 +115,8 @@ def part_in(form: CommandForm) -> int | None:
 def _large_pledges(form: CommandForm) -> list[str]:
     pledges = rows(form.bound.values.get("commitments"))
     amounts = [(text(row, "partner"), typed_money(text(row, "amount")) or 0) for row in pledges]
+    if any(satang > MAX_SATANG for _partner, satang in amounts):
+        return []  # The command refuses this amount and marks its field.
     return [amount_question(partner, satang) for partner, satang in amounts if is_implausible(satang)]
 
 

@@ -57,6 +57,16 @@ def test_an_opinion_is_kept_as_written_with_its_paragraph_sector_and_tambon(hear
     assert shown(hearing, receipt, "//blockquote") == WISH.replace("\n", " ")
 
 
+def test_a_page_that_has_used_its_ticket_gets_another_one(hearing):
+    answer = hearing.app.test_client().get(SAY, headers={"Accept": "application/json"})
+
+    token, challenge = answer.json
+
+    assert answer.status_code == 200
+    assert token
+    assert challenge["parameters"]["nonce"]
+
+
 def test_the_plan_of_a_cluster_knows_the_tambons_of_all_its_provinces(hearing):
     fields, page = ticket(hearing) | {"text": WISH}, SAY.replace("TH-52", "NU1")
     with at_work(hearing) as (_uow, round_):
