@@ -39,7 +39,7 @@ def calls_of(monkeypatch, kind, method):
 def test_finishing_a_task_on_its_page_takes_few_statements_and_all_are_prepared(monkeypatch) -> None:
     statements, unprepared = calls_of(monkeypatch, Prepared, "_form"), calls_of(monkeypatch, Connection, "execute")
     with sqlite_store() as store, installation.installed(url := store.database(), "bench-approval") as engine:
-        http._prepare(engine, [PLACE], 2)
+        http.prepare(engine, [PLACE], 2)
         with in_this_process(url) as client:
             for person in (installation.planner(PLACE), installation.governor(PLACE)):
                 browser = InProcess(0, client=client)
@@ -58,7 +58,7 @@ def test_finishing_a_task_on_its_page_takes_few_statements_and_all_are_prepared(
 def test_completing_a_task_takes_few_round_trips_to_postgresql(monkeypatch, postgres_url) -> None:
     batches = calls_of(monkeypatch, Pipeline, "make")
     with installation.installed(postgres_url, "bench-approval") as engine:
-        http._prepare(engine, [PLACE], 2)
+        http.prepare(engine, [PLACE], 2)
         with in_this_process(postgres_url) as client:
             for person, expected in ((installation.planner(PLACE), 8), (installation.governor(PLACE), 7)):
                 browser = InProcess(0, client=client)

@@ -205,7 +205,7 @@ def test_targets_appear_only_with_the_series_that_the_plan_uses(site, monkeypatc
         baseline_year=None,
     )
     replaced, earlier = replace(use, targets={2028: Decimal(99)}), replace(use, targets={2020: Decimal(73)})
-    monkeypatch.setattr(views, "measure_uses", lambda _read, _measure: [use, replaced, earlier])
+    monkeypatch.setattr(views.MEASURE_USES, "_implementation", lambda _read, _measure: [use, replaced, earlier])
 
     assert site.open().text("target") == "It is 6 คน above the target for fiscal year 2028 (62 คน)."
     assert {"56", "73", "99"}.intersection(site.texts("//*[@data-history]//td")) == {"56", "73"}

@@ -61,7 +61,7 @@ def test_a_new_installation_has_every_process(tmp_path):
 def test_an_upgrade_adds_the_missing_processes_and_keeps_those_of_the_office(sqlite_url, monkeypatch):
     with closing(install.open_engine(sqlite_url)) as engine:
         with monkeypatch.context() as earlier_release:
-            earlier_release.setattr(definitions, "SHIPPED", (*ORDER, "plan-part"))
+            earlier_release.setattr("workflows.processes.shipped.commands.SHIPPED", (*ORDER, "plan-part"))
             without_contracts(earlier_release)
             upgrade_all(engine)
             deploy_own(engine, "partnership")
