@@ -3,8 +3,11 @@
 from __future__ import annotations
 
 from flask import g, url_for
+from flask_babel import gettext as _
 
 from web.core.composition import current_access, reading_at_hand
+from web.core.text.imports.spreadsheets import year_words
+from web.core.text.periods import period_label
 from workflows.data.permissions import DataAccess
 from workflows.plans.content.baselines.catalogue import CatalogueValue, catalogues_for
 from workflows.plans.content.baselines.choices import equal_value, series_by_name
@@ -12,7 +15,14 @@ from workflows.plans.content.checks.cited_baselines import Updates, baseline_upd
 from workflows.plans.content.checks.finding_types import OF_CITATIONS, Finding
 from workflows.plans.content.objects.kinds import Indicator
 from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.objects.values import Citation
+from workflows.plans.content.objects.values import Baseline, Citation
+
+
+def baseline_period(baseline: Baseline) -> str:
+    """Return the period that a baseline covers, which pages show beside its number."""
+    if citation := baseline.citation:
+        return period_label(citation.period, citation.period_kind)
+    return year_words(baseline.year) if baseline.year else str(_("year not stated"))
 
 
 def usable_catalogues(unit: str) -> list[str]:

@@ -12,7 +12,7 @@ from web.core.text.imports.spreadsheets import year_words
 from web.plans.attachments.files import damaged, write_down
 from web.plans.attachments.images import send_archive
 from web.plans.attachments.read_permissions import readable_content
-from web.plans.editions.baselines import baseline_update, baseline_url, value_url
+from web.plans.editions.baselines import baseline_period, baseline_update, baseline_url, value_url
 from web.plans.editions.object_descriptions import origin_words, province_words
 from web.plans.editions.page import address_in, page_of
 from workflows.plans.access.read_log import ReadingWay
@@ -30,6 +30,7 @@ contents.add_app_template_filter(year_words)
 contents.add_app_template_filter(origin_words)
 contents.add_app_template_filter(province_words)
 contents.add_app_template_global(unread_amounts)
+contents.add_app_template_global(baseline_period)
 contents.add_app_template_global(baseline_url)
 contents.add_app_template_global(baseline_update)
 contents.add_app_template_global(value_url)
