@@ -1,0 +1,5 @@
+"""The stages into which a diagram is divided, and the cases that are in each."""
+
+from workflows.processes.stages.division import Stage, stages_of
+
+__all__ = ["Stage", "stages_of"]

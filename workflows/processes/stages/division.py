@@ -1,0 +1,128 @@
+"""Divides any diagram into stages.
+
+A stage begins at a marked element, and every other element belongs to the stage of the element before it. Where a
+diagram has no marks, its main steps begin the stages.
+"""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Mapping
+from dataclasses import dataclass
+from itertools import takewhile
+from typing import Final
+
+from engine.bpmn.model import Element, ElementKind, Process
+from workflows.processes.stages.marks import marks_of
+from workflows.processes.stages.reading_order import reading_order
+
+MOST_UNMARKED_STAGES: Final = 8
+_MAIN_STEPS: Final = frozenset(
+    {
+        ElementKind.USER_TASK,
+        ElementKind.MANUAL_TASK,
+        ElementKind.CALL_ACTIVITY,
+        ElementKind.SUB_PROCESS,
+        ElementKind.AD_HOC_SUB_PROCESS,
+        ElementKind.TRANSACTION,
+    }
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Stage:
+    """A part of a diagram. Other stages are referred to by their codes."""
+
+    code: str
+    name: str  #: The name from the diagram. It is empty for the product's stages, which pages label by code.
+    elements: tuple[str, ...]  #: The IDs of its elements in reading order, including those in sub-processes.
+    follows: tuple[str, ...]  #: The earlier stages that lead to it.
+    returns_to: tuple[str, ...]  #: The earlier stages to which it can send a case back.
+    is_parallel: bool  #: Whether it begins a branch that runs alongside the stages before it.
+
+
+def stages_of(process: Process) -> tuple[Stage, ...]:
+    """Return the stages of a process in reading order. Every element is in exactly one."""
+    order = reading_order(process)
+    if not order:
+        return ()
+    starts, names = _starts(process, order)
+    stage_of = _assign(process, order, starts)
+    codes = list(dict.fromkeys(stage_of.values()))
+    links = {(stage_of[source], stage_of[target]) for target, sources in order.items() for source in sources}
+    returns = {
+        (stage_of[source], stage_of[target])
+        for target, sources in order.items()
+        for source in sources
+        if process.elements[source].kind is not ElementKind.PARALLEL_GATEWAY
+        and process.elements[target].kind is not ElementKind.END_EVENT
+    }
+    stages = []
+    for index, code in enumerate(codes):
+        elements = tuple(key for key in order if stage_of[key] == code)
+        follows = tuple(earlier for earlier in codes[:index] if (earlier, code) in links)
+        is_split = any(process.elements[key].kind is ElementKind.PARALLEL_GATEWAY for key in order[elements[0]])
+        stages.append(
+            Stage(
+                code=code,
+                name=names.get(code, ""),
+                elements=elements,
+                follows=follows,
+                returns_to=tuple(earlier for earlier in codes[:index] if (code, earlier) in returns),
+                is_parallel=is_split and codes[index - 1] not in follows,
+            )
+        )
+    return tuple(stages)
+
+
+def _starts(process: Process, order: Mapping[str, list[str]]) -> tuple[dict[str, str], dict[str, str]]:
+    """Return the stage code of each element that begins a stage, and the names that the diagram gives to stages."""
+    starts, own_names = marks_of(process, order)
+    names: dict[str, str] = {}
+    if not starts:
+        unmarked = [process.elements[key] for key in takewhile(lambda key: key not in own_names, order)]
+        steps = [step for step in unmarked if step.kind in _MAIN_STEPS and step.scope == process.id]
+        steps = [step for step in steps if not _only_leads_back(process, step, list(order))]
+        for step in steps[:: math.ceil(len(steps) / MOST_UNMARKED_STAGES) or 1]:
+            starts[step.id] = step.id
+            names[step.id] = step.name or step.id
+    own_codes: dict[str, str] = {}
+    for element_id, name in own_names.items():
+        starts[element_id] = own_codes.setdefault(name, f"from-{element_id}")
+        names[starts[element_id]] = name
+    if not starts:
+        return {next(iter(order)): process.id}, {process.id: process.name or process.id}
+    return {key: starts[key] for key in order if key in starts}, names
+
+
+def _only_leads_back(process: Process, step: Element, order: list[str]) -> bool:
+    """Tell whether a step is rework, which stays in the stage that asks for it."""
+    targets = {process.flows[flow].target for flow in step.outgoing}
+    return bool(targets) and targets.issubset(order[: order.index(step.id)])
+
+
+def _assign(process: Process, order: Mapping[str, list[str]], starts: Mapping[str, str]) -> dict[str, str]:
+    """Return the stage code of every element, in reading order."""
+    position = {key: index for index, key in enumerate(order)}
+    marked = dict(starts)
+    for element_id, code in starts.items():
+        scope = process.elements[element_id].scope
+        while scope in process.elements and _is_first_step(
+            process, list(order)[position[scope] : position[element_id]]
+        ):
+            marked.setdefault(scope, code)
+            scope = process.elements[scope].scope
+    stage_of: dict[str, str] = {}
+    current = next(iter(starts.values()))
+    for element_id, sources in order.items():
+        earlier = [source for source in sources if source in stage_of]
+        if earlier:
+            current = stage_of[max(earlier, key=position.__getitem__)]
+        current = marked.get(element_id, current)
+        stage_of[element_id] = current
+    return stage_of
+
+
+def _is_first_step(process: Process, before: list[str]) -> bool:
+    """Tell whether no task comes before a step in its sub-process, so that the sub-process joins the step's stage."""
+    return not any(process.elements[key].kind.lower().endswith("task") for key in before)

@@ -1,0 +1,80 @@
+"""Which elements of a diagram are marked as the beginning of a stage."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from typing import Final
+
+from engine.bpmn.model import Process
+from workflows.processes import definitions
+
+_MARK: Final = "saanphaen:stage"
+_MERGED: Final[Mapping[str, str]] = {
+    "review_decision": "work_plan",
+    "analysis": "data_returns",
+    "survey": "data_returns",
+    "reissue": "planning",
+    "closed": "planning",
+}
+"""The stages of a plan's calendar that an overview shows as part of another."""
+_PLAN: Final = {
+    "sign_unchanged": "work_plan",
+    "keep_unchanged": "work_plan",
+    "must_consult": "consultation",
+    "amend": "committee",
+    "answer_rejection": "review",
+}
+_SHIPPED: Final[Mapping[str, Mapping[str, str]]] = {
+    "provincial-plan": {**_PLAN, "has_cluster": "cluster_inputs"},
+    "cluster-plan": {**_PLAN, "addendum_arrives": "other_inputs", "record_member_input": "other_inputs"},
+    "action-plan": _PLAN,
+    "consultation": {"open": "invitation", "hearing": "hearing", "any_opinions": "answers", "any_answers": "report"},
+    "national-review": {
+        "plan_settled": "screening",
+        "count_settled": "screening",
+        "desk_here": "batch",
+        "form_bundle": "batch",
+        "plans_joined": "batch",
+        "bundle": "regional_review",
+    },
+    "planning-cycle": {"issue": "circular", "planning": "planning"},
+    "action-cycle": {"planning": "planning"},
+    "follow-up-year": {
+        "await_bill": "bill",
+        "await_act": "act",
+        "await_allotment": "allotment",
+        "request_reports": "reports",
+        "await_settlement": "settlement",
+        "await_expiry": "expiry",
+        "await_closing": "closing",
+        "results_due": "evaluation",
+    },
+}
+"""Marks for shipped elements. They are kept by element ID, so that they also apply to versions already deployed."""
+
+
+def overview_code(calendar_stage: str) -> str:
+    """Return the stage of the overview that contains a stage of a plan's calendar."""
+    return _MERGED.get(calendar_stage, calendar_stage)
+
+
+def marks_of(process: Process, order: Iterable[str]) -> tuple[dict[str, str], dict[str, str]]:
+    """Return the codes of the product's stages, and the names of an office's stages, each by element ID.
+
+    A calendar stage begins only once. A later step with the same mark, such as the correction of a draft, stays in
+    the stage that asks for it. A calendar stage that covers the whole diagram does not divide it.
+    """
+    calendar = set(definitions.stages().values())
+    written = {key: process.elements[key].properties.get(_MARK, "").strip() for key in order}
+    divides = len(calendar.intersection(written.values())) > 1
+    shipped = _SHIPPED.get(process.id, {})
+    codes: dict[str, str] = {}
+    names: dict[str, str] = {}
+    for element_id, mark in written.items():
+        if mark and mark not in calendar:
+            names[element_id] = mark
+        elif element_id in shipped:
+            codes[element_id] = shipped[element_id]
+        elif mark and divides and overview_code(mark) not in codes.values():
+            codes[element_id] = overview_code(mark)
+    return codes, names
