@@ -53,7 +53,7 @@ def approve_draft(
 
 def waiting_proposals(read: Reading) -> list[Draft]:
     """Return the proposals that wait for the signed-in person, the newest first; none for who is no administrator."""
-    if not administers(current_user.actor.groups):
+    if not administers(current_user.all_groups):
         return []
     return [
         draft for draft in read.drafts.find(states=[DraftState.PROPOSED]) if may_approve(*read.drafts.authors(draft.id))
@@ -62,7 +62,7 @@ def waiting_proposals(read: Reading) -> list[Draft]:
 
 def waiting_repairs(read: Reading) -> list[RepairRequested]:
     """Return the repairs that wait for the signed-in person, the newest first; none for who is no administrator."""
-    if not administers(current_user.actor.groups):
+    if not administers(current_user.all_groups):
         return []
     found = (asked for asked in requests(read.session, waiting=True) if may_approve_repair(read, asked.asked_by))
     return [asked for asked in found if as_it_stands(read, asked).is_waiting]
@@ -70,7 +70,7 @@ def waiting_repairs(read: Reading) -> list[RepairRequested]:
 
 def waiting_acts(read: Reading) -> list[ChangeRequest]:
     """Return the other acts that wait for the signed-in person, the newest first; none for who is no administrator."""
-    if not administers(current_user.actor.groups):
+    if not administers(current_user.all_groups):
         return []
     return [asked for asked in find_changes(read.session, waiting=True) if may_approve_repair(read, asked.asked_by)]
 

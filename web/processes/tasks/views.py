@@ -32,7 +32,7 @@ from web.processes.tasks.inbox_page.awaited_inputs import counted_with, owed_inp
 from web.processes.tasks.inbox_page.lists import TABS, Wish, read_inbox
 from web.processes.tasks.inbox_page.open_consultations import open_consultations
 from web.processes.tasks.inbox_page.optional_work import OptionalPage, optional_work
-from web.processes.tasks.inbox_page.other_positions import work_elsewhere
+from web.processes.tasks.inbox_page.other_positions import administrator_position, confirmations_for, offered_position
 from web.processes.tasks.inbox_page.rows import row_writer
 from web.processes.tasks.inbox_page.submitted_plans import plans_above
 from web.processes.tasks.page import (
@@ -40,7 +40,6 @@ from web.processes.tasks.page import (
     build_page,
 )
 from web.processes.tasks.return_url import back_asked, to_task
-from workflows.organization.approvals.queries import to_confirm
 from workflows.organization.authority import administers
 from workflows.plans.queries import any_cycle
 
@@ -91,7 +90,7 @@ def inbox() -> str:
         if shows_own and not (found.filtered or found.wish.after):
             optional = optional_work(read, current_user, after=request.args.get("runs_after", ""))
         proposals, repairs, acts = waiting_proposals(read), waiting_repairs(read), waiting_acts(read)
-        confirmations = to_confirm(read.session, current_user.actor)
+        confirmations = confirmations_for(read, present_user())
         approvals = 0 if found.searched else len(proposals) + len(repairs) + len(acts) + len(confirmations)
         open_id = request.args.get("task", "")
         page = _pane(read, open_id, found.wish) if open_id else None
@@ -111,7 +110,7 @@ def inbox() -> str:
             task=page.task if page else None,
             now=read.now,
             part_limit=PART_LIMIT,
-            written=row_writer(found.wish.tab, open_id if page else "", read.now),
+            written=row_writer(present_user(), found.wish.tab, open_id if page else "", read.now),
             pane_query=urlencode({"pane": 1, **found.wish.query()}),
             proposals=proposals if shows_own else (),
             repairs=repairs if shows_own else (),
@@ -119,7 +118,7 @@ def inbox() -> str:
             acts=acts if shows_own else (),
             confirmations=confirmations if shows_own else (),
             absent=absent(read, current_user.person_id),
-            elsewhere=work_elsewhere(read, current_user) if shows_own else (),
+            administrator=administrator_position(present_user()),
         )
 
 
@@ -128,7 +127,14 @@ def inbox() -> str:
 def show(task_id: str) -> str:
     """Show one task, as a page or as the right side of the inbox. `detail` opens one of its details, or all."""
     with reading() as read:
-        task = readable_task(read, present_user(), task_id)
+        try:
+            task = readable_task(read, present_user(), task_id)
+        except TaskNotFound:
+            task = read.tasks.get(task_id)
+            position = offered_position(present_user(), task)
+            if position is None or request.headers.get("HX-Request"):
+                raise
+            return render_template("tasks/other_position.html", task=task, position=position)
         query, detail = request.args, request.args.get("detail", "")
         opened = [name for name in DETAILS if detail in {name, "all"}]
         page = build_page(read, present_user(), task, back=back_asked(query), chosen=_chosen(query), opened=opened)

@@ -147,7 +147,7 @@ def test_somebody_with_two_positions_chooses_the_one_to_act_in(office: Office) -
 
     page = browser.get("/tasks").text
     assert "ผู้ว่าราชการจังหวัดลำปาง" in page
-    assert f'data-task-row="{task.id}"' not in page
+    assert f'name="next" value="/tasks/{task.id}"' in page
 
 
 def test_a_position_that_one_does_not_hold_cannot_be_acted_in(office: Office) -> None:

@@ -7,6 +7,7 @@ from contextlib import closing
 from pathlib import Path
 
 import pytest
+from lxml import html
 from sqlalchemy import delete, select, update
 
 from engine import SYSTEM
@@ -103,28 +104,26 @@ def test_a_plan_that_waits_for_a_vacant_position_is_stuck(product: Product) -> N
     assert 'id="appoint" open' in admin.get(f"/positions/{OFFICE}?appoint=1").text
 
 
-def test_the_inbox_tells_of_work_in_another_position(product: Product, monkeypatch: pytest.MonkeyPatch) -> None:
+@pytest.mark.parametrize("claimed", [False, True])
+def test_the_inbox_lists_a_task_of_another_position_and_one_click_opens_it(product: Product, claimed) -> None:
     draft = process("beside").start().user_task("sign", groups="cluster_head@NU1", form="f").end()
     product.engine.deploy({"beside.bpmn": draft.xml(), "f.form": b'{"id": "f", "components": []}'})
     governor = product.browser(product.holder(GOVERNOR).actor.id, GOVERNOR)
-    assert "ท่านมีงานรออยู่อีก" not in governor.get("/tasks").text
-
     product.engine.start("beside")
-
-    assert "ในตำแหน่งหัวหน้ากลุ่มจังหวัดภาคเหนือตอนบน 1 ท่านมีงานรออยู่อีก 1 งาน" in governor.get("/tasks").text
-
     (task,) = product.engine.tasks(element_id="sign")
-    head = product.browser(product.holder(GOVERNOR).actor.id, "cluster_head@NU1")
-    assert head.post(f"/tasks/{task.id}/claim", {}).status_code == 303
+    if claimed:
+        head = product.browser(product.holder(GOVERNOR).actor.id, "cluster_head@NU1")
+        assert head.post(f"/tasks/{task.id}/claim", {}).status_code == 303
 
-    page = governor.get("/tasks?tab=mine").text
-    assert "ท่านมีงานรออยู่อีก 1 งาน" in page
-    assert "ขณะนี้ไม่มีงานรอท่าน" not in page
+    linked = governor.get(f"/tasks/{task.id}")
+    (row,) = html.fromstring(governor.get("/tasks").text).xpath(f"//li[@data-task-row='{task.id}']")
 
-    monkeypatch.setattr("web.processes.tasks.views.PART_LIMIT", 1)
-    assert "ท่านมีงานรออยู่อีก 1 งาน" in governor.get("/tasks").text
-    product.engine.start("beside")
-    assert "ท่านมีงานรออยู่อีกมากกว่า 1 งาน" in governor.get("/tasks").text
+    assert linked.status_code == 200
+    assert "หัวหน้ากลุ่มจังหวัดภาคเหนือตอนบน 1" in row.xpath("string(*[@data-position])"), "a link switches nothing"
+
+    sent = {field.get("name"): field.get("value") for field in row.xpath("form/*")}
+    assert governor.post("/capacity", sent).location == f"/tasks/{task.id}"
+    assert html.fromstring(governor.get("/tasks").text).xpath(f"//a[@data-task-link][@href='/tasks/{task.id}']")
 
 
 @pytest.mark.parametrize("ends", [True, False])

@@ -6,7 +6,7 @@ const WIDE = "(min-width: 62rem)";
 export function startInbox(htmx) {
   const pane = document.querySelector("[data-inbox-pane]");
   if (!pane) return;
-  const rows = () => [...document.querySelectorAll("[data-task-row]")];
+  const rows = () => [...document.querySelectorAll("[data-task-row]:has([data-task-link])")];
 
   const mark = (current) => {
     for (const row of rows()) {

@@ -193,12 +193,12 @@ class Inbox:
 def read_inbox(
     read: Reading, user: SignedIn, wish: Wish, *, panels: Panels, count_days: DayCounter, holders: Holders
 ) -> Inbox:
-    """Return one page of the inbox."""
+    """Return one page of the inbox, which has the tasks of all of a person's positions."""
     bounds = due_bounds(read.now)
     searched = wish.text if len(wish.text) >= SHORTEST_SEARCH or wish.text.isdecimal() else ""
     words = (subject_cited(read, searched) or _BEFORE_A_NUMBER.sub("", wish.text)) if searched else ""
     limits = dict.fromkeys(TABS, PART_LIMIT) if searched else NAMED
-    whose = task_filter(user)
+    whose = replace(task_filter(user), groups=user.all_groups)
     sought, counts = _sought(read, whose, words, limits)
     whole = replace(whose, text=sought.text, named=sought.named, process_id=wish.process)
     if wish.open_choice and searched:

@@ -1,35 +1,42 @@
-"""Work that somebody has in another of their positions: the inbox shows that of the present one."""
+"""Finds the position in which a person with several positions can do a task."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from dataclasses import dataclass, replace
+from dataclasses import replace
 
 from engine import Task
 from web.core.composition import Reading
-from web.core.permissions.visibility import count_work
 from web.core.users.current_user import Capacity, SignedIn
+from workflows.organization.approvals.models import ApprovalRequest
+from workflows.organization.approvals.queries import to_confirm
+from workflows.organization.authority import administers
 from workflows.processes.claiming import can_work_on
 
 
-@dataclass(frozen=True, slots=True)
-class Elsewhere:
-    """Another position of a person, with how many tasks wait there, taken or not."""
+def offered_position(user: SignedIn, task: Task) -> Capacity | None:
+    """Return the other position to which a task is offered, or None if the current position will do."""
+    if task.is_offered_to(user.person_id, user.actor.groups):
+        return None
+    return next((held for held in user.capacities if task.is_offered_to(user.person_id, held.groups)), None)
 
-    capacity: Capacity
-    count: int
+
+def administrator_position(user: SignedIn) -> Capacity | None:
+    """Return the position to which a person must switch to approve changes, if they need and have one."""
+    if administers(user.actor.groups):
+        return None
+    return next((held for held in user.capacities if administers(held.groups)), None)
 
 
-def work_elsewhere(read: Reading, user: SignedIn) -> Sequence[Elsewhere]:
-    """Return the other positions of a person in which something waits."""
-    found = []
-    for capacity in user.capacities:
-        if user.capacity is None or capacity.id == user.capacity.id:
-            continue
-        count = count_work(read, user.person_id, capacity)
-        if count:
-            found.append(Elsewhere(capacity, count))
-    return found
+def confirmations_for(read: Reading, user: SignedIn) -> list[tuple[ApprovalRequest, Capacity | None]]:
+    """Return the records that a person can confirm, each with the position to switch to, if any."""
+    found: dict[int, tuple[ApprovalRequest, Capacity | None]] = {
+        request.id: (request, None) for request in to_confirm(read.session, user.actor)
+    }
+    for held in user.capacities:
+        if held != user.capacity:
+            for request in to_confirm(read.session, replace(user, capacity=held).actor):
+                found.setdefault(request.id, (request, held))
+    return list(found.values())
 
 
 def position_for(read: Reading, user: SignedIn, task: Task | None) -> Capacity | None:

@@ -14,7 +14,9 @@ from engine import TaskList
 from web.core.text.formatting import DueChip, ago, due_chip, waited
 from web.core.text.template_texts import language
 from web.core.text.translated_names import translated
+from web.core.users.current_user import SignedIn
 from web.processes.tasks.inbox_page.lists import Row
+from web.processes.tasks.inbox_page.other_positions import offered_position
 
 _ANY: Final = "any-task"  # stands for an id in an address
 
@@ -37,7 +39,7 @@ class ShownRow(NamedTuple):
     is_claimed: bool = False  # by the reader
 
 
-def row_writer(which: TaskList, open_id: str, now: dt.datetime) -> Callable[[Row], str]:
+def row_writer(user: SignedIn, which: TaskList, open_id: str, now: dt.datetime) -> Callable[[Row], str]:
     """Return what writes the rows of a list for a page; the router is asked once for all."""
     page, why = url_for("tasks.show", task_id=_ANY), url_for("tasks.due_sum", task_id=_ANY)
     spoken = language()
@@ -58,21 +60,24 @@ def row_writer(which: TaskList, open_id: str, now: dt.datetime) -> Callable[[Row
                 decided=row.decided,
             )
             return _written(spoken, shown)
-        return _written(
-            spoken,
-            ShownRow(
-                task.id,
-                address,
-                translated(task.name),
-                about,
-                task.id == open_id,
-                waited(row.came, now),
-                due_chip(task.due_at, now, row.working_days, row.came),
-                why.replace(_ANY, task.id, 1) if task.due_at else "",
-                row.holder,
-                is_claimed=which is not TaskList.WAITING and bool(task.assignee),
-            ),
+        shown = ShownRow(
+            task.id,
+            address,
+            translated(task.name),
+            about,
+            task.id == open_id,
+            waited(row.came, now),
+            due_chip(task.due_at, now, row.working_days, row.came),
+            why.replace(_ANY, task.id, 1) if task.due_at else "",
+            row.holder,
+            is_claimed=which is not TaskList.WAITING and bool(task.assignee),
         )
+        position = None if which is TaskList.WAITING else offered_position(user, task)
+        if position is None:
+            return _written(spoken, shown)
+        # This row has a form with the session's token, so it must not be cached.
+        markup: str = get_template_attribute("tasks/_row.html", "row")(shown._replace(why=""), position)
+        return markup
 
     return write
 
