@@ -23,7 +23,7 @@ from web.administration.service_accounts.access import ROUTES as SERVICE_ACCOUNT
 from web.administration.service_accounts.error_messages import MESSAGES as SERVICE_ACCOUNTS_MESSAGES
 from web.administration.service_accounts.views import blueprint as service_accounts_blueprint
 from web.core.declarations.web_area import WebArea
-from web.core.navigation import PEOPLE, SYSTEM, Place
+from web.core.navigation import AUDIT, INCIDENTS, PEOPLE, SETUP, Place
 from workflows.core.ordering import Ordered
 
 AREA: Final = WebArea(
@@ -52,6 +52,7 @@ AREA: Final = WebArea(
             icon="shield-lock",
             key="KeyA",
             about=_l("Search all histories, verify and export them"),
+            section=AUDIT,
             order=10,
         ),
         Place(
@@ -60,7 +61,7 @@ AREA: Final = WebArea(
             icon="list-check",
             key="KeyF",
             about=_l("From an empty installation to the first task"),
-            group=SYSTEM,
+            section=SETUP,
             order=150,
         ),
         Place(
@@ -69,7 +70,7 @@ AREA: Final = WebArea(
             icon="exclamation-triangle",
             key="KeyS",
             about=_l("Find and repair blocked work"),
-            group=SYSTEM,
+            section=INCIDENTS,
             order=190,
         ),
         Place(
@@ -78,7 +79,7 @@ AREA: Final = WebArea(
             icon="activity",
             key="KeyV",
             about=_l("Worker status and queues"),
-            group=SYSTEM,
+            section=INCIDENTS,
             order=220,
         ),
         Place(
@@ -87,7 +88,7 @@ AREA: Final = WebArea(
             icon="key",
             key="",
             about=_l("Let other systems use the API"),
-            group=PEOPLE,
+            section=SETUP,
             order=260,
         ),
         Place(
@@ -96,7 +97,7 @@ AREA: Final = WebArea(
             icon="shield-lock",
             key="KeyR",
             about=_l("Which roles can access which pages"),
-            group=PEOPLE,
+            section=PEOPLE,
             order=290,
         ),
         Place(
@@ -105,7 +106,7 @@ AREA: Final = WebArea(
             icon="person-badge",
             key="KeyL",
             about=_l("What personal data is stored, and for how long"),
-            group=PEOPLE,
+            section=PEOPLE,
             order=300,
         ),
     ),

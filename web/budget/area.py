@@ -67,7 +67,7 @@ from web.budget.project_changes.error_messages import MESSAGES as PROJECT_CHANGE
 from web.budget.statements.access import ROUTES as STATEMENTS_ACCESS
 from web.budget.statements.views import blueprint as statements_blueprint
 from web.core.declarations.web_area import WebArea
-from web.core.navigation import Place, mark_section
+from web.core.navigation import FISCAL_YEAR, Place, mark_section
 from workflows.core.ordering import Ordered
 
 
@@ -130,6 +130,7 @@ AREA: Final = WebArea(
             icon="table",
             key="",
             about=_l("Spending, progress and results of the year"),
+            section=FISCAL_YEAR,
             order=60,
         ),
     ),

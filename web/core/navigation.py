@@ -1,132 +1,204 @@
-"""The main navigation: a few entries for daily work, and "More pages", which lists the other pages by group."""
+"""The navigation: each role has a menu of at most six sections, and the pages of a section are its tabs."""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import lru_cache
 from typing import Any, Final, NamedTuple
 
-from flask import Blueprint, Flask, current_app, g, get_template_attribute, render_template, request
+from flask import Blueprint, Flask, current_app, g, get_template_attribute, redirect, request
 from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
+from werkzeug.wrappers import Response
 
 from web.core.composition import present_user
 from web.core.http.assets import asset
-from web.core.http.url_cache import address
+from web.core.http.url_cache import address, with_query
 from web.core.permissions.installation_scope import own_unit
 from web.core.permissions.route_guards import may_open, signed_in
+from web.core.runtime.context_locals import present_app
 from web.core.text.template_texts import language
 
 blueprint = Blueprint("navigation", __name__)
 blueprint.add_app_template_global(own_unit)
-MAX_ENTRIES: Final = 7
-"""The most entries that the navigation may have for any user, including "More pages"."""
 
 _PLACES: Final = "saanphaen.places"
-_SECTIONS: Final[dict[str, str]] = {}
+_PARENT_BLUEPRINTS: Final[dict[str, str]] = {
+    **dict.fromkeys(("content", "findings", "paper_records", "projects", "registration", "writing"), "plans"),
+    **dict.fromkeys(("action_plans", "action_rules", "ministry_answers", "proposals", "ranking", "screening"), "plans"),
+    "clocks": "deadlines",
+    "inviting": "users",
+}
+_MAX_FILTER_LENGTH: Final = 100
 
-PLANNING: Final = _l("Planning")
-SYSTEM: Final = _l("Processes and system")
-DATES: Final = _l("Dates and messages")
-PEOPLE: Final = _l("People and rights")
+
+@dataclass(frozen=True, slots=True, eq=False)
+class Section:
+    """An entry of the main navigation. If a menu lacks it, its pages become tabs of `fallback`."""
+
+    label: LazyString
+    icon: str
+    fallback: Section | None = None
+
+
+WORK: Final = Section(_l("My work"), "inbox")
+AUDIT: Final = Section(_l("Audit"), "shield-lock")
+PLANS: Final = Section(_l("Plans"), "journal-text")
+FISCAL_YEAR: Final = Section(_l("Fiscal year"), "table", PLANS)
+PARTICIPATION: Final = Section(_l("Participation"), "megaphone", PLANS)
+DATA: Final = Section(_l("Data"), "graph-up", PLANS)
+DEADLINES: Final = Section(_l("Deadlines"), "calendar-check", PLANS)
+PROCESSES: Final = Section(_l("Processes"), "diagram-3", PLANS)
+INCIDENTS: Final = Section(_l("Incidents"), "exclamation-triangle", PROCESSES)
+PEOPLE: Final = Section(_l("Staff"), "people", DATA)
+SETUP: Final = Section(_l("Setup"), "gear", PROCESSES)
+
+_PLANNERS: Final = (WORK, PLANS, FISCAL_YEAR, PARTICIPATION, DATA, DEADLINES)
+_HEADS: Final = (WORK, PLANS, FISCAL_YEAR, DEADLINES, PARTICIPATION, PEOPLE)
+_SECRETARIES: Final = (WORK, PLANS, PARTICIPATION, FISCAL_YEAR, DEADLINES, PEOPLE)
+_OTHER_ROLES: Final = (WORK, PLANS, FISCAL_YEAR, DATA, DEADLINES, PEOPLE)
+MENUS: Final[Mapping[str, tuple[Section, ...]]] = {
+    "system_admin": (WORK, PROCESSES, DEADLINES, INCIDENTS, PEOPLE, SETUP),
+    "auditor": (AUDIT, PLANS, FISCAL_YEAR, PROCESSES, DEADLINES, PEOPLE),
+    "province_strategy": _PLANNERS,
+    "cluster_office": _PLANNERS,
+    "governor": _HEADS,
+    "deputy_governor": _HEADS,
+    "cluster_head": _HEADS,
+    "province_office_head": _HEADS,
+    "province_committee": _SECRETARIES,
+    "cluster_committee": _SECRETARIES,
+}
+"""The sections by role. A section is hidden from users who may open none of its pages."""
 
 
 @dataclass(frozen=True, slots=True, eq=False)
 class Place:
-    """One entry; `key` is the second key of the shortcut "g …" if it has one, `about` says what one does there."""
+    """A page that the navigation and the search offer.
+
+    Attributes:
+        key: The second key of the shortcut "g …", or an empty string.
+        about: What a user does there.
+        order: The position among the tabs of the section. Lower orders come first.
+        shared_filters: The query parameters that the tab takes over from the current page.
+        national_only: Whether an installation for a single province or cluster hides the page.
+        redirects_to: The endpoints that show the page, if `endpoint` only chooses among them.
+    """
 
     endpoint: str
     label: LazyString
     icon: str
     key: str
     about: LazyString
-    group: LazyString | None = None  # Its heading under "More pages". A page without one is a navigation entry.
-    order: int = field(kw_only=True)  # Its position among the entries of all areas. Lower orders come first.
-
-
-class Link(NamedTuple):
-    """A place with its address, as the template shows it."""
-
-    place: Place
-    url: str
-    here: bool
-
-
-class Rail(NamedTuple):
-    """All pages that the current user may open."""
-
-    links: tuple[Link, ...]
-    on_all_places: bool  # the present page is the one that lists them
+    section: Section
+    order: int = field(kw_only=True)
+    shared_filters: tuple[str, ...] = ()
+    national_only: bool = False
+    redirects_to: tuple[str, ...] = ()
 
     @property
-    def entries(self) -> list[Link]:
-        """The entries before "More pages". An auditor has no tasks, so the audit replaces the inbox."""
-        is_auditor = any(link.place.endpoint == "audit.index" for link in self.links)
-        return [link for link in self.under(None) if not (is_auditor and link.place.endpoint == "tasks.inbox")]
+    def is_requested(self) -> bool:
+        """Whether the current request shows this page."""
+        return request.endpoint in (self.endpoint, *self.redirects_to)
 
-    def under(self, group: LazyString | None) -> list[Link]:
-        """Return the pages of a group."""
-        return [link for link in self.links if link.place.group is group]
+
+class Entry(NamedTuple):
+    """A section with the pages that the user may open. It links to the first of them."""
+
+    section: Section
+    pages: tuple[Place, ...]
+    url: str
+    is_current: bool
 
 
 def install_navigation(app: Flask, declared: Sequence[Place]) -> None:
-    """Give an application the entries that its areas declare, and let its templates show them."""
+    """Give an application the pages that its areas declare, and let its templates show them."""
     app.extensions[_PLACES] = declared
-    app.jinja_env.globals.update(navigation=rail, rail_part=rail_part)
+    app.jinja_env.globals.update(section_tabs=section_tabs, rail_part=rail_part)
 
 
 def places() -> Sequence[Place]:
-    """Return all entries of the current application in their order."""
+    """Return the declared pages of the current application in their order."""
     declared: Sequence[Place] = current_app.extensions[_PLACES]
     return declared
 
 
 def mark_section(name: str, entry: str) -> None:
     """Make the pages of the blueprint `name` highlight the navigation entry of the blueprint `entry`."""
-    _SECTIONS[name] = entry
+    _PARENT_BLUEPRINTS[name] = entry
 
 
-def rail() -> Rail:
-    """Return the places for the present person; made once for a page."""
-    known: Rail | None = g.get("rail")
-    if known is None:
-        known = g.rail = _rail(present_user())
-    return known
+def menu_of(user: Any) -> tuple[Entry, ...]:
+    """Return the main navigation for the position in which a user acts."""
+    sections = MENUS.get(user.capacity.role if user.capacity else "", _OTHER_ROLES)
+    app = present_app()
+    pages: dict[Section, list[Place]] = {section: [] for section in sections}
+    for place in sorted(places(), key=lambda place: place.section not in sections):
+        section = _section_for(place, sections)
+        if section is not None and may_open(app, place.endpoint, user):
+            pages[section].append(place)
+    current = _current_place()
+    return tuple(
+        Entry(section, tuple(listed), address(listed[0].endpoint), current in listed)
+        for section, listed in pages.items()
+        if any(place.section is section for place in listed)
+    )
+
+
+def _section_for(place: Place, sections: Sequence[Section]) -> Section | None:
+    section: Section | None = place.section
+    while section is not None and section not in sections:
+        # Administrators have no Plans entry. To them, plans are the cases of processes.
+        section = PROCESSES if section is PLANS else section.fallback
+    return section
+
+
+def _current_menu() -> tuple[Entry, ...]:
+    menu: tuple[Entry, ...] | None = g.get("rail")
+    if menu is None:
+        menu = menu_of(present_user())
+        g.rail = menu
+    return menu
+
+
+def section_tabs() -> list[tuple[Place, str]]:
+    """Return the tabs above the current page with their URLs. A detail page or a section's only page has none."""
+    pages = next((entry.pages for entry in _current_menu() if entry.is_current), ())
+    if len(pages) == 1 or not any(place.is_requested for place in pages):
+        return []
+    return [(place, _tab_url(place)) for place in pages if not (place.national_only and own_unit())]
+
+
+def _tab_url(place: Place) -> str:
+    filters = {name: request.args.get(name, "")[:_MAX_FILTER_LENGTH] or None for name in place.shared_filters}
+    return with_query(place.endpoint, **filters)
 
 
 def rail_part(macro: str) -> str:
-    """Return a part of the frame as markup: whoever has the same places sees the same, and it is written once."""
-    return _written(macro, rail(), language(), asset("icons.svg"))
+    """Render a macro of the main navigation. Users with the same menu share the result."""
+    return _rendered(macro, _current_menu(), language(), asset("icons.svg"))
 
 
 @lru_cache(maxsize=512)
-def _written(macro: str, shown: Rail, _language: str, _icons: str) -> str:
-    markup: str = get_template_attribute("macros/rail.html", macro)(shown)
+def _rendered(macro: str, menu: tuple[Entry, ...], _language: str, _icons: str) -> str:
+    markup: str = get_template_attribute("macros/rail.html", macro)(menu)
     return markup
-
-
-def _rail(user: Any) -> Rail:
-    here, app = _here(), current_app._get_current_object()  # type: ignore[attr-defined]  # noqa: SLF001
-    links = [
-        Link(place, address(place.endpoint), here=place is here)
-        for place in places()
-        if may_open(app, place.endpoint, user)
-    ]
-    return Rail(tuple(links), request.endpoint == "navigation.index")
 
 
 @blueprint.get("/places")
 @signed_in
-def index() -> str:
-    """List the pages that have no navigation entry, each with its purpose."""
-    return render_template("places.html", groups=(PLANNING, SYSTEM, DATES, PEOPLE))
+def index() -> Response:
+    """Redirect the URL that earlier releases used for a list of all pages."""
+    return redirect(address("tasks.home"), code=303)
 
 
-def _here() -> Place | None:
-    """Return the place of the present page: that of its address, else the first of its room."""
+def _current_place() -> Place | None:
+    """Return the requested page if it is declared, otherwise the first declared page of its blueprint."""
     endpoint = request.endpoint or ""
-    room = "data" if endpoint.startswith("data_") else endpoint.partition(".")[0]
-    room = _SECTIONS.get(room, room)
-    exact = next((place for place in places() if place.endpoint == endpoint), None)
-    return exact or next((place for place in places() if place.endpoint.partition(".")[0] == room), None)
+    name = "data" if endpoint.startswith("data_") else endpoint.partition(".")[0]
+    name = _PARENT_BLUEPRINTS.get(name, name)
+    if "cycle" in (request.view_args or ()):  # Every page of a plan has the plan's cycle in its path.
+        name = "plans"
+    exact = next((place for place in places() if place.is_requested), None)
+    return exact or next((place for place in places() if place.endpoint.partition(".")[0] == name), None)

@@ -7,7 +7,7 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.core.declarations.web_area import WebArea
-from web.core.navigation import Place
+from web.core.navigation import DATA, Place
 from web.data.editing.access import ROUTES as EDITING_ACCESS
 from web.data.editing.views import blueprint as editing_blueprint
 from web.data.error_messages import MESSAGES as DATA_MESSAGES
@@ -45,6 +45,7 @@ AREA: Final = WebArea(
             icon="graph-up",
             key="KeyK",
             about=_l("Statistics with their sources"),
+            section=DATA,
             order=70,
         ),
     ),

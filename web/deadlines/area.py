@@ -7,7 +7,7 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.core.declarations.web_area import WebArea
-from web.core.navigation import DATES, PLANNING, Place
+from web.core.navigation import DEADLINES, Place
 from web.deadlines.analytics import blueprint as analytics_blueprint
 from web.deadlines.analytics.access import ROUTES as ANALYTICS_ACCESS
 from web.deadlines.due_dates import blueprint as due_dates_blueprint
@@ -43,8 +43,50 @@ AREA: Final = WebArea(
             icon="calendar-check",
             key="KeyT",
             about=_l("What is late, why, and what may become late"),
-            group=PLANNING,
+            section=DEADLINES,
             order=80,
+            shared_filters=("region", "cluster"),
+        ),
+        Place(
+            endpoint="deadlines.calendar",
+            label=_l("Calendar"),
+            icon="calendar-event",
+            key="",
+            about=_l("Calendar of due dates"),
+            section=DEADLINES,
+            order=82,
+            shared_filters=("region", "cluster"),
+        ),
+        Place(
+            endpoint="deadlines.country",
+            label=_l("Map"),
+            icon="geo-alt",
+            key="",
+            about=_l("Which provinces are late"),
+            section=DEADLINES,
+            order=84,
+            shared_filters=("region", "cluster"),
+            national_only=True,
+        ),
+        Place(
+            endpoint="deadlines.rates",
+            label=_l("On-time rate"),
+            icon="graph-up",
+            key="",
+            about=_l("How often steps finish on time"),
+            section=DEADLINES,
+            order=86,
+            shared_filters=("region", "cluster"),
+        ),
+        Place(
+            endpoint="deadlines.causes",
+            label=_l("Causes of delay"),
+            icon="clock",
+            key="",
+            about=_l("Why steps were late"),
+            section=DEADLINES,
+            order=88,
+            shared_filters=("region", "cluster"),
         ),
         Place(
             endpoint="analytics.index",
@@ -52,7 +94,7 @@ AREA: Final = WebArea(
             icon="graph-up",
             key="KeyZ",
             about=_l("See which steps take the longest"),
-            group=PLANNING,
+            section=DEADLINES,
             order=90,
         ),
         Place(
@@ -61,7 +103,7 @@ AREA: Final = WebArea(
             icon="calendar-event",
             key="KeyH",
             about=_l("Manage the holidays used to calculate due dates"),
-            group=PLANNING,
+            section=DEADLINES,
             order=130,
         ),
         Place(
@@ -70,7 +112,7 @@ AREA: Final = WebArea(
             icon="megaphone",
             key="KeyE",
             about=_l("Who is notified before and after a due date"),
-            group=DATES,
+            section=DEADLINES,
             order=230,
         ),
     ),

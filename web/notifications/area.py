@@ -7,7 +7,7 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.core.declarations.web_area import WebArea
-from web.core.navigation import DATES, Place
+from web.core.navigation import INCIDENTS, SETUP, Place
 from web.notifications.access import ROUTES as NOTIFICATIONS_ACCESS
 from web.notifications.calendar_feeds import blueprint as feeds_blueprint
 from web.notifications.channel_settings import blueprint as addresses_blueprint
@@ -35,7 +35,7 @@ AREA: Final = WebArea(
             icon="send",
             key="KeyM",
             about=_l("Delivery status of messages"),
-            group=DATES,
+            section=INCIDENTS,
             order=200,
         ),
         Place(
@@ -44,7 +44,7 @@ AREA: Final = WebArea(
             icon="chat-left-text",
             key="KeyX",
             about=_l("The wording of emails"),
-            group=DATES,
+            section=SETUP,
             order=210,
         ),
     ),

@@ -7,7 +7,7 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.core.declarations.web_area import WebArea
-from web.core.navigation import PLANNING, Place
+from web.core.navigation import PARTICIPATION, PLANS, Place
 from web.participation.committees.access import ROUTES as COMMITTEES_ACCESS
 from web.participation.committees.error_messages import MESSAGES as COMMITTEES_MESSAGES
 from web.participation.committees.page import install_panels as install_committees_panels
@@ -58,7 +58,7 @@ AREA: Final = WebArea(
             icon="people",
             key="",
             about=_l("Stakeholders, invitations, surveys, meetings and partnerships"),
-            group=PLANNING,
+            section=PARTICIPATION,
             order=100,
         ),
         Place(
@@ -67,8 +67,8 @@ AREA: Final = WebArea(
             icon="megaphone",
             key="KeyY",
             about=_l("Opinions on drafts, and their answers"),
-            group=PLANNING,
-            order=110,
+            section=PLANS,
+            order=125,
         ),
     ),
     task_panels=(

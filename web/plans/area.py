@@ -7,7 +7,7 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.core.declarations.web_area import WebArea
-from web.core.navigation import PLANNING, SYSTEM, Place
+from web.core.navigation import PLANS, SETUP, Place
 from web.core.task_panels.registry import Panels
 from web.data.uses import CITING_USES, MEASURE_USES
 from web.plans.access import ROUTES as PLANS_ACCESS
@@ -111,6 +111,7 @@ AREA: Final = WebArea(
             icon="journal-text",
             key="KeyP",
             about=_l("Every plan that you may see, with its documents"),
+            section=PLANS,
             order=30,
         ),
         Place(
@@ -119,6 +120,7 @@ AREA: Final = WebArea(
             icon="kanban",
             key="KeyB",
             about=_l("Each cycle's progress and schedule"),
+            section=PLANS,
             order=40,
         ),
         Place(
@@ -127,7 +129,7 @@ AREA: Final = WebArea(
             icon="geo-alt",
             key="KeyC",
             about=_l("Find projects by name, location and budget"),
-            group=PLANNING,
+            section=PLANS,
             order=120,
         ),
         Place(
@@ -136,8 +138,8 @@ AREA: Final = WebArea(
             icon="diagram-3",
             key="",
             about=_l("Import the goals that plans link to"),
-            group=PLANNING,
-            order=140,
+            section=SETUP,
+            order=185,
         ),
         Place(
             endpoint="enclosures.index",
@@ -145,7 +147,7 @@ AREA: Final = WebArea(
             icon="file-earmark-text",
             key="KeyQ",
             about=_l("The files a plan needs at each step"),
-            group=SYSTEM,
+            section=SETUP,
             order=170,
         ),
         Place(
@@ -154,7 +156,7 @@ AREA: Final = WebArea(
             icon="file-earmark-text",
             key="KeyJ",
             about=_l("Form versions"),
-            group=SYSTEM,
+            section=SETUP,
             order=180,
         ),
     ),

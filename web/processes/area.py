@@ -7,7 +7,7 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from web.core.declarations.web_area import WebArea
-from web.core.navigation import PEOPLE, SYSTEM, Place
+from web.core.navigation import PEOPLE, PROCESSES, WORK, Place
 from web.core.task_panels.registry import Panels
 from web.organization.approvals.refusals import MARK_REFUSAL
 from web.processes.access import ROUTES as PROCESSES_ACCESS
@@ -39,6 +39,7 @@ AREA: Final = WebArea(
             icon="inbox",
             key="KeyI",
             about=_l("Tasks for you and your office"),
+            section=WORK,
             order=20,
         ),
         Place(
@@ -47,7 +48,7 @@ AREA: Final = WebArea(
             icon="diagram-3",
             key="KeyD",
             about=_l("Diagrams in use and their versions"),
-            group=SYSTEM,
+            section=PROCESSES,
             order=160,
         ),
         Place(
@@ -56,7 +57,7 @@ AREA: Final = WebArea(
             icon="pencil",
             key="KeyN",
             about=_l("Rename roles and see where they are used"),
-            group=PEOPLE,
+            section=PEOPLE,
             order=270,
         ),
     ),

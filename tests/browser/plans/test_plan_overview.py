@@ -76,8 +76,8 @@ def test_the_english_inbox_tabs_fit_on_one_line_with_the_largest_counts(address,
 
 def test_a_shortcut_opens_a_page_without_a_navigation_entry(address, desk):
     sign_in(desk, address, person="admin")
-    desk.goto(f"{address}/places")
-    look(desk, "more-pages")
+    desk.goto(f"{address}/first-steps")
+    look(desk, "section-tabs")
 
     desk.keyboard.press("KeyG")
     desk.keyboard.press("KeyU")

@@ -87,13 +87,13 @@ def test_a_governor_who_moves_to_another_province_works_on(office: Accounts) -> 
     known = app.extensions["saanphaen"]
     app.extensions["saanphaen"] = known.__class__(known.settings, office.engine, OrganizationDirectory(), known.files)
     browser = office.sign_in("pim", app=app)
-    before = browser.get("/places").text
+    before = browser.get("/plans").text
 
     office.clock.advance(hours=1)
 
     assert "ผู้ว่าราชการจังหวัดกระบี่" in before
     assert is_open(browser)
-    assert "ผู้ว่าราชการจังหวัดนครศรีธรรมราช" in browser.get("/places").text
+    assert "ผู้ว่าราชการจังหวัดนครศรีธรรมราช" in browser.get("/plans").text
     assert office.sessions("pim")[-1].end_reason is None
 
 

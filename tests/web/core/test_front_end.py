@@ -31,7 +31,7 @@ def test_every_icon_that_a_page_shows_is_in_the_sprite() -> None:
     sprite = set(re.findall(r'symbol id="([^"]+)"', (DIST / manifest()["icons.svg"]).read_text("utf-8")))
     texts = [path.read_text("utf-8") for path in (*TEMPLATES, WEB / "core/text/formatting.py")]
     named = {name for text in texts for name in re.findall(r'(?:icon|empty)\("([a-z0-9-]+)"', text)}
-    named |= {place.icon for place in PLACES}
+    named |= {place.icon for place in PLACES} | {place.section.icon for place in PLACES}
 
     assert named <= sprite
 

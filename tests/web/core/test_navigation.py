@@ -1,4 +1,4 @@
-"""The navigation has few entries for every role, and "More pages" leads to the other pages."""
+"""The navigation has few entries for every role, and their tabs lead to the other pages."""
 
 from __future__ import annotations
 
@@ -11,7 +11,8 @@ from lxml import html
 
 from tests.support.web import Office
 from tests.support.web_areas import PLACES
-from web.core.navigation import MAX_ENTRIES, _rail
+from web.core.navigation import menu_of
+from web.core.permissions.route_guards import may_open
 from workflows.organization.roles import ROLES
 
 
@@ -25,43 +26,56 @@ def office(sqlite_url: str) -> Iterator[Office]:
 ENTRIES = "//nav[@class='rail']//a"
 
 
-def test_every_role_and_combination_has_at_most_seven_entries(office):
+def test_every_role_has_at_most_six_entries_which_list_each_of_its_pages_once(office):
     every = [SimpleNamespace(role=role) for role in ROLES]
     with office.app.test_request_context("/tasks"):
-        for acting, others in product(every, [[], every, *([one] for one in every)]):
-            rail = _rail(SimpleNamespace(is_authenticated=True, capacity=acting, capacities=[acting, *others]))
+        for acting, others in product(every, [[], every]):
+            user = SimpleNamespace(is_authenticated=True, capacity=acting, capacities=[acting, *others])
+            allowed = {place.endpoint for place in PLACES if may_open(office.app, place.endpoint, user)}
+            if acting.role == "auditor":
+                allowed.remove("tasks.inbox")
 
-            assert len([*rail.entries, "More pages"]) <= MAX_ENTRIES == 7, acting
-            assert rail.entries[0].url == ("/audit" if acting.role == "auditor" else "/tasks")
+            menu = menu_of(user)
+
+            assert len(menu) <= 6, acting
+            assert menu[0].url == ("/audit" if acting.role == "auditor" else "/tasks")
+            assert sorted(place.endpoint for entry in menu for place in entry.pages) == sorted(allowed), acting
 
 
-@pytest.mark.parametrize(("person", "count"), [("somchai", 12), ("admin", len(PLACES) - 1)])
-def test_every_page_is_listed_once_and_opens_and_no_shortcut_is_shared(office, person, count):
+@pytest.mark.parametrize(
+    ("person", "entries"),
+    [
+        ("somchai", ["/tasks", "/plans", "/monitoring", "/participation", "/data", "/deadlines"]),
+        ("admin", ["/tasks", "/processes", "/deadlines", "/operations", "/offices", "/first-steps"]),
+    ],
+)
+def test_every_page_opens_within_two_clicks_and_no_shortcut_is_shared(office, person, entries):
     browser = office.browser(person)
-    page = html.fromstring(browser.get("/places").text)
+    inbox = html.fromstring(browser.get("/tasks").text)
+    reached = set(entries)
 
-    *entries, more = page.xpath(f"{ENTRIES}/@href")
-    listed = [*entries, *page.xpath("//a[@data-row-link]/@href")]
+    for url in entries:
+        page = html.fromstring(browser.get(url, follow_redirects=True).text)
+        reached.update(page.xpath("//nav[@data-section-tabs]/a/@href"))
 
-    assert (entries, more) == (["/tasks", "/plans", "/cycles", "/monitoring", "/data"], "/places")
-    without_shortcut = ("/references", "/monitoring", "/participation", "/service-accounts")
-    with_shortcut = [url for url in listed if not url.startswith(without_shortcut)]
-    assert len(listed) == count
-    assert len(with_shortcut) == len(set(page.xpath("//@data-goto")))
-    assert sorted(with_shortcut) == sorted(page.xpath("//a[@data-goto]/@href"))
-    assert {browser.get(url, follow_redirects=True).status_code for url in listed} == {200}
+    assert inbox.xpath(f"{ENTRIES}/@href") == entries
+    assert set(inbox.xpath("//a[@data-goto]/@href")) <= reached
+    assert len(inbox.xpath("//@data-goto")) == len(set(inbox.xpath("//@data-goto")))
+    assert {browser.get(url, follow_redirects=True).status_code for url in reached} == {200}
+    if person == "admin":
+        assert len(reached) == len(PLACES) - 1
 
 
 def test_the_entry_that_leads_to_the_current_page_is_marked_in_the_users_language(office):
     admin = office.browser("admin")
 
     def marked(url):
-        return html.fromstring(admin.get(url).text).xpath(f"{ENTRIES}[@aria-current]/span[1]/text()")
+        return html.fromstring(admin.get(url).text).xpath(f"normalize-space({ENTRIES}[@aria-current])")
 
-    assert [marked(url) for url in ("/tasks", "/users", "/places")] == [["งานของฉัน"], ["เพิ่มเติม"], ["เพิ่มเติม"]]
+    assert [marked(url) for url in ("/tasks", "/users", "/holidays/new")] == ["งานของฉัน", "บุคลากร", "กำหนดเวลา"]
     admin.post("/preferences/language", {"language": "en"})
-    assert marked("/tasks") == ["My work"]
+    assert marked("/tasks") == "My work"
 
 
-def test_more_pages_says_what_each_page_is_for(office):
-    assert "แผนภาพกระบวนการที่ใช้อยู่" in office.browser("admin").get("/places").text
+def test_the_former_list_of_pages_redirects(office):
+    assert office.browser("admin").get("/places").location == "/"

@@ -120,7 +120,7 @@ def test_invalid_parameters_give_no_server_error(product):
 def test_a_new_installation_explains_when_figures_appear(sqlite_url, tmp_path):
     with closing(Product(sqlite_url, tmp_path)) as product:
         browser = browser_of(product, "province_strategy@TH-52")
-        assert page(browser, "/places").xpath("//a[@href='/analytics']")
+        assert page(browser, "/deadlines").xpath("//a[@href='/analytics']")
         assert "เมื่อเริ่มงานแรก" in page(browser, "/analytics").find_class("empty")[0].text_content()
 
 

@@ -26,7 +26,7 @@ class WebArea:
     Attributes:
         blueprints: The pages.
         access: The `ROUTES` of each feature's `access.py`. The order is that of the rows under a heading of /rights.
-        navigation: The entries of the main navigation and of "More pages".
+        navigation: The pages that the navigation offers, each in its section.
         task_panels: Functions that add to the task page. The order decides between contributions that have the same
             order in `Panels.contribute`, and between those that have none.
         error_messages: The `MESSAGES` of each feature's `error_messages.py`.
