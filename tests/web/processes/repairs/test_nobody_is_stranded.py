@@ -110,7 +110,7 @@ def test_the_inbox_lists_a_task_of_another_position_and_one_click_opens_it(produ
     product.engine.deploy({"beside.bpmn": draft.xml(), "f.form": b'{"id": "f", "components": []}'})
     governor = product.browser(product.holder(GOVERNOR).actor.id, GOVERNOR)
     product.engine.start("beside")
-    (task,) = product.engine.tasks(element_id="sign")
+    task = max(product.engine.tasks(element_id="sign"), key=lambda task: int(task.id))
     if claimed:
         head = product.browser(product.holder(GOVERNOR).actor.id, "cluster_head@NU1")
         assert head.post(f"/tasks/{task.id}/claim", {}).status_code == 303
