@@ -48,6 +48,13 @@ class Block:
         out = tuple((x + right, y + down) for x, y in self.out)
         return replace(self, drawing=Drawing(self.drawing.plane, shapes, edges), out=out)
 
+    def mirrored(self) -> Block:
+        """Return it for a row that runs from right to left."""
+        shapes = {name: replace(shape, x=-shape.right) for name, shape in self.drawing.shapes.items()}
+        edges = {name: [(-x, y) for x, y in points] for name, points in self.drawing.edges.items()}
+        out = tuple((-x, y) for x, y in self.way_out)
+        return replace(self, drawing=Drawing(self.drawing.plane, shapes, edges), out=out)
+
     def at(self, left: float, height: float) -> Block:
         """Return it with its left side there, and with the middle of what comes first in it at this height."""
         return self.moved(left - self.frame.x, height - self.first.middle[1])

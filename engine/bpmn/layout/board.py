@@ -16,7 +16,7 @@ from engine.bpmn.layout.block import Block
 from engine.bpmn.layout.drawing import Drawing, Shape
 from engine.bpmn.layout.gaps import AROUND, DOWN, RIGHT, open_gap
 from engine.bpmn.layout.grid import EVENT, straightened
-from engine.bpmn.layout.routes import crosses, joined, route
+from engine.bpmn.layout.routes import crosses, joined, name_boxes, route
 
 _GAP: Final = 40.0  # between steps
 _LEAST: Final = 20.0  # of a line at either side of what is put on it, and between steps and the border around them
@@ -31,6 +31,7 @@ class Board:
     drawing: Drawing
     ends: dict[str, tuple[str, str]]
     hosts: Mapping[str, str]
+    labels: Mapping[str, Shape]  # relative to their shapes
 
     def put_on(self, way: str, block: Block, onward: str) -> bool:
         """Put a block onto a line between two steps; `onward` is the line from the block to where the first one led."""
@@ -41,11 +42,16 @@ class Board:
         level = [place for place, (one, other) in enumerate(pairwise(points)) if one[1] == other[1]]
         level.sort(key=lambda place: -abs(points[place][0] - points[place + 1][0]))
         tries = [partial(self._on_level, way, place, block, onward) for place in level]
-        return self._first([*tries, partial(self._between, way, block, onward)])
+        tries += [
+            partial(self._in_taller_row, way, place, block, onward, above)
+            for above in (0, _GAP + _LEAST)
+            for place in level
+        ]
+        return self.attempt([*tries, partial(self._between, way, block, onward)])
 
     def put_after(self, source: str, block: Block, way: str) -> bool:
         """Put a block behind a step, with a new line to it."""
-        return self._first([lambda: self._beside(source, block) and self.connect(way, source, block.entry)])
+        return self.attempt([lambda: self._beside(source, block) and self.connect(way, source, block.entry)])
 
     def connect(self, way: str, source: str, target: str) -> bool:
         """Draw a line between two steps, around what lies between them."""
@@ -60,7 +66,9 @@ class Board:
             if shape.kind not in AROUND or (shape.kind == "expanded" and (shape == inner or not shape.holds(inner)))
         ]
         others = [points for name, points in self.drawing.edges.items() if name != way]
-        points = route(shapes[source], shapes[target], in_way, others, around, hangs=source in self.hosts)
+        hangs = source in self.hosts
+        names = name_boxes({key: shape for key, shape in shapes.items() if key != source or not hangs}, self.labels)
+        points = route(shapes[source], shapes[target], in_way, others, around, hangs=hangs, names=names)
         if points is None:
             return False
         self.ends[way] = (source, target)
@@ -108,11 +116,11 @@ class Board:
             if way not in but and ends[0] != ends[1] and (ends[0] in names) != (ends[1] in names)
         }
 
-    def _first(self, tries: Iterable[Callable[[], bool]]) -> bool:
+    def attempt(self, tries: Iterable[Callable[[], bool]]) -> bool:
         """Do the first thing that succeeds; what failed leaves no trace."""
-        for attempt in tries:
+        for change in tries:
             before = Drawing(self.drawing.plane, dict(self.drawing.shapes), dict(self.drawing.edges)), dict(self.ends)
-            if attempt():
+            if change():
                 return True
             self.drawing, self.ends = before
         return False
@@ -127,10 +135,12 @@ class Board:
             one, other = self.drawing.edges[way][place : place + 2]
             low, high = sorted((one[0], other[0]))
         leads_right = one[0] < other[0]
-        if one[1] != other[1] or high - low < size + 2 * _LEAST or not (leads_right or block.entry == block.exit):
+        if one[1] != other[1] or high - low < size + 2 * _LEAST:
             return False
         source, target = self.ends[way]
-        placed = block.at((low + high - size) / 2, one[1])
+        placed = (block if leads_right or block.entry == block.exit else block.mirrored()).at(
+            (low + high - size) / 2, one[1]
+        )
         frame = placed.frame
         if not all(self.drawing.shapes[name].holds(frame) for name in self._around(source)):
             return False
@@ -138,12 +148,21 @@ class Board:
             return False
         points = self.drawing.edges[way]
         near = placed.first.x if leads_right else placed.first.right
-        out = placed.way_out if leads_right else ((placed.first.x, one[1]),)
-        turn = () if out[-1][1] == one[1] else ((out[-1][0] + _LEAST, out[-1][1]), (out[-1][0] + _LEAST, one[1]))
+        out = placed.way_out if leads_right or block.entry != block.exit else ((placed.first.x, one[1]),)
+        corner = out[-1][0] + (_LEAST if leads_right else -_LEAST)
+        turn = () if out[-1][1] == one[1] else ((corner, out[-1][1]), (corner, one[1]))
         self.drawing.edges[way] = straightened([*points[: place + 1], (near, one[1])])
         self.drawing.edges[onward] = straightened([*out, *turn, *points[place + 1 :]])
         self.ends[way], self.ends[onward] = (source, block.entry), (block.exit, target)
         return True
+
+    def _in_taller_row(self, way: str, place: int, block: Block, onward: str, above: float) -> bool:
+        """Put a block onto a level part of a line, after moving the neighbouring rows away from it."""
+        points = self.drawing.edges[way]
+        row = points[place][1]
+        self._open(DOWN, row + 1, block.frame.bottom - block.first.middle[1])
+        self._open(DOWN, row - 1, above)
+        return len(self.drawing.edges[way]) == len(points) and self._on_level(way, place, block, onward)
 
     def _between(self, way: str, block: Block, onward: str) -> bool:
         """Put a block beside the step from which a line comes, and draw the line anew through it."""
@@ -160,7 +179,7 @@ class Board:
         if source not in self.drawing.shapes:
             return False
         places = [(row, opened) for row in range(_ROWS) for opened in (False, True)]
-        return self._first([partial(self._in_row, source, block, row, opened) for row, opened in places])
+        return self.attempt([partial(self._in_row, source, block, row, opened) for row, opened in places])
 
     def _in_row(self, source: str, block: Block, row: int, opened: bool) -> bool:  # noqa: FBT001 - of this file only
         before, size = self.drawing.shapes[source], block.frame

@@ -19,6 +19,9 @@ def put_in_column(board: Board, flow: str, block: Block, onward: str) -> bool:
     if source not in shapes or target not in shapes:
         return False
     at = shapes[target].x - 1 if shapes[target].x > shapes[source].right else shapes[source].right + 1
+    if shapes[target].right < shapes[source].x and len({y for _, y in board.drawing.edges.get(flow, ())}) == 1:
+        at = shapes[target].right + 1
+        block = block.mirrored()
     open_gap(board.drawing, board.hosts, board.ends, axis=RIGHT, at=at, size=block.frame.width + 3 * _GAP)
     placed = block.at(at + _GAP, shapes[source].middle[1])
     shapes |= placed.drawing.shapes

@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
+from itertools import pairwise
 from typing import Final
 
 from lxml import etree
@@ -64,10 +65,14 @@ class Drawn:
         """Read a plane; what has no usable place on it is left out, and stays as it is."""
         known = {str(xml.get("id")): xml for xml in root.iter(f"{{{BPMN}}}*") if xml.get("id")}
         before = Drawing(shown_by(plane))
+        labels: dict[str, Shape] = {}
         for xml in plane.iterchildren(SHAPE):
             shape = _shape_of(xml, known)
             if shape is not None:
                 before.shapes.setdefault(shown_by(xml), shape)
+                label = xml.find(_LABEL)
+                if label is not None and (box := _shape_of(label, {})):
+                    labels[shown_by(xml)] = Shape(box.x - shape.x, box.y - shape.y, box.width, box.height)
         for xml in plane.iterchildren(EDGE):
             points = [point for each in xml.iterchildren(_WAYPOINT) if (point := _numbers(each, "x", "y")) is not None]
             if len(points) > 1:
@@ -79,7 +84,7 @@ class Drawn:
         }
         hosts = {name: host for name, xml in known.items() if (host := reference(xml.get("attachedToRef")))}
         drawing = Drawing(before.plane, dict(before.shapes), dict(before.edges))
-        return cls(plane, before, Board(drawing, ends, hosts))
+        return cls(plane, before, Board(drawing, ends, hosts, labels))
 
     def write(self) -> None:
         """Write what changed into the file; colours, ids and all that stayed in place remain as they are."""
@@ -187,11 +192,15 @@ def _follow(xml: etree._Element, before: list[Point], after: list[Point]) -> Non
     place = None if bounds is None else _numbers(bounds, "x", "y")
     if label is None or place is None:
         return
-    if len(before) != len(after):
+    if _directions(before) != _directions(after):
         take(label)
         return
     nearest = min(range(len(before)), key=lambda n: math.dist(before[n], place))
     _move_label(xml, after[nearest][0] - before[nearest][0], after[nearest][1] - before[nearest][1])
+
+
+def _directions(line: list[Point]) -> list[tuple[bool, ...]]:
+    return [(x < next_x, x > next_x, y < next_y, y > next_y) for (x, y), (next_x, next_y) in pairwise(line)]
 
 
 def _move_label(xml: etree._Element, right: float, down: float) -> None:

@@ -44,8 +44,9 @@ def _moves(name: str, shapes: Mapping[str, Shape], hosts: Mapping[str, str], axi
     """Tell whether a shape lies beyond the line; what hangs at another one goes with it."""
     shape, host = shapes[name], shapes.get(hosts.get(name, ""))
     if host is None:
-        return (shape.x, shape.y)[axis] >= at
-    return shape.middle[axis] >= at if host.kind in AROUND else (host.x, host.y)[axis] >= at
+        # Steps go by their middles, so that steps of different sizes stay aligned.
+        return (shape.x, shape.y)[axis] >= at if shape.kind in AROUND else shape.middle[axis] > at
+    return shape.middle[axis] >= at if host.kind in AROUND else host.middle[axis] > at
 
 
 def _own(end: str, shapes: Mapping[str, Shape], moved: Collection[str], size: float) -> float | None:

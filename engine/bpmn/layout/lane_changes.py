@@ -44,6 +44,12 @@ def move_into_lane(board: Board, steps: Sequence[str], lane: str) -> bool:
     rows = sorted({one.middle[1] for one in shapes.values() if one.kind not in AROUND and area.holds(one)})
     rows.sort(key=lambda middle: abs(middle - moving[steps[0]].middle[1]))
     row = next(filter(is_free, (*rows, area.middle[1])), None)
+    first = moving[steps[0]]
+    if area.holds(first) and (row is None or abs(row - first.middle[1]) > _ROW):
+        # A new row directly below keeps the flows short.
+        open_gap(board.drawing, board.hosts, board.ends, axis=DOWN, at=first.bottom + _MARGIN / 2, size=_ROW)
+        area = shapes[lane]
+        row = next(filter(is_free, [first.bottom + _MARGIN + _ROW / 2]), None)
     if row is None:
         open_gap(board.drawing, board.hosts, board.ends, axis=DOWN, at=area.y + 1, size=_ROW)
         row = area.y + _ROW / 2

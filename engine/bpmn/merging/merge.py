@@ -10,9 +10,14 @@ from typing import Final
 from lxml import etree
 
 from engine.bpmn import vocabulary as v
+from engine.bpmn.layout.drawing import draw
+from engine.bpmn.layout.drawn import draw_anew
+from engine.bpmn.layout.scene import read_scene
 from engine.bpmn.limits import Limits
 from engine.bpmn.merging.drawing import fit_drawing
 from engine.bpmn.merging.parts import DEFAULT_LIMITS, DRAWN, Parts, held_by
+from engine.bpmn.merging.rearranged import adopt_layout, is_rearranged
+from engine.bpmn.reader import read
 
 _REFERENCES: Final = (
     "sourceRef", "targetRef", "attachedToRef", "default", "processRef", "dataObjectRef", "messageRef", "signalRef",
@@ -38,7 +43,7 @@ def merge_diagrams(
     """Perform a three-way merge of two edited copies of a BPMN file.
 
     The copies conflict if they changed the same element or flow differently, or if one needs something that the other
-    removed. Shape positions never cause a conflict.
+    removed. Shape positions never cause a conflict. If both copies rearranged the diagram, `theirs` gives the layout.
 
     Args:
         before: The common ancestor.
@@ -65,13 +70,33 @@ def merge_diagrams(
         clashes += loose
         sides |= dict.fromkeys(loose, winner)
     kept = _with_drawing(sides, mine, other)
-    root, made = _written(kept, mine, other)
-    _list_ways(made)
-    _list_lanes(made, base, mine, other)
-    fit_drawing(made, kept, base, mine, other)
+    root = _drawn(kept, base, mine, other, limits)
     etree.indent(root)
     text = etree.tostring(root, encoding="unicode")
     return Merged(f'<?xml version="1.0" encoding="UTF-8"?>\n{text}\n'.encode(), tuple(dict.fromkeys(clashes)))
+
+
+def _drawn(kept: Sides, base: Parts, mine: Parts, other: Parts, limits: Limits) -> etree._Element:
+    """Return the merged file. A rearranged layout is kept if the other side's additions fit into it."""
+
+    def assemble() -> tuple[etree._Element, dict[str, etree._Element]]:
+        root, made = _written(kept, mine, other)
+        _list_ways(made)
+        _list_lanes(made, base, mine, other)
+        return root, made
+
+    preferred = next((pair for pair in ((other, mine), (mine, other)) if is_rearranged(base, pair[0])), None)
+    for layout, edited in (preferred, preferred[::-1]) if preferred else ():
+        root, made = assemble()
+        if adopt_layout(root, made, layout, edited):
+            return root
+    root, made = assemble()
+    if preferred:
+        definitions = read(etree.tostring(root), "", limits)
+        draw_anew(root, draw(definitions, read_scene(root, definitions)))
+    else:
+        fit_drawing(made, kept, base, mine, other)
+    return root
 
 
 def _loose(sides: Sides) -> Iterator[str]:

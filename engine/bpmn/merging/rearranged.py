@@ -1,0 +1,69 @@
+"""Draws a merged diagram after one side has rearranged it, when the coordinates of the two sides cannot be mixed."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from copy import deepcopy
+from typing import Final
+
+from lxml import etree
+
+from engine.bpmn import vocabulary as v
+from engine.bpmn.layout.additions import place_additions
+from engine.bpmn.layout.drawing import Shape
+from engine.bpmn.layout.drawn import EDGE, PLANE, SHAPE, Drawn
+from engine.bpmn.layout.lane_changes import add_lane
+from engine.bpmn.merging.parts import Parts
+
+_FEWEST_SHIFTS: Final = 4
+
+
+def is_rearranged(base: Parts, side: Parts) -> bool:
+    """Tell whether most steps have moved independently. Making room moves many steps by the same distance."""
+    before, after = _step_shapes(base), _step_shapes(side)
+    shifts = [(after[key].x - shape.x, after[key].y - shape.y) for key, shape in before.items() if key in after]
+    return len(set(shifts)) > max(_FEWEST_SHIFTS, len(shifts) / 2)
+
+
+def adopt_layout(root: etree._Element, made: Mapping[str, etree._Element], layout: Parts, edited: Parts) -> bool:
+    """Give the merged file one side's layout, and place the other side's additions in it. Return whether they fit."""
+    planes, own_planes = list(root.iter(PLANE)), list(layout.root.iter(PLANE))
+    if len(planes) != 1 or len(own_planes) != 1:
+        return False
+    for key, xml in made.items():
+        if xml.tag in (SHAPE, EDGE) and key in layout:
+            xml[:] = [deepcopy(child) for child in layout[key].xml]
+            for side in (edited, layout):  # colours are attributes
+                for name, value in side[key].xml.items() if key in side else ():
+                    xml.set(name, value)
+    drawn = Drawn.of(planes[0], root)
+    original = Drawn.of(own_planes[0], layout.root).board
+    board = drawn.board
+    shapes, flows = board.drawing.shapes, board.ends
+    if any(shape.kind == "lane" and key not in shapes for key, shape in original.drawing.shapes.items()):
+        return False
+    board.drawing.edges = {key: line for key, line in original.drawing.edges.items() if key in flows}
+    board.ends = {key: ends for key, ends in original.ends.items() if key in flows}
+    added = {key: shapes.pop(key) for key in list(shapes) if key not in original.drawing.shapes}
+    for lane in reversed(list(root.iter(v.LANE))):
+        below = next((sibling.get("id", "") for sibling in lane.itersiblings(v.LANE)), "")
+        if below in shapes and added.pop(lane.get("id", ""), None):
+            add_lane(board, lane.get("id", ""), above=below)
+    lanes = {
+        (entry.text or "").strip(): lane.get("id", "")
+        for lane in root.iter(v.LANE)
+        for entry in lane.iterchildren(v.FLOW_NODE_REF)
+    }
+    if not place_additions(board, added, flows, lanes):
+        return False
+    drawn.write()
+    return True
+
+
+def _step_shapes(side: Parts) -> dict[str, Shape]:
+    return {
+        key: shape
+        for plane in side.root.iter(PLANE)
+        for key, shape in Drawn.of(plane, side.root).before.shapes.items()
+        if key in side and side[key].xml.tag in v.NODE_KINDS
+    }
