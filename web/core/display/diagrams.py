@@ -9,13 +9,12 @@ from typing import Any
 
 from lxml import etree
 
-from engine import HistoryEntry, RepairAct
+from engine import DeploymentRejected, DiagramSteps, HistoryEntry, RepairAct
 from web.core.composition import Reading
 from web.core.display.skipped_tasks import skipped_in_repair
+from workflows.processes.stages import stages_of
 
 BPMN = "{http://www.omg.org/spec/BPMN/20100524/MODEL}"
-DI = "{http://www.omg.org/spec/BPMN/20100524/DI}"
-BOUNDS = "{http://www.omg.org/spec/DD/20100524/DC}Bounds"
 OWN = "{https://saanphaen.org/schema/1.0}"
 STEPS = ("userTask", "manualTask", "serviceTask", "scriptTask", "sendTask", "receiveTask", "callActivity", "subProcess")
 WAITS = ("intermediateCatchEvent", "eventBasedGateway")
@@ -75,7 +74,7 @@ def _skipped(read: Reading, instance_id: str) -> dict[str, str]:
 
 @lru_cache(maxsize=64)
 def steps_of(xml: bytes, process_id: str) -> tuple[Step, ...]:
-    """Return the steps of a process from left to right; the bytes are immutable, so the answer is kept."""
+    """Return the steps of a process stage by stage; the bytes are immutable, so the answer is kept."""
     parser = etree.XMLParser(resolve_entities=False, no_network=True, load_dtd=False, huge_tree=False)
     root = etree.fromstring(xml, parser)
     process = next((found for found in root.iter(f"{BPMN}process") if found.get("id") == process_id), None)
@@ -86,9 +85,9 @@ def steps_of(xml: bytes, process_id: str) -> tuple[Step, ...]:
         for lane in process.iter(f"{BPMN}lane")
         for reference in lane.iter(f"{BPMN}flowNodeRef")
     }
-    places = {shape.get("bpmnElement", ""): _place(shape) for shape in root.iter(f"{DI}BPMNShape")}
+    places = {key: place for place, key in enumerate(_reading_order(xml, process_id))}
     found = [_step(element, lanes) for element in _elements(process)]
-    return tuple(sorted(found, key=lambda step: places.get(step.element_id, (0.0, 0.0))))
+    return tuple(sorted(found, key=lambda step: places.get(step.element_id, len(places))))
 
 
 def step_of(xml: bytes, process_id: str, element_id: str) -> Step | None:
@@ -116,6 +115,10 @@ def _step(element: etree._Element, lanes: dict[str, str]) -> Step:
     )
 
 
-def _place(shape: etree._Element) -> tuple[float, float]:
-    bounds = shape.find(BOUNDS)
-    return (0.0, 0.0) if bounds is None else (float(bounds.get("x", 0)), float(bounds.get("y", 0)))
+def _reading_order(xml: bytes, process_id: str) -> list[str]:
+    try:
+        processes = DiagramSteps(xml).parsed().processes
+    except DeploymentRejected:  # deployed under higher limits, so the order of the file applies
+        return []
+    stages = (stage for process in processes if process.id == process_id for stage in stages_of(process))
+    return [key for stage in stages for key in stage.elements]

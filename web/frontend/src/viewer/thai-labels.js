@@ -79,7 +79,7 @@ function ThaiTextRenderer(config) {
   };
   const broken = (text, width, style) => (THAI.test(text ?? "") ? linesOf(text, width, style).join("\n") : text);
   this.getExternalLabelBounds = (bounds, text) =>
-    getExternalLabelBounds(bounds, broken(text, Math.max(bounds.width, DEFAULT_LABEL_SIZE.width), this.getExternalStyle()));
+    getExternalLabelBounds(bounds, broken(translated(text), Math.max(bounds.width, DEFAULT_LABEL_SIZE.width), this.getExternalStyle()));
   this.getTextAnnotationBounds = (bounds, text) =>
     getTextAnnotationBounds(bounds, broken(text, bounds.width - 2 * TEXT_ANNOTATION_PADDING, this.getDefaultStyle()));
 }

@@ -1,0 +1,55 @@
+"""Measures how readable the drawing of a BPMN file is."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from itertools import combinations, pairwise
+
+from lxml import etree
+
+from engine.bpmn.layout.board import Board
+from engine.bpmn.layout.drawing import Shape
+from engine.bpmn.layout.drawn import PLANE, Drawn
+from engine.bpmn.layout.routes import crosses
+
+
+def board_of(content: bytes) -> Board:
+    root = etree.fromstring(content)
+    return Drawn.of(next(root.iter(PLANE)), root).board
+
+
+def grown(shape: Shape, by: float) -> Shape:
+    return replace(shape, x=shape.x - by, y=shape.y - by, width=shape.width + 2 * by, height=shape.height + 2 * by)
+
+
+def crossings(content: bytes) -> int:
+    """Count the points at which flows cross."""
+    segments = [sorted(segment) for line in board_of(content).drawing.edges.values() for segment in pairwise(line)]
+    level = [(start[0], end[0], start[1]) for start, end in segments if start[1] == end[1]]
+    upright = [(start[1], end[1], start[0]) for start, end in segments if start[0] == end[0]]
+    return len({(x, y) for left, right, y in level for top, low, x in upright if left < x < right and top < y < low})
+
+
+def faults(content: bytes) -> list[str]:
+    """List overlapping shapes, steps outside their lanes, and flows that are loose, slanted or cross a shape."""
+    board = board_of(content)
+    shapes = board.drawing.shapes
+    steps = {key: grown(shape, -1) for key, shape in shapes.items() if not shape.kind}
+    found = [
+        f"{first} lies on {second}"
+        for first, second in combinations(steps, 2)
+        if steps[first].meets(steps[second]) and board.hosts.get(first) != second and board.hosts.get(second) != first
+    ]
+    for flow, line in board.drawing.edges.items():
+        for start, end in pairwise(line):
+            found += [f"{flow} crosses {key}" for key, shape in steps.items() if crosses(start, end, shape)]
+            if start[0] != end[0] and start[1] != end[1]:
+                found.append(f"{flow} is slanted")
+        for key, point in zip(board.ends[flow], (line[0], line[-1]), strict=True):
+            if not grown(shapes[key], 1).holds(Shape(*point, 0, 0)):
+                found.append(f"{flow} does not reach {key}")
+    for frame in etree.fromstring(content).iter("{*}lane", "{*}subProcess"):
+        members = (child.get("id") or child.text for child in frame)
+        area = shapes[frame.get("id")]
+        found += [f"{key} is outside its frame" for key in members if key in steps and not area.holds(steps[key])]
+    return found

@@ -1,0 +1,78 @@
+"""An office's changes to an older drawing merge into a release that has rearranged the diagram."""
+
+from pathlib import Path
+
+import pytest
+
+from engine import DiagramSteps, merge_diagrams, touched_parts
+from engine.bpmn.merging.parts import DEFAULT_LIMITS, Parts
+from engine.bpmn.merging.rearranged import is_rearranged
+from tests.support.processes.drawings import board_of, crossings, faults
+from workflows.processes.definitions import bundle
+from workflows.processes.step_edits import NewStep, insert_step, remove_step
+
+FILE = "provincial-plan.bpmn"
+FILES = bundle("provincial-plan")
+OLD = (Path(__file__).parents[2] / "fixtures/releases/db5ed66e/files/provincial-plan-1" / FILE).read_bytes()
+REVIEW = NewStep("ตรวจ", "deputy_governor", approval=True)
+EDITS = {
+    "task": lambda files: insert_step(files, FILE, NewStep("พิมพ์"), after="draft"),
+    "approval in a new lane": lambda files: insert_step(files, FILE, REVIEW, before="sign_submission"),
+    "approval with a correction": lambda files: insert_step(files, FILE, REVIEW, before="announce"),
+    "in a sub-process": lambda files: insert_step(files, FILE, NewStep("พิมพ์"), after="return_data"),
+    "on a return": lambda files: insert_step(files, FILE, NewStep("พิมพ์"), after="correct"),
+    "removal": lambda files: remove_step(files, FILE, "survey"),
+}
+
+
+def has_layout_of(original, content):
+    return not is_rearranged(Parts(original, FILE, DEFAULT_LIMITS), Parts(content, FILE, DEFAULT_LIMITS))
+
+
+def changes(before, after):
+    return {part.id for part in touched_parts(before, after) if not part.only_moved}
+
+
+@pytest.mark.parametrize("edit", EDITS)
+def test_an_edit_fits_the_new_layout_whichever_drawing_it_was_made_on(edit):
+    customised = EDITS[edit]({**FILES, FILE: OLD}).files[FILE]
+
+    upgraded = merge_diagrams(OLD, FILES[FILE], customised, own_wins=False)
+    open_draft = merge_diagrams(OLD, customised, FILES[FILE], own_wins=False)
+
+    assert upgraded.clashes == open_draft.clashes == ()
+    assert changes(FILES[FILE], upgraded.content) == changes(OLD, customised)
+    for content in (upgraded.content, open_draft.content, EDITS[edit](FILES).files[FILE]):
+        assert faults(content) == []
+        assert has_layout_of(FILES[FILE], content)
+        assert crossings(content) <= crossings(FILES[FILE]) + 3
+
+
+def test_an_office_that_rearranged_the_diagram_keeps_its_layout():
+    diagram = DiagramSteps(OLD)
+    diagram.lay_out()
+
+    merged = merge_diagrams(OLD, FILES[FILE], diagram.written(), own_wins=True)
+
+    assert board_of(merged.content).drawing == board_of(diagram.written()).drawing
+
+
+def with_group(content, key):
+    shape = f'<bpmndi:BPMNShape bpmnElement="{key}"><dc:Bounds x="0" y="0" width="90" height="60"/></bpmndi:BPMNShape>'
+    content = content.replace(b"</bpmn:process>", f'<bpmn:group id="{key}"/></bpmn:process>'.encode())
+    return content.replace(b"</bpmndi:BPMNPlane>", f"{shape}</bpmndi:BPMNPlane>".encode())
+
+
+def test_an_addition_that_cannot_be_placed_keeps_the_drawing_on_which_it_was_made():
+    customised = with_group(OLD, "own")
+
+    merged = merge_diagrams(OLD, FILES[FILE], customised, own_wins=False)
+
+    assert board_of(merged.content).drawing == board_of(customised).drawing
+
+
+def test_the_diagram_is_laid_out_again_if_neither_drawing_takes_the_additions():
+    merged = merge_diagrams(OLD, with_group(FILES[FILE], "shipped"), with_group(OLD, "own"), own_wins=False)
+
+    assert faults(merged.content) == []
+    assert {"shipped", "own"} <= board_of(merged.content).drawing.shapes.keys()
