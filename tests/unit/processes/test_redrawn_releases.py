@@ -1,10 +1,11 @@
 """An office's changes to an older drawing merge into a release that has rearranged the diagram."""
 
+import re
 from pathlib import Path
 
 import pytest
 
-from engine import DiagramSteps, merge_diagrams, touched_parts
+from engine import merge_diagrams, touched_parts
 from engine.bpmn.merging.parts import DEFAULT_LIMITS, Parts
 from engine.bpmn.merging.rearranged import is_rearranged
 from tests.support.processes.drawings import board_of, crossings, faults
@@ -49,12 +50,11 @@ def test_an_edit_fits_the_new_layout_whichever_drawing_it_was_made_on(edit):
 
 
 def test_an_office_that_rearranged_the_diagram_keeps_its_layout():
-    diagram = DiagramSteps(OLD)
-    diagram.lay_out()
+    spread = re.sub(rb' (x|y|width|height)="([\d.]+)"', lambda size: b' %b="%f"' % (size[1], 2 * float(size[2])), OLD)
 
-    merged = merge_diagrams(OLD, FILES[FILE], diagram.written(), own_wins=True)
+    merged = merge_diagrams(OLD, FILES[FILE], spread, own_wins=True)
 
-    assert board_of(merged.content).drawing == board_of(diagram.written()).drawing
+    assert board_of(merged.content).drawing == board_of(spread).drawing
 
 
 def with_group(content, key):
