@@ -9,6 +9,7 @@ from sqlalchemy.orm import Session
 from workflows.core.ordering import Ordered
 from workflows.organization.authority import Authority
 from workflows.participation.committees.process import MEETING
+from workflows.participation.committees.task_items import guard_resolutions, meetings_on_plans
 from workflows.participation.invitations.issuing import issue_links
 from workflows.participation.opinions.answers.agency_tasks import (
     OFFICE_ANSWERS,
@@ -28,6 +29,7 @@ from workflows.participation.surveys.undo import UndoSurveyImport
 from workflows.plans.consultation.parties import Parties
 from workflows.plans.declarations import HandlerTable, PlanningArea
 from workflows.plans.documents.annexes import ANSWERS_ANNEX
+from workflows.plans.editions.generated_minutes import COMMITTEE_MEETINGS
 from workflows.plans.models import Consultation, Edition
 from workflows.plans.tracking.progress import WorkingDays
 
@@ -42,6 +44,7 @@ def _handlers(lower: HandlerTable, parties: Parties) -> HandlerTable:
 
 def _planning_listeners(_working_days: WorkingDays) -> list[Ordered[EventListener]]:
     return [
+        Ordered(5, guard_resolutions),
         Ordered(20, guard_rounds),
         Ordered(70, mark_stopped_rounds),
     ]
@@ -78,6 +81,6 @@ AREA: Final = PlanningArea(
         UndoStakeholderImport,
         UndoSurveyImport,
     ),
-    provides=(ANSWERS_ANNEX.provided_by(_answers_annex),),
+    provides=(ANSWERS_ANNEX.provided_by(_answers_annex), COMMITTEE_MEETINGS.provided_by(meetings_on_plans)),
     scheduled_jobs=_scheduled_jobs,
 )

@@ -256,7 +256,7 @@ def _decide(product: Product, desk: Desk) -> None:
 def _submit(product: Product, desk: Desk) -> None:
     form = desk.sit_down(GOVERNOR).take("ลงนามส่งแผน")
     expect(desk.page.locator("[data-facts]")).to_contain_text("ฉบับที่พิจารณาในงานนี้: ฉบับที่ 3")
-    expect(desk.page.locator("[data-concerns]")).to_contain_text("ยังขาด: รายงานการประชุม, รายงานผลการสำรวจ")
+    expect(desk.page.locator("[data-concerns]")).to_contain_text("ยังขาด: รายงานผลการสำรวจ")
     desk.page.goto(f"{desk._address}/tasks/{desk.page.get_attribute('[data-task]', 'data-task')}?detail=all")
     assert flaws(desk.page) == []
     form.locator(".fields-fold > summary").click()

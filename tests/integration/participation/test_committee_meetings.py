@@ -70,10 +70,11 @@ def test_resolutions_complete_their_tasks_and_signed_minutes_are_final(office):
         sitting.do(save_notes, sitting.item(PLAN).id, Notes("แก้ไข"))
 
 
-def test_a_matter_that_changed_or_was_decided_meanwhile_is_refused(office):
+def test_a_matter_that_changed_or_was_withdrawn_meanwhile_is_refused(office):
     sitting = Sitting(office)
     office.add_project("โครงการใหม่")
-    office.answer(office.task("committee_decision"), "secretary")
+    with office.engine.unit_of_work() as uow:
+        uow.instances.cancel(office.task("committee_decision").instance_id, reason="ถอนคำขอ")
     with office.engine.unit_of_work(office.actor("planner")) as uow:
         save_judgement(uow, Scope(office.unit, 2568, 2568), OVERALL, "ดีขึ้น")
     for word, error in {PLAN: errors.ItemChanged, EVALUATION: errors.ItemChanged, CHANGE: errors.NotWaiting}.items():

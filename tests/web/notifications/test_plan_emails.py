@@ -175,10 +175,7 @@ def test_each_task_that_ends_in_a_letter_makes_it(story: Bodies) -> None:
     minutes["attendance"] = [{"id": row["id"], "status": status} for row, status in came]
     minutes["opinions"] = [{"sector": "civil", "speaker": "นายมา ประชุม", "on_what": "น้ำ", "text": "ขอเพิ่มฝาย"}]
     minutes["opinions"].append({"sector": "business", "text": "ขอตลาด"})
-    assert (
-        lacks(letter("minutes"), "เมื่อวันที่ ๙ มีนาคม ๒๕๖๙", "สรุปผลการประชุม\n...", "ประธานการประชุม ...", "มติที่ประชุม\n...")
-        == []
-    )
+    assert lacks(letter("minutes"), "เมื่อวันที่ ...", "สรุปผลการประชุม\n...", "ประธานการประชุม ...", "มติที่ประชุม\n...") == []
     minutes |= {"chair": "นายรอง ลงนาม", "resolution": "ให้เสนอ ก.บ.จ.", "ended_at": "12:15"}
     story.do("hold_meeting", minutes, unit=UNIT)
     people = "ผู้มาประชุม\n๑. นายมา ประชุม (ผู้แทน)\nผู้ไม่มาประชุม\n๑. นางขาด ประชุม\nผู้เข้าร่วมประชุม\n๑. นายจร"

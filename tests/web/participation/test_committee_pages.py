@@ -82,7 +82,7 @@ def test_a_refused_vote_keeps_its_input_and_the_minutes_record_the_corrected_one
         refused = browser.post(url, form | more | {"v:outcome": "reject"})
         assert refused.status_code == status
         assert "ควรรอ &lt;b&gt;" in refused.text
-        form = form | more | {"seen": fields(refused)["seen"]}
+        form = fields(refused)
     assert browser.post(url, form | {"against": "1", "v:outcome": "reject"}).status_code == 303
     sitting.do(meetings.close)
     sitting.sign()

@@ -33,16 +33,19 @@ from web.administration.privacy.retention import sweep
 from web.core.composition import EXTENSION
 from web.core.outbound.smtp import MailUnavailable
 from web.participation.invitations.worker import InvitationMailer
+from web.processes.tasks.page_sections.missing_minutes import minutes_advice
 from workflows.core.calendar import day_of
 from workflows.participation.invitations import check_in, replies
 from workflows.participation.invitations.issuing import issue_links
 from workflows.participation.invitations.links import find_link, scanned_code
 from workflows.participation.invitations.models import InviteeContact, Participation, WalkIn
 from workflows.participation.invitations.report import Figures, by_sector, total_of
-from workflows.participation.opinions.rounds import Round
+from workflows.participation.opinions.rounds import Round, get_round
 from workflows.plans.consultation import consultations
+from workflows.plans.editions.generated_minutes import generated_minutes
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import Opinion
+from workflows.plans.states import FileRole
 
 NAMES = [one["name"] for one in invented_invitees(6)]
 DOOR, WISH, CODE = f"{MEETING}/door", "ขอให้เพิ่มฝาย <b>ชะลอน้ำ</b>", "00000012345678901234567890123456"
@@ -343,3 +346,52 @@ def test_an_invitees_older_page_saves_only_what_the_invitee_changed(product):
     assert reply_on(link) == ("represented", "นายสมชาย ใจดี")
     older.send({"shown_reply": None})
     assert reply_on(link) == ("coming", "")
+
+
+def test_the_minutes_take_their_date_from_the_desk_and_offer_chairs_from_the_register(product):
+    task, links = f"/tasks/{product.task(LAMPANG, 'hold_meeting').id}", links_of(product)
+    with product.engine.unit_of_work() as uow:
+        check_in.mark_many(uow, get_round(uow.session, LAMPANG), {}, "4-6")
+    assert OpenForm(planner(product), task, "v:chair")["v:held_on:day"] == ""
+    scan(planner(product), links[0])  # a test, long before the meeting
+    product.clock.advance(days=11)
+    held_on = product.day()
+    for link in links[1:3]:
+        scan(planner(product), link)
+    product.clock.advance(days=2)
+
+    page = planner(product).get(task)
+
+    assert OpenForm(planner(product), page, "v:chair")["v:held_on:day"] == str(held_on.day)
+    chairs = html.fromstring(page.text).xpath("//datalist[@id = //*[@name='v:chair']/@list]/option/@value")
+    assert chairs[0] == f"{product.holder('governor@TH-52').name} ผู้ว่าราชการจังหวัดลำปาง"
+
+
+def test_one_list_and_one_page_lead_to_everything_about_a_consultation(product):
+    record_minutes(product)
+    browser = planner(product)
+    meetings = browser.get(browser.get("/participation/TH-52/invitations").location)
+    (url,) = html.fromstring(meetings.text).xpath("//*[@data-meetings]//@href")
+    page = html.fromstring(browser.get(url).text)
+
+    assert page.xpath("//@data-letter-kind") == ["invitation", "agenda", "invited", "minutes"]
+    assert page.xpath("string(//*[@aria-labelledby='resolutions']//dd)") == "สรุป"
+    links = page.xpath("//*[@data-opinions or @data-public-page]/@href")
+    assert [browser.get(link).status_code for link in links] == [200, 200]
+
+
+def test_only_the_recorded_minutes_of_an_editions_own_round_count(product):
+    def are_final(edition):
+        with product.engine.reading() as read:
+            plan = get_document(read.session, LAMPANG)
+            return generated_minutes(read.session, plan.id).are_final(plan.id, edition)
+
+    assert not are_final(1)
+    record_minutes(product)
+    with product.engine.unit_of_work() as uow:
+        plan = get_document(uow.session, LAMPANG)
+        consultations.open_consultation(uow.session, plan, edition=3, instance_id=plan.process_instance_id, now=uow.now)
+
+    assert [are_final(edition) for edition in (1, 2, 3)] == [True, True, False]
+    with product.app.test_request_context():
+        assert minutes_advice([FileRole.MINUTES], LAMPANG, 3).endswith("การประชุมปรึกษาหารือ ครั้งที่ 2")

@@ -56,7 +56,6 @@ def test_planner_and_committee_are_told_what_the_signature_will_ask_for(product:
     product.act(key, "sign_invitation", {}, "sign")
     product.clock.advance(days=10)
     product.act(key, "hold_meeting", {"held_on": product.day(0), "opinions": [], "summary": "สรุป"})
-    told = told.replace("รายงานผลการสำรวจ", "รายงานการประชุมปรึกษาหารือ, รายงานผลการสำรวจ")
     assert f"{told} จึงควรส่งกลับแก้ไข" in page_of("committee_resolution")
     product.act(key, "committee_resolution", {"meeting_no": "2/2569", "meeting_date": product.day(0)}, "approve")
     assert "ให้มีมติใหม่ก่อนเสนอลงนามอีกครั้ง" in page_of("sign_submission")

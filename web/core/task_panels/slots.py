@@ -68,6 +68,9 @@ class Slots:
     upload: str = ""
     awaited: str = ""
     replaces_form: bool = False
+    form_fold: str = ""  # the title of the collapsed section that holds the form
+    is_form_open: bool = False
+    suggestions: dict[str, Collection[str]] = field(default_factory=dict)
     sections: dict[str, list[Section]] = field(default_factory=lambda: {name: [] for name in DETAILS})
 
     @property
@@ -92,6 +95,17 @@ class Slots:
         """Add a link above the form. Only the first main action is emphasized."""
         self.actions.append(Action(label, url, code, main and not any(one.is_main for one in self.actions)))
         self.replaces_form |= replaces_form
+        return ""
+
+    def fold_form(self, title: str, *, opened: bool) -> str:
+        """Put the form into a collapsible section, because the main action is the usual way to do the task."""
+        self.form_fold = title
+        self.is_form_open = opened
+        return ""
+
+    def suggest(self, list_id: str, texts: Collection[str]) -> str:
+        """Offer texts to the input whose `list` attribute has this id."""
+        self.suggestions[list_id] = texts
         return ""
 
     def attachments(self, *, caller: Body) -> str:

@@ -12,7 +12,7 @@ from web.participation.stakeholders.access import READ_LINES, write_lines
 _OWN_STAFF: Final = (Line(Thing.KNOWN, {Answer.YES: PROVINCE}, Answer.UNKNOWN), READ_LINES[1])
 ROUTES: Final = under(
     "participation",
-    Route("GET", "committees.index", _l("Committee meetings"), READ_LINES),
+    Route("GET", "committees.index", _l("Meetings"), READ_LINES),
     Route("GET", "committees.seats", _l("Seats and rules"), write_lines()),
     Route("POST", "committees.seats", _l("Seats and rules"), write_lines(Answer.CHECKED)),
     Route("GET", "committees.new", _l("Plan a meeting"), write_lines()),

@@ -6,24 +6,27 @@ from flask import flash, redirect, request, url_for
 from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
+from engine import UnitOfWork
 from web.budget.evaluation.page import scope_url
-from web.core.composition import Reading, current_access, directory, present_user, reading, unit_of_work
+from web.core.composition import Reading, current_access, directory, present_user, reading
 from web.core.permissions.route_guards import signed_in
 from web.core.text.translated_names import translated
 from web.participation.committees import forms
 from web.participation.committees.labels import OUTCOMES
 from web.participation.committees.page import render, saved
+from web.participation.committees.session_forms import ItemForm
 from web.participation.stakeholders.layout import writable_frame
 from web.processes.tasks.form_drafts.store import drop_draft
 from web.processes.tasks.inbox_page.other_positions import position_for
 from web.processes.tasks.page_sections.newer_drafts import ensure_told, newer_beside
+from workflows.core.calendar import day_of
 from workflows.participation.committees.agenda import present_current
 from workflows.participation.committees.errors import NotWaiting
-from workflows.participation.committees.models import OPEN, Item, Meeting
+from workflows.participation.committees.models import OPEN, Meeting
 from workflows.participation.committees.pending_items import Matter, matters_of, version_of
 from workflows.participation.committees.permissions import item_of, readable_meeting
 from workflows.participation.committees.process import HOLD, MEETING
-from workflows.participation.committees.resolutions import Notes, correct_vote, resolve, save_notes
+from workflows.participation.committees.resolutions import correct_vote, resolve, save_notes
 from workflows.participation.stakeholders.permissions import ParticipationAccess
 from workflows.plans.handover.shown_content import read_shown
 from workflows.processes.bindings.waiting import waiting_of
@@ -33,59 +36,54 @@ from workflows.processes.claiming import can_work_on
 @signed_in
 def item(meeting_id: int, item_id: int) -> str | tuple[str, int] | Response:
     """Show an item, or save its notes together with any resolution."""
-    sent, answers = request.form, None
     with reading() as read:
         meeting = readable_meeting(read.session, meeting_id, current_access(ParticipationAccess))
-        found = item_of(meeting, item_id)
+        notes = ItemForm(meeting, item_id)
         matter = matters_of(read, meeting).get(item_id) if meeting.stage in OPEN else None
         form = forms.ResolutionForm(read, meeting, matter) if matter else None
         if request.method != "POST":
-            return _page(read, meeting, found, matter, form)
+            return _page(read, meeting, notes, matter, form)
         writable_frame(meeting.unit)
-        if "v:outcome" in sent:
-            if form is None:
-                raise NotWaiting
-            if (answers := form.submit()) is None:
-                return _page(read, meeting, found, matter, form), 422
-    return _save(meeting_id, found, matter, answers)
+        answers = form.submit() if form and notes.resolves else None
+    is_valid = notes.validate() and not (form and form.bound.errors)
+    if is_valid and (done := notes.submit(lambda uow: _save(uow, notes, matter, answers))):
+        if done.result:
+            return saved(meeting_id, _("The resolution is recorded."))
+        no_quorum = _("The recusals are saved. Without a quorum, nothing is resolved.")
+        flash(no_quorum if notes.resolves else _("The meeting is saved."), "done")
+        return redirect(url_for("committees.item", meeting_id=meeting_id, item_id=item_id), 303)
+    with reading() as read:
+        page = _page(read, read.session.get_one(Meeting, meeting_id), notes, matter, form)
+    return page, notes.status if notes.errors else 422
 
 
-def _save(meeting_id: int, found: Item, matter: Matter | None, answers: dict[str, object] | None) -> Response:
-    sent, item_id, shown = request.form, found.id, read_shown(found.shown)
-    with unit_of_work() as uow:
-        save_notes(uow, meeting_id, item_id, _sent_notes(), seen=sent.get("seen", ""))
+def _save(uow: UnitOfWork, notes: ItemForm, matter: Matter | None, answers: dict[str, object] | None) -> bool:
+    """Save the notes, do what the pressed button asks, and tell whether that resolved the item."""
+    meeting_id, item_id = notes.record.id, notes.item_id
+    save_notes(uow, meeting_id, item_id, notes.notes(), seen=notes.seen)
+    if notes.resolves:
+        if matter is None or answers is None:
+            raise NotWaiting
         meeting = uow.session.get_one(Meeting, meeting_id)
-        if "refresh" in sent:
-            present_current(uow, meeting_id, item_id)
-        elif "correct" in sent:
-            correct_vote(uow, meeting_id, item_id, _sent_notes(), forms.votes())
-        elif answers is not None and not meeting.quorum(item_of(meeting, item_id)).is_met:
-            return _stay(meeting_id, item_id, _("The recusals are saved. Without a quorum, nothing is resolved."))
-        elif answers is not None:
-            if matter and matter.task:
-                ensure_told(uow, matter.task, shown, sent.get("newer", ""))
-                drop_draft(uow.session, matter.task.id)
-            resolve(uow, meeting_id, item_id, answers, forms.votes())
-    if answers is not None and "refresh" not in sent:
-        return saved(meeting_id, _("The resolution is recorded."))
-    return _stay(meeting_id, item_id, _("The meeting is saved."))
-
-
-def _stay(meeting_id: int, item_id: int, message: str) -> Response:
-    flash(message, "done")
-    return redirect(url_for("committees.item", meeting_id=meeting_id, item_id=item_id), 303)
-
-
-def _sent_notes() -> Notes:
-    texts = request.form.get("discussion", ""), request.form.get("dissent", "")
-    return Notes(*texts, forms.numbers("recused"), forms.number("chair"))
+        found = item_of(meeting, item_id)
+        if not meeting.quorum(found).is_met:
+            return False
+        if matter.task:
+            ensure_told(uow, matter.task, read_shown(found.shown), notes.newer or "")
+            drop_draft(uow.session, matter.task.id)
+        resolve(uow, meeting_id, item_id, answers, notes.votes())
+    elif notes.refresh:
+        present_current(uow, meeting_id, item_id)
+    elif notes.correct:
+        correct_vote(uow, meeting_id, item_id, notes.notes(), notes.votes())
+    return notes.resolves
 
 
 def _page(
-    read: Reading, meeting: Meeting, found: Item, matter: Matter | None, form: forms.ResolutionForm | None
+    read: Reading, meeting: Meeting, notes: ItemForm, matter: Matter | None, form: forms.ResolutionForm | None
 ) -> str:
+    found = item_of(meeting, notes.item_id)
     task, shown = matter.task if matter else None, read_shown(found.shown)
-    stored = Notes(found.discussion, found.dissent, found.recused, found.chair)
     recorder = ""
     if task and matter and matter.fields and not can_work_on(read, task, present_user().actor):
         holder = directory().names_of(read.session, [task.assignee]) if task.assignee else {}
@@ -95,7 +93,8 @@ def _page(
         meeting.unit,
         meeting=meeting,
         item=found,
-        notes=_sent_notes() if request.method == "POST" else stored,
+        notes=notes,
+        is_due=meeting.day <= day_of(read.now),
         form=form,
         shown=shown,
         is_open=meeting.stage in OPEN,

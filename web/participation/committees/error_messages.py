@@ -36,5 +36,11 @@ MESSAGES: Final = {
     "meeting_item_changed": _l(
         "The documents or figures changed after they were put on the agenda. Present the current version first."
     ),
+    "meeting_on_agenda": _l(
+        "This matter is on a meeting's agenda. Record the resolution at its item, or remove it from that agenda first."
+    ),
+    "meeting_not_resolved_there": _l(
+        "The meeting with this number and date has not resolved this matter. Put it on a meeting's agenda."
+    ),
     "meeting_page_outdated": _l("Someone changed this while the page was open. Check the page and submit it again."),
 }

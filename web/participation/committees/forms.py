@@ -38,38 +38,15 @@ from web.participation.committees.labels import SHARES, SWITCHES
 from web.processes.tasks.page import read_form
 from workflows.core.calendar import day_of
 from workflows.core.fiscal_years import to_buddhist_year
-from workflows.participation.committees.errors import InvalidClosingTime, InvalidEntry
+from workflows.participation.committees.errors import InvalidClosingTime
 from workflows.participation.committees.meetings import Schedule, next_number
 from workflows.participation.committees.models import OPEN, Committee, Meeting
 from workflows.participation.committees.pending_items import Matter
 from workflows.participation.committees.permissions import writable_meeting
-from workflows.participation.committees.quorum_and_votes import Rules, Votes
+from workflows.participation.committees.quorum_and_votes import Rules
 from workflows.participation.committees.resolutions import supplied_answers
 from workflows.participation.committees.seats import MAX_LINE, MAX_NOTICE_DAYS, MAX_SEATS, lock_committee, read_seats
-
-_MAX_DIGITS = 4
-
-
-def numbers(name: str) -> list[int]:
-    """Return the whole numbers that were submitted under a name, in Arabic or Thai digits."""
-    typed = [one.strip() for one in request.form.getlist(name) if one.strip() not in {"", "-"}]
-    if not all(one.isdecimal() and len(one) <= _MAX_DIGITS for one in typed):
-        raise InvalidEntry(field=name)
-    return [int(one) for one in typed]
-
-
-def number(name: str) -> int:
-    """Return a field's whole number. An empty field is zero."""
-    return next(iter(numbers(name)), 0)
-
-
-def votes() -> Votes | None:
-    """Return the vote totals, or None if nothing was entered."""
-    names = ("in_favour", "against", "abstained")
-    if not any(map(numbers, (*names, "casting"))):
-        return None
-    in_favour, against, abstained = map(number, names)
-    return Votes(in_favour, against, abstained, bool(number("casting")))
+from workflows.participation.stakeholders.office_holders import REPRESENTATIVE
 
 
 def closing_time() -> dt.time | None:
@@ -132,8 +109,8 @@ class SeatsForm(EditForm[Committee | None]):
         one_of=True,
         height=12,
         hint=_l(
-            "Paste the list from Word or Excel. The holder's name is optional: put it in a second column, or after a "
-            "| sign."
+            "Paste the list from Word or Excel. The staff and stakeholder registers supply the holders' names. "
+            "Put any other name in a second column, or after a | sign."
         ),
     )
     office = Checklist[str](_l("Stakeholders"), required=False, one_of=True, stored=False)
@@ -143,8 +120,10 @@ class SeatsForm(EditForm[Committee | None]):
     )
     seen = LegacyVersion()
 
-    def __init__(self, unit: str, committee: Committee | None, offices: Mapping[str, str]) -> None:
-        super().__init__(committee)
+    def __init__(
+        self, unit: str, committee: Committee | None, offices: Mapping[str, str], ex_officio: Sequence[str]
+    ) -> None:
+        super().__init__(committee, None if committee else {"seats": "\n".join(ex_officio)})
         self.unit = unit
         self.offices = offices
         self.change("office", choices=offices)
@@ -164,7 +143,7 @@ class SeatsForm(EditForm[Committee | None]):
     def listed_seats(self) -> list[tuple[str, str]]:
         """Return the typed positions with their holders, and a position for each ticked organisation."""
         listed = read_seats(self.seats)
-        titles = dict.fromkeys(f"ผู้แทน{self.offices[code]}" for code in self.office)
+        titles = dict.fromkeys(REPRESENTATIVE + self.offices[code] for code in self.office)
         return listed + [(title, "") for title in titles if title not in dict(listed)]
 
     def rules(self) -> Rules:

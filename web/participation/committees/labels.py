@@ -7,7 +7,7 @@ from typing import Final
 from flask_babel import lazy_gettext as _l
 
 from workflows.participation.committees.models import AgendaSection, Stage
-from workflows.participation.committees.quorum_and_votes import Share
+from workflows.participation.committees.quorum_and_votes import Presence, Share
 
 STAGES: Final = {
     Stage.DRAFT: (_l("Agenda in preparation"), ""),
@@ -24,6 +24,12 @@ SECTIONS: Final = {
     AgendaSection.INFORMATION: _l("Items for information"),
     AgendaSection.DECISION: _l("Items for decision"),
     AgendaSection.OTHER: _l("Other business"),
+}
+PRESENCES: Final = {
+    Presence.PRESENT: _l("Came in person"),
+    Presence.REPRESENTED: _l("Represented by"),
+    Presence.ABSENT: _l("Did not come"),
+    Presence.LEFT: _l("Left early"),
 }
 SHARES: Final = {
     Share.HALF: _l("At least half of the members"),

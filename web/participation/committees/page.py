@@ -11,6 +11,7 @@ from web.core.composition import Reading, current_access
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
 from web.participation.committees import labels
+from web.participation.committees.resolution_task import resolution_slots
 from web.participation.stakeholders.layout import unit_frame
 from workflows.participation.committees.process import CALL, HOLD, MEETING
 from workflows.participation.committees.seats import committee_name
@@ -30,7 +31,8 @@ def saved(meeting_id: int, message: str = "") -> Response:
 
 
 def install_panels(panels: Panels) -> None:
-    """Show a meeting on the pages of its tasks."""
+    """Show a meeting on the pages of its own tasks, and of those that it resolves."""
+    panels.contribute(resolution_slots, order=1)
     panels.contribute(_slots, order=10)
 
 

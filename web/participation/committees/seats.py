@@ -11,8 +11,11 @@ from web.core.permissions.route_guards import signed_in
 from web.participation.committees.forms import SeatsForm
 from web.participation.committees.page import render
 from web.participation.stakeholders.layout import writable_frame
+from workflows.core.calendar import day_of
 from workflows.participation.committees.models import Committee
+from workflows.participation.committees.seat_holders import held_seats
 from workflows.participation.committees.seats import save_committee
+from workflows.participation.stakeholders.office_holders import posts_at
 from workflows.participation.stakeholders.queries import stakeholders
 
 
@@ -22,8 +25,11 @@ def seats(unit: str) -> ResponseReturnValue:
     writable_frame(unit)
     with reading() as read:
         offices = {entry.code: entry.name for entry in stakeholders(read.session, unit, read.now)}
-        form = SeatsForm(unit, read.session.get(Committee, unit), offices)
+        committee = read.session.get(Committee, unit)
+        held = held_seats(read.session, committee, day_of(read.now)) if committee else []
+        posts = [] if committee else posts_at(read.session, unit, read.now)
+        form = SeatsForm(unit, committee, offices, [post.title for post in posts if post.is_ex_officio])
     if not form.submit(lambda uow: save_committee(uow, unit, form.listed_seats(), form.rules(), seen=form.seen)):
-        return render("seats", unit, form=form), form.status
+        return render("seats", unit, form=form, held=held), form.status
     flash(_("The committee is saved. Seats: %(count)s.", count=len(form.listed_seats())), "done")
     return redirect(url_for("committees.index", unit=unit), 303)

@@ -7,7 +7,6 @@ import datetime as dt
 from flask import Blueprint, abort, request
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
-from sqlalchemy import func, select
 from werkzeug.wrappers import Response
 
 from engine import UnitOfWork
@@ -16,19 +15,21 @@ from web.core.pagination import int_cursor, offset_page
 from web.core.permissions.route_guards import signed_in
 from web.participation.committees import agenda_items, documents, forms, seats
 from web.participation.committees.page import render, saved
+from web.participation.committees.session_forms import AttendanceForm
 from web.participation.stakeholders.layout import add_tab, unit_frame, writable_frame
 from web.processes.tasks.waiting_block import waiting_block
 from workflows.core.calendar import BANGKOK, day_of
 from workflows.participation.committees import agenda, meetings
+from workflows.participation.committees.meeting_list import count_meetings, list_meetings
 from workflows.participation.committees.models import OPEN, AgendaSection, Committee, Meeting
 from workflows.participation.committees.pending_items import matters_of, version_of, waiting
 from workflows.participation.committees.permissions import readable_meeting, writable_meeting
 from workflows.participation.committees.process import CALL, HOLD, MEETING
-from workflows.participation.committees.resolutions import Attendance, record_attendance
+from workflows.participation.committees.resolutions import record_attendance
 from workflows.participation.stakeholders.permissions import ParticipationAccess
 
 blueprint = Blueprint("committees", __name__)
-add_tab("committees.index", _l("Committee meetings"), 40)
+add_tab("committees.index", _l("Meetings"), 20)
 _UNIT, _MEETING, _BOTH = "/participation/<unit>/meetings", "/meetings/<int:meeting_id>", ("GET", "POST")
 blueprint.add_url_rule(f"{_UNIT}/seats", view_func=seats.seats, methods=_BOTH)
 blueprint.add_url_rule(f"{_MEETING}/items/<int:item_id>", view_func=agenda_items.item, methods=_BOTH)
@@ -39,12 +40,11 @@ for _view in (documents.notice, documents.minutes, documents.pack, documents.pro
 @blueprint.get(_UNIT)
 @signed_in
 def index(unit: str) -> str:
-    """List a unit's meetings and the matters that wait for one."""
+    """List a unit's consultation and committee meetings, and the matters that wait for the committee."""
     unit_frame(unit)
     with reading() as read:
-        page = offset_page("page", read.session.scalar(select(func.count()).where(Meeting.unit == unit)) or 0)
-        wanted = select(Meeting).filter_by(unit=unit).order_by(Meeting.day.desc(), Meeting.id.desc())
-        rows = read.session.scalars(wanted.offset(page.offset).limit(page.size)).all()
+        page = offset_page("page", count_meetings(read.session, unit))
+        rows = list_meetings(read.session, unit, offset=page.offset, limit=page.size)
         committee = read.session.get(Committee, unit)
         return render("index", unit, committee=committee, meetings=rows, page=page, waiting=waiting(read, unit))
 
@@ -114,7 +114,7 @@ def change(meeting_id: int) -> Response:
             case "add":
                 agenda.add_waiting(uow, meeting_id, form.getlist("matter"))
                 if form.get("title") or form.get("summary") or "matter" not in form:
-                    section = forms.number("section") or AgendaSection.DECISION
+                    section = int_cursor("section", form) or AgendaSection.DECISION
                     agenda.add_free_item(uow, meeting_id, form.get("title", ""), form.get("summary", ""), section)
             case "up":
                 agenda.move_up(uow, meeting_id, item_id)
@@ -149,15 +149,12 @@ def schedule(meeting_id: int) -> tuple[str, int] | Response:
 
 @blueprint.route(f"{_MEETING}/attendance", methods=_BOTH)
 @signed_in
-def attendance(meeting_id: int) -> str | Response:
+def attendance(meeting_id: int) -> tuple[str, int] | Response:
     """Record who attends, in person or through a representative."""
     with reading() as read:
         meeting = readable_meeting(read.session, meeting_id, current_access(ParticipationAccess))
         writable_frame(meeting.unit)
-        if request.method != "POST":
-            return render("attendance", meeting.unit, meeting=meeting)
-        names = {one.seat: request.form.get(f"representative_{one.seat}", "") for one in meeting.members}
-    sent = Attendance(forms.numbers("present"), names, forms.number("chair"), request.form.get("guests", ""))
-    with unit_of_work() as uow:
-        record_attendance(uow, meeting_id, sent, seen=request.form.get("seen", ""))
-    return saved(meeting_id)
+        form = AttendanceForm(meeting, all_ticked="all" in request.args)
+    if form.submit(lambda uow: record_attendance(uow, meeting_id, form.attendance(), seen=form.seen)):
+        return saved(meeting_id)
+    return render("attendance", meeting.unit, meeting=meeting, form=form), form.status

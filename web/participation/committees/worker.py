@@ -58,7 +58,7 @@ class PackMaker(PackJob):
         today, matters = day_of(read.now), matters_of(read, meeting)
         for item in meeting.items:
             matter, title = matters.get(item.id), f"ระเบียบวาระที่ {meeting.number_of(item)}"
-            blocks = [*introduction(item)] if matter else ["เรื่องนี้มีมติหรือถูกถอนแล้ว"]
+            blocks = [*introduction(read.session, item)] if matter else ["เรื่องนี้มีมติหรือถูกถอนแล้ว"]
             cover = Report(title=title, subtitle=item.title, day=today, blocks=blocks)
             yield Section(f"{title} {item.title}", cover, self._documents(read, item, matter) if matter else ())
 

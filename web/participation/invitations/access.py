@@ -11,8 +11,8 @@ from web.participation.stakeholders.access import READ_LINES, write_lines
 
 ROUTES: Final = under(
     "participation",
-    Route("GET", "invitations.index", _l("Meeting invitations"), READ_LINES),
-    Route("GET", "invitations.show", _l("Participation by sector"), READ_LINES),
+    Route("GET", "invitations.index", _l("Meetings"), READ_LINES),
+    Route("GET", "invitations.show", _l("Open the meeting"), READ_LINES),
     Route("GET", "invitations.report", _l("Participation by sector"), READ_LINES),
     Route("POST", "invitations.add", _l("Add an invitee"), write_lines(Answer.CHECKED)),
     Route("GET", "invitations.invitee", _l("Personal link"), write_lines()),

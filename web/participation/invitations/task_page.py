@@ -16,9 +16,11 @@ from web.core.task_panels.slots import Contribution
 from web.participation.invitations.page import Meeting
 from web.participation.stakeholders.layout import unit_frame
 from web.processes.tasks.form_drafts.store import Typed
+from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.thai import shortened
-from workflows.participation.invitations.queries import Invitee, headcount, invitees, name_key, walk_ins
+from workflows.participation.invitations.queries import Invitee, check_in_day, headcount, invitees, name_key, walk_ins
 from workflows.participation.opinions.rounds import Round, find_round_of_run
+from workflows.participation.stakeholders.office_holders import posts_at
 from workflows.participation.stakeholders.permissions import ParticipationAccess
 from workflows.plans.consultation.consultations import attendance_row
 from workflows.plans.editions.required_files import MINUTES
@@ -48,7 +50,10 @@ def _slots(read: Reading, task: Task) -> Contribution | None:
     ):
         return None
     url = Meeting(unit_frame(round_.document.unit), round_).url("show")
-    return Contribution("invitations/slots/minutes.html", {"url": url, **headcount(read.session, round_.id)._asdict()})
+    posts = posts_at(read.session, round_.document.unit, read.now)
+    chairs = [f"{name} {post.title}" for post in posts for name in post.names]
+    context = {"url": url, "chairs": chairs, **headcount(read.session, round_.id)._asdict()}
+    return Contribution("invitations/slots/minutes.html", context)
 
 
 def _current_invitees(read: Reading, task: Task) -> Mapping[str, object]:
@@ -85,11 +90,15 @@ def _checked_in(read: Reading, task: Task, typed: Typed) -> Typed:
     round_ = _round_of(read, task)
     if round_ is None:
         return {}
+    invited = invitees(read.session, round_.id)
     inputs = {
         name: presence
-        for name, presence in _statuses(invitees(read.session, round_.id)).items()
+        for name, presence in _statuses(invited).items()
         if set(typed.get(name, ())) <= {"", Presence.ABSENT}
     }
+    if not any(typed.get("v:held_on:day", ())) and (day := check_in_day(invited)):
+        parts = {"day": day.day, "month": day.month, "year": to_buddhist_year(day.year)}
+        inputs |= {f"v:held_on:{part}": [str(number)] for part, number in parts.items()}
     listed = _uninvited(typed)
     rows = [row for row in typed.get(_ROWS, ()) if any(typed.get(_cell(row, "name"), ()))]
     free = (f"n{number}" for number in count() if f"n{number}" not in rows)

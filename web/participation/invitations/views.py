@@ -1,19 +1,20 @@
-"""A unit's consultation meetings, the invitees of one, and the page of one invitee."""
+"""The page of a consultation meeting, and that of one invitee."""
 
 from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from flask import flash, redirect, render_template, request
+from flask import flash, redirect, request, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
-from flask_babel import lazy_gettext as _l
 from werkzeug import Response
 
 from web.core.composition import Reading, reading, transact
+from web.core.navigation import mark_section
 from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
 from web.participation.invitations import labels
+from web.participation.invitations.documents import documents_of
 from web.participation.invitations.forms import EmailForm, ReplyForm
 from web.participation.invitations.page import (
     LETTERS_PER_FILE,
@@ -24,7 +25,7 @@ from web.participation.invitations.page import (
     chart_of,
     open_meeting,
 )
-from web.participation.stakeholders.layout import add_tab, unit_frame
+from web.participation.stakeholders.layout import unit_frame
 from workflows.participation.invitations import issuing, queries
 from workflows.participation.invitations.queries import Invitee
 from workflows.participation.invitations.replies import record_reply
@@ -34,23 +35,20 @@ from workflows.participation.opinions.rounds import Round
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-add_tab("invitations.index", _l("Meeting invitations"), 20)
+mark_section("invitations", "stakeholders")
 
 
 @blueprint.get("")
 @signed_in
-def index(unit: str) -> str:
-    """List the consultations whose invitation is signed."""
-    frame = unit_frame(unit)
-    with reading() as read:
-        meetings = [Meeting(frame, one) for one in queries.meetings_of(read.session, unit)]
-        return render_template("invitations/index.html", frame=frame, meetings=meetings)
+def index(unit: str) -> Response:
+    """Redirect to the list of all meetings."""
+    return redirect(url_for("committees.index", unit=unit_frame(unit).unit), 303)
 
 
 @blueprint.get(MEETING)
 @signed_in
 def show(unit: str, round_id: int) -> str:
-    """Show the figures by sector and, to those who keep the records, the invitees."""
+    """Show a meeting from its notice to its minutes. Only those who keep its records see the invitees."""
     with reading() as read:
         meeting, session = open_meeting(read, unit, round_id, to_write=False), read.session
         found = queries.invitees(session, round_id, request.args.get("q", "")) if meeting.frame.may_write else []
@@ -59,6 +57,7 @@ def show(unit: str, round_id: int) -> str:
         sectors, page = by_sector(session, meeting.round), offset_page("page", len(found))
         return meeting.render(
             "show",
+            documents=documents_of(read, meeting.round),
             sectors=sectors,
             total=total_of(sectors.values()),
             shares=chart_of(sectors),

@@ -36,6 +36,7 @@ from workflows.plans.documents.official_letters.printing import (
 )
 from workflows.plans.documents.rendering.filled_forms import DRAFT
 from workflows.plans.documents.rendering.letter_kinds import LetterKind, kinds_at
+from workflows.plans.editions.generated_minutes import CommitteeMeeting, committee_meetings
 from workflows.plans.editions.lifecycle import drafters_of, find_document
 from workflows.plans.editions.required_files import OPINING
 from workflows.plans.models import Document, PaperKind, PlanFile
@@ -70,6 +71,7 @@ class Row:
 
     letter: Occasion
     kept: KeptLetter | None
+    meeting: CommitteeMeeting | None = None  # Its notice and minutes are listed in place of the task's own agenda.
 
     @property
     def name(self) -> str:
@@ -98,7 +100,7 @@ def readable_letters(read: Reading, document: Document, kind: LetterKind | None 
 def letters_slots(read: Reading, task: Task) -> Contribution | None:
     """The letters in which a task ends, or by which it was asked for."""
     if slips := [one for one in slips_of(read, task) if reads_letter(my_reader(one.document), one)]:
-        return _slots({"rows": _rows(slips, ()), "of_plans": True})
+        return _slots({"rows": _rows(read, slips, ()), "of_plans": True})
     received = _RECEIVED.get((task.process_id, task.element_id), ())
     has_any = received or kinds_at(task.process_id, task.element_id)
     document = find_document(read.session, task.business_key or "") if has_any else None
@@ -113,7 +115,7 @@ def letters_slots(read: Reading, task: Task) -> Contribution | None:
         return None
     prints = () if found[0].is_draft or received else prints_of(read.session, document)
     context = {
-        "rows": _rows(found, prints),
+        "rows": _rows(read, found, prints),
         "is_own": not received,
         "writes": may_draft(current_user, document),
         "page": url_for("papers.letters", **place_of(document.plan_key)),
@@ -130,7 +132,7 @@ def letters_page(
 ) -> str:
     """Return the page of a plan's letters; its writers have the letterhead there, maybe as a refused `form`."""
     prints, writes = prints_of(read.session, document), may_draft(current_user, document)
-    rows = _rows(readable_letters(read, document), prints)
+    rows = _rows(read, readable_letters(read, document), prints)
     stand = {row.kept for row in rows}
     papers = provenance_in(read.session, [document.id]).values() if my_reader(document) in KNOWS_ALL else ()
     return render_template(
@@ -155,5 +157,13 @@ def answer_letter(document: Document, kind: LetterKind, suffix: str, made: bytes
     return answer_paper(PlanFile(id=0, document_id=document.id), name, suffix, made)
 
 
-def _rows(letters: Sequence[Occasion], prints: Sequence[KeptLetter]) -> list[Row]:
-    return [Row(one, standing(prints, one)) for one in letters]
+def _rows(read: Reading, letters: Sequence[Occasion], prints: Sequence[KeptLetter]) -> list[Row]:
+    agenda = LetterKind.COMMITTEE_AGENDA
+    plans = {letter.document.id for letter in letters if letter.kind is agenda}
+    meetings = {meeting.task_id: meeting for meeting in committee_meetings(read.session, plans)} if plans else {}
+    return [
+        Row(letter, None, meetings[letter.task.id])
+        if letter.kind is agenda and letter.task.id in meetings
+        else Row(letter, standing(prints, letter))
+        for letter in letters
+    ]

@@ -16,7 +16,6 @@ from web.core.composition import Reading, composition, reading, transact
 from web.core.permissions.route_guards import signed_in
 from web.core.stored_files import not_as_hashed
 from web.core.task_forms import FormSchemaError
-from web.core.text.minutes import minutes_advice
 from web.plans.documents.letter_page import KNOWS_ALL, answer_letter, letters_page, my_reader, readable_letters
 from web.plans.documents.page import trouble_words
 from web.plans.documents.reports import ONE_AT_A_TIME
@@ -25,6 +24,7 @@ from web.plans.plan_page.page import may_draft, visible_document
 from web.plans.working_copy import place_of
 from web.processes.tasks.form_drafts.store import find_draft
 from web.processes.tasks.page import read_form
+from web.processes.tasks.page_sections.missing_minutes import minutes_advice
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.documents.errors import NotPrinted
 from workflows.plans.documents.models import KeptLetter

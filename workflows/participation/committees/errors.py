@@ -117,3 +117,15 @@ class PageOutdated(DomainError):
     """Someone changed this while the page was open."""
 
     code = "meeting_page_outdated"
+
+
+class OnAgenda(DomainError):
+    """This matter is on a meeting's agenda, so its resolution is recorded there."""
+
+    code = "meeting_on_agenda"
+
+
+class NotResolvedThere(DomainError):
+    """The meeting with this number and date has not resolved this matter."""
+
+    code = "meeting_not_resolved_there"

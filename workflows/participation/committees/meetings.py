@@ -27,7 +27,7 @@ from workflows.participation.committees.models import OPEN, Committee, Meeting, 
 from workflows.participation.committees.permissions import secretary_of, signer_of, writable_meeting
 from workflows.participation.committees.process import CALL, HOLD, MEETING, check_notice, meeting_at
 from workflows.participation.committees.quorum_and_votes import Presence
-from workflows.participation.committees.seats import MAX_LINE, committee_name, copy_seats
+from workflows.participation.committees.seats import MAX_LINE, committee_name, copy_seats, refresh_holders
 from workflows.participation.stakeholders.permissions import access_of
 from workflows.plans.models import Decision, Document
 from workflows.plans.rules.meeting_numbers import meeting_number
@@ -64,8 +64,8 @@ def plan_meeting(uow: UnitOfWork, unit: str, number: str, schedule: Schedule) ->
         raise InvalidSeats
     if not _NUMBER.fullmatch(number := meeting_number(number)) or number in _numbers(uow.session, unit):
         raise InvalidNumber(field="number")
-    meeting = Meeting(unit=unit, number=number, stage=Stage.DRAFT)
-    copy_seats(committee, meeting)
+    meeting = Meeting(unit=unit, number=number, day=schedule.day, stage=Stage.DRAFT)
+    copy_seats(uow.session, committee, meeting)
     _schedule(uow, meeting, schedule)
     variables = {
         "organisers": [secretary_of(unit), planner_of(unit)],
@@ -89,6 +89,7 @@ def reschedule(uow: UnitOfWork, meeting_id: int, schedule: Schedule) -> None:
             member.presence, member.representative = Presence.ABSENT, ""
     _schedule(uow, meeting, schedule)
     if is_moved:
+        refresh_holders(uow.session, meeting)
         _move_due_date(uow, meeting)
     if meeting.stage == Stage.CALLED:
         order_pack(uow, meeting_id)

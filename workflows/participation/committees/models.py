@@ -63,7 +63,8 @@ class Seat(Base):
     id: Mapped[Key]
     unit: Mapped[Txt] = mapped_column(ForeignKey("committee.unit"), index=True)
     title: Mapped[Txt]
-    holder: Mapped[Txt]
+    holder: Mapped[Txt]  # as typed; `held_seats` adds the names from the registers
+    reference: Mapped[Txt | None]  # the code of a staff position or an organisation
 
 
 class Committee(Base):

@@ -28,6 +28,7 @@ from workflows.core.calendar import day_of
 from workflows.core.money import format_thai_baht
 from workflows.imports.readers.values.areas import full_name
 from workflows.organization.assignees import COMMITTEE_MEETING
+from workflows.organization.roles import split_group
 from workflows.organization.structure.installation_scope import planner_of
 from workflows.participation.committees.models import OPEN, AgendaSection, Item, Meeting, digest
 from workflows.participation.committees.permissions import secretary_of
@@ -39,11 +40,17 @@ from workflows.processes.bindings.binding import action_of
 from workflows.processes.contracts import Action, Contract
 
 FREE: Final = "free:"
+TASK: Final = "task:"
 APPROVE: Final = "approve"
 DEFER: Final = "defer"
 _EVALUATION_OUTCOMES: Final = {APPROVE: "เห็นชอบ", "note": "รับทราบ", DEFER: "เลื่อนการพิจารณา"}
 _FREE_OUTCOMES: Final = _EVALUATION_OUTCOMES | {"reject": "ไม่เห็นชอบ"}
 _MAX_TASKS: Final = 200
+_PLANNERS_DECISIONS: Final = {
+    changes.CONTRACT.process_id: (changes.CONTRACT, changes.COMMITTEE),
+    partnerships.CONTRACT.process_id: (partnerships.CONTRACT, partnerships.DECIDE),
+}
+"""The resolutions that the planners record while there is no secretary, by process."""
 Component = Mapping[str, Any]
 _FIELDS: Final = {
     "name": "ชื่อโครงการ",
@@ -114,6 +121,24 @@ def version_of(read: UnitOfWork, matter: Matter) -> str:
     return write_shown(editions) or digest(matter.summary)
 
 
+def committee_unit(process_id: str, positions: Sequence[str]) -> str:
+    """Return the unit whose committee could resolve a task of these positions, or an empty text. It needs no query."""
+    for position in positions if process_id != COMMITTEE_MEETING else ():
+        unit = split_group(position)[1]
+        if position == secretary_of(unit) or (process_id in _PLANNERS_DECISIONS and position == planner_of(unit)):
+            return unit
+    return ""
+
+
+def is_resolution_task(read: UnitOfWork, task: Task, unit: str) -> bool:
+    """Tell whether a task for which `committee_unit` returned this unit can be put on an agenda."""
+    if secretary_of(unit) not in task.candidate_groups:
+        contract, action = _PLANNERS_DECISIONS[task.process_id]
+        if action_of(read, contract, task) != action:
+            return False
+    return bool(_decision_fields(read, task))
+
+
 def _free(items: Sequence[Item]) -> Iterator[Matter]:
     return (
         Matter(one.source, one.title, one.summary, section=one.section) for one in items if one.source.startswith(FREE)
@@ -124,14 +149,20 @@ def _tasks(read: UnitOfWork, unit: str) -> Iterator[Matter]:
     """Yield the secretary's decision tasks, and those that go to the planners while there is no secretary."""
     own = TaskFilter(candidate_groups=[secretary_of(unit)])
     tasks = {task.id: task for task in read.tasks.find(own, limit=_MAX_TASKS)}
-    for contract, action in ((changes.CONTRACT, changes.COMMITTEE), (partnerships.CONTRACT, partnerships.DECIDE)):
+    for contract, action in _PLANNERS_DECISIONS.values():
         tasks |= {task.id: task for task in _planners_tasks(read, unit, contract, action)}
     for task in tasks.values():
-        if task.form_id and task.process_id != COMMITTEE_MEETING:
-            fields = dict(_fields(json.loads(read.deployments.form(task.definition_id, task.form_id))))
-            if fields.get("outcome", {}).get("values"):
-                change = CHANGE.of_task(read.session, task)
-                yield Matter(f"task:{task.id}", *_describe(read, task, change), task, fields, change)
+        if fields := _decision_fields(read, task):
+            change = CHANGE.of_task(read.session, task)
+            yield Matter(TASK + task.id, *_describe(read, task, change), task, fields, change)
+
+
+def _decision_fields(read: UnitOfWork, task: Task) -> dict[str, Component]:
+    """Return the fields of a task's form, if it asks for an outcome."""
+    if not task.form_id or task.process_id == COMMITTEE_MEETING:
+        return {}
+    fields = dict(_fields(json.loads(read.deployments.form(task.definition_id, task.form_id))))
+    return fields if fields.get("outcome", {}).get("values") else {}
 
 
 def _planners_tasks(read: UnitOfWork, unit: str, contract: Contract, action: Action) -> list[Task]:

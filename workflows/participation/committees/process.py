@@ -17,6 +17,7 @@ from workflows.participation.committees.agenda import checked
 from workflows.participation.committees.errors import InvalidAgenda, NotHeld, ShortNotice, WrongStage
 from workflows.participation.committees.models import OPEN, Meeting, Stage, digest
 from workflows.participation.committees.permissions import lock, writable_meeting
+from workflows.participation.committees.seats import refresh_holders
 from workflows.processes.bindings.binding import Binding, Effects
 from workflows.processes.contracts import Action, Contract, Ground, Reason, Required
 
@@ -65,6 +66,7 @@ def _issue_notice(acting: Acting, meeting: Meeting, _event: engine.events.TaskCo
     meeting.stage = Stage.CALLED
     meeting.called_on = day_of(acting.now)
     check_notice(meeting, meeting.called_on)
+    refresh_holders(acting.session, meeting)
 
 
 def _convene(_acting: Acting, meeting: Meeting, _event: engine.events.TaskEvent) -> None:

@@ -16,7 +16,7 @@ from workflows.participation.committees.pending_items import DEFER, Matter, matt
 from workflows.participation.committees.permissions import item_of, secretary_of
 from workflows.participation.committees.process import HOLD, meeting_at
 from workflows.participation.committees.quorum_and_votes import Presence, Votes, check_votes, count_quorum
-from workflows.participation.committees.seats import MAX_LINE
+from workflows.participation.committees.seats import MAX_LINE, refresh_holders
 from workflows.plans.editions.integrity import ensure_arrival_intact
 from workflows.plans.handover.shown_content import ensure_shown, read_shown
 
@@ -48,6 +48,7 @@ def record_attendance(uow: UnitOfWork, meeting_id: int, attendance: Attendance, 
         raise errors.PageOutdated
     if meeting.day > day_of(uow.now):
         raise errors.NotHeld
+    refresh_holders(uow.session, meeting)
     voted = {seat for item in meeting.items if (made := item.resolution) for seat in made.attending}
     attending = set()
     for member in meeting.members:

@@ -7,7 +7,9 @@ from collections.abc import Sequence
 from typing import Final
 
 from sqlalchemy import select
+from sqlalchemy.orm import Session
 
+from workflows.core.calendar import day_of
 from workflows.core.database.command_context import Context
 from workflows.core.database.payloads import dump_payload
 from workflows.core.thai import tidy
@@ -17,6 +19,7 @@ from workflows.organization.models import Unit
 from workflows.participation.committees.errors import InvalidEntry, InvalidSeats, PageOutdated
 from workflows.participation.committees.models import OPEN, Committee, Meeting, Member, Seat
 from workflows.participation.committees.quorum_and_votes import Presence, Rules
+from workflows.participation.committees.seat_holders import held_seats
 from workflows.participation.stakeholders.permissions import access_of
 
 MIN_SEATS: Final = 3
@@ -73,19 +76,33 @@ def save_committee(
         raise PageOutdated
     committee = committee or Committee(unit=unit)
     committee.settings = dump_payload(rules)
-    committee.seats = [Seat(title=title, holder=holder) for title, holder in seats]
+    references = {seat.title: seat.reference for seat in committee.seats}
+    committee.seats = [Seat(title=title, holder=holder, reference=references.get(title)) for title, holder in seats]
     uow.session.add(committee)
+    for seat, held in zip(committee.seats, held_seats(uow.session, committee, day_of(uow.now)), strict=True):
+        seat.reference = held.reference or None
     for meeting in uow.session.scalars(select(Meeting).where(Meeting.unit == unit, Meeting.stage.in_(OPEN))).all():
         if not meeting.has_resolved:
-            copy_seats(committee, meeting)
+            copy_seats(uow.session, committee, meeting)
     uow.session.flush()
 
 
-def copy_seats(committee: Committee, meeting: Meeting) -> None:
+def refresh_holders(session: Session, meeting: Meeting) -> None:
+    """Name the members as the registers do for the meeting's day. Once attendance is recorded, the names stay."""
+    if meeting.chair or meeting.has_resolved:
+        return
+    seats = held_seats(session, session.get_one(Committee, meeting.unit), meeting.day)
+    for member, seat in zip(meeting.members, seats, strict=False):
+        if member.title == seat.title:
+            member.holder = seat.holder
+
+
+def copy_seats(session: Session, committee: Committee, meeting: Meeting) -> None:
     """Give a meeting the current seats and rules. A seat that remains keeps its attendance and recusals."""
     earlier, members, moved = list(meeting.members), [], {}
-    labels = {(one.title, one.holder) for one in committee.seats}
-    for number, seat in enumerate(committee.seats, 1):
+    seats = held_seats(session, committee, meeting.day)
+    labels = {(seat.title, seat.holder) for seat in seats}
+    for number, seat in enumerate(seats, 1):
         member = Member(seat=number, title=seat.title, holder=seat.holder, presence=Presence.ABSENT, representative="")
         same = (one for one in earlier if one.title == seat.title)
         if old := next(

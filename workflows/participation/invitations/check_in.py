@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import datetime as dt
 import re
 from collections.abc import Mapping
 from enum import StrEnum
@@ -47,7 +48,7 @@ def scan(uow: UnitOfWork, round_: Round, code: str, secret: str) -> CheckIn:
     if invitee.link.revoked_at:
         return CheckIn(Result.REVOKED, invitee)
     uow.session.refresh(invitee.participation, with_for_update=True)
-    return _record(uow, invitee, _on_arrival(invitee))
+    return _record(invitee, _on_arrival(invitee), uow.now)
 
 
 def mark(uow: UnitOfWork, round_: Round, invitation_id: int, presence: str) -> CheckIn:
@@ -55,7 +56,7 @@ def mark(uow: UnitOfWork, round_: Round, invitation_id: int, presence: str) -> C
     begin_staff_work(uow, round_, shared=True)
     invitee = get_invitee(uow.session, round_.id, invitation_id)
     uow.session.refresh(invitee.participation, with_for_update=True)
-    return _record(uow, invitee, presence)
+    return _record(invitee, presence, uow.now)
 
 
 def mark_many(
@@ -84,9 +85,9 @@ def mark_many(
         ):
             kept.append(invitee)
         elif presence:
-            _record(uow, invitee, presence)
+            _record(invitee, presence)
         elif number in signed:
-            _record(uow, invitee, _on_arrival(invitee))
+            _record(invitee, _on_arrival(invitee))
     return kept
 
 
@@ -121,11 +122,12 @@ def _on_arrival(invitee: Invitee) -> str:
     return row.presence or (Presence.REPRESENTED if row.reply == Reply.REPRESENTED else Presence.ATTENDED)
 
 
-def _record(uow: UnitOfWork, invitee: Invitee, presence: str) -> CheckIn:
+def _record(invitee: Invitee, presence: str, arrived_at: dt.datetime | None = None) -> CheckIn:
+    """Only the desk knows the time of an arrival. The signed list may be ticked days later."""
     row = invitee.participation
     if checked_choice(presence, Presence, "presence") == Presence.ABSENT:
         row.presence = row.arrived_at = None
         return CheckIn(Result.UNDONE, invitee)
     result = Result.REPEATED if row.presence == presence else Result.ARRIVED
-    row.presence, row.arrived_at = presence, row.arrived_at or uow.now
+    row.presence, row.arrived_at = presence, row.arrived_at or arrived_at
     return CheckIn(result, invitee)

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import datetime as dt
+from collections import Counter
 from collections.abc import Sequence
 from typing import Final, NamedTuple
 
@@ -9,6 +11,7 @@ from sqlalchemy import exists, func, select
 from sqlalchemy.orm import Session
 
 from engine import NotFound
+from workflows.core.calendar import day_of
 from workflows.core.thai import canonical
 from workflows.organization.structure.abbreviations import in_full
 from workflows.participation.invitations.links import find_link
@@ -26,7 +29,6 @@ _INVITEES: Final = (
     .order_by(Invitation.id)
 )
 _ROUNDS: Final = select(Consultation, Document).join(Document, Document.id == Consultation.document_id)
-_MAX_MEETINGS: Final = 100
 _ABBREVIATIONS: Final = {
     "อบต": "องค์การบริหารส่วนตำบล", "อบจ": "องค์การบริหารส่วนจังหวัด", "ทต.": "เทศบาลตำบล", "ทม.": "เทศบาลเมือง",
     "ทน.": "เทศบาลนคร", "สนง": "สำนักงาน", ".": "", " ": "",
@@ -53,12 +55,6 @@ class Headcount(NamedTuple):
     invited: int
     arrived: int
     walk_ins: int
-
-
-def meetings_of(session: Session, unit: str) -> list[Round]:
-    """Return a unit's consultations that have invitees, the newest first."""
-    wanted = _ROUNDS.where(Document.unit == unit, exists().where(Invitation.consultation_id == Consultation.id))
-    return [Round(*row) for row in session.execute(wanted.order_by(Consultation.id.desc()).limit(_MAX_MEETINGS))]
 
 
 def get_meeting(session: Session, unit: str, round_id: int) -> Round:
@@ -116,6 +112,12 @@ def find_by_code(session: Session, code: str, secret: str) -> Invitee | None:
 def walk_ins(session: Session, round_id: int) -> Sequence[WalkIn]:
     """Return those who arrived without an invitation, in order of arrival."""
     return session.scalars(select(WalkIn).filter_by(consultation_id=round_id).order_by(WalkIn.id)).all()
+
+
+def check_in_day(invited: Sequence[Invitee]) -> dt.date | None:
+    """Return the day on which the desk checked in most invitees, so that an earlier test scan does not count."""
+    days = Counter(day_of(at) for invitee in invited if (at := invitee.participation.arrived_at))
+    return max(days, key=lambda day: (days[day], day), default=None)
 
 
 def headcount(session: Session, round_id: int) -> Headcount:

@@ -17,6 +17,7 @@ from workflows.core.errors import DomainError
 from workflows.organization.assignees import ACTION_PLAN
 from workflows.organization.safeguards.last_administrator import take_turns
 from workflows.organization.safeguards.two_person_rule import guard
+from workflows.plans.editions.generated_minutes import generated_minutes
 from workflows.plans.editions.printed_documents import roles_among, stand_ins
 from workflows.plans.models import Document, Edition, EnclosureRule, PlanFile
 from workflows.plans.states import NAMING_PEOPLE, UPLOADED, FileRole, Level
@@ -183,7 +184,11 @@ def missing_at(
     files = session.scalars(_FILES, {"plan": document.id, "edition": edition.id if edition else None}).all()
     there = roles_among(files, stand_ins(session, files))
     asked = {role: rule.demand for role, rule in rules_of(session, step).items()}
-    return {role: demand for role, demand in asked.items() if demand is not Demand.FREE and role not in there}
+    absent = [role for role, demand in asked.items() if demand is not Demand.FREE and role not in there]
+    minutes = generated_minutes(session, document.id)
+    return {
+        role: asked[role] for role in minutes.still_missing(absent, document.id, edition.number if edition else None)
+    }
 
 
 def missing_ahead(session: Session, step: SendingStep, document: Document, edition: Edition) -> tuple[FileRole, ...]:

@@ -9,6 +9,7 @@ from typing import Final
 from sqlalchemy import bindparam, select
 from sqlalchemy.orm import Session
 
+from workflows.plans.editions.generated_minutes import generated_minutes
 from workflows.plans.editions.lifecycle import files_of
 from workflows.plans.editions.printed_documents import StandIns, roles_among, stand_ins
 from workflows.plans.editions.required_files import Demand, rules_of, signing_of
@@ -74,5 +75,6 @@ def package_of(session: Session, document: Document, edition: Edition) -> Packag
     files = (*own, *(file for file in kept if file.role in ALSO_OF_THE_PLAN))
     also = stand_ins(session, own)
     missing = missing_of(asked_in_package(session, document), (*own, *kept), also)
+    missing = generated_minutes(session, document.id).still_missing(missing, document.id, edition.number)
     names = tuple(names_in(document)[role] for role in missing)
     return Package(files, names, FileRole.PLAN in roles_among(own, also))

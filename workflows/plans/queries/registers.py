@@ -18,6 +18,7 @@ from workflows.plans.data_requests.inputs import external_members
 from workflows.plans.editions.duplicate_files import rival_books
 from workflows.plans.editions.edition_status import Verdict, verdicts_on
 from workflows.plans.editions.files import Upload, sealed_until, with_successors
+from workflows.plans.editions.generated_minutes import generated_minutes
 from workflows.plans.editions.printed_documents import stand_ins
 from workflows.plans.editions.submission_package import asked_in_package, kept_with, missing_of
 from workflows.plans.handover.seal_on_send import remarks_of, standing_return
@@ -197,6 +198,7 @@ def editions_of(session: Session, document: Document) -> tuple[EditionView, ...]
     numbers = {edition.id: edition.number for edition in found}
     verdicts, asked = verdicts_on(session, document, found), asked_in_package(session, document)
     also = stand_ins(session, files)
+    minutes = generated_minutes(session, document.id)
     return tuple(
         EditionView(
             number=edition.number,
@@ -209,7 +211,11 @@ def editions_of(session: Session, document: Document) -> tuple[EditionView, ...]
             created_by=edition.created_by,
             capacity=edition.capacity,
             files=tuple(_file(file, numbers) for file in files if file.edition_id == edition.id),
-            missing=missing_of(asked, (file for file in files if file.edition_id in {edition.id, None}), also),
+            missing=minutes.still_missing(
+                missing_of(asked, (file for file in files if file.edition_id in {edition.id, None}), also),
+                document.id,
+                edition.number,
+            ),
             rival_books=rival_books(file for file in files if file.edition_id == edition.id),
         )
         for edition in found

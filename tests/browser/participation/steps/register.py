@@ -8,7 +8,7 @@ from tests.support.pages.browser import look
 
 def import_list(page, address, rows):
     page.goto(f"{address}/plans")
-    page.get_by_role("main").get_by_role("link", name="การมีส่วนร่วม").click()
+    page.get_by_role("link", name="การมีส่วนร่วม").first.click()
     page.get_by_role("link", name="นำเข้ารายชื่อผู้มีส่วนได้ส่วนเสีย").click()
     page.locator("#file").set_input_files(
         {"name": "list.xlsx", "mimeType": "application/zip", "buffer": workbook(*rows)}

@@ -140,7 +140,7 @@ def test_nothing_is_exchanged_at_any_station_and_each_decision_names_what_was_se
     story.do("committee_resolution", MEETING, "approve", unit=unit)
     unexplained = story.send(way.task("sign_submission"), SIGN | {"v:comment": ""})
     mark = "กจ" if unit == "NU1" else "จ"
-    lacks = f"ยังขาด: แบบ {mark}.1 และแบบ {mark}.1-1, รายงานการประชุม{'' if unit == 'NU1' else ', รายงานผลการสำรวจ'} "
+    lacks = f"ยังขาด: แบบ {mark}.1 และแบบ {mark}.1-1{'' if unit == 'NU1' else ', รายงานผลการสำรวจ'} "
     assert lacks in refusal(unexplained)
     assert lacks in before_the_button(unexplained)
     way.station("sign_submission", 3, SIGN)

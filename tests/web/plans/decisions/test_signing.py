@@ -253,7 +253,7 @@ def test_the_first_press_is_told_all_that_stands_before_a_signature(product: Pro
     summary = "//*[contains(@class, 'error-summary')]//li"
     assert [line for line in words(back, summary) if line.startswith("ยังขาด")] == [], "a return needs no files"
     missing, newer = words(first, summary)
-    assert (missing.startswith("ยังขาด: แบบ จ.1"), missing.count(", ")) == (True, 2), "it names all three"
+    assert (missing.startswith("ยังขาด: แบบ จ.1"), missing.count(", ")) == (True, 1), "it names both"
     assert newer.startswith("มีร่างที่ใหม่กว่าคือฉบับที่ 2")
     assert "มีเอกสารที่ฉบับนี้ยังขาด คือ แบบ จ.1 และแบบ จ.1-1" in newer
     asked = governor.post(f"/tasks/{task}/complete", sent | TYPED | {"shown": mark_of(first)}).text
@@ -261,10 +261,10 @@ def test_the_first_press_is_told_all_that_stands_before_a_signature(product: Pro
     assert "(วันเสาร์)" in day_off
     (sure,) = html.fromstring(asked).xpath("//input[@name='sure']/@value")
     second = sent | TYPED | {"shown": mark_of(first), "sure": sure}
-    for page in (first, at(product, PLANNER).get(f"/plans/{key}?tab=all").text):
-        assert "พิมพ์รายงานการประชุมที่บันทึกไว้ได้จากหน้า" in page
+    assert "รายงานการประชุม" not in missing, "the recorded minutes count"
     assert governor.post(f"/tasks/{task}/complete", second).status_code == 303
-    enclosed = "สิ่งที่ส่งมาด้วย ๑. เล่มแผน ฉบับที่ ๑ จำนวน ๑ ชุด ๒. ใบแจ้งมติ ก.บ.จ. จำนวน ๑ ชุด\n"
+    enclosed = "สิ่งที่ส่งมาด้วย ๑. เล่มแผน ฉบับที่ ๑ จำนวน ๑ ชุด ๒. รายงานการประชุมปรึกษาหารือ จำนวน ๑ ชุด"
+    enclosed += " ๓. ใบแจ้งมติ ก.บ.จ. จำนวน ๑ ชุด\n"
     assert enclosed in letters_of_all(product.engine)["submission"], "not what it went without"
 
 
@@ -332,7 +332,7 @@ def test_a_deputy_is_told_signs_by_an_order_without_date_and_the_governor_reads_
     assert words(card, "//*[@data-order]")[0].startswith("รักษาราชการแทน ตามคำสั่งที่ 12/2569 ออกคำสั่งในระบบโดย")
     (without,) = words(card, "//*[@id='edition-1']//*[@data-sent-with-reason]")
     waived = without.removeprefix("ส่งโดยไม่มี: ").partition("“")[0].strip()
-    assert [name[:7] for name in waived.split(", ")] == ["แบบ จ.1", "รายงานก", "รายงานผ"], "one reason, and each file"
+    assert [name[:7] for name in waived.split(", ")] == ["แบบ จ.1", "รายงานผ"], "one reason, and each file"
     assert f"“{LETTER['comment']}”{IN_HIS_PLACE}" in without
     history = governor.get(f"/plans/{key}?tab=history").text
     assert ("ตามคำสั่งที่ 12/2569" in history, waived in history) == (True, True)

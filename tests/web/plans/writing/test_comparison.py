@@ -171,8 +171,8 @@ def test_a_committee_that_has_seen_no_edition_compares_with_that_of_the_consulta
     drafting.act(PLAN, "hold_meeting", {"held_on": drafting.day(), "opinions": [], "summary": "สรุป"})
     planner, task = taken(drafting, PLAN, "amend_draft")
     lacks = planner.get(f"/tasks/{task}/enclosures?v:edition=2").text
-    assert "รายงานการประชุมปรึกษาหารือ, รายงานผลการสำรวจ ซึ่งต้องมีเมื่อลงนามส่งแผน" in lacks
-    assert "จากหน้า “หนังสือและรายงานการประชุม”" in lacks
+    assert "รายงานผลการสำรวจ ซึ่งต้องมีเมื่อลงนามส่งแผน" in lacks
+    assert "รายงานการประชุม" not in lacks, "the recorded minutes count"
     assert "ไม่บังคับให้แก้ไข" in lacks
     drafting.act(PLAN, "amend_draft", {"edition": 2, "note": "เลื่อนปี"})
 

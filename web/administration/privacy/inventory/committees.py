@@ -11,7 +11,9 @@ _WHY: Final = ("who sat on a committee and what it resolved", OFFICE, "the unit'
 _PROOF: Final = (*_WHY, "for good, as proof")
 TABLES: Final = (
     table("committee", Way.NONE, "plain:unit,settings", NOTHING),
-    table("committee_seat", Way.BY_LAW, "plain:unit text:title,holder", (*_WHY, "until the seats are changed")),
+    table(
+        "committee_seat", Way.BY_LAW, "plain:unit,reference text:title,holder", (*_WHY, "until the seats are changed")
+    ),
     table(
         "committee_meeting",
         Way.BY_LAW,

@@ -28,7 +28,12 @@ def schema_of(form_id: str, content: bytes) -> FormSchema:
     if form_id != _MINUTES or (shipped := definitions.form(form_id)) is None:
         return stored
     current = {field.key: field for field in parse_form(shipped).walk()}
-    return replace(stored, fields=tuple(_without_presets(field, current) for field in stored.fields))
+    return replace(stored, fields=tuple(_with_chairs(_without_presets(field, current)) for field in stored.fields))
+
+
+def _with_chairs(field: Field) -> Field:
+    """Let the chair be chosen from the registers, in every version of the minutes."""
+    return replace(field, attributes=(*field.attributes, ("list", "chairs"))) if field.key == "chair" else field
 
 
 def _without_presets(field: Field, current: Mapping[str, Field]) -> Field:

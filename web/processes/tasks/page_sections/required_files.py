@@ -13,7 +13,7 @@ from web.core.task_forms import BoundForm
 from web.core.task_forms.bound_form import Control
 from web.core.task_panels.briefing import Concern, Severity
 from web.core.text import labels
-from web.core.text.minutes import minutes_advice
+from web.processes.tasks.page_sections.missing_minutes import minutes_advice
 from web.processes.tasks.page_sections.newer_drafts import newer_than
 from web.processes.tasks.page_sections.substance_question import SUBSTANCE
 from workflows.core.errors import DomainError
@@ -166,7 +166,8 @@ def _lacks(read: Reading, task: Task, chosen: str, form: BoundForm) -> tuple[lis
     found, asked = [], None
     if missing:
         severity = Severity.BLOCKING if Demand.REQUIRED in missing.values() else Severity.WARNING
-        words = f"{told_missing(missing, form, document.level)} {minutes_advice(tuple(missing)) if edition else ''}"
+        advice = minutes_advice(missing, document.plan_key, edition.number) if edition else ""
+        words = f"{told_missing(missing, form, document.level)} {advice}"
         found.append(Concern(severity, words, code="missing"))
     if edition is not None:
         if edition_choice(form) is not None and not stays_in_consultation(read.session, step, document, edition):
@@ -174,18 +175,17 @@ def _lacks(read: Reading, task: Task, chosen: str, form: BoundForm) -> tuple[lis
         words = told_reason(asked, form) if asked else _newer(read, document, edition)
         found += [Concern(Severity.WARNING, words, code="edition-choice"), _doubles(read, edition)]
         if ahead := [role for role in missing_ahead(read.session, step, document, edition) if role not in missing]:
-            words = f"{_ahead(step, ahead, document.level)} {minutes_advice(ahead)}"
+            words = f"{_ahead(step, ahead, document.level)} {minutes_advice(ahead, document.plan_key, edition.number)}"
             found.append(Concern(Severity.WARNING, words, code="missing-later"))
     return [one for one in found if one.text], asked is not None or Demand.REASON in missing.values()
 
 
 def _ahead(step: SendingStep, roles: Sequence[FileRole], level: str) -> str:
     """Return what the signature will ask for, and what it costs to add late what only an edition can hold."""
-    heard = _("Minutes of the consultative meeting")  # a committee has minutes of its own
     told = [
         _(
             "Not with this edition yet: %(names)s. They are required when the plan is signed.",
-            names=", ".join(heard if role is FileRole.MINUTES else labels.file_role(role, level) for role in roles),
+            names=labels.file_roles(roles, level),
         )
     ]
     if bound := [role for role in roles if role not in ALSO_OF_THE_PLAN]:

@@ -25,6 +25,7 @@ from workflows.plans.documents.official_letters.context import (
     when_words,
 )
 from workflows.plans.documents.rendering.letter_kinds import REVIEWING, LetterKind
+from workflows.plans.editions.generated_minutes import generated_minutes
 from workflows.plans.editions.lifecycle import find_edition
 from workflows.plans.editions.printed_documents import roles_among, stand_ins
 from workflows.plans.editions.submission_package import names_in, package_of
@@ -92,6 +93,8 @@ def of_submission(read: UnitOfWork, it: Occasion) -> Found:
     edition = find_edition(session, document, wanted) if wanted else None
     files = [one for one in package_of(session, document, edition).files if one.uploaded_at <= it.at] if edition else []
     there = {FileRole.PLAN, *roles_among(files, stand_ins(session, files))}
+    if generated_minutes(session, document.id).are_final(document.id, wanted):
+        there.add(FileRole.MINUTES)
     waived = _went_without(read, it)
     names = {role: name for role, name in names_in(document).items() if role in there and role not in waived}
     names[FileRole.PLAN] += f" ฉบับที่ {wanted or BLANK}"

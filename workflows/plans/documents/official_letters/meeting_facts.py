@@ -69,7 +69,7 @@ def of_invitation(read: UnitOfWork, it: Occasion) -> Found:
 def _round(read: UnitOfWork, it: Occasion) -> tuple[Consultation, dict[str, str]]:
     of_run = select(Consultation).where(Consultation.process_instance_id == int(it.task.instance_id))
     held = read.session.scalars(of_run.order_by(Consultation.id.desc()).limit(1)).one()
-    met = day(it.given, "held_on") or held.held_on or held.meeting_date
+    met = day(it.given, "held_on") or held.held_on
     as_planned = met == held.meeting_date and "began_at" not in it.given  # a start time left empty stays empty
     called = called_in(read, it.task.instance_id).time if as_planned else None
     return held, {

@@ -17,6 +17,7 @@ from workflows.plans.access.edition_access import KNOWS_SPEAKERS, read_by, reade
 from workflows.plans.access.partner_masking import veil_of
 from workflows.plans.editions.duplicate_files import rival_books
 from workflows.plans.editions.files import Upload, upload_of, with_successors
+from workflows.plans.editions.generated_minutes import generated_minutes
 from workflows.plans.editions.lifecycle import signer_of
 from workflows.plans.editions.printed_documents import stand_ins
 from workflows.plans.editions.submission_package import asked_in_package, missing_of
@@ -185,6 +186,7 @@ def dossiers_of(
     from_invitation = [one.id for one in documents if _begins_at_invitation(one, body, versions[one.id])]
     invited = _invited(session, from_invitation, body) if from_invitation else {}
     also = stand_ins(session, (file for one in documents for file in files[one.id][editions[one.plan_key]]))
+    minutes = generated_minutes(session, *ids)
     found = []
     for document in documents:
         number, own = editions[document.plan_key], files[document.id]
@@ -210,7 +212,9 @@ def dossiers_of(
                 heard=tuple(heard[document.id]),
                 unheard=unheard.get(document.plan_key, ()),
                 rival_books=rival_books(own[number]),
-                missing=missing_of(asked[document.level], [*own[number], *own[None]], also),
+                missing=minutes.still_missing(
+                    missing_of(asked[document.level], [*own[number], *own[None]], also), document.id, number
+                ),
                 unconsulted=unconsulted[document.id],
             )
         )

@@ -2,6 +2,7 @@
 
 from tests.web.core.record_forms.routes import ADDS, CHANGES_STATE, NoOverwrite, OwnVersion, Versioned
 from web.participation.committees.forms import RescheduleForm, SeatsForm
+from web.participation.committees.session_forms import AttendanceForm, ItemForm
 from web.participation.invitations.forms import EmailForm, ReplyForm
 from web.participation.opinions.forms import CorrectOpinionForm, ForumForm
 from web.participation.opinions.topics.forms import AssignmentForm
@@ -34,8 +35,8 @@ ROUTES = {
     "committees.new": ADDS,
     "committees.seats": Versioned(SeatsForm, _MEETING),
     "committees.schedule": Versioned(RescheduleForm, _MEETING),
-    "committees.attendance": OwnVersion("seen", _NOTES),
-    "committees.item": OwnVersion("seen", _NOTES),
+    "committees.attendance": Versioned(AttendanceForm, _NOTES),
+    "committees.item": Versioned(ItemForm, _NOTES),
     "committees.change": (
         OwnVersion("seen", "test_an_older_agenda_does_not_remove_an_item_with_a_colleagues_notes"),
         NoOverwrite("Its other buttons add or move an agenda item, or complete the meeting's step."),

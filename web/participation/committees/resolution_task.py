@@ -1,0 +1,40 @@
+"""Leads from a resolution task to its agenda item, or to the page that puts it on an agenda."""
+
+from __future__ import annotations
+
+from flask import url_for
+
+from engine import Task
+from web.core.composition import Reading, current_access
+from web.core.task_panels.slots import Contribution
+from workflows.participation.committees.models import Committee, Meeting
+from workflows.participation.committees.pending_items import TASK, committee_unit, is_resolution_task
+from workflows.participation.committees.seats import committee_name
+from workflows.participation.committees.task_items import next_meeting, open_item
+from workflows.participation.stakeholders.permissions import ParticipationAccess
+
+
+def resolution_slots(read: Reading, task: Task) -> Contribution | None:
+    """Return the link that takes the place of the task's own form."""
+    unit = committee_unit(task.process_id, task.candidate_groups)
+    if task.ended_at or not unit or not current_access(ParticipationAccess).may_write(unit):
+        return None
+    if not is_resolution_task(read, task, unit):
+        return None
+    has_seats = read.session.get(Committee, unit) is not None
+    context: dict[str, object] = {"has_seats": has_seats, "item": ""}
+    if not has_seats:
+        context["url"] = url_for("committees.seats", unit=unit)
+    elif item := open_item(read.session, task.id):
+        meeting = read.session.get_one(Meeting, item.meeting_id)
+        context |= {
+            "url": url_for("committees.item", meeting_id=meeting.id, item_id=item.id),
+            "item": meeting.number_of(item),
+            "body": committee_name(unit),
+            "number": meeting.number,
+        }
+    elif upcoming := next_meeting(read.session, unit, task.id):
+        context["url"] = url_for("committees.show", meeting_id=upcoming.id, matter=TASK + task.id, _anchor="add")
+    else:
+        context["url"] = url_for("committees.new", unit=unit)
+    return Contribution("committees/slots/resolution.html", context)

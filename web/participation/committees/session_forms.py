@@ -1,0 +1,141 @@
+"""The forms that the secretary fills in while a committee is in session."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import asdict
+from typing import Final
+
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from typing_extensions import override
+
+from engine import UnitOfWork
+from web.core.record_forms import (
+    Button,
+    Checkbox,
+    Checklist,
+    Choice,
+    EditForm,
+    LegacyVersion,
+    LongText,
+    Parameter,
+    Text,
+    WholeNumber,
+)
+from web.core.record_forms.field_set import Submission
+from workflows.participation.committees.agenda import MAX_TEXT
+from workflows.participation.committees.models import Meeting
+from workflows.participation.committees.permissions import item_of
+from workflows.participation.committees.process import HOLD, meeting_at
+from workflows.participation.committees.quorum_and_votes import Presence, Votes
+from workflows.participation.committees.resolutions import Attendance, Notes
+from workflows.participation.committees.seats import MAX_LINE, MAX_SEATS
+
+_TOTALS: Final = ("in_favour", "against", "abstained")
+_VOTES: Final = range(MAX_SEATS + 1)
+
+
+class AttendanceForm(EditForm[Meeting]):
+    """Who attends, in person or through a representative."""
+
+    merges = False  # The quorum and the chair depend on the whole list.
+
+    present = Checklist[int](_l("Committee member"), required=False)
+    chair = Choice[int](_l("Who presides"), required=False, one_of=True, empty=0)
+    guests = LongText(_l("Other participants, one per line"), limit=MAX_TEXT, required=False, height=3)
+    seen = LegacyVersion()
+
+    def __init__(self, meeting: Meeting, *, all_ticked: bool = False) -> None:
+        self.members = {member.seat: member.label for member in meeting.members}
+        ticked = {"present": list(self.members)} if all_ticked else {}
+        super().__init__(meeting, {"chair": meeting.chair or 1, **ticked})
+        self.change("present", choices=self.members)
+        self.change("chair", choices=self.members)
+        for seat, label in self.members.items():
+            self.add(f"representative_{seat}", Text(f"{_('Represented by')}: {label}", limit=MAX_LINE, required=False))
+
+    @override
+    def values_of(self, meeting: Meeting, /) -> Mapping[str, object]:
+        names = {
+            member.seat: member.representative for member in meeting.members if member.presence == Presence.REPRESENTED
+        }
+        return {
+            "present": [member.seat for member in meeting.members if member.presence == Presence.PRESENT],
+            **{f"representative_{seat}": names.get(seat, "") for seat in self.members},
+        }
+
+    @override
+    def state_of(self, meeting: Meeting, /) -> object:
+        return [meeting.settings, *(member.label for member in meeting.members)]
+
+    @override
+    def lock(self, uow: UnitOfWork) -> Meeting:
+        return meeting_at(uow, self.record.id, HOLD)
+
+    def attendance(self) -> Attendance:
+        """Return the entries for the command."""
+        names = {seat: self.values[f"representative_{seat}"] for seat in self.members}
+        return Attendance(self.present, names, self.chair, self.guests)
+
+
+class ItemForm(EditForm[Meeting]):
+    """The discussion, recusals and votes of one agenda item."""
+
+    merges = False  # A resolution rests on all of them.
+
+    discussion = LongText(_l("Summary of the discussion"), limit=MAX_TEXT, required=False, height=3)
+    recused = Checklist[int](_l("Committee member"), required=False, one_of=True)
+    chair = Choice[int](_l("Who presides over this item, if not the meeting's chair"), required=False, empty=0)
+    in_favour = WholeNumber(_l("Votes for"), required=False, one_of=True, within=_VOTES)
+    against = WholeNumber(_l("Votes against"), required=False, one_of=True, within=_VOTES)
+    abstained = WholeNumber(_l("Abstentions"), required=False, one_of=True, within=_VOTES)
+    casting = Checkbox(_l("The chair broke a tie"))
+    dissent = LongText(_l("Dissent: who disagreed and why"), limit=MAX_TEXT, required=False, height=3)
+    resolves = Button(name="v:outcome")
+    refresh = Button()
+    correct = Button()
+    newer = Parameter(str)
+    seen = LegacyVersion()
+
+    def __init__(self, meeting: Meeting, item_id: int) -> None:
+        self.item_id = item_id
+        super().__init__(meeting)
+        members = {member.seat: member.label for member in meeting.members}
+        self.change("recused", choices=members)
+        self.change("chair", choices=members)
+
+    @override
+    def values_of(self, meeting: Meeting, /) -> Mapping[str, object]:
+        item = item_of(meeting, self.item_id)
+        votes = item.resolution.votes if item.resolution else None
+        totals = asdict(votes) if votes else {**dict.fromkeys(_TOTALS), "casting": False}
+        return asdict(Notes(item.discussion, item.dissent, item.recused, item.chair)) | totals
+
+    @override
+    def state_of(self, meeting: Meeting, /) -> object:
+        item = item_of(meeting, self.item_id)
+        return [meeting.attendance_mark, item.shown, item.outcome]
+
+    @override
+    def lock(self, uow: UnitOfWork) -> Meeting:
+        return meeting_at(uow, self.record.id, HOLD)
+
+    @override
+    def submission(self) -> Submission:
+        """Read a dash as an empty total, and the 0 of older pages as the meeting's chair."""
+        submission = super().submission()
+        for name, empty in {**dict.fromkeys(_TOTALS, "-"), "chair": "0"}.items():
+            if "".join(submission.get(name, ())).strip() == empty:
+                submission[name] = [""]
+        return submission
+
+    def notes(self) -> Notes:
+        """Return what the minutes say besides the resolution."""
+        return Notes(self.discussion, self.dissent, self.recused, self.chair)
+
+    def votes(self) -> Votes | None:
+        """Return the vote totals, or None if nothing was entered."""
+        if not self.casting and all(self.values[key] is None for key in _TOTALS):
+            return None
+        return Votes(self.in_favour or 0, self.against or 0, self.abstained or 0, self.casting)

@@ -1,0 +1,44 @@
+"""Collects the notice, resolution and minutes that the page of a consultation meeting shows."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from typing import Final
+
+from engine import Task
+from web.core.composition import Reading, present_user
+from web.plans.documents.letter_page import Row, readable_letters
+from workflows.core.form_values import text
+from workflows.core.personal_data.masking import STAFF
+from workflows.participation.opinions.rounds import Round
+from workflows.plans.documents.rendering.letter_kinds import LetterKind
+from workflows.processes.claiming import can_work_on
+
+_NOTICE: Final = (LetterKind.INVITATION, LetterKind.AGENDA, LetterKind.INVITED)
+
+
+@dataclass(frozen=True, slots=True)
+class MeetingDocuments:
+    """What the user may read of a meeting. `task` is set if the user can record its minutes now."""
+
+    notice: list[Row]
+    minutes: Row | None
+    task: Task | None
+
+    def recorded(self, key: str) -> str:
+        """Return one text of the final minutes."""
+        return STAFF.mask(text(self.minutes.letter.given, key)) if self.minutes else ""
+
+
+def documents_of(read: Reading, round_: Round) -> MeetingDocuments:
+    """Return the latest document of each kind that belongs to this round."""
+    instance_id = str(round_.consultation.process_instance_id)
+    letters = readable_letters(read, round_.document)
+    rows = {letter.kind: Row(letter, None) for letter in letters if letter.task.instance_id == instance_id}
+    minutes = rows.get(LetterKind.MINUTES)
+    task = minutes.letter.task if minutes and minutes.letter.is_draft else None
+    return MeetingDocuments(
+        notice=[rows[kind] for kind in _NOTICE if kind in rows],
+        minutes=minutes,
+        task=task if task and can_work_on(read, task, present_user().actor) else None,
+    )

@@ -1,0 +1,28 @@
+"""Names the meeting whose minutes an edition lacks."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from flask_babel import gettext as _
+
+from web.core.composition import reading_at_hand
+from web.core.text.formatting import long_date
+from workflows.plans.editions.generated_minutes import CommitteeMeeting, generated_minutes
+from workflows.plans.editions.lifecycle import find_document
+from workflows.plans.states import FileRole
+
+
+def minutes_advice(missing: Collection[FileRole], plan_key: str, edition: int | None = None) -> str:
+    """Return a sentence about the meeting, if its minutes are among what is missing."""
+    if FileRole.MINUTES not in missing:
+        return ""
+    with reading_at_hand() as read:
+        plan = find_document(read.session, plan_key)
+        meeting = generated_minutes(read.session, plan.id).meeting_for(plan.id, edition) if plan else None
+        if meeting is None:
+            return str(_("No consultation or committee meeting on this edition has minutes in the system."))
+        if isinstance(meeting, CommitteeMeeting):
+            facts = {"number": meeting.number, "date": long_date(meeting.day)}
+            return str(_("The minutes of committee meeting %(number)s on %(date)s are not signed yet.", **facts))
+        return str(_("The minutes of consultation no. %(number)s are not recorded.", number=meeting.round))

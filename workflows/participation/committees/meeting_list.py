@@ -1,0 +1,41 @@
+"""Lists a unit's committee meetings together with its consultation meetings."""
+
+from __future__ import annotations
+
+from sqlalchemy import Subquery, func, literal, select, union_all
+from sqlalchemy.orm import Session
+
+from workflows.participation.committees.models import Meeting
+from workflows.participation.opinions.rounds import Round
+from workflows.plans.models import Consultation, Document
+
+
+def count_meetings(session: Session, unit: str) -> int:
+    """Count the meetings of both kinds."""
+    return session.scalar(select(func.count()).select_from(_meetings(unit))) or 0
+
+
+def list_meetings(session: Session, unit: str, *, offset: int, limit: int) -> list[Meeting | Round]:
+    """Return one page of meetings, the latest first."""
+    columns = _meetings(unit).c
+    wanted = select(columns.kind, columns.id).order_by(columns.day.desc(), columns.kind, columns.id.desc())
+    page = session.execute(wanted.offset(offset).limit(limit)).all()
+    committees = select(Meeting).where(Meeting.id.in_([key for kind, key in page if kind == "committee"]))
+    rounds = select(Consultation, Document).join(Document, Document.id == Consultation.document_id)
+    rounds = rounds.where(Consultation.id.in_([key for kind, key in page if kind == "consultation"]))
+    found: dict[tuple[str, int], Meeting | Round] = {}
+    for meeting in session.scalars(committees):
+        found["committee", meeting.id] = meeting
+    for consultation, document in session.execute(rounds):
+        found["consultation", consultation.id] = Round(consultation, document)
+    return [found[kind, key] for kind, key in page]
+
+
+def _meetings(unit: str) -> Subquery:
+    committees = select(literal("committee").label("kind"), Meeting.id, Meeting.day).where(Meeting.unit == unit)
+    consultations = (
+        select(literal("consultation"), Consultation.id, func.coalesce(Consultation.held_on, Consultation.meeting_date))
+        .join_from(Consultation, Document, Document.id == Consultation.document_id)
+        .where(Document.unit == unit, Consultation.meeting_date.is_not(None), Consultation.paper_id.is_(None))
+    )
+    return union_all(committees, consultations).subquery()

@@ -1,0 +1,76 @@
+"""Links a resolution task to its agenda item, and refuses a resolution that bypasses the item's quorum."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection
+
+from sqlalchemy import literal, select
+from sqlalchemy.orm import Session
+
+import engine
+from workflows.core.form_values import day, text
+from workflows.participation.committees.errors import NotResolvedThere, OnAgenda
+from workflows.participation.committees.models import OPEN, Item, Meeting, Stage
+from workflows.participation.committees.pending_items import TASK, committee_unit
+from workflows.plans.editions.generated_minutes import CommitteeMeeting
+from workflows.plans.handover.shown_content import read_shown
+from workflows.plans.models import Step
+from workflows.plans.rules.meeting_numbers import meeting_number
+
+
+def open_item(session: Session, task_id: str) -> Item | None:
+    """Return the undecided item of a task. If returned minutes reopened an earlier agenda, the later one counts."""
+    wanted = select(Item).join(Meeting).where(Item.source == TASK + task_id, Meeting.stage.in_(OPEN))
+    item = session.scalar(wanted.order_by(Item.id.desc()).limit(1))
+    return None if item is None or item.outcome else item
+
+
+def next_meeting(session: Session, unit: str, task_id: str) -> Meeting | None:
+    """Return the earliest open meeting that can still take up a task."""
+    has_had_it = Meeting.items.any(Item.source == TASK + task_id)
+    wanted = select(Meeting).where(Meeting.unit == unit, Meeting.stage.in_(OPEN), Meeting.correction == "", ~has_had_it)
+    return session.scalar(wanted.order_by(Meeting.day, Meeting.id).limit(1))
+
+
+def guard_resolutions(session: Session, event: object, _now: dt.datetime) -> None:
+    """Let a task's own form, the API and paper records complete it only for a meeting held outside the application."""
+    if not isinstance(event, engine.events.TaskCompleted):
+        return
+    if not (unit := committee_unit(event.process_id, event.candidate_groups)):
+        return
+    session.flush()
+    if open_item(session, event.task_id):
+        raise OnAgenda
+    number = text(event.variables, "meeting_no") or text(event.variables, "document_number")
+    held_on = day(event.variables, "meeting_date") or day(event.variables, "document_date")
+    if not (number and held_on and text(event.variables, "outcome")):
+        return
+    has_resolved_it = Meeting.items.any((Item.source == TASK + event.task_id) & (Item.outcome != ""))
+    cited = select(Meeting.id).filter_by(unit=unit, number=meeting_number(number), day=held_on)
+    if session.scalar(cited.where(Meeting.stage != Stage.CANCELLED, ~has_resolved_it)):
+        raise NotResolvedThere(field="meeting_no")
+
+
+def meetings_on_plans(session: Session, document_ids: Collection[int]) -> list[CommitteeMeeting]:
+    """Return the meetings that have resolved a task of these plans, or are about to."""
+    wanted = (
+        select(Meeting, Item.shown, Step.document_id, Step.task_id)
+        .join_from(Step, Item, Item.source == literal(TASK) + Step.task_id)
+        .join(Meeting, Meeting.id == Item.meeting_id)
+        .where(Step.document_id.in_(document_ids), (Item.outcome != "") | Meeting.stage.in_(OPEN))
+        .order_by(Item.id)
+    )
+    return [
+        CommitteeMeeting(
+            id=meeting.id,
+            number=meeting.number,
+            day=meeting.day,
+            document_id=document_id,
+            task_id=task_id,
+            edition=next((presented.edition for presented in read_shown(shown)), None),
+            is_called=meeting.stage != Stage.DRAFT,
+            has_final_minutes=bool(meeting.sha256),
+        )
+        for meeting, shown, document_id, task_id in session.execute(wanted)
+    ]
