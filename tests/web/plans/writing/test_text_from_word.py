@@ -222,3 +222,22 @@ def test_a_full_image_quota_keeps_the_text(drafting: Product, monkeypatch: pytes
 
     assert {one.kind for one in content_of(drafting).items[uid].body.blocks} & {"image", "table"} == {"table"}
     assert any("แผนที่ลุ่มน้ำของจังหวัด" in text for text in texts_of(drafting, uid))
+
+
+def test_near_headings_go_into_standard_chapters_unless_the_user_chooses_others(drafting: Product) -> None:
+    planner = drafting.browser(PLANNER)
+    planner.post(f"{DESK}/begin", {"from": "template"})
+    comparison = outline(drafting)["1.2 ข้อมูลเชิงเปรียบเทียบ"]
+    headings = ["ข้อมูลพื้นฐานด้านเกษตร", "ข้อมูลพื้นฐานของจังหวัด", "สรุปผลการดำเนินงานที่ผ่านมา", "การวิเคราะห์ SWOT"]
+    address = upload(planner, *(part for text in headings for part in (p(text, style=1), p(f"เรื่อง{text}")))).location
+
+    def numbers(page) -> list[str]:
+        return [line.rpartition(": ")[2].split()[0] for line in said(page, "//*[@data-chapter]/p[1]")]
+
+    assert numbers(planner.get(address)) == ["3", "1.1", "1.4", "2.1"]
+    targets = [f"1:{comparison}", f"5:{comparison}", "7:new", "x:y"]
+    shown = take(planner, address, target=targets)
+    assert (numbers(shown), texts_of(drafting, comparison)) == (["1.2", "1.1", "1.4", "3"], [])
+    assert len(said(shown, "//*[@id='refused-5']")) == 1
+    take(planner, address, shown, target=targets, seen_target=targets)
+    assert texts_of(drafting, comparison) == ["เรื่องข้อมูลพื้นฐานด้านเกษตร"]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 from dataclasses import replace
 
@@ -44,11 +45,14 @@ class TextImporter(PlanImporter):
 
     @override
     def url(self, import_id: int | None = None, /) -> str:
-        """Carry the form's target chapter to the preview."""
+        """Carry the form's target chapters to the preview."""
         if import_id is None:
             return url_for("projects.text_form", **self.place)
         into = request.form.get("into") or None
-        return url_for("projects.text_show", sent_id=import_id, into=into, skip=list(self._skipped), **self.place)
+        targets = list(filter(None, request.form.getlist("target")))
+        return url_for(
+            "projects.text_show", sent_id=import_id, into=into, target=targets, skip=list(self._skipped), **self.place
+        )
 
     @override
     def form(self, _read: Reading, /) -> Page:
@@ -70,17 +74,22 @@ class TextImporter(PlanImporter):
 
     @override
     def preview(self, read: Reading, stored: StoredImport, /) -> Page:
-        choices = Choices(into=request.args.get("into"))
+        choices = Choices(into=request.args.get("into"), targets=_targets(request.args.getlist("target")))
         proposal = preview_text(read, self.plan_key, load_text(stored.content), choices, actor=current_user.actor)
         texts = {one.at: one.text for one in proposal.chapters}
-        return self._page(told=word_preview.told_of(proposal), proposal=proposal, texts=texts)
+        return self._page(told=word_preview.told_of(proposal), proposal=proposal, texts=texts, targets=choices.targets)
 
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
         form = request.form
-        if form.get("into", "") != form.get("seen_into", "") or form.get("act") == "show":
+        targets = _targets(form.getlist("target"))
+        has_moved = targets != _targets(form.getlist("seen_target"))
+        if has_moved or form.get("into", "") != form.get("seen_into", "") or form.get("act") == "show":
+            self._skipped = form.getlist("skip")
             return  # another target chapter is shown first
-        shown = preview_text(uow, self.plan_key, load_text(stored.content), Choices(into=form.get("into")))
+        shown = preview_text(
+            uow, self.plan_key, load_text(stored.content), Choices(into=form.get("into"), targets=targets)
+        )
         if shown.stamp != form.get("seen"):
             self._skipped = form.getlist("skip")  # Ticks that overwrite text were meant for the outdated preview only.
             raise PreviewOutdated(target=True)
@@ -88,7 +97,7 @@ class TextImporter(PlanImporter):
             {one.at for one in shown.chapters if str(one.at) in ticked}
             for ticked in (set(form.getlist(name)) for name in ("skip", "override"))
         )
-        choices = Choices(into=shown.into, without=skipped, overriding=overriding)
+        choices = Choices(into=shown.into, without=skipped, overriding=overriding, targets=targets)
         apply_text(uow, stored, self.plan_key, shown.text, choices)
 
     @override
@@ -97,6 +106,11 @@ class TextImporter(PlanImporter):
 
     def _page(self, **context: object) -> Page:
         return Page("projects/text_review.html", {**self.context, **context, "words": word_preview})
+
+
+def _targets(values: Sequence[str]) -> dict[int, str]:
+    """Read choices of the form `position:chapter`."""
+    return {int(found[1]): found[2] for value in values if (found := re.fullmatch(r"([0-9]{1,7}):(.+)", value))}
 
 
 @blueprint.get("/import/text")

@@ -115,6 +115,7 @@ def _chapter(one: Chapter) -> dict[str, Any]:
         "at": one.at,
         "heading": one.heading,
         "state": one.state,
+        "is_exact": one.is_exact,
         "uid": one.item.uid if one.item and one.number else None,
         "number": one.number,
         "name": one.item.body.name if one.item else "",

@@ -14,7 +14,6 @@ from functools import cache, partial
 from itertools import count, takewhile
 from typing import Final
 
-from engine import fold
 from workflows.core.richtext.blocks import Block, BlockKind
 from workflows.core.richtext.numbering import Caption, number_book
 from workflows.core.richtext.walk import has_content
@@ -26,6 +25,7 @@ from workflows.plans.content.document_reader.mentions import Label, mentions_in
 from workflows.plans.content.errors import ContentRefused
 from workflows.plans.content.imports.edited_book import blocks_of_book, printed, revised
 from workflows.plans.content.imports.lines import State
+from workflows.plans.content.imports.near_headings import NearHeadings, heading_key
 from workflows.plans.content.imports.paragraphs import Rewritten, blocks_of, rewritten
 from workflows.plans.content.new_plan.default_chapters import chapters_for, numbered
 from workflows.plans.content.objects.codec import checked, clean
@@ -34,6 +34,7 @@ from workflows.plans.content.objects.tree import Content, Item, by_parent, walk
 from workflows.plans.content.ownership.office_shares import Share
 from workflows.plans.content.storage.working_copy import uid_of
 
+NEW_CHAPTER: Final = "new"
 _DEEPEST_NEW: Final = 2
 """Headings further down stay in the text, unless the plan has them as chapters."""
 _SHORTEST_BEGINNING: Final = 8
@@ -46,11 +47,12 @@ AsPrinted = Callable[[Item[Section], Printed], Sequence[Block] | None]
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Choices:
-    """What the sender of a document has said; `without` and `overriding` name its chapters by `at`."""
+    """What the sender of a document has said; its chapters are named by `at`."""
 
     into: str | None = None  # the chapter that all of it belongs to
     without: Collection[int] = ()
     overriding: Collection[int] = ()
+    targets: Mapping[int, str] = field(default_factory=dict)  # a chapter's uid, or NEW_CHAPTER
 
 
 @dataclass(slots=True, kw_only=True)
@@ -69,6 +71,11 @@ class Chapter:
     old_name: str | None = None  # of one that was renamed in the plan book
     is_too_long: bool = False
     captions: Mapping[Label, Caption] = field(default_factory=dict)  # by their labels in the document
+
+    @property
+    def is_exact(self) -> bool:
+        """Whether it goes into an existing chapter of the same name."""
+        return bool(self.item and self.item.revision and heading_key(self.heading) == heading_key(self.item.body.name))
 
     def mentions(self) -> dict[str, Label]:
         """Return the labels of tables and figures in its text and captions, by the words that were typed."""
@@ -117,6 +124,7 @@ def propose_text(
     homes = [] if text.is_book else [(number, one) for number, one in numbered(content) if one.uid in own]
     into = own.get(choices.into or "") if homes else None
     places = _Places(content, text, _within(content, [into.uid]) if into else own, is_office=share is not None)
+    places.reserve(choices.targets if homes and not into else {})
     chapters = list(_chapters(text, places, into))
     placed = [(one, one.item) for one in chapters if one.item is not None]
     for one, item in placed:
@@ -149,27 +157,38 @@ class _Places:
         self._printed = {digest(uid): one for uid, one in own.items() if digest(uid) in noted}
         self._named: defaultdict[str, list[Item[Section]]] = defaultdict(list)
         for one in self._own.values():
-            self._named[_key(one.body.name)].append(one)
-        self._standard = set(map(_key, chapters_for(content.frame).values()))
-        self._headings = Counter(_key(one.text) for one in text.passages if self.heads(one))
+            self._named[heading_key(one.body.name)].append(one)
+        self._standard = set(map(heading_key, chapters_for(content.frame).values()))
+        self._headings = Counter(heading_key(one.text) for one in text.passages if self.heads(one))
         self._times: Counter[tuple[str | None, str]] = Counter()
         self._taken = {one.uid for one in self._printed.values()}
         self._uid = cache(partial(uid_of, content.frame.plan))
+        self._near = NearHeadings(content.frame, self._headings)
+        self._targets: dict[int, str] = {}
+
+    def reserve(self, targets: Mapping[int, str]) -> None:
+        """Keep the chapters that the user chose for their headings. The first heading wins a chapter."""
+        for at, target in sorted(targets.items()):
+            if target == NEW_CHAPTER or (target in self._own and target not in self._taken):
+                self._targets[at] = target
+                self._taken.add(target)
 
     def heads(self, one: Passage) -> bool:
         """Tell whether a passage may begin a chapter."""
         return bool(one.mark or one.level) and not (self._is_book and not one.mark and one.level > DEEPEST_CHAPTER)
 
-    def of(self, heading: Passage, parent: str | None) -> Item[Section] | None:
+    def of(self, at: int, heading: Passage, parent: str | None) -> Item[Section] | None:
         """Return the chapter of a heading, if it becomes one; a new one has no revision."""
         if (noted := printed_as(heading.mark)) and noted.uid in self._printed:
             return self._printed.pop(noted.uid)
-        key = _key(heading.text)
+        key = heading_key(heading.text)
         self._times[parent, key] += 1
+        if chosen := self._own.get(self._targets.get(at, "")):
+            return chosen
         uids = (self._uid(parent, key, time) for time in count(self._times[parent, key]))
         uid = next(one for one in uids if one not in self._taken and (one in self._own or one not in self._had))
         meant = (one for one in self._meant(key, parent) if one.uid not in self._taken)
-        found = self._own.get(uid) or next(meant, None)
+        found = self._own.get(uid) or (None if self._targets.get(at) == NEW_CHAPTER else next(meant, None))
         self._taken.add(found.uid if found else uid)
         if found is not None:
             return found
@@ -194,6 +213,8 @@ class _Places:
         for name in sorted(self._standard - self._headings.keys() if len(key) >= _SHORTEST_BEGINNING else ()):
             if name.startswith(key) or (key.startswith(name) and not any(map(str.isdecimal, key[len(name) :]))):
                 yield from (one for one in self._named[name] if one.parent == parent or (one.parent and not parent))
+        for name in () if self._is_book else self._near.titles(key):
+            yield from (chapter for chapter in self._named[name] if parent in {None, chapter.parent})
 
 
 def _chapters(text: Text, places: _Places, into: Item[Section] | None) -> Iterator[Chapter]:
@@ -209,11 +230,11 @@ def _chapters(text: Text, places: _Places, into: Item[Section] | None) -> Iterat
         if places.heads(one):
             above = [each for each in above if each[0] < one.level]
             outer = above[-1][1] if above else None
-            if into and outer and outer.at == 0 and _key(one.text) == _key(into.body.name):
+            if into and outer and outer.at == 0 and heading_key(one.text) == heading_key(into.body.name):
                 above.append((one.level, outer))
                 outer.passages += _after_title(one, last_break)
                 continue
-            item = places.of(one, outer.item.uid if outer and outer.item else None)
+            item = places.of(at, one, outer.item.uid if outer and outer.item else None)
             if item is not None or outer is None or outer.item is None:
                 above.append((one.level, Chapter(at=at, heading=one.text, mark=one.mark, item=item)))
                 above[-1][1].passages += _after_title(one, last_break)
@@ -288,10 +309,6 @@ def _arrange(content: Content, chapters: Sequence[Chapter]) -> list[Item[Section
         one.number = numbers.get(one.item.uid, "") if one.item else ""
     written = {one.item.uid: one.item for one in chapters if one.item}
     return [written.get(one.uid, one) for one in walk(parts, None)]
-
-
-def _key(heading: str) -> str:
-    return fold(title_of(heading)).replace(" ", "").rstrip(".:")
 
 
 def caption_numbers(

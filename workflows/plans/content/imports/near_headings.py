@@ -1,0 +1,56 @@
+"""Recognises a heading that words a standard chapter differently."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection
+from difflib import SequenceMatcher
+from typing import Final
+
+from engine import fold
+from workflows.plans.content.document_reader.headings import title_of
+from workflows.plans.content.new_plan.dated_tables import rows_for
+from workflows.plans.content.objects.tree import Frame
+
+_SIMILAR: Final = 0.85
+_GENERAL: Final = re.compile(
+    r"$|\(|(?:ของ|ใน)?(?:กลุ่ม|จังหวัด|พื้นที่|ประชาชน|ช่วง)|และ|ที่(?:ผ่านมา|สำคัญ)|(?:กับ|ตาม|ของ)(?:แผน|ยุทธ|นโยบาย)"
+)
+"""What may follow a known wording. Anything else, such as ด้านการเกษตร, makes it a narrower subject."""
+_COUNTED: Final = re.compile(r"ที่\d|\D\d\d?$")
+
+
+def heading_key(heading: str) -> str:
+    """Return a heading without its number, spaces and final punctuation."""
+    return fold(title_of(heading)).replace(" ", "").rstrip(".:")
+
+
+class NearHeadings:
+    """The wordings in `chapters.csv` of the standard chapters that a document does not name. All are keys."""
+
+    def __init__(self, frame: Frame, headings: Collection[str]) -> None:
+        self._wordings: dict[str, list[str]] = {}
+        for row in rows_for("chapters.csv", frame, level=frame.level):
+            title = heading_key(row["title"])
+            if not any(heading.startswith(title) and not _COUNTED.search(heading) for heading in headings):
+                self._wordings[title] = [title, *map(heading_key, filter(None, row["also"].split("|")))]
+
+    def titles(self, heading: str) -> list[str]:
+        """Return the standard titles that a heading may mean. One of a numbered series means none."""
+        if _COUNTED.search(heading):
+            return []
+        heading = heading.removeprefix("สรุป")
+        return [
+            title
+            for title, wordings in self._wordings.items()
+            if _is_similar(heading, title) or any(_begins_with(heading, wording) for wording in wordings)
+        ]
+
+
+def _begins_with(heading: str, wording: str) -> bool:
+    return heading.startswith(wording) and _GENERAL.match(heading, len(wording)) is not None
+
+
+def _is_similar(heading: str, title: str) -> bool:
+    matcher = SequenceMatcher(None, heading, title, autojunk=False)
+    return matcher.real_quick_ratio() >= _SIMILAR and matcher.ratio() >= _SIMILAR
