@@ -6,7 +6,6 @@ import re
 import string
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field, replace
-from itertools import islice
 from typing import Final, Literal, NamedTuple
 
 from workflows.core.richtext.blocks import LIST_KINDS, Block, BlockKind, NumberFormat
@@ -14,7 +13,6 @@ from workflows.core.richtext.walk import all_blocks, has_content
 
 CAPTION_LABELS: Final = {"table": "ตารางที่", "figure": "ภาพที่"}
 BULLETS: Final = "•–"
-_SECTION_NUMBER: Final = re.compile(r"\s*\d{1,2}(?:(?:\.\d{1,2})+|[.)])(?![\dA-Za-z])")
 _PLACEHOLDER: Final = re.compile("%([1-9])")
 _THAI_DIGITS: Final = str.maketrans(string.digits, "๐๑๒๓๔๕๖๗๘๙")
 _ALPHABETS: Final = {
@@ -137,15 +135,3 @@ def with_pending_caption(block: Block) -> Block:
 def _numbered(pattern: str, counters: Sequence[tuple[int, NumberFormat]]) -> ListItem:
     label = _PLACEHOLDER.sub(lambda found: format_number(*counters[min(int(found[1]), len(counters)) - 1]), pattern)
     return ListItem(label, tuple(number for number, _format in counters))
-
-
-def with_heading_digits(block: Block, digits: NumberFormat) -> Block:
-    """Return a heading whose leading section number, such as 1.1.1, has these digits. Other blocks are unchanged."""
-    text = "".join(run.text for run in block.runs) if block.kind is BlockKind.HEADING else ""
-    if not (found := _SECTION_NUMBER.match(text)):
-        return block
-    signs = "๐๑๒๓๔๕๖๗๘๙" if digits is NumberFormat.THAI_DIGITS else "0123456789"
-    characters = iter(re.sub(r"\d", lambda one: signs[int(one[0])], found[0]) + text[found.end() :])
-    return replace(
-        block, runs=tuple(replace(run, text="".join(islice(characters, len(run.text)))) for run in block.runs)
-    )

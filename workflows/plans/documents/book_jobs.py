@@ -13,7 +13,9 @@ from typing_extensions import override
 from workflows.core.files.integrity import Damage
 from workflows.core.files.store import FileStore
 from workflows.core.jobs.leases import Lease
+from workflows.plans.content.checks.alignment import trees_of
 from workflows.plans.content.errors import SealBroken
+from workflows.plans.content.objects.rows import from_file
 from workflows.plans.documents.annexes import ANSWERS_ANNEX, annexed_to
 from workflows.plans.documents.form_versions import style_of
 from workflows.plans.documents.forms import BookFormat
@@ -22,6 +24,7 @@ from workflows.plans.documents.print_data import Failed, Manuscript, manuscript_
 from workflows.plans.documents.render_job import Press
 from workflows.plans.documents.rendering.style import Style
 from workflows.plans.models import Edition, PlanFile
+from workflows.plans.references.names import ReferenceNames
 from workflows.plans.states import EditionState
 
 if TYPE_CHECKING:
@@ -81,7 +84,8 @@ def book_manuscript(session: Session, file: PlanFile, *, site: str, now: dt.date
     manuscript, printing = manuscript_of(session, file, site=site, now=now), session.get(Printing, file.id)
     edition = session.get_one(Edition, file.edition_id)
     annex = [ANSWERS_ANNEX.get()(session, consultation, edition) for consultation in annexed_to(session, edition)]
-    manuscript = replace(manuscript, annex=annex)
+    trees = trees_of(session, from_file(manuscript.file), sealed_at=edition.sealed_at)
+    manuscript = replace(manuscript, annex=annex, references=ReferenceNames.of(trees))
     if printing is None or printing.state != PrintState.READY:
         return manuscript
     own = [style_of(session, session.get_one(Template, int(printing.version)))] if printing.version.isdigit() else []

@@ -8,7 +8,8 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from typing import Final
 
-from workflows.plans.content.objects.kinds import Body, Indicator, Issue, Project
+from workflows.plans.content.objects.issue_numbers import numbered_issues
+from workflows.plans.content.objects.kinds import Body, Indicator, Project
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.projects.budget_totals import unread_amounts
@@ -17,7 +18,7 @@ from workflows.plans.documents.rendering import layout as keys
 from workflows.plans.documents.rendering.fields import Subject, names_places, told, worded
 from workflows.plans.documents.rendering.filled_forms import NOTHING, Cell, Row, Sheet, Table
 from workflows.plans.documents.rendering.layout import Layout, Section
-from workflows.plans.documents.rendering.wording import Wording, without_number
+from workflows.plans.documents.rendering.wording import Wording
 
 Issues = Sequence[tuple[Subject, Sequence[Subject]]]
 """Each issue with its projects."""
@@ -34,8 +35,8 @@ def by_issue(words: Wording, layout: Layout) -> Issues:
     """Return each project once, under the first issue that it serves, numbered in the order in which it is printed."""
     content, number = words.content, words.style.number
     issues = {
-        one.uid: Subject(words, without_number(one.body.name), number(n), item=one)
-        for n, one in enumerate(content.every(Issue), 1)
+        uid: Subject(words, issue.name, number(issue.number or ""), item=content.items[uid])
+        for uid, issue in numbered_issues(content).items()
     }
     found: defaultdict[str, list[Subject]] = defaultdict(list)
     for project in content.every(Project):

@@ -7,10 +7,10 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import groupby
 
+from workflows.plans.content.objects.issue_numbers import without_number
 from workflows.plans.documents.rendering.fields import OUTSIDE, Subject, cell_of, is_sum, is_yearly, names, told, worded
 from workflows.plans.documents.rendering.filled_forms import NOTHING, Cell, Row, Table
 from workflows.plans.documents.rendering.layout import COLUMN, GROUP, TOTAL, Section
-from workflows.plans.documents.rendering.wording import without_number
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,6 +11,7 @@ from workflows.plans.content.objects.rows import from_file
 from workflows.plans.documents.form_pages import brief_of, by_issue, summary_of
 from workflows.plans.documents.plan_book.checks import warnings_of
 from workflows.plans.documents.plan_book.contents import book_of, with_annex
+from workflows.plans.documents.plan_book.digits import book_in_digits
 from workflows.plans.documents.plan_book.word import as_word_book
 from workflows.plans.documents.rendering.excel import as_excel
 from workflows.plans.documents.rendering.filled_forms import DRAFT, Forms, Imprint, Sheet
@@ -22,6 +23,7 @@ from workflows.plans.documents.rendering.style import Style
 from workflows.plans.documents.rendering.word import as_word
 from workflows.plans.documents.rendering.word_letter import as_word_letter
 from workflows.plans.documents.rendering.wording import Wording
+from workflows.plans.references.names import ReferenceNames
 from workflows.plans.states import Level
 
 
@@ -134,14 +136,23 @@ def printed_letter(suffix: str, facts: Facts, style: Style) -> bytes:
     return (as_pdf_letter if suffix == Format.PDF else as_word_letter)(letter_of(facts, style), style)
 
 
-def laid_out(file: bytes, imprint: Imprint, style: Style, images: Mapping[str, bytes] | None = None) -> Book:
+def laid_out(
+    file: bytes,
+    imprint: Imprint,
+    style: Style,
+    images: Mapping[str, bytes] | None = None,
+    *,
+    annex: Sequence[Sheet] = (),
+    references: ReferenceNames | None = None,
+) -> Book:
     """Return the plan book of a file of content, whose `images` are given by hash.
 
     Raises:
         NotPrinted: The layout has a fault.
     """
-    words = _wording(file, imprint, style)
-    return replace(book_of(words, layout_of(style.layout), _filled(words, imprint)), images=images or {})
+    words = replace(_wording(file, imprint, style), references=references or ReferenceNames())
+    book = with_annex(book_of(words, layout_of(style.layout), _filled(words, imprint)), annex)
+    return replace(book_in_digits(book, style), images=images or {})
 
 
 def printed_book(
@@ -152,6 +163,7 @@ def printed_book(
     annex: Sequence[Sheet] = (),
     *,
     images: Mapping[str, bytes] | None = None,
+    references: ReferenceNames | None = None,
     warn: Warn = lambda _warning: None,
 ) -> BookFiles:
     """Return both files of the plan book; `done` hears when it is laid out (1) and when the PDF is set (2).
@@ -159,7 +171,7 @@ def printed_book(
     Raises:
         NotPrinted: The layout or the template fails, or needs too much time or memory.
     """
-    book = with_annex(laid_out(file, imprint, style, images), annex)
+    book = laid_out(file, imprint, style, images, annex=annex, references=references)
     done(1)
     pdf, pages = as_pdf_book(book, style, file, warn)
     for warning in warnings_of(book):

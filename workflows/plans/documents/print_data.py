@@ -31,6 +31,7 @@ from workflows.plans.documents.print_orders import CODE
 from workflows.plans.documents.rendering.filled_forms import Imprint, Sheet
 from workflows.plans.documents.rendering.style import Style
 from workflows.plans.models import Document, Edition, PlanFile
+from workflows.plans.references.names import ReferenceNames
 from workflows.plans.states import EditionState
 
 T = TypeVar("T")
@@ -48,6 +49,7 @@ class Manuscript:
     styles: Sequence[Style]
     annex: Sequence[Sheet] = ()  # of the book
     annual: AnnualEdition | None = None  # of an action plan
+    references: ReferenceNames | None = None  # for the book's table of links
 
     def print(self, form: Format, failed: Failed = lambda _version, _error: None) -> tuple[bytes, Style]:
         """Return a paper in the first version that does not fail, and that version.
@@ -85,7 +87,14 @@ class Manuscript:
         hashes = {image.sha256 for one in from_file(self.file).every(Section) for image in images(one.body.blocks)}
         stored = {sha256: image_bytes(files, sha256) for sha256 in hashes} if files else {}
         make = partial(
-            printed_book, self.file, self.imprint, done=done, annex=self.annex, images=stored, warn=partial(failed, "")
+            printed_book,
+            self.file,
+            self.imprint,
+            done=done,
+            annex=self.annex,
+            images=stored,
+            references=self.references,
+            warn=partial(failed, ""),
         )
         return in_first_of(self.styles, make, failed)
 

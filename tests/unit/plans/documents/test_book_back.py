@@ -69,7 +69,8 @@ def test_as_it_was_printed_it_changes_nothing_and_gives_an_empty_plan_its_chapte
     assert ([one.item for one in same.chapters], same.changes, same.is_whole) == (list(CHAPTERS), [], True)
     assert [one.text for one in same.text.notes if one.code != "contents"] == [
         "๒.๑ เป้าหมายการพัฒนาจังหวัด", "๒.๒ ประเด็นและแนวทางการพัฒนา", "บทที่ ๓ สรุปปัญหาและความต้องการ",
-        "บทที่ ๔ ชุดโครงการสำคัญ", *(one.title for one in LAID_OUT.appendices),
+        "บทที่ ๔ ชุดโครงการสำคัญ", "บทที่ ๕ ความสอดคล้องกับแผนระดับชาติและระดับภาค",
+        *(one.title for one in LAID_OUT.appendices),
     ]  # fmt: skip
     assert list(texts(anew)) == ["1 ข้อมูล", "1.1 ว่าง", "1.1.1 ชั้นสาม", "2 ประเด็นการพัฒนา"]
     assert texts(anew)["1 ข้อมูล"][6:] == [TEXT[6], "\n".join(WIDE), "ที่มา", "ก | ข\nงาว | "]

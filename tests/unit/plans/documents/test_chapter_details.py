@@ -83,7 +83,7 @@ def test_live_blocks_follow_the_digits_of_the_template(digits: Digits, year: str
     )
 
     assert caption.text.endswith(f"PM2.5 ปี {year}")
-    assert [cell.text for *_at, cell in made.placed()][2:] == [year, "ถนนสาย 3", year]
+    assert [cell.text for *_at, cell in made.placed()][2:] == [year, style.number("ถนนสาย 3"), year]
     assert svg_in_digits('<text x="1">&#39;2571</text>', style) == f'<text x="1">&#39;{year}</text>'
 
 
@@ -97,7 +97,7 @@ def test_section_numbers_units_and_notes_return_from_word_unchanged() -> None:
     book = laid_out(file_with(*blocks), SEALED, Style())
     returned = read_text(as_word_book(book, Style(), [1] * len(book.entries))).passages
 
-    assert (heading.text, caption.text, unit.text) == ("๑.๑.๑ แผน 5 ปี", "ตารางที่ ๑ งบ", "หน่วย: บาท")
+    assert (heading.text, caption.text, unit.text) == ("๑.๑.๑ แผน ๕ ปี", "ตารางที่ ๑ งบ", "หน่วย: บาท")
     assert unit.landscape == note.landscape == "automatic"
     assert revised(blocks, blocks, returned[1:], overrides=False).blocks == blocks
 

@@ -20,6 +20,7 @@ from tests.unit.plans.documents.test_forms import ODD, SEALED
 from workflows.core.richtext.blocks import Block, BlockKind, NumberFormat
 from workflows.core.richtext.grid import cell_of, table_of
 from workflows.core.richtext.numbering import format_number, list_labels
+from workflows.plans.content.objects.issue_numbers import without_number
 from workflows.plans.content.objects.rows import file_of_items
 from workflows.plans.documents.errors import Trouble
 from workflows.plans.documents.form_versions import sample_facts
@@ -33,7 +34,6 @@ from workflows.plans.documents.rendering.letter_kinds import LetterKind
 from workflows.plans.documents.rendering.line_breaks import EDGE, marked
 from workflows.plans.documents.rendering.style import Style, shipped_source
 from workflows.plans.documents.rendering.text_widths import INSETS, text_width
-from workflows.plans.documents.rendering.wording import without_number
 
 NAMESPACES = {"w": "http://schemas.openxmlformats.org/wordprocessingml/2006/main"}
 ORDER = {  # from ECMA-376, reduced to the elements in use

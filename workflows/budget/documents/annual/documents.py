@@ -19,6 +19,7 @@ from workflows.plans.content.objects.rows import from_file
 from workflows.plans.documents.annual_editions import AnnualPaper
 from workflows.plans.documents.form_pages import brief_of
 from workflows.plans.documents.forms import footer_of
+from workflows.plans.documents.plan_book.digits import book_in_digits
 from workflows.plans.documents.plan_book.word import as_word_book
 from workflows.plans.documents.rendering.fields import Subject
 from workflows.plans.documents.rendering.filled_forms import NOTHING, Cell, Forms, Imprint, Sheet
@@ -91,6 +92,7 @@ class AnnualPrinter:
             passages=[replace(one, landscape="chosen") for one in passages],
             appendices=[Appendix(f"ภาคผนวก {self._title(AnnualPaper.BRIEFS)}", briefs)] if briefs else [],
         )
+        book = book_in_digits(book, style)
         if suffix == "pdf":
             return as_pdf_book(book, style, self._file)[0]
         # Word takes its page numbers from a PDF. The briefs come last, so that PDF can leave them out.

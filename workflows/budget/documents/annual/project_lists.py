@@ -13,6 +13,7 @@ from workflows.core.personal_data.masking import PLAN_TEXT
 from workflows.plans.content.annual.ranked_list import Ranked, ranked_list
 from workflows.plans.content.annual.requests import basis_of, requested_by_activity
 from workflows.plans.content.linking.issues import with_issues
+from workflows.plans.content.objects.issue_numbers import label_of
 from workflows.plans.content.objects.kinds import Indicator, Issue
 from workflows.plans.content.objects.values import Part
 from workflows.plans.content.projects.project_issues import issues_of
@@ -92,14 +93,14 @@ class Lists:
         if words.targets:
             yield Heading(f"เป้าหมายการพัฒนา{words.area}")
             yield joined(map(name_of, words.targets))
-        amounts = defaultdict[str, list[int]](list, {name_of(one): [] for one in content.every(Issue)})
+        amounts = defaultdict[str, list[int]](list, {label_of(content, one): [] for one in content.every(Issue)})
         for one in (*self.ranked.rows, *self.ranked.administration):
             issue = (
                 next(iter(issues_of(content, content.items[one.uid])), "ยังไม่ระบุประเด็นการพัฒนา")
                 if one.rank
                 else ADMINISTRATION
             )
-            amounts[name_of(issue)].append(one.satang)
+            amounts[label_of(content, issue)].append(one.satang)
         yield Heading("คำขอตามประเด็นการพัฒนา")
         yield Grid(
             [Column("ประเด็นการพัฒนา", 60), Column("จำนวนโครงการ"), _REQUESTED],
@@ -110,7 +111,7 @@ class Lists:
             [_TOTAL, len(self.ranked.rows), to_fixed_baht(self.ranked.total)],
         )
         indicators: list[list[Value]] = [
-            [name_of(owner), one.body.called, one.body.unit, target_of(one.body, content.frame.fiscal_year)]
+            [label_of(content, owner), one.body.called, one.body.unit, target_of(one.body, content.frame.fiscal_year)]
             for owner in (*words.targets, *content.every(Issue))
             for one in content.within(owner.uid)
             if isinstance(one.body, Indicator)
@@ -119,7 +120,9 @@ class Lists:
             body = indicator.body
             if any(value.target is not None for value in body.values):
                 issue = next(iter(issues_of(content, indicator)), "")
-                indicators.append([name_of(issue), body.called, body.unit, target_of(body, content.frame.fiscal_year)])
+                indicators.append(
+                    [label_of(content, issue), body.called, body.unit, target_of(body, content.frame.fiscal_year)]
+                )
         if indicators:
             yield Heading("ตัวชี้วัดและค่าเป้าหมาย")
             columns = [Column("เป้าหมายหรือประเด็นการพัฒนา", 30), Column("ตัวชี้วัด", 40), Column("หน่วยวัด")]

@@ -29,6 +29,7 @@ from workflows.plans.content.objects.kinds import (
     Section,
     Target,
 )  # fmt: skip
+from workflows.plans.content.objects.linked_goals import links_chapter
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Direction, Kind, Likeness, Place, Stage, Typed
 from workflows.plans.content.projects.coordinates import is_swapped, point_words
@@ -132,7 +133,9 @@ def _beside_projects(content: Content, served: Collection[str]) -> Iterator[Find
             yield from _of_issue(content, cast("Item[Issue]", item), is_wanted=item.uid in joined)
         elif isinstance(item.body, Guideline) and item.uid not in served:
             yield Finding(Gap.GUIDELINE_WITHOUT_PROJECT, item.uid)
-        elif isinstance(item.body, Section) and not item.body.is_written and not content.parts(item.uid, Section):
+        elif isinstance(item.body, Section) and not (
+            item.body.is_written or content.parts(item.uid, Section) or item.uid == links_chapter(content)
+        ):
             yield Finding(Gap.EMPTY_CHAPTER, item.uid, "blocks")
 
 

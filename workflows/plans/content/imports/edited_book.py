@@ -16,10 +16,10 @@ from urllib.parse import unquote
 from sqlalchemy.orm import Session
 
 from workflows.core.richtext.blocks import TEXT_KINDS, Align, Block, BlockKind, Cell, Column, NumberFormat, Table
+from workflows.core.richtext.digits import block_in_digits, text_in_digits
 from workflows.core.richtext.grid import fitted, placed
-from workflows.core.richtext.numbering import with_heading_digits
-from workflows.core.richtext.walk import all_blocks, has_content, run_text
-from workflows.core.thai import tidy
+from workflows.core.richtext.walk import all_blocks, full_text, has_content, run_text
+from workflows.core.thai import canonical, tidy
 from workflows.imports.readers.formats.docx.bookmarks import DEEPEST_CHAPTER, Printed, digest, of_live
 from workflows.imports.readers.formats.docx.grid import line_of
 from workflows.imports.readers.formats.docx.passages import MISSING_FIGURE, Passage, Piece
@@ -84,6 +84,7 @@ def revised(
 def blocks_of_book(passages: Sequence[Passage], before: Sequence[Block]) -> list[Block]:
     """Return passages as a chapter holds them, with the chapter's own live blocks."""
     paragraphs = {tidy(one.caption or run_text(one)) for one in all_blocks(before)}
+    paragraphs |= {text_in_digits(text, thai=thai) for text in paragraphs for thai in (True, False)}
     live = {of_live(one.id): one for one in before if one.live}
     blocks = chapter_blocks(_with_text_rows(passages, before), top_level=DEEPEST_CHAPTER + 1, paragraphs=paragraphs)
     if any(one.kind is BlockKind.SECTION_BREAK for one in before):
@@ -181,18 +182,17 @@ def _digest_of_json(blocks: Sequence[Mapping[str, Any]]) -> str:
 
 
 def printed_form(block: Block) -> Hashable:
-    """Return what survives printing and reading. The layout recalculates widths and list numbers."""
+    """Return what survives printing and reading. The layout sets widths, list numbers and digits."""
     if block.kind is BlockKind.SECTION_BREAK:
         return block.kind, block.landscape
     if block.live:
         return block.kind, block.id
-    titles = tidy(block.caption), tidy(block.source).removeprefix("ที่มา").lstrip(" :")
+    titles = canonical(block.caption), canonical(block.source).removeprefix("ที่มา").lstrip(" :")
     if block.table:
         cells = ((one.row, one.column, _cell_form(one.cell), one.cell.colspan) for one in placed(block.table))
         return block.kind, titles, tuple(cells)
     if block.image:
         return block.kind, titles, block.image.sha256, tidy(block.image.alt)
-    block = with_heading_digits(block, NumberFormat.DECIMAL)
     text = run_text(block)
     if block.kind is BlockKind.PARAGRAPH and " | " in text:
         return row_form(text)
@@ -201,17 +201,20 @@ def printed_form(block: Block) -> Hashable:
         pieces = [one._replace(bold=False, italic=False, underline=False) for one in pieces]
         level = min(level, _DEEPEST_HEADING)
     runs = joined([_comparable(one) for one in pieces])
-    looks = ((tidy(one.text), *one[1:]) for one in runs if any(one[1:]))
-    return block.kind, level, _alignment(block), _counting(block), tidy(text), *looks
+    looks = ((canonical(one.text), *one[1:]) for one in runs if any(one[1:]))
+    return block.kind, level, _alignment(block), _counting(block), canonical(text), *looks
 
 
 def row_form(line: str) -> Hashable:
     """Return the same for a table row that is stored as a line of text."""
-    return "|".join(tidy(cell) or "-" for cell in line.split("|"))
+    return "|".join(canonical(cell) or "-" for cell in line.split("|"))
 
 
 def edited(old: Block, new: Block) -> Block:
-    """Return `new` in the place of `old`, with the IDs, widths and numbering that Word does not bring back."""
+    """Return `new` in the place of `old`, with the IDs, widths, numbering and digits that Word loses."""
+    digits = {character for character in full_text(old) if character.isdecimal()}
+    if len({digit.isascii() for digit in digits}) == 1:
+        new = block_in_digits(new, thai=not digits.pop().isascii())
     if old.table and new.table:
         return replace(new, id=old.id, table=_edited_table(old.table, new.table))
     if old.image and new.image and old.image.sha256 == new.image.sha256:
@@ -223,7 +226,7 @@ def edited(old: Block, new: Block) -> Block:
 
 def _comparable(piece: Piece) -> Piece:
     if piece.footnote:
-        return Piece("", footnote=tidy(piece.footnote))
+        return Piece("", footnote=canonical(piece.footnote))
     return piece._replace(link=unquote(piece.link).rstrip("/"), underline=piece.underline and not piece.link)
 
 

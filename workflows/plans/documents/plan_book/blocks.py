@@ -1,7 +1,6 @@
 """Turns a chapter's blocks into passages, each on a portrait or a landscape page.
 
-Each table gets an orientation, a text size and column widths. Section numbers and the numbers of live blocks are
-printed in the template's digits.
+Each table gets an orientation, a text size and column widths. Digits are converted first, because Thai ones are wider.
 """
 
 from __future__ import annotations
@@ -15,10 +14,11 @@ from statistics import fmean
 from typing import Final, NamedTuple, cast
 
 from workflows.core.richtext import blocks
-from workflows.core.richtext.blocks import TEXT_KINDS, Align, Block, BlockKind, NumberFormat, Run
+from workflows.core.richtext.blocks import TEXT_KINDS, Align, Block, BlockKind, Run
+from workflows.core.richtext.digits import block_in_digits
 from workflows.core.richtext.grid import Placed, placed, table_of
-from workflows.core.richtext.numbering import Caption, Numbers, number_book, with_heading_digits
-from workflows.core.richtext.walk import cell_text, map_blocks, run_text
+from workflows.core.richtext.numbering import Caption, Numbers, number_book
+from workflows.core.richtext.walk import cell_text, run_text
 from workflows.imports.readers.formats.docx.bookmarks import of_live
 from workflows.plans.content.document_reader.captions import is_unit_line
 from workflows.plans.documents.plan_book.text import is_blank, paragraphs_of, picture_of, source_of
@@ -30,7 +30,7 @@ from workflows.plans.documents.rendering.text_widths import INSETS, column_width
 
 _NUMBER: Final = re.compile(r"[-+\u2212(]?\d[\d,.]{0,24}[%)]?|[-–]")
 _LARGEST: Final = 0.9  # of the usual text size
-_HEADROOM: Final = (1.55, 1.4, 1.2, 1)  # for amounts: a computer without TH SarabunPSK shows Word files in a wider font
+_HEADROOM: Final = (1.55, 1.4, 1.2, 1)  # for amounts: Word may replace an office's own font with a wider one
 # The other lengths are points at the usual text size.
 _NARROWEST: Final = 12
 _READABLE: Final = 85  # a column of sentences
@@ -39,8 +39,7 @@ _LINE_HEIGHT: Final = 17.3
 _UNBROKEN_HEIGHT: Final = 140  # a taller row may break over pages
 _REPEATED_HEIGHT: Final = 260  # a taller header would leave too little of each page
 
-_CODE_OR_NUMBER: Final = re.compile(r"https?://\S+|&#?\w+;|\d*[A-Za-z][!-~]*(?: [\d.]+)?|(\d+)")  # PM2.5 is a code
-_NUMBER_OR_PERIOD: Final = re.compile(r"(?:[\d\s.,/–-]|ไตรมาส|ปี(?:งบประมาณ)?|(?:[ก-๎]{1,2}\.){2})+")
+_ENTITY_OR_TEXT: Final = re.compile(r"&#?\w+;|((?:[^&]|&amp;)+)")
 _FONT_SIZE: Final = re.compile(r'(?<= font-size=")\d+(?:\.\d+)?')
 _THAI_SCALE: Final = 0.88  # Thai digits are wider than those for which a chart's labels were placed
 _SVG_TEXT: Final = re.compile(r"(?<=>)[^<>]+(?=</(?:text|tspan)>)")
@@ -135,7 +134,7 @@ def _height(part: Paragraph, room: float) -> float:
 def passages_of(blocks: Sequence[Block], style: Style, numbers: Numbers | None = None, uid: str = "") -> list[Passage]:
     """Return the passages of the chapter `uid`, whose captions have the `numbers` of the whole book."""
     captions = (numbers or number_book([(uid, blocks)])).captions
-    blocks, wide = [in_digits(one, style) for one in _with_typed_tables(blocks)], False
+    blocks, wide = [block_in_digits(one, thai=style.digits is Digits.THAI) for one in _with_typed_tables(blocks)], False
     made: list[Passage] = []
     for at, (block, paragraph) in enumerate(zip(blocks, paragraphs_of(blocks), strict=True)):
         some: list[Passage] = []
@@ -237,22 +236,6 @@ def _typed_cells(block: Block) -> list[str]:
     return [cell.strip() for cell in text.split(_SEPARATOR)] if is_row else []
 
 
-def in_digits(block: Block, style: Style) -> Block:
-    """Return a block for printing. A typed caption and the names in a live table's rows stay as they are."""
-    if not block.live:
-        return with_heading_digits(
-            block, NumberFormat.THAI_DIGITS if style.digits is Digits.THAI else NumberFormat.DECIMAL
-        )
-
-    def in_cell(one: Block) -> Block:
-        if one.align is Align.LEFT and not _NUMBER_OR_PERIOD.fullmatch(run_text(one)):
-            return one
-        return replace(one, runs=tuple(replace(run, text=_numbers(run.text, style)) for run in one.runs))
-
-    caption = _numbers(block.caption, style) if block.live.automatic_caption else block.caption
-    return replace(map_blocks(block, in_cell), caption=caption, source=_numbers(block.source, style))
-
-
 def svg_in_digits(svg: str, style: Style) -> str:
     """Return a chart whose labels have the template's digits."""
     if style.digits is Digits.THAI:
@@ -261,4 +244,4 @@ def svg_in_digits(svg: str, style: Style) -> str:
 
 
 def _numbers(text: str, style: Style) -> str:
-    return _CODE_OR_NUMBER.sub(lambda found: style.number(found[0]) if found[1] else found[0], text)
+    return _ENTITY_OR_TEXT.sub(lambda found: style.text(found[0]) if found[1] else found[0], text)

@@ -11,7 +11,9 @@ from typing import Final
 from workflows.core.richtext.numbering import Numbers, number_book
 from workflows.imports.readers.formats.docx import bookmarks
 from workflows.plans.content.imports.edited_book import printed
+from workflows.plans.content.objects.issue_numbers import label_of, without_number
 from workflows.plans.content.objects.kinds import Body, Indicator, Need, ProjectSet, Section, Target
+from workflows.plans.content.objects.linked_goals import linked_items, links_chapter
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Run
 from workflows.plans.documents.form_pages import by_issue, left_out, subjects
@@ -21,11 +23,11 @@ from workflows.plans.documents.plan_book.text import numbered
 from workflows.plans.documents.rendering import layout as keys
 from workflows.plans.documents.rendering.fields import Subject, is_yearly, told, worded
 from workflows.plans.documents.rendering.filled_forms import NOTHING, SMALL, Forms, Sheet, Table
-from workflows.plans.documents.rendering.layout import Layout
+from workflows.plans.documents.rendering.layout import Layout, layout_of
 from workflows.plans.documents.rendering.paragraphs import CAPTION_LABELS, Paragraph
 from workflows.plans.documents.rendering.passages import Appendix, Book, Passage, heading
-from workflows.plans.documents.rendering.style import Style
-from workflows.plans.documents.rendering.wording import Wording, target_of, without_number
+from workflows.plans.documents.rendering.style import Style, shipped_layout
+from workflows.plans.documents.rendering.wording import Wording, target_of
 
 _TYPED_NUMBER: Final = re.compile(r"^\s*บทที่\s*\d+[\s.:]+(?=[^\s\d.:])")  # the layout adds its own
 _LETTERS: Final = "กข"
@@ -50,7 +52,7 @@ def book_of(words: Wording, layout: Layout, forms: Forms) -> Book:
     sections = [(one.uid, one.body.blocks) for one in _sections(words, None)]
     chapters = _written(words, None, number_book(sections))
     written = list(_walk(chapters))
-    for part, name, within in page[keys.PART]:
+    for part, name, within in _parts_of(words, page):
         made = _PARTS[part](words, layout)
         if made.passages or made.parts:
             made.name, start = worded(name, plan), worded(within, plan)
@@ -84,6 +86,14 @@ def with_annex(book: Book, answers: Sequence[Sheet]) -> Book:
     """Return a book with the answers of its consultations as the last appendix, whatever its layout."""
     annex = Appendix(f"ภาคผนวก {(_LETTERS + 'ค')[len(book.appendices)]} ผลการรับฟังความคิดเห็น", answers)
     return replace(book, appendices=[*book.appendices, annex]) if answers else book
+
+
+def _parts_of(words: Wording, page: keys.Section) -> list[Sequence[str]]:
+    """A layout that does not place the table of links still gets it, if the plan has a chapter for it."""
+    parts = list(page[keys.PART])
+    if links_chapter(words.content) and all(part[0] != keys.BOOK_LINKS for part in parts):
+        parts += [part for part in layout_of(shipped_layout())[keys.BOOK][keys.PART] if part[0] == keys.BOOK_LINKS]
+    return parts
 
 
 def _sections(words: Wording, parent: str | None) -> Iterator[Item[Section]]:
@@ -131,14 +141,15 @@ def _passages(
     for place, one in enumerate(chapters, 1):
         path = (*above, place)
         it = Subject(plan.words, one.name, plan.words.style.number(".".join(map(str, path))) * one.has_number)
-        title = f"{it.number} {it.name}" if above else worded(page[keys.CHAPTER][0][0], it)
+        # The marks identify the text as it is printed, so its digits are converted here.
+        title = plan.words.style.text(f"{it.number} {it.name}" if above else worded(page[keys.CHAPTER][0][0], it))
         yield replace(
             heading(title, len(path)), mark=printed(one.written, title).mark if one.written else bookmarks.PART
         )
         yield from one.passages
         yield from _passages(one.parts, page, plan, path)
         if not one.passages and not one.parts:
-            notes = (worded(text, plan) for (text,) in page[keys.EMPTY])
+            notes = (plan.words.style.text(worded(text, plan)) for (text,) in page[keys.EMPTY])
             yield from (Paragraph([Run(text=note)], mark=bookmarks.of_line(note)) for note in notes if note.strip())
 
 
@@ -149,6 +160,16 @@ def _plain(texts: Iterable[str]) -> list[Passage]:
 def _needs(words: Wording, layout: Layout) -> _Chapter:
     rows = subjects(words, words.content.every(Need))
     table = table_of(layout[keys.BOOK_NEEDS], Subject(words), rows).fitted(wide=False)
+    return _Chapter("", [table] if rows else [])
+
+
+def _links(words: Wording, layout: Layout) -> _Chapter:
+    links = [(item, link) for item in linked_items(words.content) for link in item.body.alignments]
+    rows = [
+        Subject(words, " ".join(label_of(words.content, item).split()), words.style.number(row), item=item, link=link)
+        for row, (item, link) in enumerate(links, 1)
+    ]
+    table = table_of(layout[keys.BOOK_LINKS], Subject(words), rows).fitted(wide=False)
     return _Chapter("", [table] if rows else [])
 
 
@@ -259,4 +280,5 @@ _PARTS: Final[Mapping[str, Callable[[Wording, Layout], _Chapter]]] = {
     keys.BOOK_TARGETS: _targets,
     keys.BOOK_ISSUES: _issues,
     keys.BOOK_PROJECTS: _projects,
+    keys.BOOK_LINKS: _links,
 }

@@ -10,15 +10,17 @@ from functools import lru_cache
 from typing import Any, Final
 
 from workflows.imports.readers.values.areas import full_name
+from workflows.plans.content.objects.issue_numbers import label_of
 from workflows.plans.content.objects.kinds import Body, Guideline, Programme, Project
 from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Horizon, Kind, Part
+from workflows.plans.content.objects.values import Alignment, Horizon, Kind, Part
 from workflows.plans.content.projects.served_provinces import provinces_served
 from workflows.plans.documents.rendering.filled_forms import NOTHING, Cell
 from workflows.plans.documents.rendering.wording import Wording, joined, name_of, place_of, target_of
 
 FIELD: Final = re.compile(r"\{([^{}\n]*)\}")
 _NO_ITEM: Final = Item(uid="", body=Body())
+_NO_LINK: Final = Alignment(tree="", node="")
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,6 +33,7 @@ class Subject:
     projects: Sequence[Item[Project]] = ()  # whose money is summed
     item: Item[Any] = _NO_ITEM
     year: int = 0
+    link: Alignment = _NO_LINK
 
 
 Fields = dict[str, Callable[[Subject], str | Decimal | None]]
@@ -43,6 +46,17 @@ def _money(it: Subject, counts: Callable[[int], bool]) -> Decimal | None:
 
 def _served(kind: Kind) -> Callable[[Subject], str]:
     return lambda it: joined(map(name_of, it.words.served(it.item, kind)))
+
+
+def _issues(subject: Subject) -> str:
+    words = subject.words
+    labels = (label_of(words.content, issue) for issue in words.served(subject.item, Kind.ISSUE))
+    return joined(re.sub(r"^\d+(?=\. )", lambda found: words.style.number(found[0]), label) for label in labels)
+
+
+def _linked_goal(subject: Subject) -> str:
+    link = subject.link
+    return joined((link.node, link.name or subject.words.references.name(link.tree, link.node)), " ")
 
 
 def _below(kind: type[Body]) -> Callable[[Subject], str]:
@@ -83,7 +97,7 @@ INDICATOR: Final[Fields] = NAMED | {
     "ผู้รับผิดชอบ": lambda it: it.item.body.owner and it.item.body.owner.name,
 }
 PROJECT: Final[Fields] = GROUP | {
-    "ประเด็น": _served(Kind.ISSUE),
+    "ประเด็น": _issues,
     "แนวทาง": _served(Kind.GUIDELINE),
     "แผนงาน": _served(Kind.PROGRAMME),
     "แผนงานหลัก": lambda it: joined(main for main, _below in it.words.programmes(it.item)),
@@ -128,8 +142,14 @@ ISSUE_IN_BOOK: Final[Fields] = NAMED | {
     "วัตถุประสงค์": PROJECT["วัตถุประสงค์"],
     "แนวทางของประเด็น": _below(Guideline),
 }
+LINK: Final[Fields] = NAMED | {
+    "แผนที่เชื่อมโยง": lambda it: it.words.references.title(it.link.tree),
+    "เป้าหมายที่เชื่อมโยง": _linked_goal,
+    "ความสอดคล้อง": lambda it: it.link.judgement,
+    "เหตุผลที่เชื่อมโยง": lambda it: it.link.reason,
+}
 _EVERY: Final[Fields] = (
-    HEADING | NEED | TARGET | ISSUE_IN_BOOK | ISSUE | INDICATOR | PROJECT | MONEY_OF_YEAR | FIGURES_OF_YEAR
+    HEADING | LINK | NEED | TARGET | ISSUE_IN_BOOK | ISSUE | INDICATOR | PROJECT | MONEY_OF_YEAR | FIGURES_OF_YEAR
 )
 _ADDED_UP: Final = frozenset(f"{{{one}}}" for one in SUMS | MONEY_OF_YEAR)
 _FIGURES: Final = _ADDED_UP | {"{ค่าฐาน}", "{ค่าเป้าหมายรายปี}", "{ผลรายปี}", "{ค่าเป้าหมายสิ้นแผน}"}

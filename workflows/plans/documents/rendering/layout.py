@@ -23,6 +23,7 @@ COLUMN, GROUP, TOTAL, HEAD, ROW = "คอลัมน์", "กลุ่ม", "�
 WIDE: Final = "แนวนอน"
 BOOK, BOOK_NEEDS, BOOK_TARGETS, BOOK_ISSUES = "เล่มแผน", "ปัญหาในเล่ม", "เป้าหมายในเล่ม", "ประเด็นในเล่ม"
 BOOK_INDICATORS, BOOK_RESULTS, BOOK_PROJECTS = "ตัวชี้วัดในเล่ม", "ผลของตัวชี้วัดในเล่ม", "โครงการในเล่ม"
+BOOK_LINKS: Final = "ความเชื่อมโยงในเล่ม"
 COVER, CONTENTS, CHAPTER, EMPTY, PART, APPENDIX, LIST = "ปก", "สารบัญ", "บท", "บทว่าง", "ส่วน", "ภาคผนวก", "รายการ"
 SUMMARY, BRIEFS = "แบบสรุป", "แบบโครงการ"
 
@@ -75,7 +76,7 @@ _PROJECTS: Final = {
     GROUP: Rule("{ชุดโครงการ} | {ชื่อ} | โครงการอื่น", [fields.PROJECT, fields.GROUP, fields.PLAN], 0, 3),
     TOTAL: _TOTAL,
 }
-_PARTS: Final = (BOOK_INDICATORS, BOOK_NEEDS, BOOK_TARGETS, BOOK_ISSUES, BOOK_PROJECTS)
+_PARTS: Final = (BOOK_INDICATORS, BOOK_NEEDS, BOOK_TARGETS, BOOK_ISSUES, BOOK_PROJECTS, BOOK_LINKS)
 _RULES: Final[Mapping[str, Mapping[str, Rule]]] = {
     OVERVIEW: _page(fields.PLAN | fields.SUMS, INDICATORS, ISSUES),
     ISSUE: _page(fields.ISSUE, INDICATORS, PROJECTS),
@@ -100,6 +101,7 @@ _RULES: Final[Mapping[str, Mapping[str, Rule]]] = {
     BOOK_ISSUES: _in_book(fields.ISSUE_IN_BOOK),
     **{name: {TITLE: Rule("ข้อความ", [fields.PLAN]), **_INDICATORS} for name in (BOOK_INDICATORS, BOOK_RESULTS)},
     BOOK_PROJECTS: _PROJECTS,
+    BOOK_LINKS: {**_columns(fields.LINK), GROUP: Rule("{ชื่อ} | {ชื่อ} | อื่น ๆ", [fields.LINK, fields.NAMED, fields.PLAN])},
 }
 
 

@@ -12,16 +12,17 @@ from typing import Final
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.money import SATANG_PER_BAHT, to_baht, to_fixed_baht, to_million_baht
 from workflows.core.numbers import format_number
+from workflows.core.richtext.digits import text_in_digits
 from workflows.core.thai import MONTHS
 
-SHIPPED: Final = "2571.11"
+SHIPPED: Final = "2571.12"
 """The version that comes with the product; it changes with its layouts, `forms.typ` and what the forms say."""
 BUNDLED_FONT: Final = "Sarabun"
 _THAI: Final = str.maketrans("0123456789", "๐๑๒๓๔๕๖๗๘๙")
 
 
 class Digits(StrEnum):
-    """In which digits numbers and dates are printed; codes and typed texts stay as they are."""
+    """In which digits numbers and dates are printed. Only a book also converts typed texts."""
 
     THAI = "thai"
     ARABIC = "arabic"
@@ -91,6 +92,10 @@ class Style:
         """Return a number, or a text of ours with numbers in it, in the digits of the form."""
         text = format_number(value) if isinstance(value, Decimal) else str(value)
         return text.translate(_THAI) if self.digits is Digits.THAI else text
+
+    def text(self, typed: str) -> str:
+        """Return a typed text in the digits of the form, except for its addresses, hashes and codes."""
+        return text_in_digits(typed, thai=self.digits is Digits.THAI)
 
     def year(self, year: int) -> str:
         """Return a year of the common era as one of the Buddhist era."""

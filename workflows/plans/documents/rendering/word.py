@@ -15,9 +15,10 @@ from workflows.core.files.image_size import PNG_START
 from workflows.plans.documents.rendering.filled_forms import DRAFT, Cell, Forms, Sheet, Table
 from workflows.plans.documents.rendering.pdf import qr_code
 from workflows.plans.documents.rendering.style import BUNDLED_FONT, Digits, Style, points_of
+from workflows.plans.documents.rendering.word_fonts import FONT_TARGETS, font_entry, font_file
 
 USUAL_FONT: Final = "TH SarabunPSK"
-"""What the computers of offices have; Word and Excel only name their font."""
+"""The font of official letters, which the computers of offices have."""
 
 _OPEN: Final = "http://schemas.openxmlformats.org"
 _RELATED: Final = f"{_OPEN}/officeDocument/2006/relationships"
@@ -68,13 +69,13 @@ def escaped(text: str) -> str:
 
 
 def named_font(style: Style) -> str:
-    """Return the font that Word and Excel are asked for."""
+    """Return the font for letters and Excel files, which name a font without embedding it."""
     return USUAL_FONT if style.font == BUNDLED_FONT else style.font
 
 
 def size_of(style: Style) -> int:
     """Return the usual size of text, in half points."""
-    return round(2 * points_of(named_font(style)))
+    return round(2 * points_of(style.font))
 
 
 def room_of(*, wide: bool) -> int:
@@ -95,15 +96,17 @@ def packed(
 
     The first page of either has no number.
     """
-    font, size = escape(named_font(style)), size_of(style)
+    font, size = escape(style.font), size_of(style)
     page = f'<w:fldSimple w:instr="PAGE">{run(style.number(1), size)}</w:fldSimple>'
     is_letter = emblem is not None
+    fonts = FONT_TARGETS if style.font == BUNDLED_FONT else {}
     own = {
         "styles": _styles(font, size, book.styles if book else ""),
         "header": _header(forms, font, run("- ", size) + page + run(" -\n", size) if is_letter else page),
         "footer": _footer(forms, size),
         **({"cover": _header(forms, font, "")} if book or is_letter else {}),
-        "settings": _SETTINGS.format(_SEPARATORS if book else ""),
+        "settings": _SETTINGS.format("<w:embedTrueTypeFonts/>" * bool(fonts) + (_SEPARATORS if book else "")),
+        **({"fontTable": f"<w:fonts {NAMESPACES}>{font_entry()}</w:fonts>"} if fonts else {}),
         **(book.xml if book else {}),
     }
     targets = {name: f"{name}.xml" for name in own} | dict(book.links if book else {})
@@ -118,6 +121,8 @@ def packed(
         "word/document.xml": f"<w:document {NAMESPACES}><w:body>{body}</w:body></w:document>",
         **{f"word/{name}.xml": xml for name, xml in own.items()},
     }
+    if fonts:
+        parts["word/_rels/fontTable.xml.rels"] = _relations(fonts)
     if forms.has_qr:
         parts["word/_rels/footer.xml.rels"] = _relations({"image": "qr.png"})
         pictures["qr.png"] = qr_code(forms.imprint.address)
@@ -128,6 +133,8 @@ def packed(
             archive.writestr(zipfile.ZipInfo(name), declared, zipfile.ZIP_DEFLATED)
         for name, picture in pictures.items():
             archive.writestr(zipfile.ZipInfo(f"word/{name}"), picture)
+        for relation, name in fonts.items():
+            archive.writestr(zipfile.ZipInfo(f"word/{name}"), font_file(relation), zipfile.ZIP_DEFLATED)
     return file.getvalue()
 
 
@@ -314,6 +321,7 @@ def _types(parts: Iterable[str]) -> str:
     return (
         f'<Types xmlns="{_OPEN}/package/2006/content-types"><Default Extension="png" ContentType="image/png"/>'
         '<Default Extension="jpeg" ContentType="image/jpeg"/>'
+        f'<Default Extension="odttf" ContentType="{start}officedocument.obfuscatedFont"/>'
         f'<Default Extension="rels" ContentType="{start}package.relationships+xml"/>'
         f'<Default Extension="xml" ContentType="application/xml"/>{"".join(each)}</Types>'
     )

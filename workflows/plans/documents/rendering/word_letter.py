@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import unicodedata
 from collections.abc import Iterator
+from dataclasses import replace
 from typing import Final
 
 from workflows.core.files.image_size import size_of
@@ -24,6 +25,7 @@ _TAB: Final = "<w:r><w:tab/></w:r>"
 
 def as_word_letter(letter: Letter, style: Style) -> bytes:
     """Return the file of a letter."""
+    style = replace(style, font=word.named_font(style))
     body = "".join(part for one in letter.blocks for part in _parts(one, letter.emblem, word.size_of(style)))
     end = word.section_end(style, wide=False, has_cover=True, is_last=True, margins=_MARGINS)
     return word.packed(body + end, letter.forms, style, emblem=letter.emblem)

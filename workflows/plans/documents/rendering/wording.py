@@ -13,6 +13,7 @@ from workflows.core.thai import MONTHS
 from workflows.data.periods import is_fiscal
 from workflows.imports.readers.values.areas import PROVINCE, full_name
 from workflows.plans.content.checks.findings import Gap, gap_of
+from workflows.plans.content.objects.issue_numbers import without_number
 from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Programme, Project, Target
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Alignment, Baseline, Horizon, Kind, Part, Place, Stage, Typed
@@ -20,6 +21,7 @@ from workflows.plans.content.projects.project_issues import issues_of
 from workflows.plans.content.projects.served_provinces import offered_by
 from workflows.plans.documents.rendering.filled_forms import NOTHING
 from workflows.plans.documents.rendering.style import Style
+from workflows.plans.references.names import ReferenceNames
 from workflows.plans.states import Level
 
 _SPELT_OUT: Final = {"ต": "ตำบล", "อ": "อำเภอ", "จ": "จังหวัด"}
@@ -27,18 +29,8 @@ _TREES: Final = ("nesd", "region")
 _CALLED: Final = {"strategy": "ยุทธศาสตร์ชาติ", "master": "แผนแม่บทฯ"}
 """The trees that share a column; their ประเด็นที่ 3 is not that of the plan."""
 _COUNTED: Final = re.compile(r"[ก-๎]+ที่ \d+")
-_TYPED_NUMBER: Final = re.compile(
-    r"^\s*(?:(?:ประเด็น(?:การพัฒนา|ยุทธศาสตร์)?|ยุทธศาสตร์)(?:(?:กลุ่ม)?จังหวัด)?\s*(?:ที่\s*)?\d{1,2}"
-    r"|(?:แนวทาง(?:การพัฒนา)?|แผนงาน|ชุด(?:โครงการ)?|กิจกรรม(?:หลัก)?)ที่\s*\d{1,2}(?:\.\d{1,2})*|\(?\d{1,2}(?=[.)]))"
-    r"(?!\.?\d|\s*ปี)[\s.:)–-]*(?=[^\s.:)–-])"
-)
 _THIRTEENTH_BEGINS: Final = 2023
 """The fiscal year; each national plan lasts five."""
-
-
-def without_number(name: str) -> str:
-    """Return a name without the number that it was imported with, for places where the layout adds its own."""
-    return _TYPED_NUMBER.sub("", name)
 
 
 def joined(texts: Iterable[str], between: str = "\n") -> str:
@@ -53,6 +45,7 @@ class Wording:
     content: Content
     style: Style
     unit: str
+    references: ReferenceNames = field(default_factory=ReferenceNames)
     _asked: dict[str, Mapping[int, int]] = field(default_factory=dict)
     _served: dict[tuple[str, Kind], list[Item[Body] | str]] = field(default_factory=dict)
 

@@ -1,0 +1,21 @@
+"""Says which links to national and regional plans the book prints as a table, and in which chapter."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from workflows.plans.content.objects.kinds import Activity, Body, Project, Section
+from workflows.plans.content.objects.tree import Content, Item
+
+_CHAPTER: Final = "ความเชื่อมโยง"  # as in book.txt
+
+
+def linked_items(content: Content) -> list[Item[Body]]:
+    """Return the items in the table. A project's own links are in the official forms instead."""
+    return [item for item in content.aligned if not isinstance(item.body, Project | Activity)]
+
+
+def links_chapter(content: Content) -> str | None:
+    """Return the uid of the chapter that the table fills, if the plan has both links and such a chapter."""
+    chapters = (chapter.uid for chapter in content.every(Section) if chapter.body.name.strip().startswith(_CHAPTER))
+    return next(chapters, None) if linked_items(content) else None
