@@ -22,6 +22,11 @@ def is_action_key(key: str | None) -> bool:
     return (key or "").partition("/")[0].endswith("-ACT")
 
 
+def is_registered_key(key: str) -> bool:
+    """Return whether a plan key, such as `FY2566-REG1/TH-55`, belongs to a plan that was approved on paper."""
+    return "-REG" in key.partition("/")[0]
+
+
 class CycleState(StrEnum):
     """Life of a cycle."""
 

@@ -67,8 +67,8 @@ class Shown:
         item = self.content.items[self.finding.uid]
         above = self.content.above(item)
         if above is not None and not item.body.name.strip():
-            return f"{KINDS[item.body.kind]} ({name_of(above)})"
-        return f"{KINDS[item.body.kind]}: {name_of(item)}"
+            return f"{KINDS[item.body.kind]} ({name_of(above, self.content)})"
+        return f"{KINDS[item.body.kind]}: {name_of(item, self.content)}"
 
     @property
     def address(self) -> str:

@@ -11,8 +11,10 @@ from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
 from web.core.text.plan_content import field_title
 from web.plans.checks.blueprint import blueprint
+from web.plans.checks.number_question import NumberQuestion
 from web.plans.working_copy import plan_to_write, workspace
 from workflows.plans.content.editing import name_resolution
+from workflows.plans.content.editing.shared_numbers import match_with_answers
 from workflows.plans.content.objects.unmatched_names import best_guess, typed_names, without_issue
 
 
@@ -49,7 +51,7 @@ def names(cycle: str, unit: str) -> str:
 
 @blueprint.post("/plans/<cycle>/<unit>/names")
 @signed_in
-def match_names(cycle: str, unit: str) -> Response:
+def match_names(cycle: str, unit: str) -> Response | str:
     """Match or make what was chosen."""
     with reading() as read:
         plan = plan_to_write(read, cycle, unit).plan_key
@@ -57,7 +59,11 @@ def match_names(cycle: str, unit: str) -> Response:
     for addition in " ".join(request.form.getlist("add_rest")).split():
         key, _equals, choice = addition.partition("=")
         chosen[key] = chosen.get(key) or choice
-    done, gone = transact(lambda uow: name_resolution.match(uow, plan, chosen))
+    with reading() as read:
+        question = NumberQuestion(workspace(read, cycle, unit), chosen)
+        if question.is_open:
+            return question.render()
+    done, gone = transact(lambda uow: match_with_answers(uow, plan, chosen, question.answers))
     if done:
         flash(_("Names matched throughout the plan: %(count)s", count=done), "done")
     if gone:

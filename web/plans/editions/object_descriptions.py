@@ -25,6 +25,7 @@ from workflows.core.richtext.plain_text import describe
 from workflows.imports.readers.values.areas import full_name
 from workflows.plans.content.annual.requests import request_of
 from workflows.plans.content.objects.annual_values import Evidence
+from workflows.plans.content.objects.issue_numbers import label_of, without_number
 from workflows.plans.content.objects.kinds import (
     Activity,
     AnnualBasis,
@@ -90,9 +91,12 @@ def only_typed(name: str) -> str:
     return str(_("%(name)s (unmatched name)", name=name))
 
 
-def name_of(item: Item[Body]) -> str:
-    """Return what an object is called; its kind where it has no name."""
-    return item.body.called.strip() or str(KINDS[item.body.kind])
+def name_of(item: Item[Body], content: Content | None = None) -> str:
+    """Return an item's name, or else its kind. An issue has its number only if the plan's `content` is given."""
+    name = item.body.called
+    if isinstance(item.body, Issue):
+        name = label_of(content, item) if content else without_number(name)
+    return name.strip() or str(KINDS[item.body.kind])
 
 
 def origin_words(origin: Origin) -> str:
@@ -126,8 +130,8 @@ def told(content: Content, item: Item[Body], *, with_parts: bool = True) -> Told
     return Told(
         uid=item.uid,
         kind=str(KINDS[body.kind]),
-        name=name_of(item),
-        above=name_of(above) if above is not None else "",
+        name=name_of(item, content),
+        above=name_of(above, content) if above is not None else "",
         satang=sum(content.money(item.uid).values()) if isinstance(body, Project | ProjectSet) else None,
         unread=unread_amounts(content, item.uid) if isinstance(body, Project | ProjectSet) else 0,
         facts=[(title, text) for title, text in (*_own(body), *_of_any(content, item)) if text],

@@ -58,7 +58,7 @@ class Found:
     @property
     def name(self) -> str:
         """What its object is called."""
-        return name_of(self.content.items[self.finding.uid])
+        return name_of(self.content.items[self.finding.uid], self.content)
 
     @property
     def words(self) -> str:

@@ -87,8 +87,8 @@ def choices(content: Content, kind: Kind) -> dict[str, str]:
     for item in content.every(BODIES[kind]):
         above, place = content.above(item), getattr(item.body, "place", None)
         if above is None or not isinstance(above.body, Project | Activity):
-            where = name_of(above) if above is not None and place is None else ""
-            named = f"{name_of(item)} ({where})" if where else name_of(item)
+            where = name_of(above, content) if above is not None and place is None else ""
+            named = f"{name_of(item, content)} ({where})" if where else name_of(item, content)
             found[item.uid] = named + (_aim(item.body) if isinstance(item.body, Indicator) else "")
     return found
 
@@ -106,7 +106,7 @@ def entry_words(content: Content, token: str) -> str:
     """Return the entry of a link or a set in words."""
     if token.startswith(AS_TYPED):
         return str(_("as typed: %(text)s", text=token.removeprefix(AS_TYPED)))
-    return name_of(content.items[token]) if token in content.items else str(_("removed from the plan"))
+    return name_of(content.items[token], content) if token in content.items else str(_("removed from the plan"))
 
 
 def years_of(content: Content, fields: Iterable[str]) -> list[int]:

@@ -17,6 +17,7 @@ from workflows.budget.monitoring.indicators import IndicatorStatus, Point, State
 from workflows.core.fiscal_years import to_buddhist_year, to_common_year
 from workflows.core.thai import canonical
 from workflows.plans.content.linking.issues import with_issues
+from workflows.plans.content.objects.issue_numbers import label_of, without_number
 from workflows.plans.content.objects.kinds import Indicator, Issue, Project
 from workflows.plans.content.objects.name_matching import key_of
 from workflows.plans.content.objects.rows import from_file
@@ -42,9 +43,10 @@ class Outline:
     def issue(self, uid: str, name: str) -> IssueResult:
         """Return an issue, adding it if it is new."""
         plain = _plain(name)
-        if (found := self.issues.get(uid) or self._issue_names.get(plain)) is None:
+        title = _plain(without_number(name))
+        if (found := self.issues.get(uid) or self._issue_names.get(title)) is None:
             found = IssueResult(uid or (uid_of(plain) if plain else NO_ISSUE), name)
-            self.issues[found.key] = self._issue_names[plain] = found
+            self.issues[found.key] = self._issue_names[title] = found
         return found
 
     def add(self, project: ProjectResult, issue: IssueResult) -> ProjectResult:
@@ -86,7 +88,7 @@ def read_plans(session: Session, scope: Scope, current_year: int, *, with_indica
             continue
         content, removed = with_issues(from_file(sealed_bytes(session, sealed[-1].sha256))), bool(outline.issues)
         for issue in content.every(Issue):
-            outline.issue(issue.uid, issue.body.name)
+            outline.issue(issue.uid, label_of(content, issue))
         for row in indicators.get(plan.id, ()):
             if seen.isdisjoint((row.uid, _plain(row.body.called))):
                 # Years that are still to come must not make a recent value look outdated.
@@ -97,7 +99,7 @@ def read_plans(session: Session, scope: Scope, current_year: int, *, with_indica
         seen.update(key for row in indicators.get(plan.id, ()) for key in (row.uid, _plain(row.body.called)))
         for item in outline.missing_projects(content):
             first = next(iter(issues_of(content, item)), "")
-            uid, name = ("", first) if isinstance(first, str) else (first.uid, first.body.name)
+            uid, name = ("", first) if isinstance(first, str) else (first.uid, label_of(content, first))
             outline.add(_project(content, item, scope, current_year, removed=removed), outline.issue(uid, name))
         if not removed:
             outline.latest_uids = set(outline.projects)

@@ -22,7 +22,8 @@ from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.linking.issues import find_issue
 from workflows.plans.content.linking.office_codes import changed_codes
 from workflows.plans.content.linking.source_editions import source_for_year
-from workflows.plans.content.objects.kinds import Issue, Project
+from workflows.plans.content.objects.issue_numbers import label_of
+from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.objects.tree import Content
 
 
@@ -82,14 +83,18 @@ def _match_plan(uow: Context, year_id: int, *, is_superseded: bool) -> None:
     lock_year(uow, year_id)
     projects = session.scalars(active.execution_options(populate_existing=True)).all()
     rows = _planned_rows(content, projects) if content else {}
-    issues = content.every(Issue) if content else []
     for project in projects:
         row = rows.get(project.uid) or ProjectRow(project.uid, project.name, [])
         outdated = fields_from_plan(project) if is_superseded else ()
         if "issue_name" in outdated or not (project.issue_name or "issue_name" in project.corrected):
             _take_issue(uow, project, row)
-        elif project.issue_name and not project.issue_uid and (issue := find_issue(issues, project.issue_name)):
-            _set_issue(uow, project, issue.uid, issue.body.name)
+        elif (
+            content
+            and project.issue_name
+            and not project.issue_uid
+            and (issue := find_issue(content, project.issue_name))
+        ):
+            _set_issue(uow, project, issue.uid, label_of(content, issue))
         if "owner_name" in outdated or not (project.owner or project.owner_name or "owner" in project.corrected):
             _take_owner(uow, project, row)
     session.flush()

@@ -14,6 +14,7 @@ from workflows.core.database.command_context import Context
 from workflows.core.database.handler_context import Acting
 from workflows.plans.content.annual.requests import request_of, requested_by_activity
 from workflows.plans.content.linking.offices import with_offices
+from workflows.plans.content.objects.issue_numbers import label_of
 from workflows.plans.content.objects.kinds import Activity, Project
 from workflows.plans.content.objects.rows import file_of_items, from_file, read_file
 from workflows.plans.content.objects.tree import Content, Item
@@ -64,7 +65,7 @@ def project_row(content: Content, project: Item[Project]) -> ProjectRow:
         body.name,
         [ActivityRow(one.uid, one.body.name, amounts[one.uid]) for one in activities],
         issue_uid="" if isinstance(issue, str) else issue.uid,
-        issue_name=issue if isinstance(issue, str) else issue.body.name,
+        issue_name=label_of(content, issue),
         owner=(lead.unit or "") if lead else "",
         owner_name=office_name(lead) if lead else "",
         district=districts.pop() if len(districts) == 1 else "",

@@ -27,8 +27,10 @@ from workflows.data.releases.queries import find_release
 from workflows.data.states import Status
 from workflows.plans.content.baselines.catalogue import catalogues_for
 from workflows.plans.content.linking.issues import placed_under_issue
+from workflows.plans.content.objects.issue_numbers import label_of
 from workflows.plans.content.objects.kinds import Indicator
 from workflows.plans.content.objects.rows import cut_up, item_in
+from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.storage.sealing import sealed_bytes
 from workflows.plans.models import Cycle, Document, Edition, PlanFile
@@ -262,8 +264,9 @@ def _planned(session: Session, sha256: str) -> list[_Planned]:
 
 def _parse(content: bytes) -> list[_Planned]:
     kinds = {Kind.INDICATOR, Kind.TARGET, Kind.ISSUE, Kind.GUIDELINE}
-    parsed = (item_in(cut.entry()) for cut in cut_up(content)[1].values() if cut.kind in kinds)
-    items = {item.uid: item for item in parsed}
+    frame, cuts = cut_up(content)
+    outline = Content(frame, (item_in(cut.entry()) for cut in cuts.values() if cut.kind in kinds))
+    items = outline.items
     found = []
     for item in items.values():
         body = item.body
@@ -274,7 +277,7 @@ def _parse(content: bytes) -> list[_Planned]:
         above = items.get(placed_under_issue(item).parent or "")
         while above and above.body.kind != Kind.ISSUE:
             above = items.get(above.parent or "")
-        issue = (above.uid, above.body.name) if above else ("", "")
+        issue = (above.uid, label_of(outline, above)) if above else ("", "")
         found.append(_Planned(item.uid, body, *issue, name_key(catalogue_name(body), body.unit)))
     return found
 

@@ -13,6 +13,7 @@ from workflows.organization.geography import cluster_of, provinces
 from workflows.organization.models import Unit
 from workflows.organization.permissions import OWNER_ROLES
 from workflows.participation.opinions import public_queries
+from workflows.plans.content.objects.issue_numbers import label_of
 from workflows.plans.content.objects.kinds import Issue, Project
 from workflows.plans.content.public_editions import find_sealed
 from workflows.plans.content.queries import copy_of
@@ -41,7 +42,7 @@ def targets_of(session: Session, unit: str) -> dict[str, Target]:
         content = find_sealed(session, plan, public_queries.approved_edition(session, plan)) or copy_of(session, plan)
         for item in content.items.values():
             if isinstance(item.body, Issue | Project):
-                found.setdefault(item.uid, Target(item.body.called, isinstance(item.body, Issue)))
+                found.setdefault(item.uid, Target(label_of(content, item), isinstance(item.body, Issue)))
     return {uid: one for uid, one in sorted(found.items(), key=lambda pair: not pair[1].is_issue) if uid and one.name}
 
 

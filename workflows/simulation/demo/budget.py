@@ -24,6 +24,7 @@ from workflows.core.calendar.local_time import day_of
 from workflows.core.fiscal_years import fiscal_year
 from workflows.core.money import MILLION_BAHT
 from workflows.organization.structure.installation_scope import planner_of
+from workflows.plans.content.objects.issue_numbers import at_position
 from workflows.simulation.demo.data_catalogue import UNIT
 from workflows.simulation.replay.people import office_holder
 from workflows.simulation.replay.sample_plans import Round, Said, invented_uid, offices_of, said_in
@@ -57,12 +58,13 @@ def _satang(spec: Said, name: str = "budget") -> int:
 
 def _row(uid: str, spec: Said, rank: int) -> ProjectRow:
     owner = f"{UNIT}-{spec['office']}"
+    issue = said_in(UNIT)[Round.DRAFT][spec["issue"]]
     return ProjectRow(
         uid,
         spec["name"],
         [ActivityRow(uid, spec["name"], _satang(spec))],
         issue_uid=invented_uid(UNIT, spec["issue"]),
-        issue_name=said_in(UNIT)[Round.DRAFT][spec["issue"]]["name"],
+        issue_name=at_position(int(spec["issue"].removeprefix("i")), issue["name"]).label,
         owner=owner,
         owner_name=offices_of(UNIT)[owner],
         district=spec.get("district", ""),

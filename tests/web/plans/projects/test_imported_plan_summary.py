@@ -43,7 +43,7 @@ def test_adding_every_name_keeps_totals_by_issue_and_the_wording_of_indicators(d
         planner.post(names, {"add_rest": at(planner, names, "//*[@name='add_rest']/@value")})
 
     summary, content = summary_url(drafting), do(drafting, queries.working_copy)
-    assert at(planner, summary, "//*[@id='by_issue']//tbody/tr") == ["เกษตร 300,000", "ท่องเที่ยว 1,200,000"]
+    assert at(planner, summary, "//*[@id='by_issue']//tbody/tr") == ["1. เกษตร 300,000", "2. ท่องเที่ยว 1,200,000"]
     assert at(planner, f"{FINDINGS}/above", "//main")[0].count("โครงการ 2") == 2
     assert [one.body.name for one in content.every(Indicator)] == [INCOME.format(4), VISITORS.format(2570)]
     own = [link.typed for one in content.every(Project) for link in one.body.links if link.uid is None]

@@ -16,6 +16,7 @@ from web.plans.projects.grid.cells import FieldError
 from web.plans.projects.grid.listing import NONE
 from workflows.core.thai import canonical
 from workflows.plans.content.editing.name_resolution import meanings
+from workflows.plans.content.objects.issue_numbers import label_of
 from workflows.plans.content.objects.kinds import Issue, ProjectSet
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.objects.unmatched_names import OFFICE
@@ -30,7 +31,7 @@ class BulkForm:
     """The options of each field, and the change that the submitted values describe."""
 
     def __init__(self, session: Session, content: Content, *, is_office: bool) -> None:
-        issues = {one.uid: one.body.name or _("Development issue") for one in content.every(Issue)}
+        issues = {one.uid: label_of(content, one) or _("Development issue") for one in content.every(Issue)}
         sets = {} if is_office else {one.uid: one.body.name or _("Project set") for one in content.every(ProjectSet)}
         self.options: dict[str, dict[str, str]] = {
             "year": {"": _("Every year"), **{str(year): year_words(year) for year in content.frame.years}},

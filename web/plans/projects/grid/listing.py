@@ -11,6 +11,7 @@ from engine import sought_words
 from web.plans.projects.working_copy import Office
 from web.plans.working_copy import Workspace
 from workflows.organization.name_order import name_order
+from workflows.plans.content.objects.issue_numbers import label_of
 from workflows.plans.content.objects.kinds import Activity, Project
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.unmatched_names import issue_number
@@ -47,7 +48,7 @@ def facets_of(content: Content, project: Item[Project]) -> Facets:
 
 def issue_name(content: Content, key: str) -> str:
     """Return the name of one of `Facets.issues`."""
-    return content.items[key].body.name if key in content.items else key
+    return label_of(content, content.items[key]) if key in content.items else key
 
 
 class Listing:

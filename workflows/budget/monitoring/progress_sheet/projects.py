@@ -14,6 +14,7 @@ from workflows.budget.ledger.years import ActivityRow, ProjectRow
 from workflows.budget.readers.progress.records import ProgressLine
 from workflows.imports.readers.values.areas import DISTRICT
 from workflows.plans.content.linking.source_editions import source_for_year
+from workflows.plans.content.objects.issue_numbers import label_of
 from workflows.plans.content.objects.kinds import Issue, Project
 from workflows.plans.content.objects.name_matching import Surroundings, key_of
 
@@ -43,7 +44,7 @@ def new_projects(
 
     def tied(row: ProjectRow) -> ProjectRow:
         if row.issue_name and (issue := issues.get(key_of(row.issue_name))):
-            row = replace(row, issue_uid=issue.uid, issue_name=issue.body.name)
+            row = replace(row, issue_uid=issue.uid, issue_name=label_of(content, issue))
         name = key_of(row.name)
         if name not in planned or counts[name] != 1 + 1:  # once in the sheet and once in the plan
             return row

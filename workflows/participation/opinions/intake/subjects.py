@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 from workflows.core.thai import canonical
 from workflows.imports.readers.values.opinion_hashes import compared
 from workflows.participation.opinions.rounds import Round
+from workflows.plans.content.objects.issue_numbers import numbered_issues
 from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Issue, Project, Section
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.public_editions import find_sealed
@@ -26,12 +27,14 @@ class Subjects:
     def __init__(self, session: Session, round_: Round) -> None:
         content = find_sealed(session, round_.document, round_.consultation.edition_number)
         items = [one for one in (content.items.values() if content else ()) if not isinstance(one.body, Activity)]
-        self.names = list(dict.fromkeys(one.body.name for one in items if one.body.name))
-        issues = (one.uid for one in items if isinstance(one.body, Issue))
-        self._issues = {str(number): uid for number, uid in enumerate(issues, 1)}
+        issues = numbered_issues(content) if content else {}
+        self._labels = {item.uid: issues[item.uid].label if item.uid in issues else item.body.name for item in items}
+        self.names = list(dict.fromkeys(filter(None, self._labels.values())))
+        self._issues = {str(issue.number): uid for uid, issue in issues.items()}
         self._named: defaultdict[str, list[Item[Body]]] = defaultdict(list)
         for one in items:
-            self._named[_split(one.body.name)[2]].append(one)
+            for name in {_split(text)[2] for text in (one.body.name, self._labels[one.uid])}:
+                self._named[name].append(one)
 
     def find(self, typed: str) -> str | None:
         """Return the uid of the one object of that name, or of an issue that is named by its number alone."""
@@ -41,7 +44,7 @@ class Subjects:
         alike = self._named.get(name, [])
         if not alike and len(name) >= _BEGINNING and not name[-1].isdigit():
             alike = [one for known, items in self._named.items() if known.startswith(name) for one in items]
-        fitting = [one for one in alike if canonical(one.body.name) == canonical(typed)]
+        fitting = [one for one in alike if canonical(typed) in map(canonical, (one.body.name, self._labels[one.uid]))]
         fitting = fitting or [one for one in alike if isinstance(one.body, kind)]
         return fitting[0].uid if len(fitting) == 1 else None
 

@@ -20,6 +20,7 @@ from workflows.imports.readers.values.years import read_typed_year
 from workflows.plans.content.imports.lines import TARGETS, VALUES
 from workflows.plans.content.objects.citations import without_source
 from workflows.plans.content.objects.codec import clean, is_figure, plain, read
+from workflows.plans.content.objects.issue_numbers import without_number
 from workflows.plans.content.objects.kinds import Body, Indicator, Need
 from workflows.plans.content.objects.name_matching import Surroundings
 from workflows.plans.content.objects.values import YEARS, Baseline, Kind, Link, Party, YearValue
@@ -95,7 +96,7 @@ def shown(body: Body, key: str) -> str:
     if isinstance(body, Indicator) and _OF_YEAR.fullmatch(key):
         row, value = _of_year(body, key)
         return figure_text(value.target if row == TARGETS else value.actual)
-    held: Any = getattr(body, key)
+    held: Any = without_number(body.name) if (body.kind, key) == (Kind.ISSUE, "name") else getattr(body, key)
     if held is not None and key == "place":
         return str(held.text or full_name(held.area or ""))
     return str(held.name or held.unit or "") if isinstance(held, Party) else str(held or "")

@@ -13,6 +13,7 @@ from workflows.plans.content.editing import chapter_text, form_fields
 from workflows.plans.content.editing.form_fields import BLOCKS
 from workflows.plans.content.errors import ContentRefused
 from workflows.plans.content.objects.citations import reconciled
+from workflows.plans.content.objects.issue_numbers import without_number
 from workflows.plans.content.objects.kinds import Body, Indicator, Section
 from workflows.plans.content.objects.merging import Clash, merge
 from workflows.plans.content.objects.name_matching import Surroundings
@@ -99,6 +100,9 @@ def _with_fields(uow: UnitOfWork, copy: WorkingCopy, body: Body, sent: Sent, out
     base = {key: form_fields.normal(key, sent.base[key]) for key in keys}
     yours = {key: form_fields.normal(key, form_fields.without_unit(key, sent.values[key], unit)) for key in keys}
     theirs = {key: form_fields.normal(key, form_fields.shown(body, key)) for key in keys}
+    if body.kind is Kind.ISSUE and "name" in keys:  # its position numbers it
+        base["name"] = without_number(base["name"])
+        yours["name"] = without_number(yours["name"])
     merged = merge(base, yours, theirs, sent.chosen)
     around = cache(lambda: Surroundings.of(uow.session, copy.frame.unit))
     for key, text in merged.kept.items():

@@ -11,6 +11,7 @@ from sqlalchemy.orm import Session
 from workflows.imports.readers.values.areas import full_name
 from workflows.organization.geography import provinces_around
 from workflows.organization.structure.offices import offices_by_name
+from workflows.plans.content.objects.issue_numbers import label_of, stored_name
 from workflows.plans.content.objects.kinds import BODIES, Issue
 from workflows.plans.content.objects.name_matching import Names, Surroundings
 from workflows.plans.content.objects.tree import Content, Item
@@ -48,7 +49,7 @@ def meanings(session: Session, content: Content, name: str) -> dict[str, str]:
     if name == PLACE:
         codes = (one for code in provinces for one in (code, *(its.code for its in districts(code[len("TH-") :]))))
         return {code: full_name(code) for code in codes}
-    return {one.uid: one.body.called for one in objects_for(content, name) if one.body.name.strip()}
+    return {one.uid: label_of(content, one) for one in objects_for(content, name) if one.body.name.strip()}
 
 
 def same_names(session: Session, content: Content, typed: Sequence[TypedName]) -> dict[str, str]:
@@ -71,7 +72,7 @@ def same_names(session: Session, content: Content, typed: Sequence[TypedName]) -
 def makings(content: Content, name: str) -> dict[str, str]:
     """Return the choices that make an object of a name, each with the name of the issue below which it would stand."""
     if name in (Kind.GUIDELINE, Kind.INDICATOR):
-        return {f"{NEW}{one.uid}": one.body.name for one in content.every(Issue)}
+        return {f"{NEW}{one.uid}": label_of(content, one) for one in content.every(Issue)}
     return {NEW: ""} if MEANT[name] else {}
 
 
@@ -103,7 +104,8 @@ def match(uow: UnitOfWork, plan_key: str, chosen: Mapping[str, str]) -> tuple[in
 def _give(copy: WorkingCopy, typed: TypedName, choice: str, called: str) -> None:
     if choice.startswith(NEW):
         parent, choice = choice.removeprefix(NEW) or None, new_uid()
-        copy.add(Item(uid=choice, parent=parent, body=BODIES[Kind(typed.field)](name=typed.text)))
+        name = stored_name(typed.text) if typed.field == Kind.ISSUE else typed.text
+        copy.add(Item(uid=choice, parent=parent, body=BODIES[Kind(typed.field)](name=name)))
     meant = copy.find(choice)
     for item in filter(None, map(copy.find, typed.uids)):
         if typed.field == OFFICE:

@@ -14,7 +14,7 @@ from workflows.plans.content.imports.lines import TARGETS, VALUES, Doubt, Guess,
 from workflows.plans.content.imports.projects import place_name
 from workflows.plans.content.linking.issues import find_issue, placed_under_issue
 from workflows.plans.content.objects.codec import is_figure
-from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Issue, Project
+from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Project
 from workflows.plans.content.objects.name_matching import Surroundings, key_of
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Baseline, Kind, Link, Place, YearValue
@@ -39,7 +39,7 @@ class IndicatorLines:
         self._confirmed = confirmed
         self._frame = content.frame
         self._around = around
-        self._issues = content.every(Issue)
+        self._content = content
         self._named: defaultdict[tuple[str, str], list[Item[Indicator]]] = defaultdict(list)
         for one in content.every(Indicator):
             above = content.above(one)
@@ -79,7 +79,7 @@ class IndicatorLines:
         body = indicator.body
         if not name or indicator.parent or any(link.kind is Kind.ISSUE for link in body.links):
             return indicator
-        issue = find_issue(self._issues, name)
+        issue = find_issue(self._content, name)
         link = Link(kind=Kind.ISSUE, uid=issue.uid if issue else None, typed=name)
         outcome.changed.add("issue")
         return placed_under_issue(replace(indicator, body=replace(body, links=(*body.links, link))))

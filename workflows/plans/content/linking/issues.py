@@ -4,28 +4,33 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping
 from dataclasses import replace
 from functools import lru_cache
 from typing import Final
 
+from workflows.plans.content.objects.issue_numbers import (
+    ISSUE_WORD,
+    listed_uid,
+    numbered_issues,
+    split_number,
+    title_key,
+)
 from workflows.plans.content.objects.kinds import Body, Indicator, Issue
-from workflows.plans.content.objects.name_matching import key_of
 from workflows.plans.content.objects.tree import Content, Item, by_parent, walk
 from workflows.plans.content.objects.unmatched_names import is_only_issue_number, issue_number
 from workflows.plans.content.objects.values import Kind, Link
-from workflows.plans.content.storage.working_copy import uid_of
 
-_LABEL: Final = r"(?:ประเด็น|ยุทธศาสตร์)+(?:การพัฒนา)?\s*(?:ที่)?\s*"
-_LEADING_NUMBER: Final = re.compile(rf"\s*(?:{_LABEL})?\(?(\d\d?)(?!\.?\d)[\s.):–-]*")
-_FURTHER_NUMBER: Final = re.compile(rf"^(?:[\s,;/&+]|และ)*\d\d?(?!\w)|[\s,;]\d\d?[.)]\s*[^\d\s]|{_LABEL}\d")
+_FURTHER_NUMBER: Final = re.compile(rf"^(?:[\s,;/&+]|และ)*\d\d?(?!\w)|[\s,;]\d\d?[.)]\s*[^\d\s]|{ISSUE_WORD}\d")
 
 
-def find_issue(issues: Sequence[Item[Issue]], name: str) -> Item[Issue] | None:
+def find_issue(content: Content, name: str) -> Item[Issue] | None:
     """Return the only issue with this name, or with this number if the name is just a number."""
-    matches = [issue for issue in issues if _title(issue.body.name) == _title(name)]
+    issues = content.every(Issue)
+    matches = [issue for issue in issues if title_key(issue.body.name) == title_key(name)]
     if not matches and is_only_issue_number(name):
-        matches = [issue for issue in issues if issue_number(issue.body.name) == issue_number(name)]
+        numbers = numbered_issues(content)
+        matches = [issue for issue in issues if numbers[issue.uid].number == issue_number(name)]
     return matches[0] if len(matches) == 1 else None
 
 
@@ -63,8 +68,9 @@ def _with_named_issues(content: Content) -> Content:
     uids = {}
     # Numbered names come first, so an issue keeps its number if any of its spellings has one.
     for name in sorted(names, key=lambda name: (issue_number(name), is_only_issue_number(name))):
-        numbered = find_issue(list(issues.values()), name) if is_only_issue_number(name) else None
-        uid = numbered.uid if numbered else uid_of(content.frame.unit, _title(name))
+        same_number = [uid for uid, issue in issues.items() if issue_number(issue.body.name) == issue_number(name)]
+        is_reference = is_only_issue_number(name) and len(same_number) == 1
+        uid = same_number[0] if is_reference else listed_uid(content.frame.unit, name)
         issues.setdefault(uid, Item(uid=uid, body=Issue(name=name)))
         uids[name] = uid
     items = [*issues.values(), *(_linked(item, uids) for item in content.items.values())]
@@ -73,26 +79,16 @@ def _with_named_issues(content: Content) -> Content:
     return Content(content.frame, walk(by_parent(items), None))
 
 
-def _split(name: str) -> tuple[int | None, str]:
-    """Return a name's leading number, if it has one, and the rest."""
-    found = _LEADING_NUMBER.match(name)
-    return (int(found[1]), name[found.end() :]) if found else (None, name)
-
-
-def _title(name: str) -> str:
-    return key_of(_split(name)[1] or name)
-
-
 def _unambiguous(names: Iterable[str]) -> list[str]:
     """Leave out the names that list several issues, and a bare number that several titles share."""
     titles: defaultdict[int | None, set[str]] = defaultdict(set)
     single = []
     for name in names:
-        number, rest = _split(name)
+        number, rest = split_number(name)
         if number is None or not _FURTHER_NUMBER.search(rest):
             single.append((name, number, rest))
             if rest:
-                titles[number].add(_title(name))
+                titles[number].add(title_key(name))
     return [name for name, number, rest in single if rest or len(titles[number]) <= 1]
 
 

@@ -27,6 +27,7 @@ from workflows.plans.content.live.building import (
     span_text,
     text_cell,
 )
+from workflows.plans.content.objects.issue_numbers import label_of
 from workflows.plans.content.objects.kinds import Activity, Issue, Project
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Part, Stage
@@ -84,7 +85,7 @@ def plan_result(content: Content, live: Live) -> Result:
     total = _sum(_TOTAL, groups)
     years = sorted({*frame.years, *total.money})
     subject = f"งบประมาณที่เสนอขอ จำแนกตาม{heading}" if heading else "บัญชีโครงการและงบประมาณ"
-    scope = f" ({content.items[issue].body.name})" if issue else ""
+    scope = f" ({label_of(content, content.items[issue])})" if issue else ""
     caption = f"{subject}{scope} {span_text([str(year) for year in years if year != _UNDATED], 'year')}"
     source = "; ".join((_SOURCE, *_notes(content, projects, total.money)))
     if live.view == View.TABLE or live.view not in plan_views(live.query, frame.unit):
@@ -162,7 +163,9 @@ def _years(content: Content, projects: Sequence[Item[Project]]) -> list[_Group]:
 def _names(content: Content, project: Item[Project], activity: Activity, query: str) -> dict[str, str]:
     """Return by key the issues, leading offices or districts of an activity, which default to its project's."""
     if query == "money_by_issue":
-        issues = dict((it, it) if isinstance(it, str) else (it.uid, it.body.name) for it in issues_of(content, project))
+        issues = dict(
+            (it, it) if isinstance(it, str) else (it.uid, label_of(content, it)) for it in issues_of(content, project)
+        )
         return {" ".join(sorted(issues)): " + ".join(sorted(issues.values()))} if issues else {}
     if query == "money_by_office":
         own, inherited = ([it for it in body.parties if it.part is Part.LEADS] for body in (activity, project.body))

@@ -18,7 +18,8 @@ from workflows.plans.content.linking.offices import with_offices
 from workflows.plans.content.models import ContentObject
 from workflows.plans.content.new_plan.default_chapters import add_chapters
 from workflows.plans.content.new_plan.previous_results import RESULT_SOURCE, add_results
-from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Project, Section
+from workflows.plans.content.objects.issue_numbers import without_number
+from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Issue, Project, Section
 from workflows.plans.content.objects.rows import frame_of
 from workflows.plans.content.objects.tree import Content, Item, Origin
 from workflows.plans.content.objects.values import Link, Stage, YearValue
@@ -135,6 +136,8 @@ def _kept_link(link: Link, source: Content, copy: WorkingCopy, arriving: Collect
 def _add_carried(copy: WorkingCopy, source: Content, item: Item[Body]) -> None:
     later = copy.frame.first_year - source.frame.first_year
     body = replace(item.body, answers=tuple(answer for answer in item.body.answers if answer.likeness))
+    if later and isinstance(body, Issue):
+        body = replace(body, name=without_number(body.name))
     copy.add(replace(item, body=moved(body, later) if later else body, unseen=True))
 
 

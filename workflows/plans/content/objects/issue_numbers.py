@@ -2,13 +2,22 @@
 
 from __future__ import annotations
 
+import math
 import re
+import uuid
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
+from weakref import WeakKeyDictionary
 
 from workflows.plans.content.objects.kinds import Body, Issue
-from workflows.plans.content.objects.tree import Content, Item
+from workflows.plans.content.objects.name_matching import key_of
+from workflows.plans.content.objects.tree import Content, Frame, Item
+from workflows.plans.content.objects.unmatched_names import is_only_issue_number, issue_number
+from workflows.plans.states import is_action_key, is_registered_key
 
+ISSUE_WORD: Final = r"(?:ประเด็น|ยุทธศาสตร์)+(?:การพัฒนา)?\s*(?:ที่)?\s*"
+_LEADING_NUMBER: Final = re.compile(rf"\s*(?:{ISSUE_WORD})?\(?(\d\d?)(?!\.?\d)[\s.):–-]*")
 _TYPED_NUMBER: Final = re.compile(
     r"^\s*(?:(?:ประเด็น(?:การพัฒนา|ยุทธศาสตร์)?|ยุทธศาสตร์)(?:(?:กลุ่ม)?จังหวัด)?\s*(?:ที่\s*)?\d{1,2}"
     r"|(?:แนวทาง(?:การพัฒนา)?|แผนงาน|ชุด(?:โครงการ)?|กิจกรรม(?:หลัก)?)ที่\s*\d{1,2}(?:\.\d{1,2})*|\(?\d{1,2}(?=[.)]))"
@@ -22,19 +31,32 @@ class NumberedIssue:
 
     number: int | None  # None if the plan was approved on paper and its lists give no number
     name: str
-
-    @property
-    def label(self) -> str:
-        """The number and the name, in a form that suits both languages."""
-        return f"{self.number}. {self.name}" if self.number and self.name else self.name
+    label: str  # both together, in a form that suits Thai and English pages
 
 
-def numbered_issues(content: Content) -> dict[str, NumberedIssue]:
-    """Return the plan's issues by uid, numbered in their order."""
-    return {
-        issue.uid: NumberedIssue(position, without_number(issue.body.name).strip())
-        for position, issue in enumerate(content.every(Issue), 1)
-    }
+_numbered: Final = WeakKeyDictionary[Content, Mapping[str, NumberedIssue]]()
+
+
+def numbered_issues(content: Content) -> Mapping[str, NumberedIssue]:
+    """Return the plan's issues by uid. The content must include all of them.
+
+    They are numbered in their order. A plan that is known only from its lists keeps the numbers in those lists,
+    because its book was printed elsewhere.
+    """
+    if content not in _numbered:
+        issues = content.every(Issue)
+        is_listed = _keeps_listed_numbers(content.frame, issues)
+        _numbered[content] = {
+            issue.uid: _as_listed(issue.body.name) if is_listed else at_position(position, issue.body.name)
+            for position, issue in enumerate(issues, 1)
+        }
+    return _numbered[content]
+
+
+def at_position(position: int, typed: str) -> NumberedIssue:
+    """Return an issue that is numbered by its position."""
+    name = without_number(typed).strip()
+    return NumberedIssue(position, name, f"{position}. {name}" if name else "")
 
 
 def label_of(content: Content, item: Item[Body] | str) -> str:
@@ -48,3 +70,44 @@ def label_of(content: Content, item: Item[Body] | str) -> str:
 def without_number(name: str) -> str:
     """Return a name without the number that it was imported with, for places where the layout adds its own."""
     return _TYPED_NUMBER.sub("", name)
+
+
+def stored_name(imported: str) -> str:
+    """Return an imported name without its number, unless the next import of the list would then miss the issue."""
+    name = without_number(imported)
+    return name if key_of(name) == key_of(imported) else imported
+
+
+def typed_number(name: str) -> int | None:
+    """Return the issue number with which a name begins. A name such as "5 ส" has none."""
+    number = issue_number(name)
+    is_numbered = without_number(name) != name or is_only_issue_number(name)
+    return int(number) if is_numbered and math.isfinite(number) else None
+
+
+def split_number(name: str) -> tuple[int | None, str]:
+    """Return the leading number of a name in a list, however it is punctuated, and the rest."""
+    found = _LEADING_NUMBER.match(name)
+    return (int(found[1]), name[found.end() :]) if found else (None, name)
+
+
+def title_key(name: str) -> str:
+    """Return what all spellings of an issue's name have in common."""
+    return key_of(split_number(name)[1] or name)
+
+
+def listed_uid(unit: str, name: str) -> str:
+    """Return the uid of an issue that only a plan's lists name. Budget records store it, so it must not change."""
+    return str(uuid.uuid5(uuid.NAMESPACE_OID, repr((unit, title_key(name)))))
+
+
+def _keeps_listed_numbers(frame: Frame, issues: Sequence[Item[Issue]]) -> bool:
+    if any(issue.uid != listed_uid(frame.unit, issue.body.name) for issue in issues):
+        return False
+    is_fixed = not frame.plan or is_registered_key(frame.plan) or is_action_key(frame.plan)
+    return is_fixed or any(typed_number(issue.body.name) for issue in issues)
+
+
+def _as_listed(name: str) -> NumberedIssue:
+    number, title = split_number(name)
+    return NumberedIssue(number or typed_number(name), title if number and title else without_number(name), name)

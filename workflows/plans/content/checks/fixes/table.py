@@ -18,6 +18,7 @@ from workflows.plans.content.checks.fixes import edits
 from workflows.plans.content.checks.fixes.edits import Action, Editor
 from workflows.plans.content.checks.indicator_targets import surpassed_targets
 from workflows.plans.content.editing.name_resolution import meanings
+from workflows.plans.content.objects.issue_numbers import label_of
 from workflows.plans.content.objects.kinds import BODIES, Activity, Indicator, Project
 from workflows.plans.content.objects.name_matching import is_of_the_plan
 from workflows.plans.content.objects.tree import Content
@@ -198,7 +199,7 @@ class Tables:
 
     def _names_of(self, kind: Kind) -> dict[str, str]:
         items = (one for one in self._content.every(BODIES[kind]) if is_of_the_plan(self._content, one))
-        return {one.uid: one.body.called for one in items if one.body.name.strip()}
+        return {one.uid: label_of(self._content, one) for one in items if one.body.name.strip()}
 
 
 def _options(*values: str | int) -> dict[str, str]:

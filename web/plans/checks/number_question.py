@@ -1,0 +1,41 @@
+"""The step of matching names that asks about issue names with the same number."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+
+from flask import render_template
+
+from web.plans.working_copy import Workspace
+from workflows.plans.content.editing.name_resolution import NEW
+from workflows.plans.content.editing.shared_numbers import labels_if_separate, shared_numbers
+from workflows.plans.content.objects.unmatched_names import as_named
+
+
+class NumberQuestion:
+    """The questions that a submitted form raises, and the valid answers that it contains."""
+
+    def __init__(self, space: Workspace, chosen: Mapping[str, str]) -> None:
+        self._space = space
+        self._chosen = chosen
+        self._questions = shared_numbers(space.content, chosen)
+        self.answers = {
+            question.name.key: answer
+            for question in self._questions
+            if (answer := chosen.get(f"same-{question.name.key}", "")) in {NEW, *question.others}
+        }
+        self.is_open = len(self.answers) < len(self._questions)
+
+    def render(self) -> str:
+        """Return the page, which sends all earlier choices again."""
+        content = self._space.content
+        return render_template(
+            "findings/shared_numbers.html",
+            space=self._space,
+            questions=self._questions,
+            answers=self.answers,
+            separate=NEW,
+            was_asked="asked" in self._chosen,
+            choices={name.key: self._chosen[name.key] for name in as_named(content) if self._chosen.get(name.key)},
+            issues=labels_if_separate(content, self._chosen),
+        )

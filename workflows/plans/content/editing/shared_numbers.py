@@ -1,0 +1,68 @@
+"""Asks whether imported issue names that carry the same number are one issue or several."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+from engine import UnitOfWork
+from workflows.plans.content.editing.name_resolution import NEW, match
+from workflows.plans.content.objects.issue_numbers import at_position, numbered_issues, stored_name, typed_number
+from workflows.plans.content.objects.kinds import Issue
+from workflows.plans.content.objects.tree import Content
+from workflows.plans.content.objects.unmatched_names import TypedName, as_named, issue_number
+from workflows.plans.content.objects.values import Kind
+from workflows.plans.content.queries import working_copy
+
+
+@dataclass(frozen=True, slots=True)
+class SharedNumber:
+    """A name that is about to become an issue, although other issues have its number."""
+
+    name: TypedName
+    others: Mapping[str, str]  # their names, by an issue's uid or by the key of a name that is added before it
+
+
+def shared_numbers(content: Content, chosen: Mapping[str, str]) -> list[SharedNumber]:
+    """Return the questions that the choices raise, in the order in which the issues would be added."""
+    holders: defaultdict[int | None, dict[str, str]] = defaultdict(dict)
+    for uid, issue in numbered_issues(content).items():
+        holders[issue.number][uid] = issue.label
+    questions = []
+    for name in _additions(content, chosen):
+        if number := typed_number(name.text):
+            if holders[number]:
+                questions.append(SharedNumber(name, dict(holders[number])))
+            holders[number][name.key] = name.text
+    return questions
+
+
+def labels_if_separate(content: Content, chosen: Mapping[str, str]) -> list[str]:
+    """Return the plan's issues as they are numbered if each added name becomes one."""
+    names = [issue.name for issue in numbered_issues(content).values()]
+    names += [name.text for name in _additions(content, chosen)]
+    return [at_position(position, name).label for position, name in enumerate(names, 1)]
+
+
+def match_with_answers(
+    uow: UnitOfWork, plan_key: str, chosen: Mapping[str, str], answers: Mapping[str, str]
+) -> tuple[int, int]:
+    """Match names as `match` does. `answers` holds `NEW` or one of the `others` for the name of each question."""
+    merged = {key: answer for key, answer in answers.items() if answer != NEW}
+    if not merged:
+        return match(uow, plan_key, chosen)
+    additions = _additions(working_copy(uow, plan_key), chosen)
+    done, gone = match(uow, plan_key, {key: choice for key, choice in chosen.items() if key not in merged})
+    by_name = {issue.body.name: issue.uid for issue in working_copy(uow, plan_key).every(Issue)}
+    uids: dict[str, str] = {}
+    for name in additions:
+        other = merged.get(name.key)
+        uids[name.key] = uids.get(other, other) if other else by_name.get(stored_name(name.text), name.key)
+    also_done, also_gone = match(uow, plan_key, {key: uid for key, uid in uids.items() if key in merged})
+    return done + also_done, gone + also_gone
+
+
+def _additions(content: Content, chosen: Mapping[str, str]) -> list[TypedName]:
+    names = (name for name in as_named(content) if name.field == Kind.ISSUE and chosen.get(name.key) == NEW)
+    return sorted(names, key=lambda name: issue_number(name.text))
