@@ -75,6 +75,7 @@ const result = await build({
     annual: "src/css/annual.css",
     analytics: "src/css/analytics.css",
     chapter: "src/css/chapter-editor.css",
+    workspace: "src/css/workspace.css",
   },
   outdir: out,
   entryNames: "[name]-[hash]",
@@ -110,6 +111,7 @@ const logical = {
   annual: "annual.css",
   analytics: "analytics.css",
   chapter: "chapter-editor.css",
+  workspace: "workspace.css",
 };
 for (const [path, output] of Object.entries(result.metafile.outputs)) {
   const file = basename(path);

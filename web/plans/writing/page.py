@@ -11,12 +11,14 @@ from engine import Task, TaskFilter
 from web.core.composition import Reading, directory
 from web.core.text.translated_names import translated
 from web.plans.checks.display import Shown, remarks_at, waiting_in
+from web.plans.editions.object_descriptions import name_of
 from web.plans.plan_page.page import MOST_TASKS
 from web.plans.working_copy import OF_PROJECTS, Workspace
 from workflows.plans.content.assignments.submit_parts import is_for_an_office
 from workflows.plans.content.editing import form_fields
 from workflows.plans.content.new_plan.default_chapters import numbered
 from workflows.plans.content.objects.kinds import BODIES, Body, Issue, Project, Section, Target
+from workflows.plans.content.objects.linked_goals import links_chapter
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.ownership.assigned_parts import Assigned, assigned_parts
@@ -43,6 +45,14 @@ class Desk:
     def may_undo(self) -> bool:
         """Whether the person still changes anything in the plan."""
         return self.space.may_write or (self.is_office and any(one.task for one in self.given.values()))
+
+    def name_of(self, item: Item[Body]) -> str:
+        """Return an item's name. An issue has its number in the whole plan, also for an office that sees one part."""
+        return name_of(item, self.space.whole)
+
+    def has_links_table(self, item: Item[Body]) -> bool:
+        """Tell whether the book prints the links to national plans in this chapter."""
+        return item.uid == links_chapter(self.space.whole)
 
     def is_written_here(self, item: Item[Body]) -> bool:
         """Tell whether an object has its page in this room, and not among the projects."""
@@ -124,7 +134,9 @@ class Desk:
         return [remark for one in self.on_page_of(item) for remark in remarks_at(self.space.whole, one.uid)]
 
     def findings(self, items: Collection[Item[Body]] | None) -> list[Shown]:
-        """Return the open findings of some objects, else of all that is written here; those that block come first."""
+        """Return the open findings of some objects, or else all that the person sees. Blocking ones come first."""
+        if items is None and not self.is_office:
+            return waiting_in(self.space.whole)
         wanted = self.content.beside_projects if items is None else items
         uids = {one.uid for one in wanted}
         found = [one for one in self._waiting if one.finding.uid in uids]

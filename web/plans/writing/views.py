@@ -140,7 +140,7 @@ def _ticks(content: Content, whole: Content, item: Item[Body]) -> list[Tick]:
     for other in content.every(BODIES[kind]):
         is_theirs = other.uid not in own and any(link.uid == item.uid for link in other.body.links)
         key = "" if is_theirs else form_fields.link_key(Link(kind=kind, uid=other.uid))
-        ticks.append(Tick(key, name_of(other), other.uid))
+        ticks.append(Tick(key, name_of(other, whole), other.uid))
     return [
         *ticks,
         *(Tick(form_fields.link_key(one), one.typed) for one in item.body.links if whole.linked(one) is None),

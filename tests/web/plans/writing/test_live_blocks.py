@@ -33,7 +33,9 @@ def test_a_drafted_chapter_shows_unreleased_data_and_leads_to_its_release(drafti
     assert together in at(planner, FINDINGS, "//a[@data-fix]/@href")
     assert release == f"/data/measures/{measure}/release"
     html = planner.get(f"{LIVE}?query=trend&view=table&measure={measure}").json["html"]
-    assert ("4,321" in html, release in html) == (True, True)
+    assert ("4,321" in html, release in html) == (True, False)
+    assert release in planner.get(f"{LIVE}?pick=1&measure={measure}").json["html"]
+    assert "4,321" in at(planner, chapter, "//template/@data-preview")[0]
 
 
 def test_the_picker_corrects_choices_and_shows_no_other_province(drafting):

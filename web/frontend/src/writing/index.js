@@ -27,15 +27,17 @@ function tell(saved) {
 
 async function freshen() {
   const turn = ++freshening;
-  const answer = await fetch(location.pathname + location.search, { redirect: "manual" }).catch(() => null);
+  const answer = await fetch(location.pathname + location.search, { redirect: "manual", headers: { "X-Refresh": "1" } }).catch(() => null);
   const text = answer?.ok && (await answer.text().catch(() => ""));
   if (!text || turn !== freshening) return;
+  const scrolled = desk.querySelector(".writing-entries")?.scrollTop;
   const page = new DOMParser().parseFromString(text, "text/html");
   for (const old of desk.querySelectorAll("[data-fresh]")) {
     const fresh = page.getElementById(old.id);
     for (const fold of old.querySelectorAll("[data-kind] > [open]")) fresh?.querySelector(`[data-kind="${fold.parentNode.dataset.kind}"] > details`)?.setAttribute("open", "");
     if (fresh && !old.matches(":focus-within, :active")) old.replaceChildren(...fresh.childNodes);
   }
+  desk.querySelector(".writing-entries")?.scrollTo(0, scrolled);
   markFields();
 }
 
@@ -80,7 +82,8 @@ markFields();
 startOthers(desk, parts, freshen);
 // The outline scrolls by itself on a desk, and the page must not move with it.
 const here = desk.querySelector("#outline [aria-current]");
-here?.closest("#outline").scrollTo(0, here.offsetTop - window.innerHeight / 2);
+const entries = here?.closest(".writing-entries, #outline");
+entries?.scrollTo(0, here.offsetTop - entries.clientHeight / 2);
 
 // A finding may lead to a field in a fold, which not every browser opens by itself.
 function unfoldTarget() {

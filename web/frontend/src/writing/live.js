@@ -8,12 +8,23 @@ function argumentsOf({ query, view = "table", parameters = [] }) {
   return { ...Object.fromEntries(parameters.map(({ name, value }) => [name, value])), query, view };
 }
 
+// The page brings the previews of its first blocks. Each is used once, because the data may change.
+function takePreview(place, asked) {
+  for (const template of place.querySelectorAll("template[data-preview]")) {
+    const preview = JSON.parse(template.dataset.preview);
+    if (JSON.stringify(argumentsOf(preview.live)) !== JSON.stringify(asked)) continue;
+    template.remove();
+    return preview;
+  }
+  return null;
+}
+
 // Returns null if a later request for the same element has started.
 async function load(place, element, asked) {
   newest.set(element, asked);
   element.setAttribute("aria-busy", "true");
   const url = `${templateOf(place).dataset.liveUrl}?${new URLSearchParams(asked)}`;
-  const answer = await fetch(url, { headers: { Accept: "application/json" } })
+  const answer = takePreview(place, asked) ?? await fetch(url, { headers: { Accept: "application/json" } })
     .then((response) => (response.ok ? response.json() : {}))
     .catch(() => ({}));
   if (newest.get(element) !== asked) return null;

@@ -54,7 +54,7 @@ class ImageView extends CaptionedView {
 
 class LiveView extends CaptionedView {
   async draw() {
-    const [{ editor }, preview] = [this, make("div")];
+    const [{ editor }, preview] = [this, make("div", {}, make("p", { className: "editor-pending" }, this.editor.words.loadingLive))];
     this.body.className = "editor-live";
     this.body.replaceChildren(preview, make("button", { type: "button", className: "btn btn-sm btn-quiet", onclick: () => editor.changeLive(this.getPos()) }, editor.words.changeLive));
     this.source.hidden = true; // the preview includes it

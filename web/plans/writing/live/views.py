@@ -21,6 +21,7 @@ from web.core.composition import current_access, reading, reading_at_hand, trans
 from web.core.permissions.route_guards import signed_in
 from web.core.text.periods import period_label
 from web.core.text.plan_content import GAPS
+from web.plans.checks.unreleased_data import NEEDS_RELEASE
 from web.plans.editions.baselines import usable_catalogues
 from web.plans.editions.block_labels import LIVE_VIEWS
 from web.plans.working_copy import Workspace, place_of, workspace
@@ -39,10 +40,12 @@ from workflows.plans.content.live.resolving import filled, measure_of, resolve
 from workflows.plans.content.live.series import compared, offered, own_first
 from workflows.plans.content.live.task_answers import waiting_answers
 from workflows.plans.content.objects.codec import plain
+from workflows.plans.content.objects.issue_numbers import label_of
 from workflows.plans.content.objects.kinds import Issue, Section
 
 _MAX_OPTIONS: Final = 300
 _SEARCH_FROM: Final = 20
+_FIRST_PREVIEWS: Final = 3
 _MAX_WORDS: Final = 8
 _PLAN: Final = "plan"
 _LABELS: Final[Mapping[str, LazyString]] = {
@@ -127,7 +130,9 @@ class Picker:
 
     def _of_plan(self) -> Live:
         query, view = self._query_and_view({query: plan_views(query, self._unit) for query in PLAN_QUERIES})
-        issues = {"": _("All")} | {one.uid: one.body.name for one in self._space.content.every(Issue)}
+        issues = {"": _("All")} | {
+            one.uid: label_of(self._space.whole, one) for one in self._space.content.every(Issue)
+        }
         return live_of(query, view, issue=self._choose("issue", _("Development issue"), issues))
 
     def _of_measure(self, measure_id: int) -> Live | None:
@@ -164,13 +169,32 @@ def live_block(cycle: str, unit: str) -> Response:
         picker = Picker(read.session, space, asked) if "pick" in asked else None
         parameters = {name: asked.get(name) for name in _PARAMETERS}
         live = picker.live if picker else live_of(asked.get("query", ""), asked.get("view", ""), **parameters)
-        preview = preview_of(read.session, space, live) if live else Preview(None)
-        block = preview.block or Block()
-        html = render_template(
-            "writing/live/preview.html", picker=picker, preview=preview, drawn=replace(block, caption=""),
-            problem=preview.gap and GAPS[preview.gap], plan_key=space.key,
-        )  # fmt: skip
-        return jsonify(html=html, live=plain(live), caption=block.caption, source=block.source)
+        return jsonify(_rendered(read.session, space, live, picker))
+
+
+@blueprint.app_template_global()
+def first_previews(space: Workspace, chapter: Section) -> list[dict[str, object]]:
+    """Return the previews that come with a chapter's page, so that it opens with its charts drawn."""
+    queries = [block.live for block in chapter.blocks if block.live][:_FIRST_PREVIEWS]
+    if not queries or "X-Refresh" in request.headers:  # the refresh after a save does not redraw the text
+        return []
+    with reading_at_hand() as read:
+        return [_rendered(read.session, space, live) for live in queries]
+
+
+def _rendered(session: Session, space: Workspace, live: Live | None, picker: Picker | None = None) -> dict[str, object]:
+    preview = preview_of(session, space, live) if live else Preview(None)
+    block = preview.block or Block()
+    is_in_margin = picker is None and preview.cited and preview.gap in NEEDS_RELEASE and (block.chart or block.table)
+    html = render_template(
+        "writing/live/preview.html",
+        picker=picker,
+        preview=preview,
+        drawn=replace(block, caption=""),
+        problem=GAPS[preview.gap] if preview.gap and not is_in_margin else None,
+        plan_key=space.key,
+    )
+    return {"html": html, "live": plain(live), "caption": block.caption, "source": block.source}
 
 
 @blueprint.post("/draft")

@@ -1,0 +1,74 @@
+"""A development issue has one number on every page and in the book."""
+
+from __future__ import annotations
+
+import pytest
+from lxml import html
+
+from tests.support.plans.writing import DESK, added, content_of, form_in, typed
+from tests.unit.plans.content.plans import FRAME
+from tests.unit.plans.documents.test_forms import SEALED, as_file
+from tests.web.plans.checks.test_findings import FINDINGS, at
+from tests.web.plans.test_plan_pages import LAMPANG, PLANNER
+from workflows.plans.content.linking.issues import find_issue, with_issues
+from workflows.plans.content.objects.issue_numbers import label_of, numbered_issues
+from workflows.plans.content.objects.kinds import Issue, Project
+from workflows.plans.content.objects.tree import Content, Item
+from workflows.plans.content.objects.values import Kind, Link
+from workflows.plans.content.projects.project_issues import issues_of
+from workflows.plans.documents.forms import laid_out
+from workflows.plans.documents.rendering.style import Style
+
+NAMES = ["ประเด็นที่ 1 คน", "ประเด็นที่ 2 เกษตร", "ประเด็นที่ 2 การค้า", "ประเด็นที่ 3 ป่า"]
+PROJECTS = [Project(name="งาน", links=(Link(kind=Kind.ISSUE, typed=name),)) for name in NAMES]
+
+
+@pytest.mark.parametrize(
+    ("option", "expected"),
+    [(0, ["1. คน", "2. เกษตร", "3. การค้า", "4. ป่า"]), (1, ["1. คน", "2. เกษตร", "2. เกษตร", "3. ป่า"])],
+)
+def test_names_with_the_same_number_are_added_only_after_a_question(drafting, option, expected) -> None:
+    for project in PROJECTS:
+        added(drafting, project)
+    planner = drafting.browser(PLANNER)
+    url = f"{LAMPANG}/names"
+
+    question = planner.post(url, {"add_rest": at(planner, url, "//*[@name='add_rest']/@value")})
+    radio = html.fromstring(question.text).xpath("//main//input[@type='radio']")[option]
+    refused = planner.post(url, form_in(question, url) | {radio.name: "unknown"})
+    assert "โปรดเลือกคำตอบ" in refused.text
+    assert content_of(drafting).every(Issue) == []
+    planner.post(url, form_in(refused, url) | {radio.name: radio.get("value")})
+
+    content = content_of(drafting)
+    assert [label_of(content, issues_of(content, project)[0]) for project in content.every(Project)] == expected
+
+
+def test_a_number_in_a_stored_name_gives_way_to_the_position(drafting) -> None:
+    *_others, forest = [added(drafting, Issue(name=name)) for name in NAMES]
+    added(drafting, Project(name="ปลูกป่า", links=(Link(kind=Kind.ISSUE, uid=forest),)))
+    planner = drafting.browser(PLANNER)
+    content = content_of(drafting)
+
+    assert at(planner, f"{DESK}/{forest}", "//h1 | //*[@id='name']") == ["4. ป่า", "ป่า"]
+    assert "4. ป่า" in planner.get(f"{LAMPANG}/projects").text
+    assert find_issue(content, "ประเด็นที่ 4").uid == forest
+    book = laid_out(as_file(content), SEALED, Style())
+    assert "ประเด็นการพัฒนาที่ ๔ ป่า" in [heading.text for heading in book.headings]
+    assert "๔. ป่า" in dict(book.forms.briefs[0].lines).values()
+    typed(planner, forest, {"name": "ประเด็นที่ 9 ป่าไม้"})
+    assert content_of(drafting).items[forest].body.name == "ป่าไม้"
+
+
+def test_a_plan_that_consists_of_lists_keeps_their_numbers() -> None:
+    content = with_issues(Content(FRAME, [Item(uid=str(row), body=body) for row, body in enumerate(PROJECTS)]))
+
+    assert [issue.number for issue in numbered_issues(content).values()] == [1, 2, 2, 3]
+
+
+def test_the_editor_counts_the_findings_as_their_page_does(drafting) -> None:
+    added(drafting, Issue(name="น้ำ"))
+    added(drafting, PROJECTS[0])
+    planner = drafting.browser(PLANNER)
+
+    assert at(planner, DESK, "//*[@data-findings-count]") == [str(len(at(planner, FINDINGS, "//*[@data-cause]")))]
