@@ -85,7 +85,7 @@ def damaged_file(chance: random.Random) -> bytes:
         return damaged(content, chance)
     written = io.BytesIO()
     with ZipFile(io.BytesIO(content)) as old, ZipFile(written, "w", ZIP_DEFLATED) as new:
-        names = [name for name in old.namelist() if not name.endswith("png")]
+        names = [name for name in old.namelist() if not name.endswith(("png", "odttf"))]
         unlucky = chance.choice((chance.choice(names), "word/document.xml", "word/document.xml"))
         for name in old.namelist():
             part = old.read(name)

@@ -9,9 +9,9 @@ from typing import Final
 
 from workflows.plans.content.objects.rows import from_file
 from workflows.plans.documents.form_pages import brief_of, by_issue, summary_of
+from workflows.plans.documents.plan_book.book_digits import book_in_digits
 from workflows.plans.documents.plan_book.checks import warnings_of
 from workflows.plans.documents.plan_book.contents import book_of, with_annex
-from workflows.plans.documents.plan_book.digits import book_in_digits
 from workflows.plans.documents.plan_book.word import as_word_book
 from workflows.plans.documents.rendering.excel import as_excel
 from workflows.plans.documents.rendering.filled_forms import DRAFT, Forms, Imprint, Sheet

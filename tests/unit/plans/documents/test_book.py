@@ -49,9 +49,10 @@ FILE = as_file(plan(
     chapter={"name": "ข้อมูล"},
 ))  # fmt: skip
 CONTENTS = [
-    "บทที่ ๑ ข้อมูล", f"๑.๑ {ODD}", "บทที่ ๒ ประเด็นการพัฒนา", "๒.๑ เป้าหมายการพัฒนาจังหวัด", "เป้าหมายการพัฒนาจังหวัด ๒๐ ปี",
+    "บทที่ ๑ ข้อมูล", f"๑.๑ {Style().number(ODD)}", "บทที่ ๒ ประเด็นการพัฒนา", "๒.๑ เป้าหมายการพัฒนาจังหวัด", "เป้าหมายการพัฒนาจังหวัด ๒๐ ปี",
     "๒.๒ ประเด็นและแนวทางการพัฒนา", "ประเด็นการพัฒนาที่ ๑ ยกระดับเกษตรปลอดภัย", "บทที่ ๓ ตัวชี้วัดข้อมูลเพื่อการพัฒนา",
-    "บทที่ ๔ สรุปปัญหาและความต้องการ", "บทที่ ๕ ชุดโครงการสำคัญ", "ภาคผนวก ก แบบ จ.๑ สรุปแผนงานและโครงการสำคัญ",
+    "บทที่ ๔ สรุปปัญหาและความต้องการ", "บทที่ ๕ ชุดโครงการสำคัญ",
+    "บทที่ ๖ ความสอดคล้องกับแผนระดับชาติและระดับภาค", "ภาคผนวก ก แบบ จ.๑ สรุปแผนงานและโครงการสำคัญ",
     "ภาคผนวก ข แบบ จ.๑-๑ โครงการแบบย่อ",
 ]  # fmt: skip
 
@@ -61,21 +62,23 @@ def test_the_objects_of_a_plan_stand_in_the_chapters_that_are_named_for_them_or_
 
     text, figure = said(book.passages), "๑,๒๗๑,๒๓๔,๕๖๗"
     assert (said(book.headings), book.cover) == (CONTENTS, ["จังหวัดลำปาง", "ฉบับที่ ๒", "รหัสตรวจสอบ ab12"])
-    assert text[2:4] == [f"๑.๑ {ODD}", "(ยังไม่มีเนื้อหา)"]
+    assert text[2:4] == [f"๑.๑ {Style().number(ODD)}", "(ยังไม่มีเนื้อหา)"]
     issue, data = text.index(CONTENTS[6]), text.index(CONTENTS[7])
     assert text[issue + 1 : issue + 4] == [
         "แนวทางการพัฒนา",
         "๑.ส่งเสริมการผลิตข้าวอินทรีย์ครบวงจร",
         f"ตารางสรุปที่ ๑ ตัวชี้วัดและค่าเป้าหมาย: {CONTENTS[6]}",
     ]
-    assert text[issue + 4][1:] == [["๒๕๗๑", "๒๕๗๒"], ["ผลผลิตข้าวอินทรีย์เพิ่มขึ้นร้อยละ 6", "ร้อยละ", "๐", "๒.๕", "๖"]]
+    assert text[issue + 4][1:] == [["๒๕๗๑", "๒๕๗๒"], ["ผลผลิตข้าวอินทรีย์เพิ่มขึ้นร้อยละ ๖", "ร้อยละ", "๐", "๒.๕", "๖"]]
     assert [one[1:] for one in (text[data + 2], text[data + 4])] == [
         [["๒๕๖๕", "๒๕๖๖", "๒๕๖๗"], ["รายได้", "บาท", *[figure] * 3]],
         [["๒๕๖๘", "๒๕๖๙"], ["รายได้", "บาท", figure, figure]],
     ], "long figures take fewer years at once"
     assert text[data + 7][1] == ["๑", "ราคาข้าวตกต่ำ", "-", "๑", "-"]
-    assert (text[-2][1], text[-1]) == (["ชุดที่ ๑ ชุดโครงการข้าว", "๑,๐๐๐,๐๐๐.๕๐"], "ชุดใหม่ (ยังไม่มีเนื้อหา)")
-    assert [one.sheets for one in book.appendices] == [book.forms.summary, book.forms.briefs]
+    assert (text[-5][1], text[-4]) == (["ชุดที่ ๑ ชุดโครงการข้าว", "๑,๐๐๐,๐๐๐.๕๐"], "ชุดใหม่ (ยังไม่มีเนื้อหา)")
+    assert [[sheet.title for sheet in appendix.sheets] for appendix in book.appendices] == [
+        [sheet.title for sheet in sheets] for sheets in (book.forms.summary, book.forms.briefs)
+    ]
 
 
 def test_namesakes_have_their_area_data_no_empty_targets_and_an_issue_its_projects() -> None:
@@ -105,9 +108,9 @@ def test_lists_count_and_pasted_lines_are_tables_that_fit_the_page() -> None:
 
     made = passages_of(blocks("#หัว", "+ก", "+ข", "-ค", "+ง", "จ | ฉ", " ", "ตารางที่ 1", *wide), Style())
 
-    assert said(made[:7]) == ["หัว", "1.ก", "2.ข", "•ค", "1.ง", "จ | ฉ", "ตารางที่ 1"]
+    assert said(made[:7]) == ["หัว", "๑.ก", "๒.ข", "•ค", "๑.ง", "จ | ฉ", "ตารางที่ ๑"]
     assert [one.stays for one in made if isinstance(one, Paragraph)][-2:] == [False, True]
-    assert [one[1] for one in said(made[7:])] == [["เถิน", *["1,234,567"] * 12]]
+    assert [one[1] for one in said(made[7:])] == [["เถิน", *["๑,๒๓๔,๕๖๗"] * 12]]
     assert made[7].landscape == "automatic"
 
 
@@ -119,19 +122,21 @@ def test_both_files_have_the_same_contents_and_what_people_typed_stays_text() ->
     files = printed_book(FILE, SEALED, Style(source=shipped_source() + asks), heard.append)
 
     with zipfile.ZipFile(io.BytesIO(files[BookFormat.DOCX])) as file:
-        parts = {name: etree.fromstring(file.read(name)) for name in file.namelist() if not name.endswith("png")}
+        parts = {
+            name: etree.fromstring(file.read(name)) for name in file.namelist() if not name.endswith(("png", "odttf"))
+        }
     word = parts["word/document.xml"]
     listed = [[one.text for one in link.iter("{*}t")] for link in word.iter("{*}hyperlink")]
     assert listed[: len(CONTENTS)] == [
         [title, Style().number(page)]
-        for title, page in zip(CONTENTS, (4, 4, 5, 6, 6, 6, 6, 7, 8, 9, 10, 13), strict=True)
+        for title, page in zip(CONTENTS, (4, 4, 5, 6, 6, 6, 6, 7, 8, 9, 10, 11, 14), strict=True)
     ]
     marks = {[*one.attrib.values()][1]: "".join(one.getparent().itertext()) for one in word.iter("{*}bookmarkStart")}
     field, *references = (one.text.split() for one in word.iter("{*}instrText"))
     assert (field[0], [marks[one[1]] for one in references[: len(CONTENTS)]]) == ("TOC", CONTENTS)
     styles = {[*one.attrib.values()][-1] for one in parts["word/styles.xml"].iter("{*}style")}
     assert {value for one in word.iter("{*}pStyle") for value in one.attrib.values()} <= styles
-    assert ([*word.itertext()].count(ODD), heard) == (2, [1, 2])
+    assert ([*word.itertext()].count(Style().number(ODD)), heard) == (2, [1, 2])
     assert len(re.findall(rb"/Type\s*/Page\b", files[BookFormat.PDF])) >= 13
 
 
@@ -151,7 +156,12 @@ def test_a_layout_says_what_the_book_holds_and_may_name_every_field_that_is_offe
         fields_by_section(),
         NEXT_YEAR + "[เล่มแผน]\nสารบัญ = ในเล่ม\nบท = ส่วนที่ {ลำดับ}\nส่วน = ปัญหาในเล่ม | ก | ข้อมูล",
     )
-    assert said(laid_out(FILE, DRAFT, Style(layout=layout)).headings) == ["ส่วนที่ ๑", f"๑.๑ {ODD}", "๑.๒ ก", "ส่วนที่ ๒"]
+    assert said(laid_out(FILE, DRAFT, Style(layout=layout)).headings) == [
+        "ส่วนที่ ๑",
+        f"๑.๑ {Style().number(ODD)}",
+        "๑.๒ ก",
+        "ส่วนที่ ๒",
+    ]
     with pytest.raises(NotPrinted, match="line 20 of its layout"):
         layout_of(f"{layout}\nภาคผนวก = รูปภาพ | ก")
 
@@ -159,4 +169,4 @@ def test_a_layout_says_what_the_book_holds_and_may_name_every_field_that_is_offe
     for part in (name for name in known if "ในเล่ม" in name):
         every = " ".join(f"{{{one}}}" for one in known[part] if one != "ปี")
         layout += f"{part}\n{'คอลัมน์ = {ปี} | 9' if 'ปี' in known[part] else 'บรรทัด = ก'} | {every}\n"
-    assert "๑ ราคาข้าวตกต่ำ  ๑  ยกระดับเกษตรปลอดภัย" in str(said(laid_out(FILE, DRAFT, Style(layout=layout)).passages))
+    assert "๑ ราคาข้าวตกต่ำ  ๑  ๑. ยกระดับเกษตรปลอดภัย" in str(said(laid_out(FILE, DRAFT, Style(layout=layout)).passages))

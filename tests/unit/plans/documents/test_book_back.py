@@ -73,7 +73,7 @@ def test_as_it_was_printed_it_changes_nothing_and_gives_an_empty_plan_its_chapte
         *(one.title for one in LAID_OUT.appendices),
     ]  # fmt: skip
     assert list(texts(anew)) == ["1 ข้อมูล", "1.1 ว่าง", "1.1.1 ชั้นสาม", "2 ประเด็นการพัฒนา"]
-    assert texts(anew)["1 ข้อมูล"][6:] == [TEXT[6], "\n".join(WIDE), "ที่มา", "ก | ข\nงาว | "]
+    assert texts(anew)["1 ข้อมูล"][6:] == ["๑. พิมพ์เลขเอง", Style().number("\n".join(WIDE)), "ที่มา", "ก | ข\nงาว | "]
     assert [(one.kind, one.runs) for one in anew.chapters[0].text.blocks[:7]] == [
         (one.kind, one.runs) for one in blocks(*TEXT[:7])
     ]
@@ -138,16 +138,16 @@ def with_cell(item: Item[Section], old: str, new: str) -> Item[Section]:
 def test_tables_images_lists_and_live_blocks_come_back_unchanged() -> None:
     assert printed(FROZEN, "น้ำ") == printed(RICH, "น้ำ")
     assert rich_back() == RICH
-    assert rich_back((">7,500,000<", ">1<")) == RICH, "live data cannot be edited in Word"
+    assert rich_back((">๗,๕๐๐,๐๐๐<", ">1<")) == RICH, "live data cannot be edited in Word"
 
 
 def test_a_cell_edited_in_word_merges_with_one_edited_in_the_plan() -> None:
-    since, edit = with_cell(RICH, "800,000", "1"), (">990,000<", ">2<")
+    since, edit = with_cell(RICH, "800,000", "1"), (">๙๙๐,๐๐๐<", ">2<")
     merged = rich_back(edit, into=since)
 
     assert merged == with_cell(since, "990,000", "2")
     assert rich_back(edit, into=merged) == merged
-    both = [text_of(one) for one in rich_back((">800,000<", ">2<"), into=since).body.blocks if one.table]
+    both = [text_of(one) for one in rich_back((">๘๐๐,๐๐๐<", ">2<"), into=since).body.blocks if one.table]
     assert ("| 1 |" in both[0], "| 2 |" in both[1]) == (True, True)
 
 

@@ -76,7 +76,7 @@ def test_a_brief_has_eleven_rows_in_the_digits_and_money_of_its_version() -> Non
     for first, number in ((2023, 13), (2028, 14)):
         of_years = as_file(plan(frame=replace(FRAME, first_year=first, last_year=first + 4)))
         assert f"ฉบับที่ {number}" in str(texts(filled(of_years, DRAFT, style).summary[1].tables[1].head))
-    assert brief.lines[0] == ("ประเด็นการพัฒนากลุ่มจังหวัด", "ยกระดับเกษตรปลอดภัย")
+    assert brief.lines[0] == ("ประเด็นการพัฒนากลุ่มจังหวัด", "1. ยกระดับเกษตรปลอดภัย")
     assert rows["9. งบประมาณ"] == "1.0000 ล้านบาท\nแหล่งงบประมาณ: งบจังหวัด\nพ.ศ. 2571: 1.0000 ล้านบาท"
     assert (rows["5. พื้นที่เป้าหมาย"], rows["8. ระยะเวลาในการดำเนินโครงการ"]) == (
         "อำเภอแจ้ห่ม จังหวัดลำปาง\nจังหวัดที่ได้รับประโยชน์: จ.ลำปาง",
@@ -125,7 +125,9 @@ def test_texts_are_data_in_every_file_and_only_a_draft_is_marked(imprint: Imprin
     pages = [len(re.findall(rb"/Type ?/Page\b", made[form])) for form in (Format.PDF, Format.SUMMARY)]
     assert pages == [5, 3], "จ.1 alone lacks the two briefs"
     with zipfile.ZipFile(io.BytesIO(made[Format.DOCX])) as word:
-        parts = {name: etree.fromstring(word.read(name)) for name in word.namelist() if not name.endswith(".png")}
+        parts = {
+            name: etree.fromstring(word.read(name)) for name in word.namelist() if not name.endswith((".png", ".odttf"))
+        }
         pictures = [word.read(name) for name in word.namelist() if name.endswith(".png")]
     assert pictures == ([pdf.qr_code(SEALED.address)] if imprint is SEALED else [])
     assert parts["word/footer.xml"].xpath("//*[local-name()='ind']/@*") == ["1100"] * len(pictures), "no text in the QR"

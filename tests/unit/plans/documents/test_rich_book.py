@@ -58,7 +58,9 @@ def table(rows, block_id="t", **more) -> Block:
 def parts_of(docx: bytes) -> dict:
     with zipfile.ZipFile(io.BytesIO(docx)) as file:
         return {
-            name.removeprefix("word/"): file.read(name) if name.endswith("png") else etree.fromstring(file.read(name))
+            name.removeprefix("word/"): file.read(name)
+            if name.endswith(("png", "odttf"))
+            else etree.fromstring(file.read(name))
             for name in file.namelist()
         }
 
@@ -89,7 +91,7 @@ def test_the_word_file_has_real_tables_footnotes_links_and_pictures(files) -> No
     budget = find(body, "//w:tbl")[0]
 
     assert (len(find(budget, ".//w:gridCol")), len(find(budget, ".//w:tblHeader"))) == (9, 2)
-    assert find(budget, ".//w:tc[.//w:t='5,000,000']//w:gridSpan/@w:val") == ["2"]
+    assert find(budget, ".//w:tc[.//w:t='๕,๐๐๐,๐๐๐']//w:gridSpan/@w:val") == ["2"]
     assert find(budget, "following::w:pgSz[1]/@w:orient") == ["landscape"]
     assert find(body, "//w:footnoteReference/@w:id") == ["1", "2"]
     assert [*parts["footnotes.xml"].itertext()] == [" ข้อมูล ณ สิ้นปีงบประมาณ", " ร่วมกับท้องถิ่น"]
@@ -111,6 +113,7 @@ def test_tables_and_figures_are_listed_with_their_pages(files) -> None:
         ["ตารางที่ ๒ งบประมาณตามประเด็น", "๖"],
         ["ตารางสรุปที่ ๑ สรุปปัญหาและความต้องการ", "๗"],
         ["ตารางสรุปที่ ๓ ชุดโครงการสำคัญ", "๑๐"],
+        ["ตารางสรุปที่ ๔ ความสอดคล้องกับแผนระดับชาติและระดับภาค", "๑๑"],
         ["ภาพที่ ๑ แผนที่จังหวัด", "๔"],
         ["ภาพที่ ๒ ประชากร", "๖"],
     ]
@@ -127,7 +130,10 @@ def test_all_word_files_have_current_settings_and_follow_the_schema_order(files)
 
 
 def test_word_counts_lists_to_the_labels_of_the_editor() -> None:
-    chance, formats = random.Random(1), {"decimal": NumberFormat.DECIMAL, "thaiLetters": NumberFormat.THAI_LETTERS}
+    chance, formats = (
+        random.Random(1),
+        {"thaiNumbers": NumberFormat.THAI_DIGITS, "thaiLetters": NumberFormat.THAI_LETTERS},
+    )
     blocks = [
         numbered(
             "ข้อ", f"n{at}", level=chance.randrange(3), start=chance.choice([None] * 8 + [5]),
@@ -178,7 +184,7 @@ def test_unusual_tables_print_and_a_tall_row_continues_on_the_next_pages() -> No
     pdf = printed_book(file_with(*blocks), SEALED, Style())[BookFormat.PDF]
 
     tall, after = map(
-        int, re.findall(rb"contents[ \d]* (\d+) (\d+)(?: \d+){3}<", pdf)[-1]
+        int, re.findall(rb"contents[ \d]* (\d+) (\d+)(?: \d+){4}<", pdf)[-1]
     )  # before the generated tables
     assert after - tall >= 2
 
@@ -198,8 +204,8 @@ def test_large_totals_widen_their_columns_and_keep_their_size() -> None:
         ("ประเด็นการพัฒนาที่ 3 : เกษตร", "เกษตร"),
         ("ประเด็นที่ ๒ เกษตร", "เกษตร"),
         ("1. เกษตร", "เกษตร"),
-        ("4.0 เกษตร", "4.0 เกษตร"),
-        ("ยุทธศาสตร์ 20 ปี", "ยุทธศาสตร์ 20 ปี"),
+        ("4.0 เกษตร", "๔.๐ เกษตร"),
+        ("ยุทธศาสตร์ 20 ปี", "ยุทธศาสตร์ ๒๐ ปี"),
     ],
 )
 def test_typed_numbers_are_not_printed_beside_the_automatic_ones(typed: str, kept: str) -> None:
@@ -256,7 +262,7 @@ def test_tiny_tables_and_outdated_mentions_are_warnings() -> None:
 
     assert [(one.trouble, one.said) for one in warnings_of(laid_out(file, SEALED, Style()))] == [
         (Trouble.SMALL_TABLE, "ตารางที่ ๒ กว้าง"),
-        (Trouble.MENTION, "บทที่ ๑ ข้อมูล: ตารางที่ ๑; บทที่ ๑ ข้อมูล: ภาพที่ 4"),
+        (Trouble.MENTION, "บทที่ ๑ ข้อมูล: ตารางที่ ๑; บทที่ ๑ ข้อมูล: ภาพที่ ๔"),
     ]
 
 

@@ -180,7 +180,7 @@ def test_the_book_comes_back_edited_after_the_plan_has_gone_on(
     run("content", "export", PLAN, "--format", "book-docx", str(file))
     for soil in ("ดินร่วน", "ดินทราย"):
         typed(planner, uid, {"lines": f"ฝนดี\n{soil}\nอำเภอ | ไร่\nงาว | 11"})
-    edits = ((">ฝนดี<", ">ฝนแล้ง<"), (">11<", ">12<"), (" ข้อมูล<", " สภาพ<"))
+    edits = ((">ฝนดี<", ">ฝนแล้ง<"), (">๑๑<", ">๑๒<"), (" ข้อมูล<", " สภาพ<"))
 
     address = upload(planner, file=rewritten(file.read_bytes(), *((a.encode(), b.encode()) for a, b in edits))).location
 

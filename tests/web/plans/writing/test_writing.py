@@ -37,7 +37,7 @@ def test_a_plan_begins_with_chapters_that_are_looked_at_ordered_and_removed(draf
     assert "ยังไม่ได้ตรวจดู 8 ส่วน" in planner.get(DESK).text
 
     following = planner.post(f"{DESK}/seen", form_in(planner.get(f"{DESK}/{first.uid}"), "/seen")).location
-    assert "<h1>สภาพทั่วไปของจังหวัด</h1>" in planner.get(following).text
+    assert ">สภาพทั่วไปของจังหวัด</h1>" in planner.get(following).text
     assert "ยังไม่ได้ตรวจดู 7 ส่วน" in planner.get(DESK).text
     new = form_in(planner.get(DESK), "/add") | {"name": "ภาคผนวก"}
     assert planner.post(f"{DESK}/add", new).location == planner.post(f"{DESK}/add", new).location

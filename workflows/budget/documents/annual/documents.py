@@ -19,7 +19,7 @@ from workflows.plans.content.objects.rows import from_file
 from workflows.plans.documents.annual_editions import AnnualPaper
 from workflows.plans.documents.form_pages import brief_of
 from workflows.plans.documents.forms import footer_of
-from workflows.plans.documents.plan_book.digits import book_in_digits
+from workflows.plans.documents.plan_book.book_digits import book_in_digits
 from workflows.plans.documents.plan_book.word import as_word_book
 from workflows.plans.documents.rendering.fields import Subject
 from workflows.plans.documents.rendering.filled_forms import NOTHING, Cell, Forms, Imprint, Sheet
