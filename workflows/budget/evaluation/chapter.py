@@ -24,6 +24,7 @@ from workflows.core.fiscal_years import buddhist_year
 from workflows.core.money import format_baht
 from workflows.core.numbers import format_trimmed
 from workflows.plans.content.new_plan.previous_results import Line
+from workflows.plans.content.objects.issue_numbers import without_number
 from workflows.plans.content.objects.values import BlockKind
 from workflows.plans.models import Document
 
@@ -114,7 +115,8 @@ def _money(snapshot: Snapshot) -> tuple[Breakdown, dict[int, Breakdown]]:
 def _judgements(notes: Iterable[Note], issue_name: str) -> Iterator[str]:
     for one in notes:
         year = one.evaluation.first_year
-        about = "" if one.about == OVERALL or one.about_name in ("", issue_name) else f" ({one.about_name})"
+        is_named_above = without_number(one.about_name) in ("", without_number(issue_name))
+        about = "" if one.about == OVERALL or is_named_above else f" ({one.about_name})"
         origin = f"ผลการประเมินปีงบประมาณ พ.ศ. {year}{about}: " if year == one.evaluation.last_year else ""
         yield from (origin + one.text).splitlines()
 

@@ -41,6 +41,7 @@ from workflows.budget.monitoring.reports.states import Milestone
 from workflows.budget.monitoring.reports.status import REPORT_ORDER, Status, in_force, statuses_of
 from workflows.budget.monitoring.visits.checks import checks_of
 from workflows.core.fiscal_years import fiscal_year
+from workflows.plans.content.objects.issue_numbers import without_number
 from workflows.plans.content.objects.name_matching import key_of
 
 _RESULTS: Final = {
@@ -83,9 +84,9 @@ def figures_of(session: Session, scope: Scope, today: dt.date, *, latest: bool =
         if one.text and not one.is_lesson and one.evaluation is evaluation
     }
     # A judgement stays visible when its issue gets another key or disappears, as after a plan is registered.
-    unjudged = {one.name: one for one in figures.issues if one.key not in judged}
+    unjudged = {without_number(one.name): one for one in figures.issues if one.key not in judged}
     for key in sorted(judged.keys() - {OVERALL, *(one.key for one in figures.issues)}):
-        if namesake := unjudged.pop(judged[key], None):
+        if namesake := unjudged.pop(without_number(judged[key]), None):
             namesake.key = key
         else:
             figures.issues.append(IssueResult(key, judged[key]))
@@ -94,11 +95,12 @@ def figures_of(session: Session, scope: Scope, today: dt.date, *, latest: bool =
 
 def judgements_by_issue(notes: Iterable[Note], figures: Figures) -> dict[str, list[Note]]:
     """Group judgements by issue. One whose issue has neither a known key nor a known name goes under `OVERALL`."""
-    keys, by_name = {OVERALL, *(one.key for one in figures.issues)}, {one.name: one.key for one in figures.issues}
+    keys = {OVERALL, *(issue.key for issue in figures.issues)}
+    by_name = {without_number(issue.name): issue.key for issue in figures.issues}
     found: dict[str, list[Note]] = {key: [] for key in keys}
     for one in sorted(notes, key=lambda one: (one.evaluation.first_year, -one.evaluation.last_year)):
         if one.text and not one.is_lesson:
-            found[one.about if one.about in keys else by_name.get(one.about_name, OVERALL)].append(one)
+            found[one.about if one.about in keys else by_name.get(without_number(one.about_name), OVERALL)].append(one)
     return found
 
 

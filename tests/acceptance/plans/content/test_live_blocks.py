@@ -167,7 +167,7 @@ def test_money_follows_the_projects_and_counts_each_amount_once(plan):
         plan.do(commands.add, Activity(money=money), parent=plan.do(commands.add, project).item.uid)
     blocks = {one.id: one for one in plan.blocks()}
     assert {rows_of(one)[-1][-1] for one in blocks.values() if one.table} == {"3,000,000.50"}
-    assert [row[:2] for row in rows_of(blocks["money_by_issue-table"])[:2]] == [["น้ำ", "1"], ["น้ำ + ป่า", "1"]]
+    assert [row[:2] for row in rows_of(blocks["money_by_issue-table"])[:2]] == [["1. น้ำ", "1"], ["1. น้ำ + 2. ป่า", "1"]]
     assert [one.code for one in from_json(blocks["money_by_district-map"].chart).areas if one.value] == ["5201"]
     assert "ไม่รวม 2,000,000 บาท" in blocks["money_by_district-map"].source
     plan.write(live("projects", issue=issues[1]))

@@ -75,7 +75,7 @@ def test_as_it_was_printed_it_changes_nothing_and_gives_an_empty_plan_its_chapte
     assert list(texts(anew)) == ["1 ข้อมูล", "1.1 ว่าง", "1.1.1 ชั้นสาม", "2 ประเด็นการพัฒนา"]
     assert texts(anew)["1 ข้อมูล"][6:] == ["๑. พิมพ์เลขเอง", Style().number("\n".join(WIDE)), "ที่มา", "ก | ข\nงาว | "]
     assert [(one.kind, one.runs) for one in anew.chapters[0].text.blocks[:7]] == [
-        (one.kind, one.runs) for one in blocks(*TEXT[:7])
+        (one.kind, one.runs) for one in blocks(*TEXT[:6], "๑. พิมพ์เลขเอง")
     ]
 
 

@@ -41,7 +41,7 @@ ORDER = {  # from ECMA-376, reduced to the elements in use
     "rPr": "rStyle rFonts b bCs i iCs color sz szCs u vertAlign cs lang",
     "tblPr": "tblW tblBorders tblLayout tblCellMar",
     "tcPr": "tcW gridSpan vMerge shd vAlign",
-    "settings": "footnotePr compat",
+    "settings": "embedTrueTypeFonts footnotePr compat",
     "lvl": "start numFmt lvlText lvlJc pPr",
 }
 

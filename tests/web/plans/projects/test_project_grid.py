@@ -220,7 +220,7 @@ def test_issues_named_by_projects_are_added_in_the_order_of_their_numbers(drafti
     assert said(drafting.browser(PLANNER).get(PROJECTS), "//*[@data-no-issues]/a")
     with drafting.engine.unit_of_work() as uow:
         match(uow, content.frame.plan, {one.key: NEW for one in as_named(content)})
-    assert [one.body.name for one in plan(drafting).every(Issue)] == names
+    assert [one.body.name for one in plan(drafting).every(Issue)] == ["สุขภาพ", "เกษตร", "ป่าไม้", "อุตสาหกรรม 4.0"]
 
 
 def test_an_implausible_amount_is_saved_once_it_is_confirmed(drafting, planner):

@@ -62,7 +62,7 @@ def test_an_office_adds_and_changes_its_own_projects_and_nothing_else(drafting: 
     assert ["ลับ" in said(office.get(one), "//main")[0] for one in (PROJECTS, f"{PROJECTS}/p")] == [False, False]
     assert said(office.get(f"{PROJECTS}/p"), "//select[@name='indicator/0']/option")[1:] == [
         "รายได้: → 5,600 บาท",
-        "แหล่งน้ำ (น้ำ)",
+        "แหล่งน้ำ (1. น้ำ)",
     ]
 
     window = Window(office)
