@@ -15,7 +15,7 @@ from workflows.organization.geography import provinces_around
 from workflows.plans.content.objects.kinds import Activity, Project
 from workflows.plans.content.objects.name_matching import key_of
 from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Likeness, Place
+from workflows.plans.content.objects.values import Likeness, Part, Place
 from workflows.plans.content.project_reader.duplicates import STRETCH, Identity, identity_of, repeats, works_of
 
 _NEAR: Final = 0.01  # degrees, about a kilometre
@@ -61,7 +61,8 @@ def pairs_in(content: Content, among: Collection[str] | None = None) -> Iterator
             ]
             closest = min(found, key=lambda one: one.likely is not Likeness.SERIES, default=None)
             first = namesakes.setdefault(names[project.uid], project)
-            if closest is None and first is not project:  # the very same name, however far away
+            is_apart = identities[project.uid].is_at_other_institution(identities[first.uid])
+            if closest is None and first is not project and not is_apart:  # the very same name, however far away
                 closest = Pair(project, first, Likeness.SERIES)
             if closest is not None and (project.parent is None or project.parent != closest.first.parent):
                 yield closest  # what one set gathers is no fragment any more
@@ -93,7 +94,12 @@ def _repeated(content: Content, identities: Mapping[str, Identity]) -> Iterator[
 def _identity(content: Content, project: Item[Project]) -> Identity:
     places = project.body.places
     area = next((one.area for one in places), None)
-    return identity_of(project.body.name, " ".join(one.text for one in places), area, areas_of(content.frame.unit))
+    bodies = (part.body for part in content.within(project.uid))
+    parties = (party for body in bodies if isinstance(body, Project | Activity) for party in body.parties)
+    office = next((party.name for party in parties if party.part is Part.LEADS), "")
+    return identity_of(
+        project.body.name, " ".join(one.text for one in places), area, areas_of(content.frame.unit), office
+    )
 
 
 @lru_cache(maxsize=4)
