@@ -6,29 +6,24 @@ from collections import Counter, defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from flask import flash, make_response, redirect, render_template, request, url_for
+from flask import flash, redirect, request, url_for
 from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
-from web.core.composition import reading, transact
-from web.core.error_pages.field_errors import own_words
+from web.core.composition import reading
 from web.core.permissions.route_guards import signed_in
 from web.core.task_forms.values import clean_text
-from web.core.text.typed_text import whole
+from web.plans.checks.alignment_form import AlignmentForm
 from web.plans.checks.blueprint import blueprint
 from web.plans.editions.object_descriptions import name_of
 from web.plans.working_copy import plan_to_write, workspace
-from workflows.plans.content.checks import finding_responses
-from workflows.plans.content.checks.alignment import judgements_for, trees_of
-from workflows.plans.content.commands import StaleRevision, version_of
+from workflows.plans.content.checks.alignment import suggested_nodes, trees_of
+from workflows.plans.content.objects.issue_numbers import label_of
 from workflows.plans.content.objects.kinds import Body, Guideline, Indicator, Issue, Need, Project, ProjectSet
 from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Alignment
 from workflows.plans.content.projects.project_issues import issue_ids_of
-from workflows.plans.errors import ReasonRequired
 from workflows.plans.references.trees import MOST_FOUND, choices
 
-LONGEST_REASON = 1_000
 _LONGEST_SEARCH = 200
 
 
@@ -43,12 +38,12 @@ class Chain:
 
 @blueprint.get("/plans/<cycle>/<unit>/findings/above")
 @signed_in
-def above(cycle: str, unit: str) -> str:
+def above(cycle: str, unit: str) -> tuple[str, int]:
     """Show the chains; with `uid` that of one object, and the nodes that can be chosen for it."""
     return _page(cycle, unit)
 
 
-def _page(cycle: str, unit: str, *, problem: str = "", reason: str = "") -> str:
+def _page(cycle: str, unit: str, refused: AlignmentForm | None = None) -> tuple[str, int]:
     words = clean_text(request.args.get("q", ""))[:_LONGEST_SEARCH]
     with reading() as read:
         space = workspace(read, cycle, unit)
@@ -62,39 +57,37 @@ def _page(cycle: str, unit: str, *, problem: str = "", reason: str = "") -> str:
                     served[its.tree, its.node].append(name_of(item))
         versions = sorted(trees.versions.values(), key=lambda its: its.code in trees.of_level(national=True))
         offered = [(version, choices(read.session, version, words)) for version in versions]
-        return render_template(
-            "findings/above.html", space=space, one=one, trees=trees, served=served, offered=offered, words=words,
+        form = refused or AlignmentForm(content, one.uid if one else "")
+        return form.render(
+            "findings/above.html",
+            space=space,
+            one=one,
+            trees=trees,
+            served=served,
+            offered=offered,
+            words=words,
             chains=_chains(content, [one] if one else [*content.every(Issue), *content.every(ProjectSet)]),
-            most=MOST_FOUND, judgements=judgements_for(content.frame), problem=problem, reason=reason,
-            seen=" ".join(map(version_of, one.body.alignments)) if one else "",
-        )  # fmt: skip
+            most=MOST_FOUND,
+            suggested=suggested_nodes(read.session, content, one, versions) if one and not words else [],
+        )
 
 
 @blueprint.post("/plans/<cycle>/<unit>/findings/above")
 @signed_in
-def align(cycle: str, unit: str) -> Response:
+def align(cycle: str, unit: str) -> Response | tuple[str, int]:
     """Link an object to some nodes, or take a link away."""
     with reading() as read:
-        plan = plan_to_write(read, cycle, unit).plan_key
-    uid, serves = request.args.get("uid", ""), "remove" not in request.form
-    reason = whole(clean_text(request.form.get("reason", "")), LONGEST_REASON)
-    named = (clean_text(one).partition(":") for one in request.form.getlist("node" if serves else "remove") or [""])
-    judgement = request.form.get("judgement", "")
-    wanted = [Alignment(tree=tree, node=node, reason=reason, judgement=judgement) for tree, _sign, node in named]
-    seen = request.form["seen"].split() if "seen" in request.form else None
-    try:
-        transact(lambda uow: finding_responses.align(uow, plan, uid, *wanted, serves=serves, seen=seen))
-    except StaleRevision as stale:
-        return make_response(_page(cycle, unit, problem=own_words(stale), reason=reason), 409)
-    except (finding_responses.NodeRefused, ReasonRequired) as refused:
-        return make_response(_page(cycle, unit, problem=own_words(refused), reason=reason), 422)
-    flash(_("The link is saved.") if serves else _("The link has been removed."), "done")
-    return redirect(url_for("findings.above", cycle=cycle, unit=unit, uid=uid), code=303)
+        plan_to_write(read, cycle, unit)
+        form = AlignmentForm(workspace(read, cycle, unit).content, request.args.get("uid", ""))
+    if not form.submit(form.save):
+        return _page(cycle, unit, form)
+    flash(_("The link has been removed.") if form.removes else _("The link is saved."), "done")
+    return redirect(url_for("findings.above", cycle=cycle, unit=unit, uid=form.uid), code=303)
 
 
 def _chains(content: Content, items: Sequence[Item[Body]]) -> list[Chain]:
     serving = Counter(uid for project in content.every(Project) for uid in issue_ids_of(content, project))
-    return [Chain(item, name_of(item), _links(content, item, serving)) for item in items]
+    return [Chain(item, label_of(content, item) or name_of(item), _links(content, item, serving)) for item in items]
 
 
 def _links(content: Content, issue: Item[Body], serving: Counter[str]) -> list[tuple[str, int]]:

@@ -88,7 +88,7 @@ def trees_for(
     return Trees(versions, nodes)
 
 
-def choices(session: Session, version: TreeVersion, words: str = "") -> Sequence[TreeNode]:
+def choices(session: Session, version: TreeVersion, words: str = "", *, limit: int = MOST_FOUND) -> Sequence[TreeNode]:
     """Return the first nodes that can be chosen and have all words in their code or name, and one more if there is."""
     sought = words.lower().split()[:8]
     if (its := shipped_trees().get(version.code)) is not None and its.version is version:
@@ -97,4 +97,4 @@ def choices(session: Session, version: TreeVersion, words: str = "") -> Sequence
     for word in sought:
         has = (func.lower(column).contains(word, autoescape=True) for column in (TreeNode.code, TreeNode.name))
         wanted = wanted.where(or_(*has))
-    return session.scalars(wanted.order_by(TreeNode.position).limit(MOST_FOUND + 1)).all()
+    return session.scalars(wanted.order_by(TreeNode.position).limit(limit + 1)).all()

@@ -376,9 +376,9 @@ def test_a_node_that_a_newer_tree_drops_stays_readable_and_is_a_finding(drafting
     assert found() == ["issue_not_regional"]
     judged = {"node": ["region:R1", "master:ประเด็นที่ 3"], "judgement": "สอดคล้องบางส่วน"}
     unreasoned = planner.post(above, judged)
-    assert (unreasoned.status_code, html.fromstring(unreasoned.text).xpath("//*[@checked]/@value")) == (
+    assert (unreasoned.status_code, sorted(html.fromstring(unreasoned.text).xpath("//*[@checked]/@value"))) == (
         422,
-        judged["node"],
+        sorted(judged["node"]),
     )
     assert planner.post(above, judged | {"judgement": "ดี", "reason": "ข้าว"}).status_code == 422
     planner.post(above, judged | {"reason": "ข้าว"})

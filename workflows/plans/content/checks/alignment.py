@@ -4,12 +4,18 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Iterable
+from typing import Final
 
 from sqlalchemy.orm import Session
 
 from workflows.plans.content.new_plan.dated_tables import rows_for
-from workflows.plans.content.objects.tree import Content, Frame
-from workflows.plans.references.trees import Trees, trees_for
+from workflows.plans.content.objects.kinds import Body, Issue, Project
+from workflows.plans.content.objects.tree import Content, Frame, Item
+from workflows.plans.references.models import TreeNode, TreeVersion
+from workflows.plans.references.suggestions import similar_nodes
+from workflows.plans.references.trees import Trees, choices, trees_for
+
+_MAX_COMPARED: Final = 1_000  # nodes of one tree
 
 
 def judgements_for(frame: Frame) -> list[str]:
@@ -23,3 +29,21 @@ def trees_of(
     """Return what holds in the fiscal year of a plan; for a sealed edition, what was known when it was sealed."""
     named = {(one.tree, one.node) for item in content.aligned for one in item.body.alignments}
     return trees_for(session, content.frame.unit, content.frame.fiscal_year, {*named, *also}, known_at=sealed_at)
+
+
+def suggested_nodes(
+    session: Session, content: Content, item: Item[Body], versions: Iterable[TreeVersion]
+) -> list[tuple[TreeVersion, TreeNode]]:
+    """Return the nodes that an object seems to serve and is not linked to yet. A person has to confirm them."""
+    body = item.body
+    descriptions = [body.objectives] if isinstance(body, Issue | Project) else []
+    if isinstance(body, Project):
+        descriptions += [body.output, body.outcome]
+    descriptions += [part.body.name for part in content.parts(item.uid, Body)]
+    linked = {(link.tree, link.node) for link in body.alignments}
+    return [
+        (version, node)
+        for version in versions
+        for node in similar_nodes(version, choices(session, version, limit=_MAX_COMPARED), body.name, descriptions)
+        if (version.code, node.code) not in linked
+    ]

@@ -85,6 +85,13 @@ def reopen(uow: UnitOfWork, plan_key: str, key: str, *, seen: str | None = None)
             copy.change(uid, replace(body, answers=tuple(one for one in body.answers if one != finding.answer)))
 
 
+def lock_alignments(uow: UnitOfWork, plan_key: str, uid: str) -> tuple[Alignment, ...]:
+    """Lock a plan, and return an object's present links to nodes."""
+    with writing(uow, plan_key) as copy:
+        item = copy.find(uid)
+        return item.body.alignments if item else ()
+
+
 def align(
     uow: UnitOfWork, plan_key: str, uid: str, *wanted: Alignment, serves: bool, seen: Collection[str] | None = None
 ) -> None:

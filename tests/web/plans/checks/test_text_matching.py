@@ -1,0 +1,42 @@
+"""What the wording of issues and projects suggests."""
+
+import pytest
+
+from tests.support.plans.writing import WRITERS, added, content_of
+from tests.web.plans.checks.test_findings import FINDINGS, at
+from tests.web.plans.writing.test_baselines import browser_of
+from workflows.plans.content.objects.kinds import Issue, Project
+from workflows.plans.content.objects.values import Party
+from workflows.plans.content.project_reader.duplicates import identity_of, repeats
+from workflows.plans.content.similarity.similar_pairs import areas_of, pairs_in
+
+
+def test_national_links_are_suggested_until_a_person_confirms_them(drafting):
+    planner = browser_of(drafting, WRITERS)
+    page = f"{FINDINGS}/above?uid={added(drafting, Issue(name='เศรษฐกิจสร้างสรรค์ (การท่องเที่ยว)'))}"
+    suggested = "//*[@data-suggested]//input[not(@checked)]/@value"
+
+    assert at(planner, page, suggested) == ["strategy:ด้านที่ 2", "master:ประเด็นที่ 5"]
+    planner.post(page, {"node": "master:ประเด็นที่ 5"})
+    assert at(planner, page, suggested) == ["strategy:ด้านที่ 2"]
+
+
+def test_only_the_same_college_counts_a_project_twice(drafting):
+    colleges = ("วิทยาลัยเทคนิคปัว", "วิทยาลัยเทคนิคน่าน", "วิทยาลัยเทคนิคน่าน")
+    uids = [added(drafting, Project(name="จัดการอาชีวะ", parties=(Party(name=name),))) for name in colleges]
+    assert [[pair.first.uid, pair.again.uid] for pair in pairs_in(content_of(drafting))] == [uids[1:]]
+
+
+@pytest.mark.parametrize(
+    ("first", "second", "is_repeat"),
+    [
+        (("ถนน", "อบต.ปอน"), ("ถนน", "เทศบาลตำบลงอบ"), False),
+        (("ถนน", "อบต.ปอน"), ("ถนน", "องค์การบริหารส่วนตำบลปอน"), True),
+        (("ถนน", "อบต.ปอน"), ("ถนน", "แขวงทางหลวงชนบท"), True),
+        (("อาหารกลางวัน", "โรงเรียนบ้านดอน"), ("อาหารกลางวัน", "โรงเรียนบ้านดอย"), False),
+        (("ก่อสร้างถนนบ้านนาคาพร้อมราง", ""), ("ก่อสร้างถนนบ้านนาฝาพร้อมราง", ""), False),
+    ],
+)
+def test_works_at_different_institutions_or_villages_are_not_repeats(first, second, is_repeat):
+    projects = [identity_of(name, "", None, areas_of("TH-55"), office) for name, office in (first, second)]
+    assert any(repeats(projects)) == is_repeat

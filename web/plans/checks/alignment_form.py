@@ -1,0 +1,66 @@
+"""The form that links a part of the plan to regional and national targets."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import Final
+
+from flask import request
+from flask_babel import lazy_gettext as _l
+from typing_extensions import override
+
+from engine import UnitOfWork
+from web.core.record_forms import Choice, EditForm, LongText, Parameter
+from web.core.task_forms.values import clean_text
+from workflows.plans.content.checks import finding_responses
+from workflows.plans.content.checks.alignment import judgements_for
+from workflows.plans.content.commands import version_of
+from workflows.plans.content.objects.tree import Content
+from workflows.plans.content.objects.values import Alignment
+
+LONGEST_REASON: Final = 1_000
+
+
+class AlignmentForm(EditForm[Sequence[Alignment]]):
+    """Adds or removes links. The template draws the checkboxes, because it groups them by tree."""
+
+    judgement = Choice[str](
+        _l("How well it supports them (a rating needs a reason)"), required=False, empty="", stored=False
+    )
+    reason = LongText(_l("Reason"), limit=LONGEST_REASON, required=False, stored=False)
+    seen = Parameter(str.split)  # the versions that an older client sends
+
+    def __init__(self, content: Content, uid: str) -> None:
+        super().__init__(content.items[uid].body.alignments if uid in content.items else ())
+        self._plan_key = content.frame.plan
+        self.uid = uid
+        self.removes = "remove" in request.form
+        self.ticked = request.form.getlist("remove" if self.removes else "node")
+        self.change("judgement", choices={level: level for level in judgements_for(content.frame)})
+
+    @override
+    def state_of(self, links: Sequence[Alignment], /) -> object:
+        return sorted(map(version_of, links))
+
+    @override
+    def lock(self, uow: UnitOfWork) -> Sequence[Alignment]:
+        return finding_responses.lock_alignments(uow, self._plan_key, self.uid)
+
+    @override
+    def prepare(self, uow: UnitOfWork) -> None:
+        """Compare versions only if saving would replace or remove a stored link."""
+        stored = {(link.tree, link.node): replace(link, name="") for link in self.lock(uow)}
+        affected = [link for link in self._links() if (link.tree, link.node) in stored]
+        if any(self.removes or stored[link.tree, link.node] != link for link in affected):
+            super().prepare(uow)
+
+    def save(self, uow: UnitOfWork) -> None:
+        """Run the command."""
+        finding_responses.align(uow, self._plan_key, self.uid, *self._links(), serves=not self.removes, seen=self.seen)
+
+    def _links(self) -> list[Alignment]:
+        codes = (clean_text(code).partition(":") for code in self.ticked or [""])
+        return [
+            Alignment(tree=tree, node=node, reason=self.reason, judgement=self.judgement) for tree, _, node in codes
+        ]

@@ -1,0 +1,63 @@
+"""Finds the nodes of a tree whose wording resembles a part of a plan."""
+
+from __future__ import annotations
+
+import csv
+import re
+from collections import Counter
+from collections.abc import Sequence
+from functools import cache
+from pathlib import Path
+from typing import Final
+
+from workflows.core.text_matching import Means
+from workflows.plans.references.models import TreeNode, TreeVersion
+from workflows.plans.references.shipped import shipped_trees
+
+MAX_SUGGESTIONS: Final = 3
+_MAX_DESCRIPTIONS: Final = 30
+_MAX_LEAD: Final = 3  # A node needs a third of the best node's votes.
+_SHORTEST_WORD: Final = 5  # Shorter runs of letters match by chance.
+_GENERAL_WORDS: Final = re.compile(
+    r"ประเด็น(?:การพัฒนา)?ที่|โครงการ|พัฒนา|ส่งเสริม|เสริม|สร้าง|ยกระดับ|ศักยภาพ|ประสิทธิภาพ|บริหาร|จัดการ|ระบบ|พื้นที่|ประชาชน"
+    r"|(?:ตำบล|อำเภอ|จังหวัด)\S*|การ|ความ|และ|อย่าง|เพื่อ|เป็น|ขนาด|เศรษฐกิจ|คุณภาพ|ชีวิต|ยั่งยืน|สามารถ|ประกอบ|สังคม|ให้|[\d().,]"
+)
+
+
+def similar_nodes(
+    version: TreeVersion, nodes: Sequence[TreeNode], name: str, descriptions: Sequence[str]
+) -> list[TreeNode]:
+    """Return the likeliest nodes first. The name counts as much as all descriptions together."""
+    shipped = shipped_trees().get(version.code)
+    keywords = _keywords() if shipped and shipped.version is version else {}
+    words = [keywords.get((version.code, node.code), "").split() for node in nodes]
+    titles = [_subject(f"{node.name} {node.kpi or ''}") for node in nodes]
+    matcher = Means({position: [title] for position, title in enumerate(titles)})
+
+    def matches(text: str) -> list[int]:
+        subject = _subject(text)
+        similar = [position for position in matcher.likeliest(subject) if _share_word(titles[position], subject)]
+        return similar + [position for position, own in enumerate(words) if any(word in text for word in own)]
+
+    texts = [text for text in descriptions if text.strip()][:_MAX_DESCRIPTIONS]
+    votes = Counter(dict.fromkeys(matches(name), len(texts) or 1))
+    for text in texts:
+        votes.update(sorted(set(matches(text))))
+    least = max(votes.values(), default=0) / _MAX_LEAD
+    return [nodes[position] for position, count in votes.most_common(MAX_SUGGESTIONS) if count >= least]
+
+
+def _share_word(title: str, text: str) -> bool:
+    runs = (word[at : at + _SHORTEST_WORD] for word in title.split() for at in range(len(word) - _SHORTEST_WORD + 1))
+    return any(run in text for run in runs)
+
+
+def _subject(text: str) -> str:
+    return _GENERAL_WORDS.sub(" ", text)
+
+
+@cache
+def _keywords() -> dict[tuple[str, str], str]:
+    """Return unofficial search words for the shipped nodes, whose titles rarely name their subjects."""
+    lines = Path(__file__).with_name("shipped_keywords.csv").read_text("utf-8").splitlines()
+    return {(row["tree"], row["code"]): row["keywords"] for row in csv.DictReader(lines)}
