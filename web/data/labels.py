@@ -8,6 +8,7 @@ from decimal import Decimal
 from functools import lru_cache
 from typing import Final
 
+from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
@@ -16,10 +17,11 @@ from web.core.text.formatting import long_date
 from web.core.text.periods import period_label as period_label  # noqa: PLC0414 (re-exported)
 from web.core.text.template_texts import language
 from workflows.core.numbers import format_trimmed
+from workflows.data.calculations.formulas import Formula, Result
 from workflows.data.models import Batch, Series
 from workflows.data.periods import PeriodKind
 from workflows.data.queries.series import dimensions_label as dimensions_label  # noqa: PLC0414 (re-exported)
-from workflows.data.states import Channel, Missing, Status
+from workflows.data.states import Aggregation, Channel, Missing, Status
 from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, full_name
 from workflows.organization.geography import CAPITAL, NATION
 
@@ -52,6 +54,22 @@ CHANNELS: Final[Mapping[str, object]] = {
     Channel.UNDO: _l("Import undone"),
     Channel.WITHDRAWAL: _l("Series withdrawn"),
 }
+AGGREGATIONS: Final[Mapping[str, LazyString]] = {
+    Aggregation.SUM: _l("Yearly sum"),
+    Aggregation.MEAN: _l("Yearly mean"),
+    Aggregation.LAST: _l("Year-end value"),
+}
+_STEPS: Final[Mapping[str, LazyString]] = {
+    **AGGREGATIONS,
+    Result.GROWTH: _l("Growth on the previous year"),
+    Result.PER_HEAD: _l("Per head"),
+    Result.PER_100_000: _l("Per 100,000 people"),
+}
+
+
+def formula_label(formula: Formula) -> str:
+    """Return the steps of a calculation."""
+    return " · ".join(str(_STEPS[step]) for step in (formula.aggregation, formula.result) if step in _STEPS)
 
 
 def status_label(status: str) -> str:

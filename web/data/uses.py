@@ -27,7 +27,7 @@ class MeasureUse:
     series_id: int | None
     targets: dict[int, Decimal]  # by fiscal year
     baseline: Decimal | None
-    baseline_year: int | None
+    baseline_period: str
 
 
 MEASURE_USES: Final = Hook[Callable[[Reading, Measure], list[MeasureUse]]]("measure uses")

@@ -43,8 +43,8 @@ class _Filled(NamedTuple):
 
 
 def is_expired(measure: Measure, today: dt.date) -> bool:
-    """Tell whether the next value is overdue by more than the grace period."""
-    return measure.expires_on is not None and measure.expires_on < today
+    """Tell whether the next value of a maintained measure is overdue by more than the grace period."""
+    return not measure.reference_only and measure.expires_on is not None and measure.expires_on < today
 
 
 def usual_gap(periods: Sequence[str], kind: str) -> int:

@@ -20,6 +20,7 @@ from workflows.data.measures import Description, checked, insert_measures, name_
 from workflows.data.models import Measure, MeasureName, Series
 from workflows.data.observations import Observation, Origin
 from workflows.data.periods import kind_of, require_fit
+from workflows.data.states import Channel
 from workflows.data.versions import chunks, storable, text_key
 
 _MAX_PLACE: Final = 300
@@ -86,7 +87,10 @@ class Matching:
     def create_missing(self, origin: Origin, *, actor: Actor, now: dt.datetime) -> None:
         """Store the new measures and series, and give every target its id."""
         owner = cache(partial(owner_for_source, self._session, self._catalogue))
-        described = [replace(one, owner=owner(source or origin.source)) for one, source in self.new_measures.values()]
+        described = [
+            replace(description, owner=owner(source or origin.source), reference_only=origin.channel == Channel.IMPORT)
+            for description, source in self.new_measures.values()
+        ]
         made = insert_measures(
             self._session, self._catalogue, described, actor=actor, now=now, invented=origin.invented
         )

@@ -17,7 +17,7 @@ from workflows.data.errors import DataChanged, InvalidField, MeasureExists
 from workflows.data.models import Measure, MeasureChange, MeasureName
 from workflows.data.periods import PeriodKind
 from workflows.data.permissions import access_of, readable_measure
-from workflows.data.states import Direction
+from workflows.data.states import Aggregation, Direction
 from workflows.data.versions import lock_catalogue, storable, text_key
 from workflows.organization.geography import provinces, provinces_around
 from workflows.organization.models import Unit
@@ -47,6 +47,8 @@ class Description:
     delay_days: int | None = None
     grace_days: int = 30
     discontinued: bool = False
+    reference_only: bool = False
+    aggregation: str = ""
 
 
 _FIELDS: Final = tuple(one.name for one in fields(Description))
@@ -141,6 +143,8 @@ def edit_measure(
     description = checked(description, measure.catalogue)
     if measure.latest_period is not None:  # from then on, the values decide it
         description = replace(description, period_kind=measure.period_kind)
+    if measure.reference_only and description.owner not in {measure.owner, measure.catalogue}:
+        description = replace(description, reference_only=False)  # Naming an office is a decision to maintain it.
     changed = {name: value for name, value in asdict(description).items() if value != getattr(measure, name)}
     if not changed:
         return measure
@@ -216,6 +220,8 @@ def checked(description: Description, catalogue: str) -> Description:
     for name, codes in (("direction", tuple(Direction)), ("period_kind", tuple(PeriodKind))):
         if getattr(clean, name) not in codes:
             raise InvalidField(f"{name} must be one of {', '.join(codes)}.", field=name)
+    if clean.aggregation not in {"", *Aggregation}:
+        raise InvalidField(f"aggregation must be empty or one of {', '.join(Aggregation)}.", field="aggregation")
     return clean
 
 

@@ -14,6 +14,7 @@ from sqlalchemy import (
     TypeDecorator,
     UniqueConstraint,
     exists,
+    false,
     text,
 )
 from sqlalchemy.orm import Mapped, mapped_column
@@ -68,6 +69,8 @@ class Measure(Base):
     delay_days: Mapped[int | None]  # from the end of a period to its publication; None uses the default
     grace_days: Mapped[int] = mapped_column(default=30)
     discontinued: Mapped[bool] = mapped_column(default=False)
+    reference_only: Mapped[bool] = mapped_column(default=False, server_default=false())  # Nobody owes new values.
+    aggregation: Mapped[Txt] = mapped_column(default="", server_default="")  # If empty, the name and unit decide.
     invented: Mapped[bool] = mapped_column(default=False)
     created_at: Mapped[Moment]
     updated_at: Mapped[Moment]  # of the description or any value

@@ -25,6 +25,7 @@ class PeriodKind(StrEnum):
     DAY = "day"
 
 
+YEARLY: Final = (PeriodKind.FISCAL_YEAR, PeriodKind.YEAR)
 _MONTHS: Final = {"year": 12, "fiscal_year": 12, "quarter": 3, "fiscal_quarter": 3, "month": 1}
 _PERIOD: Final = re.compile(r"(?:1[89]|2[01])\d\d(?:-(Q[1-4])|-(0[1-9]|1[0-2])(-\d\d)?)?", re.ASCII)
 

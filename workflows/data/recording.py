@@ -131,6 +131,6 @@ def _rows(
 
 def _overdue_period(measure: Measure, target: Target, today: dt.date) -> str | None:
     """Return the period that is late. Nothing is late that was due before the catalogue had the measure."""
-    if measure.expires_on is None or target.kind != measure.period_kind:
+    if measure.reference_only or measure.expires_on is None or target.kind != measure.period_kind:
         return None
     return measure.next_period if day_of(measure.created_at) <= measure.expires_on < today else None

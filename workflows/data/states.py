@@ -25,6 +25,14 @@ class Direction(StrEnum):
     DOWN = "down"
 
 
+class Aggregation(StrEnum):
+    """How the months, quarters or days of a measure make a year."""
+
+    SUM = "sum"  # a flow, such as revenue
+    MEAN = "mean"  # a rate or price
+    LAST = "last"  # a stock, such as population
+
+
 class Status(StrEnum):
     """How settled a number is."""
 

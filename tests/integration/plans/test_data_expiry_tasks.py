@@ -3,15 +3,16 @@
 import pytest
 
 from engine import SYSTEM
-from tests.support.plans.data_requests import PLANNER, UNIT, Province
+from tests.support.data.catalogue import record_values
+from tests.support.plans.data_requests import PLANNER, UNIT, Province, found
 from tests.support.product import Product
 from workflows.data.measures import Description, add_measure
-from workflows.data.models import Measure, Series
 from workflows.notifications import models as notifications
 from workflows.organization.roles import UnitKind
 from workflows.organization.structure.offices import add_office
 from workflows.plans.data_requests import grid
 from workflows.plans.data_requests.models import DataRequest
+from workflows.plans.data_requests.selection import default_choice
 
 
 @pytest.fixture
@@ -121,13 +122,35 @@ def test_an_unknown_place_in_a_table_of_provinces_is_not_requested(province):
     assert [f"S{one}:2025" in page for one in (1, 2, 3, 4)] == [True, False, False, True]
 
 
-def test_national_measures_are_requested_and_stored_for_the_nation(province):
-    for name in ("คนจน", "ครัวเรือนยากจน"):
-        province.add(name, {"2023": 5}, area="TH")
+def test_a_province_is_never_asked_for_national_figures(province):
+    province.add("คนจน", {"2023": 5}, owner=province.office, area="TH")
+    assert province.expiry_tasks() == []
+    with province.engine.reading() as read:
+        assert default_choice(read.session, UNIT, read.now) == {}
+
+
+def test_imported_history_has_a_task_only_while_it_is_maintained(province):
+    with province.engine.unit_of_work() as uow:
+        measure_id = record_values(uow.session, {"2020": 5}, catalogue=UNIT, now=uow.now).measure_id
+    assert province.expiry_tasks() == []
+    province.edit(measure_id, reference_only=False)
+    assert len(province.expiry_tasks()) == 1
+    province.edit(measure_id, reference_only=True)
+    assert province.expiry_tasks() == []
+
+
+def test_missing_months_are_requested_or_named_to_both_sides(province):
+    province.add("รายได้", {"2022-05": 4, "2022-06": 5}, owner=province.office)
+    province.add("ขยะ", {"2015-05": 4, "2015-06": 5}, owner=province.office)
     (task,) = province.expiry_tasks()
-    province.answer(task, cells={"S1:2025": "6"}, rest="not collected")
-    assert province.rows(Series.id, Series.area, Series.latest_period) == [(1, "TH", "2025"), (2, "TH", "2023")]
-    assert province.rows(Measure.next_period) == [("2026",), ("2027",)]
+    recent, old = asked(province).values()
+    ((request_id, omitted),) = province.rows(DataRequest.id, DataRequest.omitted)
+
+    assert recent[0] == "2022-07"
+    assert len(old) + omitted == len(recent) + 7 * 12
+    for position, page in ((province.agency, f"/tasks/{task.id}"), (PLANNER, f"/data/requests/{request_id}")):
+        (note,) = found(province.browser(position).get(page), "//*[@data-omitted]")
+        assert "ก.ค. 2558" in note
 
 
 def test_the_grid_follows_how_often_a_measure_is_collected(province):

@@ -26,6 +26,11 @@ def observations(values, *, name=NAME, unit=UNIT, area="TH-52", **fields):
     ]
 
 
+def months(year, number):
+    """Return the same number for each month of a year."""
+    return {f"{year}-{month:02}": number for month in range(1, 13)}
+
+
 def record_values(session, values, *, catalogue="TH-52", source=SOURCE, now=NOW, actor=SYSTEM, origin=None, **fields):
     """Record {period: number or None}, by default for the catalogue's own area, and return the series."""
     rows = observations(values, **{"area": catalogue, **fields})

@@ -34,6 +34,7 @@ class Province:
         with self.engine.unit_of_work() as uow:
             series = record_values(uow.session, values, catalogue=UNIT, name=name, unit=unit, now=uow.now, **fields)
             measure_id = series.measure_id
+        self.edit(measure_id, reference_only=False)
         if owner:
             self.edit(measure_id, owner=owner)
 

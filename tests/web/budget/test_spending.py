@@ -11,6 +11,7 @@ from engine import NotAuthorized
 from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.ledger import MILLION, funded_year
 from tests.support.budget.spending import import_report, register_indicators, report_file, submit, upload
+from tests.support.data.catalogue import months, record_values
 from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value
 from workflows.budget.ledger.statements import NewLine, NewStatement, record_statement
 from workflows.budget.ledger.states import StatementKind
@@ -224,3 +225,15 @@ def test_a_monthly_series_is_summarized_until_a_yearly_value_is_recorded(office,
     assert summary == ["9 / 12", "135", "15.00", "19"]
     assert submit(planner, INCOME, {"v:year": "2025", "v:number": "135", "v:source": "สศก."}).status_code == 303
     assert (listed("gaps"), listed("on_track")) == (["no_target"], ["on_track"])
+
+
+def test_an_indicator_follows_the_complete_years_of_its_calculation(office):
+    with office.engine.unit_of_work() as uow:
+        series = record_values(uow.session, months(2025, 11) | {"2026-01": 9}, catalogue="TH-55", now=uow.now)
+    link = MeasureLink(
+        catalogue="TH-55", id=series.measure_id, series=series.id, name="ผลรวม", calculation="year.sum.value.0"
+    )
+    register_indicators(office, measure=link)
+    with office.engine.reading() as read:
+        rows = indicators_for(read.session, ["TH-55"], 2569)["TH-55"].rows
+    assert [row.actual[:2] for row in rows if row.body.measure] == [(2025, 132)]

@@ -202,7 +202,7 @@ def test_targets_appear_only_with_the_series_that_the_plan_uses(site, monkeypatc
         series_id=own,
         targets=targets,
         baseline=None,
-        baseline_year=None,
+        baseline_period="",
     )
     replaced, earlier = replace(use, targets={2028: Decimal(99)}), replace(use, targets={2020: Decimal(73)})
     monkeypatch.setattr(views.MEASURE_USES, "_implementation", lambda _read, _measure: [use, replaced, earlier])
@@ -215,7 +215,7 @@ def test_targets_appear_only_with_the_series_that_the_plan_uses(site, monkeypatc
 
 def test_the_catalogue_is_searched_filtered_and_paged(site):
     assert "no data yet" in site.open("/data").texts("//*[@class='empty']")[0]
-    site.record({"2010": 1}, name="ผู้สูงอายุ ๖๐ ปี", origin=Origin(Channel.IMPORT, invented=True))
+    site.record({"2010": 1}, name="ผู้สูงอายุ ๖๐ ปี", origin=Origin(Channel.MANUAL, invented=True))
     with site.product.engine.unit_of_work() as uow:
         year = str(site.product.day().year - 1)
         Catalogue(uow.session).record([observations({year: 1}, name=f"Crop {number}")[0] for number in range(51)])

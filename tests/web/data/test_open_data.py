@@ -10,12 +10,14 @@ import pytest
 from lxml import etree, html
 
 from engine import NotAuthorized
-from tests.support.data.catalogue import NAME, SOURCE, Catalogue, record_values
+from tests.support.data.catalogue import NAME, SOURCE, Catalogue, months, observations, record_values
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.plans.data_requests import found
 from tests.support.product import Product
 from tests.web.plans.test_plan_pages import PLANNER
 from web.public.data import dcat
+from workflows.data.calculations.formulas import Formula
+from workflows.data.calculations.queries import figures_of
 from workflows.data.errors import MeasureNotFound
 from workflows.data.models import Measure
 from workflows.data.observations import Origin
@@ -248,3 +250,29 @@ def test_an_older_preview_does_not_publish_withdrawn_data_again(product):
 
     assert (refused.status_code, "ตัวเลขผิด" in refused.text) == (409, True)
     assert fetch(product, PAGE).status_code != 200
+
+
+def test_the_source_of_a_file_is_entered_once(product):
+    with product.engine.unit_of_work() as uow:
+        rows = [observations({"2023": 900}, name=name)[0] for name in ("ข้าว", "ลำไย", "กาแฟ")]
+        later, *chosen = Catalogue(uow.session).record(rows, "").measure_ids
+    planner = product.browser(PLANNER)
+    url = f"/data/releases?measures={later},{chosen[0]},{chosen[1]}"
+    form = fields_of(planner.get(url))
+    (source,) = (name for name in form if name.startswith("v:default_source"))
+    del form[f"v:use_{later}"]
+
+    planner.post(url, fields_of(planner.post(url, form | {"v:contact_email": EMAIL, source: "กรมการข้าว"})))
+
+    assert all("กรมการข้าว" in fetch(product, f"/p/data/{measure_id}").text for measure_id in chosen)
+    assert fields_of(planner.get(f"/data/measures/{later}/release"))["v:default_source"] == "กรมการข้าว"
+
+
+def test_a_public_sum_uses_only_released_numbers(product):
+    record(product, months(2022, 10) | months(2023, 10) | {"2023-05": 2})
+    release(product)
+    record(product, {"2022-01": 50})
+    with product.engine.reading() as read:
+        formula = Formula(Catalogue(read.session).series.id, "year", "sum")
+        figures = figures_of(read.session, [formula], released=True)[formula]
+    assert [(figure.year, figure.number) for figure in figures if figure.is_complete] == [("2022", 120)]

@@ -69,7 +69,7 @@ def _open_task(url: str, rows: int, months: int) -> tuple[str, str]:
                 for at in range(rows)
                 for period in (shifted(last, PeriodKind.MONTH, -1), last)  # One month alone is not a monthly series.
             ]
-            record(uow.session, UNIT, values, Origin(Channel.IMPORT), actor=SYSTEM, now=uow.now)
+            record(uow.session, UNIT, values, Origin(Channel.MANUAL), actor=SYSTEM, now=uow.now)
         engine.run_due()
         return people[ROLES["planner"]][0], engine.tasks(process_id=DATA_UPDATE)[0].id
 

@@ -127,6 +127,7 @@ GAPS: Final[Mapping[Gap, LazyString]] = {
     Gap.BASELINE_NEWER: _l("The data catalogue has a newer value than the baseline."),
     Gap.BASELINE_REVISED: _l("The baseline's value has been revised in the data catalogue."),
     Gap.BASELINE_WITHDRAWN: _l("The baseline's value has been withdrawn from the data catalogue."),
+    Gap.BASELINE_PART_YEAR: _l("The baseline covers only part of a year, but the targets are yearly."),
     Gap.BASELINE_EXPIRED: _l("The baseline has expired. Update it, or give a reason for keeping it."),
     Gap.NO_SOURCE: _l("The indicator names no source of its data."),
     Gap.NO_TARGET: _l("The indicator has no target for a year of the plan."),

@@ -17,7 +17,7 @@ from web.core.composition import Reading, current_access, directory
 from web.core.record_forms import Checkbox, Choice, Day, EditForm, Form, LegacyRevision, LongText, Text, WholeNumber
 from web.core.text.formatting import long_date
 from web.core.text.translated_names import translated
-from web.data.labels import KINDS
+from web.data.labels import AGGREGATIONS, KINDS
 from workflows.data.expiry import DEFAULT_DELAY_DAYS
 from workflows.data.measures import (
     MAX_LENGTHS,
@@ -47,6 +47,8 @@ _LABELS: Final = {
     "delay_days": _l("Days until publication"),
     "grace_days": _l("Days of grace"),
     "discontinued": _l("No longer collected"),
+    "reference_only": _l("For reference only"),
+    "aggregation": _l("How the values make a year"),
     "archived": _l("Archived"),
     "created": _l("Measure added"),
 }
@@ -100,6 +102,19 @@ class NewMeasureForm(MeasureFields):
 class EditMeasureForm(MeasureFields, EditForm[Measure]):
     """Changes a measure's description."""
 
+    aggregation = Choice(
+        _LABELS["aggregation"],
+        AGGREGATIONS,
+        required=False,
+        empty="",
+        hint=_l(
+            "Revenue is summed, a rate is averaged, and a population has a year-end value. If empty, the name decides."
+        ),
+    )
+    reference_only = Checkbox(
+        _LABELS["reference_only"],
+        hint=_l("Nobody is asked for new values. To maintain the measure, untick this or give it to another office."),
+    )
     discontinued = Checkbox(_LABELS["discontinued"])
     method = LongText(_LABELS["method"], limit=MAX_LENGTHS["method"], required=False, folded=True)
     method_since = Day(
@@ -156,9 +171,11 @@ def _shown(read: Reading, field: str, value: str) -> str:
         return _owner_name(read, value)
     if field == "method_since":
         return long_date(dt.date.fromisoformat(value))
-    if field in {"archived", "discontinued"}:
+    if field in {"archived", "discontinued", "reference_only"}:
         return str(_("Yes") if value == "True" else _("No"))
-    return str({"direction": _DIRECTIONS, "period_kind": KINDS}.get(field, {}).get(value, value))
+    return str(
+        {"direction": _DIRECTIONS, "period_kind": KINDS, "aggregation": AGGREGATIONS}.get(field, {}).get(value, value)
+    )
 
 
 def _owner_name(read: Reading, code: str) -> str:

@@ -15,6 +15,7 @@ from web.core.composition import directory
 from web.core.pagination import int_cursor
 from web.data import labels
 from web.data.pages import sentences
+from web.data.pages.calculations import calculations_of
 from web.data.pages.selection import area_options, selected_period, series_options
 from web.data.uses import MeasureUse
 from workflows.core.charts import BarChart
@@ -69,6 +70,7 @@ def series_context(session: Session, measure: Measure, series: Series, uses: Seq
         "change": values.change_of(measure, series, shown, figures) if shown else None,
         "target_sentence": _target_sentence(shown, plans, measure.unit),
         "plans": plans,
+        "calculations": calculations_of(session, measure, series),
         "history": charts.history(drawn, [plan.targets for plan in plans]) if has_line else None,
         "is_history_cut": len(drawn) < len(figures),
         "versions": versions,

@@ -63,6 +63,7 @@ def release() -> ResponseReturnValue:
         for one in [] if form.errors else chosen:
             terms = default_terms(read.session, one)
             terms = replace(terms, contact_email=terms.contact_email or str(form.values["contact_email"]))
+            terms = replace(terms, default_source=form.source_of(one) or terms.default_source)
             if not was_released(read.session, one):
                 terms = replace(terms, licence=str(form.values["licence"]))
             submission.add(read.session, one, terms, f"_{one.id}")

@@ -7,6 +7,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import asdict
 from typing import Final
 
+from flask import request
 from flask_babel import gettext as _
 from sqlalchemy import func, select
 from sqlalchemy.orm import object_session
@@ -17,10 +18,11 @@ from web.core.composition import Reading
 from web.core.record_forms import Checkbox, Choice, EditForm, Group, LongText, Text
 from web.core.record_forms.field_set import FieldOptions
 from workflows.data.measures import MAX_LENGTHS, lock_measure
-from workflows.data.models import Measure
+from workflows.data.models import Batch, Measure
 from workflows.data.releases.description import LONGEST_LINE, LONGEST_TEXT, OBJECTIVES
 from workflows.data.releases.models import Release
-from workflows.data.releases.preview import default_terms, lacks_source, was_released
+from workflows.data.releases.preview import default_terms, was_released
+from workflows.data.releases.sources import stated_source, unsourced_batches
 
 _PREFILLED: Final[FieldOptions] = {"folded": True, "stays_folded": True}
 _COLUMN_CODE: Final = re.compile(r"[\w.-]+", re.ASCII)
@@ -62,6 +64,11 @@ class TermsForm(EditForm[Sequence[Measure]]):
             uow.session.refresh(measure)
         return measures
 
+    def add_source_field(self, read: Reading, key: str, batches: frozenset[Batch], options: FieldOptions) -> None:
+        """Ask for the publisher of some files, and propose the one that another release gave for them."""
+        self.initial[key] = self.initial[key] or stated_source(read.session, batches)
+        self.add(key, Text(_("Source of the values that name none"), limit=LONGEST_LINE, **options))
+
     def add_measure_fields(self, read: Reading, measure: Measure, options: FieldOptions) -> None:
         """Add a measure's own fields. A column code such as "HH" is left out, so that the owner types a name."""
         suffix = self.suffix_of(measure)
@@ -73,9 +80,6 @@ class TermsForm(EditForm[Sequence[Measure]]):
             self.add(f"unit{suffix}", Text(_("Unit of measure"), limit=MAX_LENGTHS["unit"], **options))
             hint = _("For example people, million baht or index. Counts of 1 to 4 people are then hidden.")
             self.change(f"unit{suffix}", hint=hint)
-        if lacks_source(read.session, measure):
-            label = _("Source of the values that name none")
-            self.add(f"default_source{suffix}", Text(label, limit=LONGEST_LINE, **options))
         self.add(f"hide_small{suffix}", Checkbox(_("Hide counts of 1 to 4 people"), **options))
         self.add(f"provisional{suffix}", Checkbox(_("Include provisional figures and estimates"), **options))
 
@@ -86,6 +90,8 @@ class ReleaseForm(TermsForm):
     def __init__(self, read: Reading, measure: Measure) -> None:
         super().__init__([measure])
         self.add_measure_fields(read, measure, {})
+        if batches := unsourced_batches(read.session, [measure.id]).get(measure.id):
+            self.add_source_field(read, "default_source", batches, {})
         self.add("notes", LongText(_("Description for the public"), limit=LONGEST_TEXT))
         self.add("contact_email", _email())
         self.add("licence", _licence())
@@ -104,11 +110,35 @@ class BulkReleaseForm(TermsForm):
         if not all(was_released(read.session, measure) for measure in measures):
             hint = _("Measures that were released before keep their licence.")
             self.add("licence", _licence(hint, stored=False))
+        self._source_keys: dict[int, str] = {}
+        self._add_source_fields(read)
         for measure in measures:
             # The quotation marks keep a name that starts with "=" from being an expression.
             group = Group(f"“{measure.name}”".replace("{{", "{ {"))
             self.add(f"use_{measure.id}", Checkbox(_("Release this measure"), stored=False, group=group))
             self.add_measure_fields(read, measure, {"group": group, "hide": f"=use_{measure.id} != true"})
+
+    def _add_source_fields(self, read: Reading) -> None:
+        """Add one field for the measures of each file. Measures that were given different sources stay apart."""
+        batches = unsourced_batches(read.session, [measure.id for measure in self.record])
+        groups: dict[object, list[Measure]] = {}
+        for measure in self.record:
+            if measure.id in batches:
+                key = f"default_source_{measure.id}"
+                shared = (batches[measure.id], self.initial[key])
+                # An older client sends a source for each measure.
+                is_separate = shared in groups and f"v:{key}" in request.form
+                groups.setdefault(key if is_separate else shared, []).append(measure)
+        for measures in groups.values():
+            key = f"default_source_{measures[0].id}"
+            names = ", ".join(f"“{measure.name}”" for measure in measures).replace("{{", "{ {")
+            unticked = " and ".join(f"use_{measure.id} != true" for measure in measures)
+            self.add_source_field(read, key, batches[measures[0].id], {"hint": names, "hide": f"={unticked}"})
+            self._source_keys |= {measure.id: key for measure in measures}
+
+    def source_of(self, measure: Measure) -> str:
+        """Return the source that was entered for a measure's file, if it needed one."""
+        return str(self.values.get(self._source_keys.get(measure.id, ""), ""))
 
     @override
     def suffix_of(self, measure: Measure, /) -> str:

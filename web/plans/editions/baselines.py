@@ -32,6 +32,16 @@ def usable_catalogues(unit: str) -> list[str]:
 
 def value_url(measure_id: int, cited: Citation) -> str:
     """Return the page that shows one version of a value with its source."""
+    if cited.calculation:
+        return url_for(
+            "data.measure",
+            measure_id=measure_id,
+            series=cited.series,
+            calculation=cited.calculation,
+            year=cited.period,
+            revision=cited.version,
+            _anchor="calculated",
+        )
     which = {"series": cited.series, "period": cited.period, "version": cited.version}
     return url_for("data.measure", measure_id=measure_id, **which)  # type: ignore[arg-type]
 

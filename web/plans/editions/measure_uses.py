@@ -12,13 +12,14 @@ from web.core.composition import Reading
 from web.core.text.translated_names import translated
 from web.data.uses import MeasureUse
 from web.plans.attachments.read_permissions import readable_among
+from web.plans.editions.baselines import baseline_period
 from web.plans.editions.object_descriptions import name_of
 from web.plans.plan_page.page import visible
 from web.plans.working_copy import place_of
 from workflows.data.models import Measure
 from workflows.data.periods import PeriodKind
 from workflows.data.queries.series import leading_series, parts_named
-from workflows.plans.content.baselines.uses import indicators_using, name_keys, recent_plans
+from workflows.plans.content.baselines.uses import indicators_using, name_keys, recent_plans, rests_on
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.objects.kinds import Indicator
 from workflows.plans.content.objects.tree import Item
@@ -42,7 +43,7 @@ def citing_uses(
     return [
         _use(plan, edition, file, item, cited.series)
         for plan, edition, file, item in _indicators(read, catalogue, dict.fromkeys(measure_ids, ()))
-        if (cited := item.body.citation) and (cited.series, cited.period, cited.value) in values
+        if (cited := item.body.citation) and rests_on(read.session, cited, values)
     ]
 
 
@@ -62,7 +63,7 @@ def _indicators(
 
 def _series_id(read: Reading, measure: Measure, body: Indicator) -> int | None:
     if body.measure:
-        return body.measure.series
+        return None if body.measure.calculation else body.measure.series
     area = body.area or measure.catalogue
     found = leading_series(read.session, [measure], area=area, kind=PeriodKind.YEAR).get(measure.id, ())
     return next((one.id for one in found if one.area == area and not parts_named(one.dimensions)), None)
@@ -84,5 +85,5 @@ def _use(
         series_id=series_id,
         targets={one.year: one.target for one in item.body.values if one.target is not None},
         baseline=base.value if base else None,
-        baseline_year=base.year if base else None,
+        baseline_period=baseline_period(base) if base else "",
     )

@@ -18,8 +18,8 @@ from web.core.text.annual_requests import request_facts
 from web.core.text.areas import area_name
 from web.core.text.formatting import number, short_date
 from web.core.text.imports.spreadsheets import year_words
-from web.core.text.periods import period_label
 from web.core.text.plan_content import KINDS, SCHEMES, field_title
+from web.plans.editions.baselines import baseline_period
 from workflows.core.money import format_baht, to_baht
 from workflows.core.richtext.plain_text import describe
 from workflows.imports.readers.values.areas import full_name
@@ -196,10 +196,8 @@ def _of_indicator(body: Indicator) -> Iterator[_Fact]:
     yield _("Source of the data"), body.source
     yield _("Office in charge"), _offices([body.owner] if body.owner else [])
     if (base := body.baseline) is not None:
-        year = f" ({year_words(base.year)})" if base.year else ""
-        if cited := base.citation:
-            year = f" ({period_label(cited.period, cited.period_kind)})"
-        yield _("Baseline"), _figure(base.value, provisional=base.provisional) + year
+        cited = base.citation
+        yield _("Baseline"), f"{_figure(base.value, provisional=base.provisional)} ({baseline_period(base)})"
         yield _("Source of the baseline"), cited.source if cited and cited.source != body.source else ""
     if body.measure:
         version = _("value version %(number)s", number=body.citation.version) if body.citation else ""

@@ -12,6 +12,7 @@ from flask_babel import lazy_gettext as _l
 
 from web.core.text.areas import area_name
 from web.core.text.plan_content import KINDS, SCHEMES, field_title, value_words
+from web.plans.editions.baselines import baseline_period
 from web.plans.editions.object_descriptions import name_of
 from web.plans.projects.fields import AS_TYPED, CODES, LINKED, SERVED, SET, place_line
 from web.plans.projects.maps import Drawing, Mark, drawing, lies_in, seat_of
@@ -98,7 +99,8 @@ def _aim(indicator: Indicator) -> str:
     last = next((one for one in reversed(indicator.values) if one.target is not None), None)
     if last is None:
         return ""
-    start = f"{value_words(indicator.baseline.value)} " if indicator.baseline else ""
+    baseline = indicator.baseline
+    start = f"{value_words(baseline.value)} ({baseline_period(baseline)}) " if baseline else ""
     return f": {start}→ {value_words(last.target)} {indicator.unit}".rstrip()
 
 

@@ -21,7 +21,7 @@ LISTS: Final[Mapping[Kind, LazyString]] = {
     Kind.TARGET: KINDS[Kind.TARGET],
     Kind.ISSUE: _l("Issues and their guidelines"),
     Kind.PROGRAMME: KINDS[Kind.PROGRAMME],
-    Kind.INDICATOR: _l("Indicator library"),
+    Kind.INDICATOR: _l("All indicators"),
 }
 """What stands directly in the plan."""
 _LABELS: Final[Mapping[str, LazyString]] = {

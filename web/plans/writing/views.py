@@ -36,6 +36,7 @@ from workflows.core.richtext.plain_text import as_lines
 from workflows.imports.readers.values.areas import names_within
 from workflows.organization.geography import provinces_around
 from workflows.plans.content.annual.requests import basis_of
+from workflows.plans.content.baselines.listing import all_indicators
 from workflows.plans.content.checks.alignment import trees_of
 from workflows.plans.content.editing import chapter_text, form_fields, merging_save
 from workflows.plans.content.editing.form_fields import BLOCKS
@@ -44,6 +45,7 @@ from workflows.plans.content.errors import ChapterTooLarge, ImageUnavailable
 from workflows.plans.content.imports.lines import TARGETS, VALUES
 from workflows.plans.content.new_plan.copying import can_carry_over, follows_earlier_period
 from workflows.plans.content.objects.codec import dumps
+from workflows.plans.content.objects.issue_numbers import label_of
 from workflows.plans.content.objects.kinds import BODIES, Body, Indicator, Issue, Need, Section, Target
 from workflows.plans.content.objects.merging import Clash
 from workflows.plans.content.objects.tree import Content, Item
@@ -163,6 +165,8 @@ def index(cycle: str, unit: str) -> str | Response:
             return redirect(url_for("proposals.index", document_id=desk.space.document.id), code=303)
         kind = next((one for one in labels.LISTS if one == request.args.get("list")), Kind.SECTION)
         items = desk.content.parts(None, Body) if desk.is_office else desk.parts(None, kind)
+        if kind is Kind.INDICATOR and not desk.is_office:
+            items = all_indicators(desk.content)
         paged = offset_page("page", len(items))
         listed = paged.slice(items)
         is_empty = desk.space.may_write and not desk.content.items
@@ -172,6 +176,7 @@ def index(cycle: str, unit: str) -> str | Response:
             kind=kind,
             items=listed,
             paged=paged,
+            label_of=label_of,
             findings=desk.findings(None),
             is_new_period=is_empty and follows_earlier_period(read.session, desk.space.document),
             has_last_year=is_empty and can_carry_over(read.session, desk.space.document),

@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
 from decimal import Decimal
 from typing import NamedTuple
 
-from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.budget.ledger.command_support import checked_text
@@ -22,20 +20,24 @@ from workflows.budget.monitoring.indicators import (
 from workflows.core.calendar import day_of
 from workflows.core.database.command_context import Context
 from workflows.core.fiscal_years import common_fiscal_year
-from workflows.data.models import Measure, Series, Value, is_current
+from workflows.data.calculations.aggregation import aggregation_of
+from workflows.data.calculations.arithmetic import calculate
+from workflows.data.calculations.formulas import Formula
+from workflows.data.calculations.queries import load_inputs
+from workflows.data.models import Measure
 from workflows.data.observations import Observation, Origin
-from workflows.data.periods import PeriodKind, containing, first_day, last_day, ordinal
+from workflows.data.periods import PeriodKind
 from workflows.data.recording import record
-from workflows.data.states import Channel, Status
+from workflows.data.states import Aggregation, Channel, Status
 
 
 class YearSummary(NamedTuple):
-    """A fiscal year of a series by quarter, month or day. The catalogue does not say which figure suits a measure."""
+    """A fiscal year of a series by quarter, month or day."""
 
     year: int
     periods: int
     expected: int
-    total: Decimal
+    total: Decimal | None  # None for a rate or stock
     mean: Decimal
     last: Decimal
 
@@ -44,18 +46,24 @@ def year_summaries(session: Session, row: IndicatorStatus) -> list[YearSummary]:
     """Summarize an indicator's shorter periods from the year before the plan, newest first."""
     if row.shorter_series_id is None:
         return []
-    kind, fiscal = session.get_one(Series, row.shorter_series_id).period_kind, PeriodKind.FISCAL_YEAR
-    wanted = select(Value.period, Value.number).where(Value.series_id == row.shorter_series_id, is_current())
-    years, found = defaultdict(list), []
-    for period, number in session.execute(wanted.where(Value.period >= str(row.first_year - 2)).order_by(Value.period)):
-        if number is not None:
-            years[int(containing(first_day(period, kind), fiscal))].append(number)
-    for year in range(row.year, row.first_year - 2, -1):
-        if numbers := years[year]:
-            first, last = (ordinal(containing(edge(str(year), fiscal), kind), kind) for edge in (first_day, last_day))
-            total = sum(numbers, Decimal(0))
-            found.append(YearSummary(year, len(numbers), last - first + 1, total, total / len(numbers), numbers[-1]))
-    return found
+    values = load_inputs(session, [row.shorter_series_id])[row.shorter_series_id]
+    sums, means, lasts = (
+        {figure.year: figure for figure in calculate(Formula(values.series.id, PeriodKind.FISCAL_YEAR, step), values)}
+        for step in (Aggregation.SUM, Aggregation.MEAN, Aggregation.LAST)
+    )
+    may_sum = aggregation_of(values.measure) in {"", Aggregation.SUM}
+    return [
+        YearSummary(
+            int(year),
+            mean.periods,
+            mean.expected,
+            sums[year].number if may_sum else None,
+            mean.number,
+            lasts[year].number,
+        )
+        for year, mean in reversed(means.items())
+        if row.first_year - 1 <= int(year) <= row.year
+    ]
 
 
 def find_indicator(session: Session, unit: str, fiscal_year: int, uid: str) -> IndicatorStatus | None:

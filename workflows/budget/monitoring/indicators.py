@@ -19,13 +19,14 @@ from sqlalchemy.orm import Session
 
 from engine import Cache
 from workflows.core.fiscal_years import to_common_year
+from workflows.data.calculations.queries import figures_of
 from workflows.data.measures import name_key
 from workflows.data.models import Batch, Measure, MeasureName, Series, Value, is_current
-from workflows.data.periods import PeriodKind
+from workflows.data.periods import YEARLY
 from workflows.data.releases.models import ReleasedValue
 from workflows.data.releases.queries import find_release
 from workflows.data.states import Status
-from workflows.plans.content.baselines.catalogue import catalogues_for
+from workflows.plans.content.baselines.catalogue import catalogues_for, formula_of
 from workflows.plans.content.linking.issues import placed_under_issue
 from workflows.plans.content.objects.issue_numbers import label_of
 from workflows.plans.content.objects.kinds import Indicator
@@ -38,7 +39,6 @@ from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
 from workflows.plans.states import DocumentState, EditionState, FileRole
 
 _MAX_AGE: Final = 2  # years; provincial statistics often appear that late
-_YEARLY: Final = (PeriodKind.YEAR, PeriodKind.FISCAL_YEAR)
 _SIGNS: Final = {"up": 1, "down": -1}
 
 
@@ -226,6 +226,7 @@ def indicators_of_plans(
     series = _series(session, planned)
     yearly = {one for some in series.values() for one in some if one.is_yearly}
     values = _released(session, yearly) if released else _values(session, {one.id for one in yearly})
+    calculated = _calculated(session, planned, released=released)
     year = to_common_year(fiscal_year)
     found: dict[int, list[IndicatorStatus]] = {plan.id: [] for plan in plans}
     for plan, rows in planned.items():
@@ -233,6 +234,7 @@ def indicators_of_plans(
             points = {
                 v.year: Point(v.year, v.actual, "", v.provisional) for v in row.body.values if v.actual is not None
             }
+            points.update((point.year, point) for point in calculated.get((plan.id, row.uid), ()))
             sources = [one for one in series[plan.id, row.uid] if one.is_yearly]
             shorter = next((one for one in series[plan.id, row.uid] if not one.is_yearly), None)
             points.update((point.year, point) for one in sources for point in values[one.id])
@@ -295,7 +297,7 @@ def catalogue_area(body: Indicator, unit: str) -> str:
 def _series(session: Session, planned: Mapping[Document, list[_Planned]]) -> dict[tuple[int, str], list[_Series]]:
     """Return each indicator's series: one with the same name, unit and area, then the linked one."""
     rows = [(plan, row) for plan, some in planned.items() for row in some]
-    is_yearly = Series.period_kind.in_(_YEARLY)
+    is_yearly = Series.period_kind.in_(YEARLY)
     query = select(Series.id, Measure.id, Measure.catalogue, Measure.direction, is_yearly).join_from(Series, Measure)
     query = query.where(is_yearly | Series.latest_period.is_not(None))
     links = {row.body.measure.series for _, row in rows if row.body.measure}
@@ -313,13 +315,34 @@ def _series(session: Session, planned: Mapping[Document, list[_Planned]]) -> dic
     for plan, row in rows:
         key = (plan.unit, row.name_key, catalogue_area(row.body, plan.unit))
         same = {yearly: named[(*key, yearly)] for yearly in (True, False) if (*key, yearly) in named}
-        link = linked.get(row.body.measure.series) if row.body.measure else None
+        link = linked.get(row.body.measure.series) if row.body.measure and not row.body.measure.calculation else None
         usable = [link] if link and link.catalogue in catalogues_for(plan.unit) else []
         # A province cannot add to its cluster's series, so its own values fill the gaps there.
         if link and link.catalogue == plan.unit:
             same.pop(link.is_yearly, None)
         found[plan.id, row.uid] = [*same.values(), *usable]
     return found
+
+
+def _calculated(
+    session: Session, planned: Mapping[Document, list[_Planned]], *, released: bool
+) -> dict[tuple[int, str], list[Point]]:
+    """Return the complete years of the indicators that follow a calculation."""
+    formulas = {
+        (plan.id, row.uid): formula
+        for plan, rows in planned.items()
+        for row in rows
+        if (link := row.body.measure) and link.catalogue in catalogues_for(plan.unit) and (formula := formula_of(link))
+    }
+    figures = figures_of(session, set(formulas.values()), released=released)
+    return {
+        key: [
+            Point(int(figure.year), figure.number, figure.source, figure.provisional)
+            for figure in figures[formula]
+            if figure.is_complete
+        ]
+        for key, formula in formulas.items()
+    }
 
 
 def _released(session: Session, series: Collection[_Series]) -> dict[int, list[Point]]:

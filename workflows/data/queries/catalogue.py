@@ -53,7 +53,7 @@ def find_measures(session: Session, catalogue: str, wanted: MeasureFilter, *, by
     if wanted.owner:
         query = query.where(Measure.owner == wanted.owner)
     if wanted.expired_on:
-        query = query.where(Measure.expires_on < wanted.expired_on)
+        query = query.where(Measure.expires_on < wanted.expired_on, ~Measure.reference_only)
     rows = list(session.execute(query))
     if words := fold(canonical(wanted.text)).split():
         texts = (fold(canonical(f"{row.name}|{row.unit}|{row.meaning}|{row.name_th}")).replace(" ", "") for row in rows)

@@ -80,11 +80,6 @@ def was_released(session: Session, measure: Measure) -> bool:
     return session.scalar(select(Release.id).filter_by(measure_id=measure.id).limit(1)) is not None
 
 
-def lacks_source(session: Session, measure: Measure) -> bool:
-    """Tell whether any current value was recorded without a publisher."""
-    return session.execute(_current(measure).where(Batch.source == "").limit(1)).first() is not None
-
-
 def preview_release(session: Session, measure: Measure, terms: Terms, *, name: str = "", unit: str = "") -> Preview:
     """Return the public form of a measure's current values. The caller checks who may see it.
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from decimal import Decimal
 from typing import Final, NamedTuple
 
@@ -35,6 +35,12 @@ class PublicValue(NamedTuple):
 def find_release(session: Session, measure_id: int) -> Release | None:
     """Return the release of a measure that is public now, if there is one."""
     return session.scalar(select(Release).where(Release.measure_id == measure_id, _IS_PUBLIC))
+
+
+def public_releases(session: Session, measure_ids: Collection[int]) -> Sequence[Release]:
+    """Return the public releases of some measures, newest first."""
+    query = select(Release).where(Release.measure_id.in_(measure_ids), _IS_PUBLIC)
+    return session.scalars(query.order_by(Release.id.desc())).all()
 
 
 def count_releases(session: Session, catalogue: str = "", words: str = "") -> int:

@@ -20,7 +20,7 @@ from workflows.organization.assignees import DATA_UPDATE
 from workflows.organization.positions.capacities import filled
 from workflows.organization.structure.installation_scope import planner_of
 from workflows.plans.data_requests.answers import Answer
-from workflows.plans.data_requests.grid import MAX_ROWS, set_measures
+from workflows.plans.data_requests.grid import MAX_ROWS, about_other_areas, set_measures
 from workflows.plans.data_requests.models import DataRequest, ExpiryState
 from workflows.processes.bindings.binding import Binding
 from workflows.processes.contracts import Action, Ground, Reason, single_task
@@ -34,14 +34,16 @@ _WHILE_ASKED: Final = dt.timedelta(days=7)
 SUBJECT: Final = "ข้อมูลไม่เป็นปัจจุบัน"
 _NOT_NEEDED: Final = "ไม่มีข้อมูลที่หน่วยงานต้องปรับปรุงแล้ว"
 
-_APPLIES: Final = (ExpiryState.expires_on == Measure.expires_on) & (ExpiryState.owner == Measure.owner)
+_APPLIES: Final = (
+    (ExpiryState.expires_on == Measure.expires_on) & (ExpiryState.owner == Measure.owner) & ~Measure.reference_only
+)
 _IN_TASK: Final = ExpiryState.request_id.is_not(None)
 _QUIET_UNTIL: Final = case(
     (_APPLIES & ~(_IN_TASK & ExpiryState.postponed_until.is_not(None)), ExpiryState.postponed_until),
     (_IN_TASK, ExpiryState.expires_on),
-    else_=Measure.expires_on,
+    (~Measure.reference_only, Measure.expires_on),
 )
-"""The last day on which a measure needs no action. It is NULL for one that waits unchanged in a task."""
+"""The last day on which a measure needs no action. It is NULL for reference data, and while it waits in a task."""
 _NEXT: Final = (
     select(_QUIET_UNTIL.label("day"), Measure.updated_at, Measure.catalogue, Measure.owner, ExpiryState.request_id)
     .outerjoin_from(Measure, ExpiryState)
@@ -163,8 +165,12 @@ def _to_request(session: Session, catalogue: str, office: str, today: dt.date) -
     asked = {measure_id for ids in session.scalars(of_plans) for measure_id in ids}
     due = select(Measure).filter_by(catalogue=catalogue, owner=office).outerjoin(ExpiryState)
     found: list[Measure] = []
-    for measure in session.scalars(due.where(~_IN_TASK, today > _QUIET_UNTIL).order_by(Measure.id)).all():
-        if measure.id in asked or len(found) == MAX_ROWS:
+    expired = session.scalars(due.where(~_IN_TASK, today > _QUIET_UNTIL).order_by(Measure.id)).all()
+    elsewhere = about_other_areas(session, catalogue, expired)
+    for measure in expired:
+        if measure.id in elsewhere:
+            _state_of(session, measure).postponed_until = today + AFTER_NO_ANSWER
+        elif measure.id in asked or len(found) == MAX_ROWS:
             _state_of(session, measure).postponed_until = today + _WHILE_ASKED
         else:
             found.append(measure)

@@ -9,19 +9,19 @@ from dataclasses import dataclass
 from decimal import Decimal
 from functools import cached_property
 from itertools import chain, islice, zip_longest
-from typing import Final
+from typing import Final, NamedTuple
 
-from sqlalchemy import ColumnElement, Select, or_, select
+from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
 from workflows.data.expiry import usual_gap
 from workflows.data.models import Measure, Series, Value, is_current, is_in_use
 from workflows.data.periods import PeriodKind, containing, ordinal, shifted
 from workflows.data.states import Missing
-from workflows.organization.geography import NATION, cluster_of, provinces, regions
+from workflows.organization.geography import cluster_of, provinces, regions
 from workflows.plans.data_requests.models import AskedRow, DataRequest
 
-MAX_PERIODS: Final = 25
+MAX_PERIODS: Final = 60
 MAX_ROWS: Final = 1_000
 MAX_CELLS: Final = 3_000
 _FIRST_PERIODS: Final = 3  # enough to learn how often a measure with one value is collected
@@ -38,6 +38,7 @@ class Row:
     periods: Sequence[str]
     last_period: str | None
     last: Decimal | None
+    omitted: Sequence[str] = ()  # the first and last missing period that did not fit
 
     @cached_property
     def code(self) -> str:
@@ -54,16 +55,30 @@ class Row:
         return f"{self.code}:{period}"
 
 
+class _Gap(NamedTuple):
+    row: AskedRow
+    older: int  # how many missing periods precede those of the row
+
+
+def about_other_areas(session: Session, catalogue: str, measures: Sequence[Measure]) -> set[int]:
+    """Return the ids of the measures whose numbers all lie outside a catalogue's area, such as national ones."""
+    filled = {measure.id for measure in measures if measure.latest_period}
+    local = select(Series.measure_id).where(Series.measure_id.in_(filled), Series.latest_period.is_not(None))
+    return filled.difference(session.scalars(local.where(_inside(catalogue, filled)).distinct()))
+
+
 def set_measures(session: Session, request: DataRequest, measures: Sequence[Measure], today: dt.date) -> None:
     """Make a request ask for what these measures lack. A grid that is too large keeps totals and recent periods."""
     wanted = _wanted_rows(session, request.catalogue, measures, today)
-    total = sum(len(row["periods"]) for row in chain(*wanted))
+    total = sum(len(gap.row["periods"]) + gap.older for gap in chain(*wanted))
     kept = set(map(id, islice(filter(None, chain(*zip_longest(*wanted))), MAX_ROWS)))
-    rows = [row for row in chain(*wanted) if id(row) in kept]
+    rows = [gap.row for gap in chain(*wanted) if id(gap) in kept]
     width = MAX_PERIODS
     while sum(min(len(row["periods"]), width) for row in rows) > MAX_CELLS:
         width -= 1
     for row in rows:
+        if older := row["periods"][:-width]:
+            row["omitted"] = [row.get("omitted", older)[0], older[-1]]
         row["periods"] = row["periods"][-width:]
     request.measure_ids, request.rows = [measure.id for measure in measures], rows
     request.asked = sum(len(row["periods"]) for row in rows)
@@ -81,16 +96,22 @@ def load_grid(session: Session, request: DataRequest) -> list[Row]:
     last = {(one.series_id, one.period): one.number for one in session.execute(values)}
     return [
         Row(
-            measures[row["measure"]], series.get(row["series"] or 0), row["kind"], row["periods"], row["last"],
+            measures[row["measure"]],
+            series.get(row["series"] or 0),
+            row["kind"],
+            row["periods"],
+            row["last"],
             last.get((row["series"], row["last"])),
+            row.get("omitted", ()),
         )
         for row in asked
-    ]  # fmt: skip
+    ]
 
 
-def _wanted_rows(session: Session, catalogue: str, measures: Sequence[Measure], today: dt.date) -> list[list[AskedRow]]:
+def _wanted_rows(session: Session, catalogue: str, measures: Sequence[Measure], today: dt.date) -> list[list[_Gap]]:
     """Return the rows of each measure, with the totals of the own area first."""
-    local = _asked_series(session, catalogue, {measure.id for measure in measures})
+    measure_ids = {measure.id for measure in measures}
+    local = select(Series).where(Series.measure_id.in_(measure_ids), _inside(catalogue, measure_ids))
     series: dict[int, list[Series]] = defaultdict(list)
     order = (Series.area != catalogue, Series.is_total.desc(), Series.id)
     for one in session.scalars(local.where(is_in_use()).order_by(*order)):
@@ -105,17 +126,6 @@ def _wanted_rows(session: Session, catalogue: str, measures: Sequence[Measure], 
     never = values.with_only_columns(Series.id, Value.period).where(Value.missing == Missing.NOT_COLLECTED)
     not_collected = {(series_id, period) for series_id, period in session.execute(never)}
     return [_rows_of(one, series[one.id], numbered[one.id], not_collected, today) for one in measures]
-
-
-def _asked_series(session: Session, catalogue: str, measure_ids: set[int]) -> Select[Series]:
-    """Select each measure's series in the nearest area that has numbers: the own one, the nation, or any other."""
-    inside, filled, scopes = _inside(catalogue, measure_ids), Series.latest_period.is_not(None), []
-    for scope in (inside, Series.area == NATION, filled):
-        leading = select(Measure.id).join(Series).where(Series.period_kind == Measure.period_kind, scope, filled)
-        found = set(session.scalars(leading.where(Measure.id.in_(measure_ids)).distinct()))
-        scopes.append(scope & Series.measure_id.in_(found))
-        measure_ids = measure_ids - found
-    return select(Series).where(or_(*scopes, inside & Series.measure_id.in_(measure_ids)))
 
 
 def _inside(catalogue: str, measure_ids: set[int]) -> ColumnElement[bool]:
@@ -139,20 +149,25 @@ def _rows_of(
     numbered: Mapping[str, Sequence[str]],
     not_collected: Collection[tuple[int, str]],
     today: dt.date,
-) -> list[AskedRow]:
+) -> list[_Gap]:
     """Ask for each period that has ended since the last value. If there is none, ask to confirm that value."""
     oldest = int((measure.latest_period or "0")[:4]) - _DORMANT_YEARS
     active = [one for one in series if one.latest_period and int(one.latest_period[:4]) >= oldest] or series
 
-    def row(series_id: int | None, last: str | None, kind: str) -> AskedRow:
+    def row(series_id: int | None, last: str | None, kind: str) -> _Gap:
         known, every = numbered.get(kind, ()), measure.every if kind == measure.period_kind else None
         ended, step = shifted(containing(today, kind), kind, -1), every or usual_gap(known, kind)
         is_guess = len(known) == 1 and not every and kind not in {PeriodKind.YEAR, PeriodKind.FISCAL_YEAR}
         width = _FIRST_PERIODS if is_guess else MAX_PERIODS
         periods = [last or ended]
+        older = range(0)
         if last and (steps := range(step, ordinal(ended, kind) - ordinal(last, kind) + 1, step)):
             periods = [shifted(last, kind, count) for count in steps[-width:]]
+            older = steps[:-width]
         periods = [period for period in periods if (series_id, period) not in not_collected] or periods[-1:]
-        return {"measure": measure.id, "series": series_id, "kind": kind, "last": last, "periods": periods}
+        asked: AskedRow = {"measure": measure.id, "series": series_id, "kind": kind, "last": last, "periods": periods}
+        if last and older:
+            asked["omitted"] = [shifted(last, kind, older[0]), shifted(last, kind, older[-1])]
+        return _Gap(asked, len(older))
 
     return [row(one.id, one.latest_period, one.period_kind) for one in active] or [row(None, None, measure.period_kind)]

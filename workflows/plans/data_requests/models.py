@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import TypedDict
+from typing import NotRequired, TypedDict
 
 from sqlalchemy import JSON, ForeignKey, Index
 from sqlalchemy.orm import Mapped, mapped_column
@@ -20,6 +20,7 @@ class AskedRow(TypedDict):
     kind: str
     last: str | None  # the last period that had a number
     periods: list[str]
+    omitted: NotRequired[list[str]]  # the first and last missing period that did not fit
 
 
 class DataRequest(Base):

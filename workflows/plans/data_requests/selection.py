@@ -15,7 +15,7 @@ from workflows.data.models import Measure
 from workflows.organization.models import Unit
 from workflows.plans.consultation.organization_parties import KnownParties
 from workflows.plans.data_requests.errors import InvalidSelection
-from workflows.plans.data_requests.grid import set_measures
+from workflows.plans.data_requests.grid import about_other_areas, set_measures
 from workflows.plans.data_requests.models import DataRequest
 from workflows.plans.models import Document
 
@@ -46,10 +46,13 @@ def suggestions(session: Session, catalogue: str, offices: Collection[str]) -> l
     before = {measure: request.office for request in requests for measure in request.measure_ids}
     active = select(Measure).filter_by(catalogue=catalogue, archived_at=None, discontinued=False)
     found = []
-    for measure in session.scalars(active.order_by(Measure.id).limit(MAX_MEASURES)):
+    measures = session.scalars(active.order_by(Measure.id).limit(MAX_MEASURES)).all()
+    elsewhere = about_other_areas(session, catalogue, measures)
+    for measure in measures:
         office = next((one for one in (measure.owner, before.get(measure.id, "")) if one in offices), "")
         was_chosen, is_new = measure.id in before, last is None or measure.created_at > last.created_at
-        found.append(Suggestion(measure, office, bool(office) and (was_chosen or is_new), was_chosen))
+        is_chosen = bool(office) and (was_chosen or is_new) and measure.id not in elsewhere
+        found.append(Suggestion(measure, office, is_chosen, was_chosen))
     return sorted(found, key=lambda one: not one.was_chosen)
 
 

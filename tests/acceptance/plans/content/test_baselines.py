@@ -119,8 +119,8 @@ def test_only_values_of_the_own_catalogues_are_suggested_and_accepted(plan):
     total, foreign = plan.record(100), plan.record(9, catalogue="TH-50")
 
     def suggested(name, area):
-        found = plan.do(lambda uow, _key: choices.suggestion(uow.session, ["TH-52"], Indicator(name=name), area))
-        return found and found.key
+        found = plan.do(lambda uow, _key: choices.suggestions(uow.session, ["TH-52"], Indicator(name=name), area))
+        return found[0].key if found else None
 
     assert [suggested(f"{NAME}เพิ่มขึ้น", area) for area in ("TH-52", "5205", "5206")] == [total, district, None]
     assert suggested("จำนวนนักเรียน", "TH-52") is None

@@ -27,7 +27,7 @@ def test_the_next_period_follows_the_kind_and_the_usual_gap(data):
 def test_a_value_expires_after_the_grace_period_unless_collection_has_ended(data):
     data.record({"2022": 1, "2023": None})
     data.record({"2023": 1}, area="TH-50")
-    data.edit(delay_days=10, grace_days=5)
+    data.edit(delay_days=10, grace_days=5, reference_only=False)
 
     assert [is_expired(data.measure, dt.date(2024, 1, day)) for day in (15, 16)] == [False, True]
     assert data.edit(every=5).next_period == "2027"
@@ -47,6 +47,7 @@ def test_answers_without_a_number_move_the_expected_day(data):
 
 def test_late_values_are_accepted_and_marked_but_loading_old_years_is_not_late(data):
     data.record({"2021": 1})
+    data.edit(reference_only=False)
     data.record({"2022": 1})
     data.record({"2023": 1}, now=NOW.replace(month=12))
     record_values(data.session, {"2024": 1}, origin=Origin(Channel.REQUEST, due_on=dt.date(2024, 2, 29)))

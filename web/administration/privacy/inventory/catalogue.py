@@ -17,7 +17,7 @@ TABLES: Final = (
     table(
         "data_measure",
         Way.NONE,
-        "plain:catalogue,name,unit,meaning,direction,method,owner,period_kind,latest_period,next_period",
+        "plain:catalogue,name,unit,meaning,direction,method,owner,period_kind,latest_period,next_period,aggregation",
         NOTHING,
     ),
     table("data_measure_name", Way.NONE, "plain:catalogue,key", NOTHING),

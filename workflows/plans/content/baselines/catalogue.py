@@ -8,11 +8,16 @@ from dataclasses import dataclass
 from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
+from workflows.data.calculations.aggregation import aggregation_of
+from workflows.data.calculations.arithmetic import YearFigure
+from workflows.data.calculations.formulas import Formula
+from workflows.data.calculations.queries import figures_of
 from workflows.data.models import Batch, Measure, Series, Value, is_current
-from workflows.data.states import Status
+from workflows.data.periods import YEARLY
+from workflows.data.states import Aggregation, Status
 from workflows.organization.geography import cluster_of
 from workflows.plans.content.objects.codec import clean
-from workflows.plans.content.objects.values import Citation
+from workflows.plans.content.objects.values import Citation, MeasureLink
 
 
 @dataclass(frozen=True, slots=True)
@@ -26,7 +31,34 @@ class CatalogueValue:
     @property
     def key(self) -> str:
         """Identifies this version in a form."""
-        return f"{self.series.id}:{self.citation.period}:{self.citation.version}"
+        return citation_key(self.citation)
+
+    @property
+    def formula(self) -> Formula | None:
+        """How the number was calculated, unless it was published as it is."""
+        return formula_of(self.citation)
+
+    @property
+    def unit(self) -> str:
+        """The unit of the number."""
+        return self.formula.unit_from(self.measure.unit) if self.formula else self.measure.unit
+
+    @property
+    def is_part_year(self) -> bool:
+        """Whether it cannot be compared with yearly targets. A stock at the end of a year can."""
+        is_year_end = self.citation.period[5:] in {"09", "12", "Q4", "09-30", "12-31"}
+        is_stock = aggregation_of(self.measure) == Aggregation.LAST
+        return self.citation.period_kind not in YEARLY and not (is_stock and is_year_end)
+
+
+def citation_key(citation: Citation) -> str:
+    """Return what identifies one version of a published or calculated number."""
+    return f"{citation.series}:{citation.period}:{citation.version}:{citation.calculation}".rstrip(":")
+
+
+def formula_of(link: Citation | MeasureLink | None) -> Formula | None:
+    """Return the calculation that a citation or link refers to, if any."""
+    return Formula.parse(link.series, link.calculation) if link and link.calculation else None
 
 
 def catalogues_for(unit: str) -> list[str]:
@@ -62,6 +94,36 @@ def cited_values(session: Session, citations: Iterable[Citation]) -> dict[tuple[
     series, periods = {key[0] for key in keys}, {key[1] for key in keys}
     found = current_values(session, Series.id.in_(series), Value.period.in_(periods))
     return {(one.series.id, one.citation.period): one for one in found}
+
+
+def calculated_values(session: Session, formulas: Collection[Formula]) -> dict[Formula, list[CatalogueValue]]:
+    """Return the figures of complete years, the latest first."""
+    if not formulas:
+        return {}
+    query = select(Measure, Series).join_from(Series, Measure)
+    rows = session.execute(query.where(Series.id.in_({formula.series_id for formula in formulas})))
+    owners = {series.id: (measure, series) for measure, series in rows}
+    return {
+        formula: [
+            CatalogueValue(*owners[formula.series_id], _calculated_citation(formula, figure))
+            for figure in reversed(figures)
+            if figure.is_complete
+        ]
+        for formula, figures in figures_of(session, formulas).items()
+    }
+
+
+def _calculated_citation(formula: Formula, figure: YearFigure) -> Citation:
+    return Citation(
+        series=formula.series_id,
+        period=figure.year,
+        period_kind=str(formula.year_kind),
+        version=figure.version,
+        value=+figure.number,
+        provisional=figure.provisional,
+        source=clean(f"{figure.source} (คำนวณ: {formula.thai_name})") if figure.source else "",
+        calculation=formula.code,
+    )
 
 
 def _citation(series: Series, value: Value, source: str) -> Citation:

@@ -9,15 +9,25 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import fold
+from workflows.data.calculations.aggregation import aggregation_of
+from workflows.data.calculations.formulas import Formula, Result
+from workflows.data.calculations.queries import formulas_for, offered_formulas, populations_for
 from workflows.data.measures import name_key
 from workflows.data.models import Measure, MeasureName, Series, Value
-from workflows.data.periods import PeriodKind
+from workflows.data.periods import YEARLY, PeriodKind
 from workflows.data.queries.series import leading_series, parts_named, series_order
-from workflows.plans.content.baselines.catalogue import CatalogueValue, current_values, latest_values
+from workflows.plans.content.baselines.catalogue import (
+    CatalogueValue,
+    calculated_values,
+    current_values,
+    formula_of,
+    latest_values,
+)
+from workflows.plans.content.baselines.names import likeness, wanted_result
 from workflows.plans.content.objects.kinds import Indicator
 
 _SIMILAR: Final = 0.6
-_YEARLY: Final = (PeriodKind.YEAR, PeriodKind.FISCAL_YEAR)
+_SUGGESTED: Final = 3
 
 
 def ranked_measures(session: Session, catalogues: Collection[str], body: Indicator, search: str = "") -> list[int]:
@@ -26,13 +36,58 @@ def ranked_measures(session: Session, catalogues: Collection[str], body: Indicat
     return [one for _score, name, one in _scored(session, catalogues, body) if all(w in fold(name) for w in words)]
 
 
-def suggestion(session: Session, catalogues: Collection[str], body: Indicator, area: str) -> CatalogueValue | None:
-    """Return the latest value for an area of the measure that most resembles an indicator, if one is close."""
-    named = series_by_name(session, next(iter(catalogues), ""), area).get(name_key(body.name, body.unit))
-    if named and (exact := latest_of(session, sorted(named))):
-        return exact[0]
-    best = [one for score, _name, one in _scored(session, catalogues, body)[:1] if score >= _SIMILAR]
-    return next((one for one in first_choices(session, best, area) if one.series.area == area), None) if best else None
+def suggestions(session: Session, catalogues: Collection[str], body: Indicator, area: str) -> list[CatalogueValue]:
+    """Return a yearly value from the linked series, or else from each of the measures most like an indicator."""
+    if body.measure and body.measure.catalogue in catalogues:
+        if formula := formula_of(body.measure):
+            return calculated_values(session, [formula])[formula][:1]
+        latest = latest_of(session, [body.measure.series])
+    else:
+        named = series_by_name(session, next(iter(catalogues), ""), area).get(name_key(body.name, body.unit))
+        if named and (exact := latest_of(session, sorted(named))):
+            return exact[:1]
+        best = [key for score, _name, key in _scored(session, catalogues, body)[:_SUGGESTED] if score >= _SIMILAR]
+        latest = [value for value in first_choices(session, best, area) if value.series.area == area]
+    return [value for value in fitted(session, [(body, value) for value in latest]) if not value.is_part_year]
+
+
+def fitted(session: Session, pairs: Sequence[tuple[Indicator, CatalogueValue]]) -> list[CatalogueValue]:
+    """Replace each published value with the last complete year of what its indicator means, where there is one."""
+    if not pairs:
+        return []
+    catalogues = {value.measure.catalogue for _, value in pairs}
+    populations = populations_for(session, catalogues, {value.series.area for _, value in pairs})
+    candidates = [
+        _fitting_formulas(body, value, populations.get((value.measure.catalogue, value.series.area), 0))
+        for body, value in pairs
+    ]
+    calculated = calculated_values(session, {formula for formulas in candidates for formula in formulas})
+    chosen = []
+    for (_, published), formulas in zip(pairs, candidates, strict=True):
+        # Of equal years the first wins, which is the fiscal year, as in the targets.
+        best = max(
+            (formula for formula in formulas if calculated[formula]),
+            key=lambda formula: (formula.result != Result.VALUE, calculated[formula][0].citation.period),
+            default=None,
+        )
+        chosen.append(calculated[best][0] if best else published)
+    return chosen
+
+
+def values_by_formula(session: Session, measure: Measure, series_id: int) -> dict[Formula | None, list[CatalogueValue]]:
+    """Return all that a series offers as baselines, the usual choice first. None has the published values."""
+    series = session.get_one(Series, series_id)
+    offered: dict[Formula | None, list[CatalogueValue]] = {None: []} if series.period_kind in YEARLY else {}
+    offered.update(calculated_values(session, offered_formulas(session, measure, series)).items())
+    offered[None] = current_values(session, Series.id == series_id)
+    return {formula: values for formula, values in offered.items() if values}
+
+
+def _fitting_formulas(body: Indicator, value: CatalogueValue, population_id: int) -> list[Formula]:
+    results = {Result.VALUE, wanted_result(body, value.measure)}
+    aggregations = {"", aggregation_of(value.measure)}
+    formulas = formulas_for(value.measure, value.series, population_id)
+    return [formula for formula in formulas if formula.result in results and formula.aggregation in aggregations]
 
 
 def ranked_series(session: Session, measure_id: int, area: str) -> Sequence[int]:
@@ -60,7 +115,7 @@ def series_by_name(session: Session, catalogue: str, area: str) -> dict[str, set
         select(Series.id, Series.label, Series.dimensions, Measure.unit, MeasureName.key)
         .join(Measure, Measure.id == Series.measure_id)
         .join(MeasureName, MeasureName.measure_id == Measure.id)
-        .where(MeasureName.catalogue == catalogue, Series.area == area, Series.period_kind.in_(_YEARLY))
+        .where(MeasureName.catalogue == catalogue, Series.area == area, Series.period_kind.in_(YEARLY))
     )
     found: dict[str, set[int]] = {}
     for row in session.execute(query):
@@ -84,14 +139,5 @@ def _scored(session: Session, catalogues: Collection[str], body: Indicator) -> l
     query = select(Measure.id, Measure.name, Measure.unit).where(
         Measure.catalogue.in_(catalogues), Measure.archived_at.is_(None), Measure.latest_period.is_not(None)
     )
-    wanted, found = _trigrams(body.name), []
-    for measure_id, name, unit in session.execute(query):
-        own = _trigrams(name)
-        score = 2 * len(wanted & own) / (len(wanted) + len(own))
-        found.append((score * (0.8 if body.unit and fold(body.unit) != fold(unit) else 1), name, measure_id))
-    return sorted(found, key=lambda one: (-one[0], one[1]))
-
-
-def _trigrams(name: str) -> set[str]:
-    text = "".join(fold(name).split())
-    return {text[at : at + 3] for at in range(max(len(text) - 2, 1))}
+    scored = [(likeness(body, name, unit), name, measure_id) for measure_id, name, unit in session.execute(query)]
+    return sorted(scored, key=lambda row: (-row[0], row[1]))

@@ -9,14 +9,22 @@ from typing import TYPE_CHECKING, Final, NamedTuple
 
 from sqlalchemy.orm import Session
 
+from workflows.data.calculations.formulas import Formula
+from workflows.data.calculations.queries import formulas_for
 from workflows.data.errors import DataChanged, MeasureNotFound
-from workflows.data.models import Series, Value
+from workflows.data.models import Measure, Series, Value
 from workflows.data.permissions import access_of, readable_measure
 from workflows.data.queries.series import parts_named
 from workflows.data.states import Level
 from workflows.organization.geography import NATION, clusters, regions
 from workflows.organization.models import Unit
-from workflows.plans.content.baselines.catalogue import CatalogueValue, catalogues_for, current_values
+from workflows.plans.content.baselines.catalogue import (
+    CatalogueValue,
+    calculated_values,
+    catalogues_for,
+    current_values,
+    formula_of,
+)
 from workflows.plans.content.commands import StaleRevision, version_of
 from workflows.plans.content.objects.citations import baseline_from, without_reasons, without_source
 from workflows.plans.content.objects.kinds import Indicator
@@ -28,7 +36,7 @@ from workflows.plans.errors import PlanNotFound
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-_KEY: Final = re.compile(r"(\d{1,9}):([\dQ-]{4,10}):\d{1,9}", re.ASCII)
+_KEY: Final = re.compile(r"(\d{1,9}):([\dQ-]{4,10}):\d{1,9}(?::([\w.]+))?", re.ASCII)
 _PLACES: Final = frozenset({Level.PROVINCE, Level.DISTRICT, Level.TAMBON})
 
 
@@ -42,6 +50,12 @@ class LatestValue(NamedTuple):
 def baseline_version(indicator: Indicator) -> str:
     """Return the version of an indicator's baseline."""
     return version_of(indicator.baseline)
+
+
+def lock_baseline(uow: UnitOfWork, plan_key: str, uid: str) -> Baseline | None:
+    """Lock a plan, and return the present baseline of one of its indicators."""
+    with writing_parts(uow, plan_key) as copy:
+        return _indicator(copy, uid).baseline
 
 
 def take_baseline(uow: UnitOfWork, plan_key: str, uid: str, value_key: str, *, seen: str | None = None) -> None:
@@ -78,6 +92,8 @@ def with_latest_baselines(session: Session, content: Content, latest: Mapping[st
     series_ids = {value.series_id for value in latest.values() if value.series_id}
     stored = current_values(session, Series.id.in_(series_ids)) if series_ids else []
     citable = {(value.series.id, value.citation.period): value for value in stored}
+    formulas = {item.uid: formula for item in content.every(Indicator) if (formula := formula_of(item.body.measure))}
+    calculated = calculated_values(session, set(formulas.values()))
     changed = {}
     for item in content.every(Indicator):
         if item.uid not in latest:
@@ -86,7 +102,9 @@ def with_latest_baselines(session: Session, content: Content, latest: Mapping[st
         baseline, series_id = latest[item.uid]
         if body.baseline and (body.baseline.year or 0) >= (baseline.year or 0):
             continue
-        if value := citable.get((series_id or 0, str(baseline.year))):
+        years = calculated[formulas[item.uid]] if item.uid in formulas else []
+        of_year = next((figure for figure in years if figure.citation.period == str(baseline.year)), None)
+        if value := citable.get((series_id or 0, str(baseline.year)), of_year):
             cited = _citing(session, content.frame.unit, body, value)
             measure = replace(cited.measure, area=body.area) if cited.measure else None
             body = replace(cited, place=body.place, measure=measure)
@@ -111,7 +129,16 @@ def _chosen(uow: UnitOfWork, unit: str, key: str) -> CatalogueValue:
     measure = readable_measure(uow.session, series.measure_id, access_of(uow.session, uow.actor, uow.now))
     if measure.catalogue not in catalogues_for(unit):
         raise MeasureNotFound
-    found = current_values(uow.session, Series.id == series.id, Value.period == parts[2])
+    if parts[3]:
+        formula = Formula.parse(series.id, parts[3])
+        population = uow.session.get(Series, formula.population_id)
+        if population and uow.session.get_one(Measure, population.measure_id).catalogue != measure.catalogue:
+            raise MeasureNotFound
+        if formula not in formulas_for(measure, series, formula.population_id):
+            raise DataChanged
+        found = [value for value in calculated_values(uow.session, [formula])[formula] if value.key == key]
+    else:
+        found = current_values(uow.session, Series.id == series.id, Value.period == parts[2])
     if not found or found[0].key != key:
         raise DataChanged
     return found[0]
@@ -127,8 +154,16 @@ def _citing(session: Session, unit: str, body: Indicator, value: CatalogueValue)
     area = series.area if is_elsewhere and series.level in _PLACES else ""
     details = series.dimensions.values() if parts_named(series.dimensions) else ()
     name = " · ".join(filter(None, (measure.name, *details, _area_name(series) if is_elsewhere and not area else "")))
+    if value.formula:
+        name = f"{name} · {value.formula.thai_name}"
     link = MeasureLink(
-        catalogue=measure.catalogue, id=measure.id, series=series.id, name=name, unit=measure.unit, area=area
+        catalogue=measure.catalogue,
+        id=measure.id,
+        series=series.id,
+        name=name,
+        unit=value.unit,
+        area=area,
+        calculation=value.citation.calculation,
     )
     keeps_name = body.name.strip() and (body.measure is None or body.name != body.measure.name)
     body = body if body.citation == value.citation else without_reasons(body)
@@ -137,7 +172,7 @@ def _citing(session: Session, unit: str, body: Indicator, value: CatalogueValue)
         name=body.name if keeps_name else name,
         measure=link,
         baseline=baseline_from(value.citation),
-        unit=measure.unit or body.unit,
+        unit=value.unit or body.unit,
         source=value.citation.source,
         place=body.place if body.area == area else Place(area=area) if area else None,
         direction=body.direction or next((one for one in Direction if one == measure.direction), None),

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections import defaultdict
 from collections.abc import Collection, Mapping, Sequence
+from decimal import Decimal
 from functools import cache
 from typing import Final, cast
 
@@ -11,14 +12,16 @@ from sqlalchemy import Select, select
 from sqlalchemy.orm import Session
 
 from engine import Cache
+from workflows.data.calculations.queries import figures_of
 from workflows.data.measures import name_key
 from workflows.data.models import Measure, MeasureName
 from workflows.organization.geography import provinces_around
+from workflows.plans.content.baselines.catalogue import formula_of
 from workflows.plans.content.models import ContentObject
 from workflows.plans.content.objects.kinds import Indicator
 from workflows.plans.content.objects.rows import STORED, Stored, cut_up, item_in, item_of
 from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Kind
+from workflows.plans.content.objects.values import Citation, Kind
 from workflows.plans.content.storage.sealing import sealed_bytes
 from workflows.plans.models import Cycle, Document, Edition, PlanFile
 from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
@@ -74,6 +77,15 @@ def indicators_using(
     is_draft = edition.state == EditionState.DRAFT
     index = _INDEXES.get_or_load((file.sha256, is_draft), lambda: _index(session, file, is_draft=is_draft))
     return [*index.get(measure_id, ()), *(item for name in names for item in index.get(name, ()))]
+
+
+def rests_on(session: Session, citation: Citation, values: Collection[tuple[int, str, Decimal | None]]) -> bool:
+    """Tell whether a cited number is, or was calculated from, one of these triples of series, period and number."""
+    formula = formula_of(citation)
+    if formula is None:
+        return (citation.series, citation.period, citation.value) in values
+    figures = (figure for figure in figures_of(session, [formula])[formula] if figure.year == citation.period)
+    return any((citation.series, value.period, value.number) in values for figure in figures for value in figure.inputs)
 
 
 def _index(session: Session, file: PlanFile, *, is_draft: bool) -> _Index:

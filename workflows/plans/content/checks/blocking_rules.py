@@ -47,7 +47,7 @@ MISPRINTS: Final = (
 """What would print wrongly. Gaps of the chain only warn, until an administrator says otherwise."""
 _STRICTEST_FIRST: Final = (Demand.REQUIRED, Demand.REASON, Demand.FREE)
 _FREE: Final = Rule(Demand.FREE)
-_SHIPPED: Final = dict.fromkeys((*MISPRINTS, Gap.BASELINE_EXPIRED), Rule(Demand.REASON)) | {
+_SHIPPED: Final = dict.fromkeys((*MISPRINTS, Gap.BASELINE_EXPIRED, Gap.BASELINE_PART_YEAR), Rule(Demand.REASON)) | {
     Gap.OPEN_COMMENT: Rule(Demand.REQUIRED),
     Gap.LIVE_UNRELEASED: Rule(Demand.REQUIRED),
     Gap.LIVE_BROKEN: Rule(Demand.REQUIRED),

@@ -9,8 +9,17 @@ from dataclasses import replace
 from sqlalchemy.orm import Session
 
 from workflows.core.calendar import day_of
-from workflows.data.periods import last_day
-from workflows.plans.content.baselines.catalogue import CatalogueValue, catalogues_for, cited_values, latest_values
+from workflows.data.expiry import DEFAULT_DELAY_DAYS
+from workflows.data.periods import last_day, shifted
+from workflows.plans.content.baselines.catalogue import (
+    CatalogueValue,
+    calculated_values,
+    catalogues_for,
+    cited_values,
+    formula_of,
+    latest_values,
+)
+from workflows.plans.content.baselines.choices import fitted
 from workflows.plans.content.checks.finding_types import Finding, Gap
 from workflows.plans.content.objects.citations import FIELD
 from workflows.plans.content.objects.kinds import Indicator
@@ -48,12 +57,33 @@ def baseline_updates(session: Session, content: Content) -> Updates:
         return {}
     current = cited_values(session, cited.values())
     latest = latest_values(session, {one.series for one in cited.values()})
-    today, updates = day_of(session.info["now"]), Updates()
+    calculated = calculated_values(session, set(filter(None, map(formula_of, cited.values()))))
+    part_years = {
+        item.uid: (item.body, value)
+        for item in content.every(Indicator)
+        if item.uid in cited
+        and (item.parent or any(year.target is not None for year in item.body.values))
+        and (value := current.get((cited[item.uid].series, cited[item.uid].period)))
+        and value.is_part_year
+    }
+    today = day_of(session.info["now"])
+    updates = Updates()
+    for uid, yearly in zip(part_years, fitted(session, list(part_years.values())), strict=True):
+        updates[_finding(Gap.BASELINE_PART_YEAR, uid, cited[uid])] = None if yearly.is_part_year else yearly
     for uid, old in cited.items():
-        for code, new in _compare(old, current.get((old.series, old.period)), latest.get(old.series), today):
+        same = current.get((old.series, old.period))
+        newest = latest.get(old.series)
+        if formula := formula_of(old):
+            same = next((year for year in calculated[formula] if year.citation.period == old.period), None)
+            newest = next(iter(calculated[formula]), None)
+        for code, new in _compare(old, same, newest, today):
             about = new.citation if new and code in {Gap.BASELINE_NEWER, Gap.BASELINE_REVISED} else old
-            updates[Finding(code, uid, FIELD, f"{about.period} v{about.version}")] = new
+            updates[_finding(code, uid, about)] = new
     return updates
+
+
+def _finding(code: Gap, uid: str, about: Citation) -> Finding:
+    return Finding(code, uid, FIELD, f"{about.period} v{about.version}")
 
 
 def has_expired(value: CatalogueValue, today: dt.date) -> bool:
@@ -61,6 +91,10 @@ def has_expired(value: CatalogueValue, today: dt.date) -> bool:
     measure, kind = value.measure, value.series.period_kind
     if measure.expires_on is None:
         return False
+    if (year_kind := value.citation.period_kind) != kind:  # The next year is due with its last month or quarter.
+        delay = DEFAULT_DELAY_DAYS[kind] if measure.delay_days is None else measure.delay_days
+        next_year_end = last_day(shifted(value.citation.period, year_kind), year_kind)
+        return next_year_end + dt.timedelta(days=delay + measure.grace_days) < today
     if measure.latest_period is None or kind != measure.period_kind:
         return measure.expires_on < today
     age = last_day(measure.latest_period, kind) - last_day(value.citation.period, kind)

@@ -47,6 +47,7 @@ class Gap(StrEnum):
     BASELINE_REVISED = "baseline_revised"
     BASELINE_WITHDRAWN = "baseline_withdrawn"
     BASELINE_EXPIRED = "baseline_expired"
+    BASELINE_PART_YEAR = "baseline_part_year"
     NO_SOURCE = "no_source"
     NO_TARGET = "no_target"  # in the year of `field`
     TARGET_GOES_BACK = "target_goes_back"  # that of the year of `field` is worse than the one before
@@ -79,7 +80,13 @@ OF_THE_PLAN: Final = {
     Gap.PLAN_ONLY_PROJECTS: Kind.TARGET,
 }
 """What the plan's writers mend, not in the object at which it stands: by adding one of this kind."""
-OF_CITATIONS: Final = (Gap.BASELINE_NEWER, Gap.BASELINE_REVISED, Gap.BASELINE_WITHDRAWN, Gap.BASELINE_EXPIRED)
+OF_CITATIONS: Final = (
+    Gap.BASELINE_NEWER,
+    Gap.BASELINE_REVISED,
+    Gap.BASELINE_WITHDRAWN,
+    Gap.BASELINE_EXPIRED,
+    Gap.BASELINE_PART_YEAR,
+)
 """Their `text` is a period and version. It never holds a number, because a dismissal is sealed with it."""
 ON_THE_TOTAL: Final = (Gap.DUPLICATE, Gap.ALIKE, Gap.LEFT_OF_OFFER, Gap.SUM_MISMATCH, Gap.SMALL_AMOUNT, Gap.NO_MONEY)
 _ON_THE_DECISION: Final = frozenset({

@@ -98,6 +98,7 @@ class MeasureLink:
     name: str  # with the dimensions, and the area unless the indicator states it
     unit: str = ""
     area: str = ""  # the indicator's area when it was linked
+    calculation: str = ""  # the code of a `Formula`, if the indicator follows figures calculated from the series
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -111,6 +112,7 @@ class Citation:
     value: Decimal
     provisional: bool = False
     source: str = ""
+    calculation: str = ""  # as in `MeasureLink`
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

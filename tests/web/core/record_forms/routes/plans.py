@@ -2,7 +2,9 @@
 
 from tests.web.core.record_forms.routes import ADDS, CHANGES_STATE, OWN_DATA, READS, NoOverwrite, OwnVersion, Versioned
 from tests.web.core.record_forms.routes.imports import PREVIEWED
+from web.plans.checks.alignment_form import AlignmentForm
 from web.plans.documents.letterhead_form import LetterheadForm
+from web.plans.writing.baseline_form import BaselineForm
 from web.plans.writing.offices import AssignmentForm
 
 PRINTS = NoOverwrite("It orders or waives a print, and keeps every earlier one.")
@@ -17,7 +19,7 @@ ROUTES = {
         "It undoes one numbered change after a preview, and refuses if another has followed it."
     ),
     "enclosures.save": OwnVersion("was:", "test_an_older_page_does_not_replace_a_colleagues_rule"),
-    "findings.align": OwnVersion("seen", "test_an_older_page_keeps_a_colleagues_reason_for_a_link"),
+    "findings.align": Versioned(AlignmentForm, "test_an_older_page_keeps_a_colleagues_reason_for_a_link"),
     "findings.answer": OwnVersion("seen", "test_an_older_page_does_not_withdraw_a_colleagues_explanation"),
     "findings.fix_cause": OwnVersion("seen", "test_a_colleagues_edits_are_never_overwritten"),
     "findings.match_names": NoOverwrite("It links only names that are still unmatched."),
@@ -73,7 +75,9 @@ ROUTES = {
     "writing.add": ADDS,
     "writing.arrange": NoOverwrite("It moves one part to the place that was chosen, and changes none of its values."),
     "writing.assign": Versioned(AssignmentForm, "test_an_older_form_does_not_replace_a_colleagues_assignment"),
-    "writing.baseline": OwnVersion("seen", "test_an_older_page_does_not_replace_a_baseline_that_a_colleague_has_typed"),
+    "writing.baseline": Versioned(
+        BaselineForm, "test_an_older_page_does_not_replace_a_baseline_that_a_colleague_has_typed"
+    ),
     "writing.begin": ADDS,
     "writing.comment": ADDS,
     "writing.copy_project": ADDS,

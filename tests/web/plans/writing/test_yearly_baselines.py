@@ -1,0 +1,77 @@
+"""Monthly statistics give yearly baselines."""
+
+from decimal import Decimal
+
+import pytest
+
+from tests.support.data.catalogue import months
+from tests.support.pages.edit_forms import OpenForm
+from tests.support.plans.writing import DESK, WRITERS, added, content_of
+from tests.web.plans.checks.test_findings import FINDINGS, at
+from tests.web.plans.writing.test_baselines import LINK, OFFERED, PICK, TARGETS, browser_of, record
+from workflows.plans.content.objects.kinds import Indicator, Issue
+
+REVENUE = {"name": "รายได้จากผู้เยี่ยมเยือน", "unit": "ล้านบาท"}
+GROWTH = "อัตราการขยายตัวของรายได้จากการท่องเที่ยว เพิ่มขึ้นไม่น้อยกว่าร้อยละ 6 (ปี 2568) และร้อยละ 7 (ปี 2569)"
+
+
+@pytest.fixture
+def planner(drafting):
+    return browser_of(drafting, WRITERS)
+
+
+@pytest.fixture
+def series(drafting):
+    record(drafting, months(2025, 7000))
+    return record(drafting, months(2023, 200) | months(2024, 200) | months(2025, 300) | {"2026-01": 358}, **REVENUE)
+
+
+def indicator(product, name):
+    return added(product, Indicator(name=name, values=TARGETS), added(product, Issue(name="ท่องเที่ยว")))
+
+
+def accept(product, planner, uid, page=""):
+    page = page or f"{DESK}/{uid}"
+    (value,) = at(planner, page, OFFERED)
+    form = OpenForm(planner, page, "value")
+    assert [form.send({"value": value}).status_code for _click in range(2)] == [303, 303]
+    return content_of(product).items[uid].body
+
+
+@pytest.mark.usefixtures("series")
+def test_the_last_complete_fiscal_year_is_offered_listed_and_revised(drafting, planner):
+    uid = indicator(drafting, "รายได้จากการท่องเที่ยว")
+    assert accept(drafting, planner, uid).baseline.value == 3300
+    cells = at(planner, f"{DESK}?list=indicator", "//*[@data-indicators]//td[@data-head]")
+    assert cells[:3] == ["3,300 ปีงบประมาณ 2568", "9,876", "–"]
+    (source,) = at(planner, f"{DESK}/{uid}", LINK)
+    assert at(planner, source, "//*[@data-year='2025']//strong | //*[@data-recalculated]") == ["3,300 ล้านบาท"]
+    assert at(planner, source, "//*[@data-incomplete]/../@data-year") == ["2026", "2023"]
+
+    record(drafting, {"2024-10": 250}, **REVENUE)
+
+    assert at(planner, source, "//*[@data-recalculated]")
+    assert accept(drafting, planner, uid, f"{FINDINGS}?kind=baseline_revised").baseline.value == 3350
+
+
+@pytest.mark.usefixtures("series")
+def test_growth_of_tourism_revenue_finds_visitor_revenue(drafting, planner):
+    body = accept(drafting, planner, indicator(drafting, GROWTH))
+    assert (body.baseline.value, body.unit) == (Decimal("37.5"), "ร้อยละ")
+
+
+def test_a_month_raises_a_finding_that_the_yearly_sum_fixes(drafting, planner, series):
+    uid = indicator(drafting, "รายได้")
+    page = f"{PICK}?uid={uid}&measure={series.measure_id}&calculation=published"
+    assert at(planner, page, "//*[@data-part-year]")
+    planner.post(PICK, {"uid": uid, "value": at(planner, page, OFFERED)[0]})
+
+    assert accept(drafting, planner, uid, f"{FINDINGS}?kind=baseline_part_year").baseline.value == 3300
+
+
+def test_an_incomplete_year_and_another_provinces_population_are_refused(drafting, planner, series):
+    uid = indicator(drafting, "รายได้")
+    foreign = record(drafting, {"2025": 9}, catalogue="TH-50", name="ประชากร")
+    keys = {"2026:1:year.sum.value.0": 409, f"2025:1:year.sum.per_head.{foreign.id}": 404, "2025:1:x": 404}
+    for key, status in keys.items():
+        assert planner.post(PICK, {"uid": uid, "value": f"{series.id}:{key}"}).status_code == status

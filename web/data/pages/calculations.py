@@ -1,0 +1,49 @@
+"""Prepares the calculated yearly figures on a measure's page."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from flask import request
+from sqlalchemy.orm import Session
+
+from web.core.pagination import int_cursor
+from workflows.data.calculations.aggregation import aggregation_of
+from workflows.data.calculations.arithmetic import YearFigure
+from workflows.data.calculations.formulas import Formula
+from workflows.data.calculations.queries import figures_of, offered_formulas
+from workflows.data.models import Measure, Series
+
+
+class Calculations(NamedTuple):
+    """The chosen calculation, and the others that have results."""
+
+    formula: Formula
+    choices: list[Formula]
+    figures: list[YearFigure]  # newest first
+    public_years: set[str]  # The released values give the same figure for these years.
+    needs_aggregation: bool
+    is_citation_outdated: bool
+
+
+def calculations_of(session: Session, measure: Measure, series: Series) -> Calculations | None:
+    """Return the calculation that the URL asks for, or else the usual one."""
+    results = figures_of(session, offered_formulas(session, measure, series))
+    choices = [formula for formula, figures in results.items() if figures]
+    if not choices:
+        return None
+    usual = max(choices, key=lambda formula: any(figure.is_complete for figure in results[formula]))
+    asked = request.args.get("calculation")
+    formula = next((formula for formula in choices if formula.code == asked), usual)
+    figures = results[formula][::-1]
+    public = {figure.year: figure.number for figure in figures_of(session, [formula], released=True)[formula]}
+    cited = (asked, request.args.get("year"), int_cursor("revision"))
+    current = [(formula.code, figure.year, figure.version) for figure in figures if figure.is_complete]
+    return Calculations(
+        formula=formula,
+        choices=choices,
+        figures=figures,
+        public_years={figure.year for figure in figures if public.get(figure.year) == figure.number},
+        needs_aggregation=bool(formula.aggregation) and not aggregation_of(measure),
+        is_citation_outdated="revision" in request.args and cited not in current,
+    )

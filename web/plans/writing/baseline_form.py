@@ -1,0 +1,44 @@
+"""The form that takes an indicator's baseline from the data catalogue."""
+
+from __future__ import annotations
+
+from flask import request
+from flask_babel import lazy_gettext as _l
+from typing_extensions import override
+
+from engine import UnitOfWork
+from web.core.record_forms import Button, EditForm, Parameter, Text
+from workflows.plans.content.baselines.catalogue import citation_key
+from workflows.plans.content.baselines.commands import lock_baseline
+from workflows.plans.content.commands import version_of
+from workflows.plans.content.objects.values import Baseline
+
+
+class BaselineForm(EditForm[Baseline | None]):
+    """Each offered value is a submit button. It replaces only a baseline that the writer has seen."""
+
+    value = Text(_l("Baseline"), limit=200, required=False, stored=False)
+    unlink = Button()
+    parent = Parameter(str)
+    ticket = Parameter(str)
+    seen = Parameter(str)  # the version that an older client sends
+
+    def __init__(self, plan_key: str, shown: Baseline | None = None) -> None:
+        super().__init__(shown)
+        self._plan_key = plan_key
+        self.uid = request.form.get("uid", "")  # empty for a new indicator
+
+    @override
+    def state_of(self, baseline: Baseline | None, /) -> object:
+        return version_of(baseline)
+
+    @override
+    def lock(self, uow: UnitOfWork) -> Baseline | None:
+        return lock_baseline(uow, self._plan_key, self.uid) if self.uid else None
+
+    @override
+    def prepare(self, uow: UnitOfWork) -> None:
+        """Accept a second click on the same value."""
+        stored = self.lock(uow)
+        if not (stored and stored.citation and citation_key(stored.citation) == self.value):
+            super().prepare(uow)

@@ -1,0 +1,1 @@
+"""Yearly figures that the catalogue calculates from its values. They are never stored."""

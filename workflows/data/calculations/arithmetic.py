@@ -1,0 +1,122 @@
+"""The arithmetic of yearly sums, means, growth and rates per head."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from dataclasses import dataclass, replace
+from decimal import ROUND_HALF_UP, Decimal, localcontext
+from itertools import pairwise
+from typing import Final, NamedTuple
+
+from workflows.data.calculations.formulas import Formula, Result
+from workflows.data.models import Measure, Series
+from workflows.data.periods import containing, first_day, last_day, ordinal
+from workflows.data.series_breaks import comparable
+from workflows.data.states import Aggregation
+
+_PRECISION: Final = 100  # Sums of stored numbers stay exact.
+
+
+class Input(NamedTuple):
+    """A stored number that enters a calculation."""
+
+    period: str
+    number: Decimal
+    source: str = ""
+    provisional: bool = False
+    version: int = 0
+
+
+class InputSeries(NamedTuple):
+    """A series with its numbers, oldest first."""
+
+    measure: Measure
+    series: Series
+    inputs: Sequence[Input]
+
+    def by_year(self, year_kind: str) -> dict[str, list[Input]]:
+        """Group the numbers by the year in which their periods end."""
+        years = defaultdict(list)
+        for value in self.inputs:
+            years[containing(last_day(value.period, self.series.period_kind), year_kind)].append(value)
+        return years
+
+    def spans_break(self, first: Input, last: Input) -> bool:
+        """Tell whether the method or the boundary changed between two numbers."""
+        return not comparable(self.measure, self.series, first.period, last.period)
+
+
+@dataclass(frozen=True, slots=True)
+class YearFigure:
+    """The result for one year."""
+
+    year: str
+    number: Decimal
+    periods: int  # how many of the year's periods have a number
+    expected: int
+    is_complete: bool
+    inputs: Sequence[Input]
+
+    @property
+    def source(self) -> str:
+        """The sources of all inputs."""
+        return "; ".join(dict.fromkeys(value.source for value in self.inputs if value.source))
+
+    @property
+    def provisional(self) -> bool:
+        """Whether any input is provisional or an estimate."""
+        return any(value.provisional for value in self.inputs)
+
+    @property
+    def version(self) -> int:
+        """Starts at 1 and grows with each revision of an input."""
+        return 1 + sum(value.version - 1 for value in self.inputs)
+
+
+def calculate(formula: Formula, values: InputSeries, population: InputSeries | None = None) -> list[YearFigure]:
+    """Return the figures of a formula, oldest first. Only quotients are rounded, and only at the end."""
+    with localcontext(prec=_PRECISION):
+        figures = _yearly(formula, values)
+        if formula.result == Result.GROWTH:
+            figures = _growth(figures, values)
+        elif formula.result != Result.VALUE:
+            figures = _per_head(figures, formula, population)
+        elif formula.aggregation != Aggregation.MEAN:
+            return list(figures)
+        return [replace(figure, number=_rounded(figure.number)) for figure in figures]
+
+
+def _yearly(formula: Formula, values: InputSeries) -> Iterator[YearFigure]:
+    kind = values.series.period_kind
+    for year, inputs in values.by_year(formula.year_kind).items():
+        first = containing(first_day(year, formula.year_kind), kind)
+        last = containing(last_day(year, formula.year_kind), kind)
+        expected = ordinal(last, kind) - ordinal(first, kind) + 1
+        if formula.aggregation == Aggregation.LAST:
+            yield YearFigure(year, inputs[-1].number, len(inputs), expected, inputs[-1].period == last, inputs[-1:])
+        elif not values.spans_break(inputs[0], inputs[-1]):
+            total = sum((value.number for value in inputs), Decimal(0))
+            number = total / len(inputs) if formula.aggregation == Aggregation.MEAN else total
+            yield YearFigure(year, number, len(inputs), expected, len(inputs) == expected, inputs)
+
+
+def _growth(figures: Iterator[YearFigure], values: InputSeries) -> Iterator[YearFigure]:
+    for before, after in pairwise(figure for figure in figures if figure.is_complete):
+        follows = int(after.year) == int(before.year) + 1
+        if follows and before.number > 0 and not values.spans_break(before.inputs[0], after.inputs[-1]):
+            percent = (after.number - before.number) * 100 / before.number
+            yield replace(after, number=percent, inputs=[*before.inputs, *after.inputs])
+
+
+def _per_head(figures: Iterator[YearFigure], formula: Formula, population: InputSeries | None) -> Iterator[YearFigure]:
+    counts = population.by_year(formula.year_kind) if population else {}
+    scale = 100_000 if formula.result == Result.PER_100_000 else 1
+    for figure in figures:
+        if figure.year in counts and (people := counts[figure.year][-1]).number > 0:
+            yield replace(figure, number=figure.number * scale / people.number, inputs=[*figure.inputs, people])
+
+
+def _rounded(number: Decimal) -> Decimal:
+    """Round to two decimal places, or to three significant digits for a number below 1."""
+    return number.quantize(Decimal(1).scaleb(min(-2, number.adjusted() - 2)), ROUND_HALF_UP)

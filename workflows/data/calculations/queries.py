@@ -1,0 +1,125 @@
+"""Loads the inputs of calculations, and lists the formulas that suit a series. Callers check who may see them."""
+
+from __future__ import annotations
+
+import re
+from collections import defaultdict
+from collections.abc import Collection
+from typing import Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.data.calculations.aggregation import aggregation_of
+from workflows.data.calculations.arithmetic import Input, InputSeries, YearFigure, calculate
+from workflows.data.calculations.formulas import Formula, Result
+from workflows.data.models import Batch, Measure, Series, Value, is_current
+from workflows.data.periods import YEARLY
+from workflows.data.queries.series import parts_named
+from workflows.data.releases.models import ReleasedValue
+from workflows.data.releases.queries import public_releases
+from workflows.data.states import Aggregation, Status
+
+_POPULATION: Final = re.compile(
+    r"(?:จำนวน)?ประชากร ?(?:รวม|ทั้งหมด|ทั้งสิ้น|กลางปี|(?:ตาม|จาก)(?:การ)?ทะเบียน(?:ราษฎร์?)?)?|(?:total[ _])?pop(?:ulation)?",
+    re.IGNORECASE,
+)
+_PEOPLE: Final = ("", "คน", "ราย", "people", "persons")
+
+
+def figures_of(
+    session: Session, formulas: Collection[Formula], *, released: bool = False
+) -> dict[Formula, list[YearFigure]]:
+    """Calculate from the current numbers, or only from the public ones. A formula that no longer suits gives none."""
+    series_ids = {key for formula in formulas for key in (formula.series_id, formula.population_id) if key}
+    loaded = load_inputs(session, series_ids, released=released) if series_ids else {}
+    figures: dict[Formula, list[YearFigure]] = {formula: [] for formula in formulas}
+    for formula in formulas:
+        values = loaded.get(formula.series_id)
+        if values and formula.aggregation in _aggregations(values.measure, values.series):
+            figures[formula] = calculate(formula, values, loaded.get(formula.population_id))
+    return figures
+
+
+def load_inputs(session: Session, series_ids: Collection[int], *, released: bool = False) -> dict[int, InputSeries]:
+    """Return the numbers of some series by their ids."""
+    rows = session.execute(select(Measure, Series).join_from(Series, Measure).where(Series.id.in_(series_ids))).all()
+    inputs = _released(session, [series for _, series in rows]) if released else _current(session, series_ids)
+    return {series.id: InputSeries(measure, series, inputs[series.id]) for measure, series in rows}
+
+
+def populations_for(
+    session: Session, catalogues: Collection[str], areas: Collection[str]
+) -> dict[tuple[str, str], int]:
+    """Return the id of the most recent series of the total population, by catalogue and area."""
+    query = (
+        select(Measure.catalogue, Measure.name, Series.area, Series.id, Series.dimensions)
+        .join_from(Series, Measure)
+        .where(Measure.catalogue.in_(catalogues), Measure.archived_at.is_(None), Measure.unit.in_(_PEOPLE))
+        .where(Measure.name.contains("ประชากร") | Measure.name.icontains("pop"))
+        .where(Series.area.in_(areas), Series.area != "", Series.latest_period.is_not(None))
+        .order_by(Series.latest_period, Series.id)
+    )
+    return {
+        (row.catalogue, row.area): row.id
+        for row in session.execute(query)
+        if _POPULATION.fullmatch(row.name) and not parts_named(row.dimensions)
+    }
+
+
+def offered_formulas(session: Session, measure: Measure, series: Series) -> list[Formula]:
+    """Return the formulas that suit one series."""
+    populations = populations_for(session, [measure.catalogue], [series.area])
+    return formulas_for(measure, series, populations.get((measure.catalogue, series.area), 0))
+
+
+def formulas_for(measure: Measure, series: Series, population_id: int) -> list[Formula]:
+    """Return the formulas that suit a series, fiscal years first. A rate is not divided by the population again."""
+    is_yearly = series.period_kind in YEARLY
+    aggregations = _aggregations(measure, series)
+    usual = aggregation_of(measure)
+    formulas = []
+    for year_kind in [series.period_kind] if is_yearly else YEARLY:
+        yearly = [Formula(series.id, year_kind, aggregation) for aggregation in aggregations]
+        if not is_yearly:
+            formulas += yearly
+        if is_yearly or usual:
+            formulas.append(yearly[0]._replace(result=Result.GROWTH))
+            if population_id not in {0, series.id} and usual != Aggregation.MEAN:
+                rates = (Result.PER_HEAD, Result.PER_100_000)
+                formulas += [yearly[0]._replace(result=rate, population_id=population_id) for rate in rates]
+    return formulas
+
+
+def _aggregations(measure: Measure, series: Series) -> list[str]:
+    if series.period_kind in YEARLY:
+        return [""]
+    return list(dict.fromkeys([aggregation_of(measure) or Aggregation.MEAN, Aggregation.MEAN]))
+
+
+def _current(session: Session, series_ids: Collection[int]) -> dict[int, list[Input]]:
+    query = (
+        select(Value.series_id, Value.period, Value.number, Value.status, Value.version, Batch.source, Batch.file_name)
+        .join(Batch, Batch.id == Value.batch_id)
+        .where(Value.series_id.in_(series_ids), is_current(), Value.number.is_not(None))
+        .order_by(Value.period)
+    )
+    inputs = defaultdict(list)
+    for row in session.execute(query):
+        source = row.source or row.file_name
+        inputs[row.series_id].append(Input(row.period, row.number, source, row.status != Status.FINAL, row.version))
+    return inputs
+
+
+def _released(session: Session, wanted: Collection[Series]) -> dict[int, list[Input]]:
+    releases = public_releases(session, {series.measure_id for series in wanted})
+    sources = {release.id: release.description.sources for release in releases}
+    query = select(ReleasedValue).where(
+        ReleasedValue.release_id.in_(sources), ReleasedValue.series_id.in_([series.id for series in wanted])
+    )
+    inputs = defaultdict(list)
+    for value in session.scalars(query.order_by(ReleasedValue.period)):
+        if value.number is not None:
+            source = sources[value.release_id][value.source].name
+            inputs[value.series_id].append(Input(value.period, value.number, source, value.status != Status.FINAL))
+    return inputs

@@ -1,0 +1,34 @@
+"""Finds the measures that came from one file without a source, so that its source is entered only once."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Collection
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.data.models import Batch, Series, Value, is_current
+from workflows.data.releases.queries import public_releases
+
+
+def unsourced_batches(session: Session, measure_ids: Collection[int]) -> dict[int, frozenset[Batch]]:
+    """Return, by measure, the batches of current values that name no publisher."""
+    query = (
+        select(Series.measure_id, Batch)
+        .join_from(Series, Value, Value.series_id == Series.id)
+        .join(Batch, Batch.id == Value.batch_id)
+        .where(Series.measure_id.in_(measure_ids), Batch.source == "", is_current())
+    )
+    batches = defaultdict(set)
+    for measure_id, batch in session.execute(query.distinct()):
+        batches[measure_id].add(batch)
+    return {measure_id: frozenset(found) for measure_id, found in batches.items()}
+
+
+def stated_source(session: Session, batches: Collection[Batch]) -> str:
+    """Return the source that was last entered for a public measure from these batches."""
+    measures = select(Series.measure_id).join(Value, Value.series_id == Series.id).distinct()
+    measure_ids = session.scalars(measures.where(Value.batch_id.in_([batch.id for batch in batches]))).all()
+    sources = (release.description.terms.default_source for release in public_releases(session, measure_ids))
+    return next(filter(None, sources), "")

@@ -1,0 +1,16 @@
+"""Lists all the indicators of a plan."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from workflows.plans.content.objects.kinds import Body, Indicator, Issue, Project, ProjectSet, Target
+from workflows.plans.content.objects.tree import Content, Item
+
+_ORDER: Final[tuple[type[Body], ...]] = (Target, Issue, Indicator, ProjectSet, Project)
+
+
+def all_indicators(content: Content) -> list[Item[Body]]:
+    """Return those of the targets, of the issues, of the library and of the projects, in this order."""
+    tops = [item for kind in _ORDER for item in content.parts(None, kind)]
+    return [item for top in tops for item in content.within(top.uid) if isinstance(item.body, Indicator)]

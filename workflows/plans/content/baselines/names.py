@@ -1,0 +1,76 @@
+"""Reads from an indicator's name what it measures, and whether it means a level, growth or a rate per head."""
+
+from __future__ import annotations
+
+import re
+from typing import Final
+
+from engine import fold
+from workflows.data.calculations.aggregation import PERCENT
+from workflows.data.calculations.formulas import Result
+from workflows.data.models import Measure
+from workflows.plans.content.objects.kinds import Indicator
+
+_GROWTH: Final = re.compile(r"ขยายตัว|เติบโต|อัตรา(?:การ)?(?:เพิ่ม|เปลี่ยนแปลง)|growth")
+_CHANGE: Final = re.compile(r"เพิ่มขึ้น|ลดลง|increase|decrease")
+_RATES: Final = {
+    Result.PER_100_000: re.compile(r"ต่อ(?:ประชากร)? ?(?:แสน|100,?000) ?(?:คน|ประชากร)?|per 100,?000"),
+    Result.PER_HEAD: re.compile(r"ต่อ(?:หัว|คน)|per (?:head|capita)"),
+}
+_FILLER: Final = re.compile(
+    "|".join(pattern.pattern for pattern in (_GROWTH, _CHANGE, PERCENT, *_RATES.values()))
+    + r"|ไม่น้อยกว่า|อัตรา|จำนวน|เฉลี่ย|ต่อปี|ปี ?\d+|และ|อย่างน้อย|"
+    r"(?:ของ|ใน)?จังหวัด\S*|การ|ของ|จาก|ชาว|[\d.,()]|\b(?:of|from|the|rate|number)\b"
+)
+_REVENUE: Final = "รายได้"
+_SYNONYMS: Final = {
+    "ท่องเที่ยว": re.compile(r"นักท่องเที่ยว|ผู้(?:มา)?(?:เยี่ยม)?เยือน|\b(?:visitors?|tourists?|tourism)\b"),
+    _REVENUE: re.compile(r"รายรับ|\b(?:income|revenue)\b"),
+    "ประชากร": re.compile(r"\bpop(?:ulation)?\b"),
+    "ครัวเรือน": re.compile(r"\bhouseholds?\b"),
+    "ยากจน": re.compile(r"คนจน|ความยากจน|\bpoverty\b"),
+    "ไทย": re.compile(r"\bthai\b"),
+    "ต่างชาติ": re.compile(r"ต่างประเทศ|\bforeign\b"),
+}
+
+
+def likeness(indicator: Indicator, name: str, unit: str) -> float:
+    """Return from 0 to 1 how much a measure resembles an indicator, by their names or by their subjects."""
+    wanted = _subject(indicator.name)
+    offered = _subject(name)
+    by_subject = _overlap(wanted, offered) if wanted and (_REVENUE in wanted) == (_REVENUE in offered) else 0
+    score = max(_overlap(indicator.name, name), 0.95 * by_subject)
+    is_level = _result(indicator.name, indicator.unit) == Result.VALUE
+    return score * (0.8 if is_level and indicator.unit and unit and fold(indicator.unit) != fold(unit) else 1)
+
+
+def wanted_result(indicator: Indicator, measure: Measure) -> Result:
+    """Return what has to be calculated from a measure for an indicator."""
+    wanted = _result(indicator.name, indicator.unit)
+    is_published = wanted == _result(measure.name, measure.unit) or PERCENT.search(f"{measure.name} {measure.unit}")
+    return Result.VALUE if is_published else wanted
+
+
+def _result(name: str, unit: str) -> Result:
+    text = f"{name} {unit}".lower()
+    names_growth = _GROWTH.search(text) or (_CHANGE.search(text) and PERCENT.search(text))
+    if names_growth and (not unit or PERCENT.search(unit)):
+        return Result.GROWTH
+    return next((result for result, pattern in _RATES.items() if pattern.search(text)), Result.VALUE)
+
+
+def _subject(name: str) -> str:
+    text = name.lower().replace("_", " ")
+    for word, synonyms in _SYNONYMS.items():
+        text = synonyms.sub(word, text)
+    return _FILLER.sub("", text).strip()
+
+
+def _overlap(first: str, second: str) -> float:
+    left, right = map(_trigrams, (first, second))
+    return 2 * len(left & right) / (len(left) + len(right))
+
+
+def _trigrams(name: str) -> set[str]:
+    text = "".join(fold(name).split())
+    return {text[at : at + 3] for at in range(max(len(text) - 2, 1))}
