@@ -25,6 +25,7 @@ from workflows.data.releases import commands, preview
 from workflows.data.states import Channel
 from workflows.imports.readers.values.name_titles import split_title
 from workflows.organization.models import Person
+from workflows.plans.content.baselines.catalogue import calculated_values, released_calculations
 
 EMAIL = "data@example.org"
 FORM, PAGE, CATALOGUE = "/data/measures/1/release", "/p/data/1", "/p/data/catalog.rdf"
@@ -276,3 +277,8 @@ def test_a_public_sum_uses_only_released_numbers(product):
         formula = Formula(Catalogue(read.session).series.id, "year", "sum")
         figures = figures_of(read.session, [formula], released=True)[formula]
     assert [(figure.year, figure.number) for figure in figures if figure.is_complete] == [("2022", 120)]
+    for public in ([], [160]):
+        with product.engine.reading() as read:
+            cited = [value.citation for value in calculated_values(read.session, [formula])[formula]]
+            assert [citation.value for citation in released_calculations(read.session, cited)] == public
+        release(product)

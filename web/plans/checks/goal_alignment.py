@@ -18,7 +18,6 @@ from web.plans.checks.blueprint import blueprint
 from web.plans.editions.object_descriptions import name_of
 from web.plans.working_copy import plan_to_write, workspace
 from workflows.plans.content.checks.alignment import suggested_nodes, trees_of
-from workflows.plans.content.objects.issue_numbers import label_of
 from workflows.plans.content.objects.kinds import Body, Guideline, Indicator, Issue, Need, Project, ProjectSet
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.projects.project_issues import issue_ids_of
@@ -54,7 +53,7 @@ def _page(cycle: str, unit: str, refused: AlignmentForm | None = None) -> tuple[
             for its in item.body.alignments:
                 node = trees.nodes.get((its.tree, its.node))
                 if node and not node.is_reused(its.name):
-                    served[its.tree, its.node].append(name_of(item))
+                    served[its.tree, its.node].append(name_of(item, content))
         versions = sorted(trees.versions.values(), key=lambda its: its.code in trees.of_level(national=True))
         offered = [(version, choices(read.session, version, words)) for version in versions]
         form = refused or AlignmentForm(content, one.uid if one else "")
@@ -87,7 +86,7 @@ def align(cycle: str, unit: str) -> Response | tuple[str, int]:
 
 def _chains(content: Content, items: Sequence[Item[Body]]) -> list[Chain]:
     serving = Counter(uid for project in content.every(Project) for uid in issue_ids_of(content, project))
-    return [Chain(item, label_of(content, item) or name_of(item), _links(content, item, serving)) for item in items]
+    return [Chain(item, name_of(item, content), _links(content, item, serving)) for item in items]
 
 
 def _links(content: Content, issue: Item[Body], serving: Counter[str]) -> list[tuple[str, int]]:

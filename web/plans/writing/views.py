@@ -45,7 +45,6 @@ from workflows.plans.content.errors import ChapterTooLarge, ImageUnavailable
 from workflows.plans.content.imports.lines import TARGETS, VALUES
 from workflows.plans.content.new_plan.copying import can_carry_over, follows_earlier_period
 from workflows.plans.content.objects.codec import dumps
-from workflows.plans.content.objects.issue_numbers import label_of
 from workflows.plans.content.objects.kinds import BODIES, Body, Indicator, Issue, Need, Section, Target
 from workflows.plans.content.objects.merging import Clash
 from workflows.plans.content.objects.tree import Content, Item
@@ -176,7 +175,6 @@ def index(cycle: str, unit: str) -> str | Response:
             kind=kind,
             items=listed,
             paged=paged,
-            label_of=label_of,
             findings=desk.findings(None),
             is_new_period=is_empty and follows_earlier_period(read.session, desk.space.document),
             has_last_year=is_empty and can_carry_over(read.session, desk.space.document),

@@ -384,7 +384,7 @@ def test_a_node_that_a_newer_tree_drops_stays_readable_and_is_a_finding(drafting
     planner.post(above, judged | {"reason": "ข้าว"})
     assert at(planner, above, "//*[@data-chain]//li[2]/div") == ["R1 เป้าหมาย R1 region · สอดคล้องบางส่วน · ข้าว"]
     assert at(planner, f"{FINDINGS}/above", "//*[@data-tree='region']//*[contains(@class, 'chip')]") == ["แผนนี้รองรับแล้ว", "แผนนี้ยังไม่รองรับ"]  # fmt: skip
-    assert at(planner, f"{FINDINGS}/above", "//*[@data-no-tree] | //*[@data-tree='master']//li[3]/div") == ["ประเด็นที่ 3 การเกษตร เกษตร"]  # fmt: skip
+    assert at(planner, f"{FINDINGS}/above", "//*[@data-no-tree] | //*[@data-tree='master']//li[3]/div") == ["ประเด็นที่ 3 การเกษตร 1. เกษตร"]  # fmt: skip
     assert "R1 เป้าหมาย R1" in at(planner, f"{LAMPANG}/content/{above.rpartition('=')[2]}", "//*[@data-node]")
     imported("nesd", 2572, "M3")
     assert found() == [], "it holds from next year on"

@@ -43,7 +43,7 @@ def test_the_last_complete_fiscal_year_is_offered_listed_and_revised(drafting, p
     uid = indicator(drafting, "รายได้จากการท่องเที่ยว")
     assert accept(drafting, planner, uid).baseline.value == 3300
     cells = at(planner, f"{DESK}?list=indicator", "//*[@data-indicators]//td[@data-head]")
-    assert cells[:3] == ["3,300 ปีงบประมาณ 2568", "9,876", "–"]
+    assert cells[:3] == ["3,300 ปีงบประมาณ พ.ศ. 2568", "9,876", "–"]
     (source,) = at(planner, f"{DESK}/{uid}", LINK)
     assert at(planner, source, "//*[@data-year='2025']//strong | //*[@data-recalculated]") == ["3,300 ล้านบาท"]
     assert at(planner, source, "//*[@data-incomplete]/../@data-year") == ["2026", "2023"]

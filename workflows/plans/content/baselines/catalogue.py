@@ -113,6 +113,18 @@ def calculated_values(session: Session, formulas: Collection[Formula]) -> dict[F
     }
 
 
+def released_calculations(session: Session, citations: Iterable[Citation]) -> set[Citation]:
+    """Return the calculated citations whose number also results from the values that are public now."""
+    formulas = {citation: formula for citation in citations if (formula := formula_of(citation))}
+    figures = figures_of(session, set(formulas.values()), released=True)
+    return {
+        citation
+        for citation, formula in formulas.items()
+        for figure in figures[formula]
+        if figure.is_complete and (figure.year, +figure.number) == (citation.period, citation.value)
+    }
+
+
 def _calculated_citation(formula: Formula, figure: YearFigure) -> Citation:
     return Citation(
         series=formula.series_id,

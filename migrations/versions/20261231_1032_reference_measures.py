@@ -5,8 +5,8 @@ from __future__ import annotations
 import sqlalchemy as sa
 from alembic import op
 
-revision = "20261231_1031"
-down_revision = "20261231_1030"
+revision = "20261231_1032"
+down_revision = "20261231_1031"
 branch_labels = None
 depends_on = None
 
