@@ -11,7 +11,7 @@ from workflows.data.states import Aggregation
 PERCENT: Final = re.compile(r"ร้อยละ|เปอร์เซ็นต์|%|per ?cent", re.IGNORECASE)
 _RATE: Final = re.compile(
     rf"{PERCENT.pattern}|อัตรา|สัดส่วน|เฉลี่ย|ดัชนี|ราคา(?!ประจำปี|คงที่)|สัมประสิทธิ์|คะแนน|อุณหภูมิ|ความหนาแน่น|ระยะเวลา"
-    r"|(?:ต่อ|/) ?(?:คน|หัว|ประชากร|แสน|พัน|ครัวเรือน|ไร่|วัน|คืน|กิโล|กก|ตัน|ลิตร|ลบ|ห้อง|day|person|night)"
+    r"|(?:ต่อ|/) ?(?:คน|หัว|ประชากร|แสน|พัน|ครัวเรือน|ไร่|เดือน|วัน|คืน|กิโล|กก|ตัน|ลิตร|ลบ|ห้อง|day|person|night)"
     r"|\b(?:rate|ratio|share|average|avg|mean|median|index|price|per|pct|occupancy|growth)\b"
 )
 _STOCK: Final = re.compile(
