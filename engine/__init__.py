@@ -137,6 +137,7 @@ from engine.views import (
     StepCount,
     Task,
     Token,
+    WaitingInstance,
 )
 
 if TYPE_CHECKING:
@@ -378,6 +379,7 @@ __all__ = [
     "VersionGetsStuck",
     "VersionRule",
     "Waiting",
+    "WaitingInstance",
     "Way",
     "Withheld",
     "Worker",

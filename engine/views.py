@@ -286,6 +286,16 @@ class StepCount:
 
 
 @dataclass(frozen=True, slots=True)
+class WaitingInstance:
+    """A running instance with its most urgent wait. The task or incident may belong to a process that it has called."""
+
+    instance: Instance
+    element_id: str | None
+    task_id: str | None
+    incident: Incident | None
+
+
+@dataclass(frozen=True, slots=True)
 class AdHocChoice:
     """An active ad-hoc sub-process. `elements` maps the IDs of the activities that can start now to their names."""
 

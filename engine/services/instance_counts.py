@@ -23,6 +23,7 @@ from engine.errors import InstanceNotFound
 from engine.execution.rows import instance_view
 from engine.execution.transaction import Transaction
 from engine.services.ids import number
+from engine.services.instance_overview import InstanceOverview
 from engine.services.pagination import bounded
 from engine.states import InstanceState
 from engine.store import IncidentRow, InstanceRow, JobRow, SubscriptionRow, TaskRow
@@ -90,6 +91,14 @@ class InstanceCounts:
         rows = self._tx.connection.execute(statement.order_by(_I.id.desc()).limit(bounded(self._tx, limit)))
         definition = self._tx.models.get(self._tx.connection, definition_id).definition
         return [instance_view(row, definition) for row in rows.mappings()]
+
+    def overview(self, definition_id: int, *, inside: str | None = None) -> InstanceOverview:
+        """Return counts and lists that include called processes, optionally for those `inside` one call activity.
+
+        Raises:
+            ProcessNotFound: The process version does not exist.
+        """
+        return InstanceOverview(self._tx, definition_id, inside)
 
     def _places(self, definition_id: int) -> CompoundSelect[Any]:
         """Return a row for each thing for which a run waits; what only listens beside a step is no place."""

@@ -23,9 +23,10 @@ ROUTES: Final = under(
     Route("GET", "processes.index", _l("The deployed processes"), page_lines(OVERSEERS)),
     Route("GET", "processes.version", _l("A version of a process"), managed_lines(who=OVERSEERS)),
     Route(
-        "GET", "processes.standing", _l("Current steps of a version's running plans"), managed_lines(who=OVERSEERS)
+        "GET", "processes.standing", _l("Current steps of a version's running cases"), managed_lines(who=OVERSEERS)
     ),
-    Route("GET", "processes.plans_at_step", _l("The running plans at a step"), managed_lines(who=OVERSEERS)),
+    Route("GET", "processes.plans_at_step", _l("The running cases at a step"), managed_lines(who=OVERSEERS)),
+    Route("GET", "processes.history", _l("History and files"), managed_lines(who=OVERSEERS)),
     Route("GET", "processes.diagram", _l("The diagram of a version"), managed_lines(who=OVERSEERS)),
     Route("GET", "processes.file", _l("A file of a version"), managed_lines(who=OVERSEERS)),
     Route("GET", "processes.archive", _l("All files of a version"), managed_lines(who=OVERSEERS)),
@@ -107,14 +108,14 @@ ROUTES: Final = under(
     Route("POST", "processes.turn_trial_back", _l("Undo steps in your test run"), managed_lines()),
     Route("POST", "processes.keep_scenario", _l("Save your test run as a scenario"), managed_lines()),
     Route("POST", "processes.act_on_scenarios", _l("Replay, accept or remove scenarios of a draft"), managed_lines()),
-    Route("GET", "processes.instance", _l("A run of a process"), managed_lines(who=OVERSEERS)),
+    Route("GET", "processes.instance", _l("A case of a process"), managed_lines(who=OVERSEERS)),
     Route("GET", "processes.download_data", _l("Download the complete data"), managed_lines(who=OVERSEERS)),
-    Route("POST", "processes.act_on_instance", _l("Pause, resume or end a run"), managed_lines()),
+    Route("POST", "processes.act_on_instance", _l("Pause, resume or end a case"), managed_lines()),
     Route(
-        "POST", "processes.choose", _l("Start optional work in any run (participants can do so in their own)"),
+        "POST", "processes.choose", _l("Start optional work in any case (participants can do so in their own)"),
         managed_lines(who=ADMINISTRATORS | CYCLE_DESK),
     ),
-    Route("GET", "processes.repair", _l("Repair options for a run"), managed_lines()),
+    Route("GET", "processes.repair", _l("Repair options for a case"), managed_lines()),
     Route(
         "POST", "processes.carry_out_repair", _l("Preview or apply a repair"),
         managed_lines(),

@@ -21,9 +21,11 @@ def test_decision_tables_can_be_read_by_everybody(phone: Page, address: str, off
     version = office.engine.deploy(files, actor="admin").definitions[0].id
     sign_in(phone, address, "ผู้ดูแลระบบ")
 
-    phone.goto(f"{address}/processes/{version}")
+    phone.goto(f"{address}/processes/{version}/history")
 
     expect(phone.get_by_role("heading", name="ระดับความเสี่ยง")).to_be_visible()
+    assert flaws(phone) == []
+    phone.goto(f"{address}/processes/{version}")
     phone.locator("[data-diagram]").scroll_into_view_if_needed()
     expect(phone.locator("[data-diagram]")).to_have_attribute("data-state", "ready")
     assert flaws(phone) == []

@@ -34,7 +34,7 @@ def test_a_step_is_done_again_when_a_second_administrator_has_approved_it(
     look(desk, "rule-of-repairs")
 
     desk.goto(f"{address}/processes/runs/{run.id}")
-    desk.get_by_role("link", name="แก้ไขขั้นตอนของแผน").click()
+    desk.get_by_role("link", name="แก้ไขขั้นตอนของเรื่อง").click()
     desk.get_by_label("ทำขั้นตอนเดิมใหม่").check()
     whole = desk.locator("#token .form-check").filter(has_not_text="ส่วนหนึ่งของ")
     expect(whole.first).to_be_visible()

@@ -262,7 +262,7 @@ def test_auditors_read_versions_repairs_ladders_and_orders_and_are_offered_no_ch
     pages = [
         "/processes", f"/processes/{walls.definition}", f"/processes/{walls.definition}/compare", "/processes/repairs",
         f"/processes/repairs/{walls.request}", "/ladders", "/ladders/ahead", f"/ladders/{DEFAULT}",
-        "/positions?unit=TH-52", f"/clocks/{walls.tasks['governor', 'far']}",
+        "/positions?unit=TH-52", f"/clocks/{walls.tasks['governor', 'far']}", f"/processes/{walls.definition}/history",
     ]  # fmt: skip
 
     assert closed_doors(walls, "auditor", pages) == {}

@@ -85,7 +85,7 @@ def test_the_approver_sees_that_a_60_day_review_misses_the_submission_date(draft
     assert texts(row, "td/small") == ["4 working days of slack", "56 working days late"]
     assert page.xpath("//*[@data-milestone='committee']//time/@datetime") == ["2026-05-05"] * 3
     assert texts(page, "//*[@data-milestone='cabinet']/td[2]/small") == ["At risk: follows a delay"]
-    assert "Running plans keep their version unless they are migrated." in above_button
+    assert "Running cases keep their version unless they are migrated." in above_button
     # The meeting is possible from 20 April and due on the 27th, but the answers need it to be held by the 22nd.
     assert texts(page, "//*[@data-milestone='consultation']/td[1]/small") == ["2 working days of slack"]
     review = texts(page, "//*[@data-critical-path]//li")[-2]
@@ -141,7 +141,7 @@ def test_a_draft_of_a_called_process_shows_its_effect_on_both_kinds_of_plans(dra
 
     assert "plans miss the submission date" in verdict(page)
     assert page.xpath("//*[@id='deadline-impact']//@data-process") == [PLAN, "cluster-plan"]
-    assert "can also affect running plans" in verdict(page)
+    assert "can also affect running cases" in verdict(page)
 
 
 def test_a_process_without_milestones_shows_its_duration(drafting):
@@ -165,7 +165,7 @@ def test_a_draft_that_gets_stuck_has_no_dates(drafting):
     drawn = bpmn.process("own").start().exclusive("split").otherwise().parallel("join").end()
     drawn.at("split").flow_if('=unit = "TH-52"').to("join")
 
-    assert "because a plan can get stuck" in verdict(authors_page(drafting, drawn.file()))
+    assert "because a case can get stuck" in verdict(authors_page(drafting, drawn.file()))
 
 
 def test_a_draft_is_not_blamed_for_a_delay_of_the_version_in_force(drafting):

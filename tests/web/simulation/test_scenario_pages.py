@@ -110,7 +110,7 @@ def test_going_back_is_one_step_and_sets_aside_the_scenarios_that_it_undoes(admi
     _later_version(admin, office)
     second = office.browser("second")
     with office.engine.reading() as read:
-        assert "อนุมัติตามปกติ" in second.get(f"/processes/{read.deployments.latest('plan').id}").text
+        assert "อนุมัติตามปกติ" in second.get(f"/processes/{read.deployments.latest('plan').id}/history").text
 
     before = _undone(admin, office, 1)  # nothing is proposed yet
     assert "อนุมัติตามปกติ" in before
@@ -136,7 +136,7 @@ def test_going_back_is_one_step_and_sets_aside_the_scenarios_that_it_undoes(admi
     assert "อนุมัติตามปกติ" in second.get(again).text
     assert _send(second, office, again, "approve").status_code == 200
     assert _newest(office) == 4
-    assert "อนุมัติตามปกติ" in second.get(f"/processes/{_definition(office, 4)}").text
+    assert "อนุมัติตามปกติ" in second.get(f"/processes/{_definition(office, 4)}/history").text
 
 
 def test_a_way_back_that_is_edited_is_a_change_like_any_other(admin: Browser, office: Office) -> None:

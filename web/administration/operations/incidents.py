@@ -157,7 +157,7 @@ def _title(read: Reading, instance: Instance | None, subject: Subject | None) ->
     if subject is not None:
         return subject.title
     if instance is None:
-        return str(_("No plan yet: the event that should have started one"))
+        return str(_("No case yet: the event that should have started one"))
     return run_title(read, instance)
 
 

@@ -13,7 +13,7 @@ from web.core.composition import Reading, composition, directory
 from web.core.display.acting_orders import unsignable_words
 from web.core.text.translated_names import translated
 from web.organization.accounts.unattended_tasks import Unattended, unattended
-from web.processes.repairs.page import putting_right, title_of
+from web.processes.repairs.page import title_of
 from web.processes.repairs.values import RunValues
 from workflows.notifications.new_tasks.unsignable import unsignable
 from workflows.organization.directory.vacancies import existing
@@ -156,7 +156,7 @@ def _of_nobody(read: Reading, task_id: str) -> StrandedLine:
         remedy = _("Fill in “%(name)s”", name=name)
     else:
         reason = _("“%(step)s” has no assignee: the step names no position for this case.", step=translated(task.name))
-        remedy = putting_right(run)
+        remedy = _("Repair the case")
     page = url_for("processes.instance", instance_id=run.id)
     where = url_for("processes.repair", instance_id=run.id, value=next(iter(lacking), None))
     return StrandedLine(
@@ -172,7 +172,7 @@ def _of_nobody(read: Reading, task_id: str) -> StrandedLine:
 
 
 def _no_such_position() -> tuple[str, str]:
-    reason = _("There is no such position: the process, or a value of this run, names it wrongly.")
+    reason = _("There is no such position: the process, or a value of this case, names it wrongly.")
     return reason, _("Repair the case")
 
 
@@ -203,7 +203,7 @@ def _line(read: Reading, mover: Mover, titles: Sequence[str], there: Collection[
             order_url=_order_url(vacant),
         )
     if mover.by is By.STOPPED:
-        reason = _("The plan cannot continue by itself.")
+        reason = _("The case cannot continue by itself.")
         return StrandedLine(mover.title, page, mover.since, reason, _("View and repair"), page, posts=False)
     reason = _("The plan was handed in, and no committee is reviewing it.")
     where = url_for("cycles.open_intake", code=mover.cycle)

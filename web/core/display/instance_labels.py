@@ -48,9 +48,9 @@ KINDS: Final[dict[str, LazyString]] = {
     "job_finished": _l("External task result received"),
     "job_retries_set": _l("Another system changed the number of retries"),
     "job_threw_error": _l("Another system reported an error"),
-    "child_completed": _l("Sub-plan finished"),
-    "child_failed": _l("Sub-plan ended with an error"),
-    "child_escalated": _l("Sub-plan reported"),
+    "child_completed": _l("Sub-process finished"),
+    "child_failed": _l("Sub-process ended with an error"),
+    "child_escalated": _l("Sub-process reported"),
     "error_uncaught": _l("Unhandled error"),
     "escalation_uncaught": _l("Unhandled escalation"),
 }
@@ -70,9 +70,9 @@ JOB_KINDS: Final[dict[str, LazyString]] = {
     "continue": _l("continue with the next step"),
     "message": _l("deliver a message"),
     "signal": _l("deliver an announcement"),
-    "start_child": _l("start a sub-plan"),
-    "child_done": _l("process the result of a sub-plan"),
-    "cancel_child": _l("end a sub-plan"),
+    "start_child": _l("start a sub-process"),
+    "child_done": _l("process the result of a sub-process"),
+    "cancel_child": _l("end a sub-process"),
 }
 JOB_STATES: Final[dict[str, LazyString]] = {
     "waiting": _l("waiting"),
@@ -108,18 +108,18 @@ TROUBLES: Final[dict[str, LazyString]] = {
     "lease_lapsed": _l("A program picked up this step several times but never responded."),
     "item_limit": _l("A step has exceeded its repetition limit."),
     "step_limit": _l("The process is in an endless loop."),
-    "call_depth": _l("Sub-plans call each other too deeply."),
+    "call_depth": _l("Sub-processes call each other too deeply."),
     "decision_not_found": _l("The required decision is not deployed."),
     "decision_error": _l("A decision cannot be made from the data available."),
     "process_not_found": _l("The process that should be called is not deployed."),
     "task_outside_tenant": _l("A connected system cannot send this task to an unrelated unit."),
     "unhandled_error": _l("A step reported an error that the diagram does not handle."),
-    "error_uncaught": _l("The plan reported an error that the diagram does not handle."),
+    "error_uncaught": _l("The case reported an error that the diagram does not handle."),
     "invalid_variables": _l("Data cannot be stored: it is too large or of an unknown kind."),
     "internal_error": _l("Something went wrong inside the system."),
 }
 _STEP: Final = _l("Step")
-_TROUBLE: Final = _l("The plan cannot continue by itself.")
+_TROUBLE: Final = _l("The case cannot continue by itself.")
 
 
 def element_names(process: Process) -> dict[str, str]:

@@ -12,6 +12,7 @@ from flask_babel import gettext as _
 
 from engine import ElementKind, Process
 from web.core.composition import reading, update_analytics
+from web.core.display.stages import labelled_stages
 from web.core.permissions.route_guards import signed_in
 from web.core.text.escalation import when_words
 from web.core.text.translated_names import translated
@@ -53,6 +54,7 @@ class Heatmap:
         longest = max(int(bottleneck.total.median or 0) if bottleneck else 0, _LEVELS - 1)
         self._limits = [longest * level // _LEVELS for level in range(1, _LEVELS)]
         self.rows = [self._row(step, filters, process) for step in report.steps if _is_listed(step)]
+        self.stages = labelled_stages(process)
         self.tasks = [row for row in self.rows if row.stats.kind is StepKind.TASK]
         self.others = [row for row in self.rows if row.stats.kind is not StepKind.TASK]
         self.slowest = next((row for row in self.rows if row.stats is bottleneck), None)

@@ -10,6 +10,7 @@ from flask import url_for
 from engine import Instance, InstanceState, TaskFilter
 from web.core.composition import Reading
 from web.core.display.diagrams import Step, standing_of, steps_of
+from web.core.display.stages import LabelledStage, labelled_stages
 from web.core.permissions.route_guards import opens
 from web.core.text.translated_names import translated
 from workflows.plans.models import Document
@@ -31,6 +32,7 @@ class Run:
     done: list[str]
     skipped: Mapping[str, str]
     steps: tuple[Step, ...]
+    stages: Sequence[LabelledStage]
 
 
 def runs_of(read: Reading, document: Document) -> list[Run]:
@@ -60,6 +62,7 @@ def _run(read: Reading, instance: Instance) -> Run:
         done=standing.done,
         skipped=standing.skipped,
         steps=steps_of(read.deployments.xml(instance.definition_id), instance.process_id),
+        stages=labelled_stages(read.deployments.process(instance.definition_id)),
     )
 
 

@@ -129,7 +129,7 @@ def impact_view(read: Reading, bundles: Sequence[Bundle], problems: Sequence[Pro
     if impact.reason is not None:
         return ImpactView(not_calculable(impact.reason, impact.reason_element))
     if any(isinstance(one, StuckProblem) and one.severity is Severity.ERROR for one in problems):
-        return ImpactView(Summary(Level.WARNING, _("The deadline impact is unknown, because a plan can get stuck.")))
+        return ImpactView(Summary(Level.WARNING, _("The deadline impact is unknown, because a case can get stuck.")))
     processes = [
         ProcessView(process, [_comparison(one, process.start) for one in process.comparisons])
         for process in impact.processes

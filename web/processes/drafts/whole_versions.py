@@ -21,7 +21,7 @@ from web.processes.test_runs.scenarios import ScenariosChanged, require_scenario
 _FOR_ANOTHER: Final = _l("Proposed. It is locked until a second person has reviewed it.")
 _FOR_ONESELF: Final = _l("Proposed. Check it, and approve it yourself at the end of this page.")
 PROPOSED: Final = LazyString(lambda: _FOR_ONESELF if approves_alone() else _FOR_ANOTHER)
-APPROVED: Final = _l("Approved. Running plans stay on their version; new ones use this one from its effective date.")
+APPROVED: Final = _l("Approved. Running cases stay on their version; new ones use this one from its effective date.")
 _ANSWERS: Final[dict[DraftState, LazyString]] = {
     DraftState.PROPOSED: PROPOSED,
     DraftState.APPROVED: APPROVED,

@@ -32,6 +32,7 @@ from engine import (
     with_layout,
 )
 from web.core.composition import Reading, directory, reading, transact
+from web.core.display.stages import labelled_stages
 from web.core.forms.people_picker import Offices
 from web.core.http.request_limits import takes_files
 from web.core.permissions.installation_scope import serves_one_province
@@ -145,6 +146,7 @@ def edit_draft(draft_id: int) -> str:
             "problems": with_remedies(grouped_findings(read, problems, files)),
             "deadline": deadline_warning(read, draft_id, problems),
             "lanes": _lanes(read, draft_id, files),
+            "stages": _stage_buttons(read, draft_id, file),
             "xml": with_present_names(files[file], present_names()).decode("utf-8", "replace"),
         }
         return render_template(
@@ -198,8 +200,15 @@ def save_draft(draft_id: int) -> tuple[Response, int]:
     with reading() as read:
         told = with_remedies(grouped_findings(read, problems, present))
         deadline = deadline_warning(read, draft_id, problems)
+        stages = _stage_buttons(read, draft_id, file)
     return jsonify(
-        revision=draft.revision, problems=told, deadline=deadline, known=known, lanes=lanes, merged=merged
+        revision=draft.revision,
+        problems=told,
+        deadline=deadline,
+        known=known,
+        lanes=lanes,
+        merged=merged,
+        stages=stages,
     ), 200
 
 
@@ -259,6 +268,12 @@ def diagram_translations(diagram: bytes) -> dict[str, str]:
         return {}
     bundles = [{"diagram.bpmn": with_present_names(diagram, present_names())}, *map(ready_piece, READY)]
     return {text: english for files in bundles for text in source_texts(files) if (english := translated(text)) != text}
+
+
+def _stage_buttons(read: Reading, draft_id: int, file: str) -> str:
+    bundles = (bundle for bundle in read.drafts.bundles(draft_id) if file in bundle.files)
+    stages = [stage for bundle in bundles for stage in labelled_stages(bundle.process)]
+    return render_template("processes/_stage_buttons.html", stages=stages)
 
 
 def _lanes(read: Reading, draft_id: int, files: Mapping[str, bytes]) -> Lanes:

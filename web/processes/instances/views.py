@@ -34,6 +34,7 @@ from web.core.composition import Reading, composition, directory, reading, trans
 from web.core.display.diagrams import Step, standing_of, steps_of
 from web.core.display.instance_labels import JOB_KINDS, JOB_STATES, TOLD_KINDS, element_names, stuck_elements
 from web.core.display.skipped_tasks import skipped_value
+from web.core.display.stages import LabelledStage, labelled_stages
 from web.core.forms.confirm_effects import Question, transact_with_what_follows
 from web.core.forms.repair_fields import reason_problem
 from web.core.http.double_submit import latest_line, was_done
@@ -72,6 +73,7 @@ class RunPage:
     steps: Sequence[Step]
     step_names: Mapping[str, str]
     tokens: Sequence[Mapping[str, object]]
+    stages: Sequence[LabelledStage]
     done: Sequence[str]
     skipped: Mapping[str, str]
     here: frozenset[str]
@@ -187,8 +189,8 @@ def _question(act: str, instance_id: str) -> Question:
     """Return what is asked before others lose their work, or cannot finish it."""
     back = url_for("processes.instance", instance_id=instance_id)
     if act == "cancel":
-        return Question(str(_("End this run permanently?")), str(_("End permanently")), back)
-    return Question(str(_("Pause this run?")), str(_("Pause")), back)
+        return Question(str(_("End this case permanently?")), str(_("End permanently")), back)
+    return Question(str(_("Pause this case?")), str(_("Pause")), back)
 
 
 def _render(read: Reading, instance_id: str, *, refused: str = "", reason: str = "", problem: str = "") -> str:
@@ -210,7 +212,8 @@ def build_page(read: Reading, instance_id: str, *, after: int, every_line: bool)
     steps = steps_of(read.deployments.xml(found.definition_id), found.process_id)
     incidents = read.incidents.find(instance_id=instance_id, limit=MOST_SHOWN)
     standing = standing_of(read, instance_id, late=stuck_elements(incidents))
-    names = element_names(read.deployments.process(found.definition_id))
+    process = read.deployments.process(found.definition_id)
+    names = element_names(process)
     key, words = found.business_key, words_in(read.deployments.bundle(found.definition_id))
     lines = _lines(read, instance_id, after, every_line=every_line)
     return RunPage(
@@ -223,6 +226,7 @@ def build_page(read: Reading, instance_id: str, *, after: int, every_line: bool)
         steps=steps,
         step_names=names,
         tokens=standing.marks,
+        stages=labelled_stages(process),
         done=standing.done,
         skipped=standing.skipped,
         here=standing.here,

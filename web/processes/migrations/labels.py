@@ -26,7 +26,7 @@ OBSTACLES: Final[Mapping[ObstacleCode, LazyString]] = {
     ObstacleCode.NO_PLACE: _l("It is at “%(step)s”, which is not mapped to a step in the new version yet."),
     ObstacleCode.NO_SUCH_STATE: _l(
         "The case's state would be invalid in the new version: a parallel path never started, or a step would run "
-        "twice. Migrate it later. If it is stuck, first use “Repair the plan” on its page to move it back to a step "
+        "twice. Migrate it later. If it is stuck, first use “Repair the case” on its page to move it back to a step "
         "before the paths split."
     ),
     ObstacleCode.CANNOT_TELL: _l("The system could not determine whether this state is valid in the new version."),

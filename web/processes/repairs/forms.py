@@ -81,13 +81,13 @@ class TypedRun(TypedRepair):
         if self.act is None:
             self.refuse("act", _("Choose an action."))
         if self.act in ENDS_SOMETHING and not self.tokens:
-            self.refuse("token", _("Choose the plan's current step."))
+            self.refuse("token", _("Choose the case's current step."))
         if self.act in GOES_SOMEWHERE and not self.to:
             self.refuse("to", _("Choose the step where it continues."))
         if self.act is RepairAct.SKIP and self.name:
             self.check_entry()
         if self.leaves_out and not has_words(self.basis):
-            self.refuse("basis", _("Write by which law or rule the plan continues without this decision."))
+            self.refuse("basis", _("Write by which law or rule the case continues without this decision."))
         if self.leaves_out and self.name:
             self.refuse("name", _("Only this step's decision makers can enter its data. Leave this empty."))
         if len(self.basis) > LONGEST_REASON:

@@ -24,7 +24,6 @@ from web.core.display.diagrams import Standing, Step, standing_of, steps_of
 from web.core.display.instance_labels import element_names, picked_names, stuck_elements, trouble_of
 from web.core.task_forms.process_variables import KIND_NAMES, Variable, described
 from web.core.text.formatting import date_time
-from web.processes.blueprint import blueprint
 from web.processes.migrations.labels import CHOICES
 from web.processes.migrations.views import Pick
 from web.processes.repairs.forms import TIME, TypedRun
@@ -34,7 +33,6 @@ from web.processes.repairs.skipped_answers import Unsaid, unsaid_at
 from web.processes.repairs.values import RunValues, ValueLine
 from web.processes.tasks.assignees import holders_of
 from web.processes.text.repairs import ACTS, place_words
-from workflows.organization.custom_cases import is_matter
 from workflows.organization.safeguards.two_person_rule import acts_alone
 from workflows.plans.access.masked_variables import masked_variables
 from workflows.plans.signing.decision_steps import BodiesDecide
@@ -73,12 +71,6 @@ class RepairPage:
     is_alone: bool  # and there is none to ask
     decided: Sequence[str]  # the names of steps where it stands at which somebody decides
     signers: Sequence[Signer]
-
-
-@blueprint.app_template_global()
-def putting_right(run: Instance) -> str:
-    """Return what a repair of a run is called: a matter is no plan."""
-    return str(_("Repair the case") if is_matter(run.process_id, run.business_key) else _("Repair the plan"))
 
 
 def title_of(read: Reading, found: Instance) -> str:

@@ -227,7 +227,7 @@ def left_as_it_is(read: Reading, run: Instance, corrected: Values) -> list[str]:
         if any(_changes(text, run.variables, corrected) for text in conditions):
             words = _(
                 "The path at “%(step)s” depends on this value. A path that was taken there stays; to change it, move "
-                "the plan to another step afterwards.",
+                "the case to another step afterwards.",
                 step=names.get(step, step),
             )
             said.append(words)
@@ -244,7 +244,7 @@ def _read_by_nothing(read: Reading, run: Instance, process: Process, corrected: 
     for name in corrected:
         if name not in run.variables and not any(name in text for text in texts):
             yield _(
-                "No condition, step, form or table of this process reads “%(name)s”: this does not affect the plan's "
+                "No condition, step, form or table of this process reads “%(name)s”: this does not affect the case's "
                 "path. Check the name; to continue without a step, skip that step.",
                 name=name,
             )

@@ -165,7 +165,7 @@ def _approve(asked: RepairRequested) -> Response | tuple[str, int]:
     except RepairRefused:
         verdict = preview(asked.plan)
         if verdict.possible or ObstacleCode.SUSPENDED in {one.code for one in verdict.obstacles}:
-            problem = _("The plan has moved on since you looked. This is what would happen now.")
+            problem = _("The case has moved on since you looked. This is what would happen now.")
             return _show(asked.id, problem=problem if verdict.possible else ""), 409
         with reading() as read:
             names = _names(read, asked)

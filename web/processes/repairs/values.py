@@ -129,7 +129,7 @@ class RunValues:
         return [
             _("%(name)s: %(after)s instead of %(before)s", before=self._words(path, self._present[path]), **facts)
             if path in self._present
-            else _("%(name)s: %(after)s. The plan has no such entry yet.", **facts)
+            else _("%(name)s: %(after)s. The case has no such entry yet.", **facts)
             for path, value in (changed or parts).items()
             for facts in [{"name": self.label(path), "after": self._words(path, value)}]
         ]

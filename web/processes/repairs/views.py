@@ -118,7 +118,7 @@ def _preview(
     """Show what would come of it as the run stands now; `changed` since it was seen, or refused when it was to be."""
     verdict = preview(typed.plan(instance_id))
     if refused is not None and verdict.possible:
-        flash(_("The plan has moved on since you looked. This is what would happen now."), "due")
+        flash(_("The case has moved on since you looked. This is what would happen now."), "due")
     elif changed:
         flash(_("Your selection has changed. Preview the repair again, then apply it."), "due")
     with reading() as read:

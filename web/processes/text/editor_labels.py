@@ -7,6 +7,7 @@ from typing import Final
 from flask_babel import gettext as _
 
 OURS: Final = (
+    "Other details", "Begins a stage named",
     "Basic details", "Name", "Description and purpose", "Legal basis", "Assigned to", "Role", "Form to fill in", "Form",
     "Deadline", "Due", "No due date", "Working days after the task opens", "Calendar days after the task opens",
     "A step of the cycle's calendar", "By an expression", "Number of days", "Step of the calendar", "Expression",

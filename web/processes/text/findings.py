@@ -156,7 +156,7 @@ def stuck_path(problem: Problem, names: Mapping[str, str]) -> StuckPath | None:
     path, last = problem.path, problem.path[-1]
     drawn = next(step.process_id for step in reversed(path) if step.element_id == problem.element_id)
     ids = [one for step in path if step.process_id == drawn for one in (step.element_id, *step.flows)]
-    lines = [*_lines(path[:-1], names), _("The plan gets stuck at “%(step)s”.", step=_line(last, names))]
+    lines = [*_lines(path[:-1], names), _("The case gets stuck at “%(step)s”.", step=_line(last, names))]
     cut = len(lines) - _SHOWN if len(lines) > _SHOWN + 1 else 0
     return StuckPath(lines[:cut], lines[cut:], {"kind": "stuck", "path": ids, "focus": problem.element_id})
 

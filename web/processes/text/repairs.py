@@ -20,48 +20,48 @@ from workflows.organization.geography import clusters, provinces, regions
 from workflows.participation.opinions.errors import EffectsMissing, OpinionsUnanswered, WindowOpen
 
 ACTS: Final[Mapping[RepairAct, tuple[LazyString, LazyString]]] = {
-    RepairAct.REPEAT: (_l("Repeat a step"), _l("The plan goes back to a step where it has been before.")),
-    RepairAct.SKIP: (_l("Skip a step"), _l("The plan continues after it, and shows who has skipped the step.")),
-    RepairAct.MOVE: (_l("Move it to another step"), _l("The plan continues at a step that you choose.")),
+    RepairAct.REPEAT: (_l("Repeat a step"), _l("The case goes back to a step where it has been before.")),
+    RepairAct.SKIP: (_l("Skip a step"), _l("The case continues after it, and shows who has skipped the step.")),
+    RepairAct.MOVE: (_l("Move it to another step"), _l("The case continues at a step that you choose.")),
     RepairAct.DROP: (_l("End one step"), _l("The step ends and nothing follows it. Parallel steps continue.")),
     RepairAct.SET: (_l("Correct data"), _l("Changes one value and retries any blocked steps.")),
     RepairAct.RETRY: (_l("Retry failed work"), _l("Runs the failed work again.")),
-    RepairAct.END: (_l("End the whole plan"), _l("All open tasks disappear. It cannot be started again.")),
+    RepairAct.END: (_l("End the whole case"), _l("All open tasks disappear. It cannot be started again.")),
 }
 """What can be done, each with what comes of it, as people choose among them."""
 
 OBSTACLES: Final[Mapping[ObstacleCode, LazyString]] = {
     ObstacleCode.UNKNOWN_ELEMENT: _l("Choose the step where it continues."),
-    ObstacleCode.NOT_RUNNING: _l("The plan has ended."),
+    ObstacleCode.NOT_RUNNING: _l("The case has ended."),
     ObstacleCode.SUSPENDED: _l("The case is paused: resume it first."),
-    ObstacleCode.MOVED_ON: _l("The plan has moved to another step since you viewed it."),
+    ObstacleCode.MOVED_ON: _l("The case has moved to another step since you viewed it."),
     ObstacleCode.NO_SUCH_STATE: _l(
         "This state is invalid: at “%(step)s”, a path would wait forever or a step would run twice. Include all "
         "parallel open steps, or choose another step."
     ),
-    ObstacleCode.CANNOT_TELL: _l("The system could not determine whether the plan can be placed at “%(step)s”."),
-    ObstacleCode.DEAD_JOIN: _l("At “%(step)s” the plan would wait for ever for paths that will never arrive."),
+    ObstacleCode.CANNOT_TELL: _l("The system could not determine whether the case can be placed at “%(step)s”."),
+    ObstacleCode.DEAD_JOIN: _l("At “%(step)s” the case would wait for ever for paths that will never arrive."),
     ObstacleCode.COMPLEX_GATEWAY: _l(
         "It is waiting at “%(step)s” for several paths to join, and cannot be moved from there."
     ),
     ObstacleCode.UNDOING: _l("At “%(step)s” something is being undone. Wait until that is over."),
-    ObstacleCode.EXPRESSION_FAILED: _l("“%(step)s” needs data that this plan does not have. Correct the data first."),
+    ObstacleCode.EXPRESSION_FAILED: _l("“%(step)s” needs data that this case does not have. Correct the data first."),
     ObstacleCode.TIME_UNDECIDED: _l("Choose what happens to the deadline of “%(step)s”."),
     ObstacleCode.HAS_FIRED: _l("The deadline of “%(step)s” has already passed, so it can only be counted from today."),
     ObstacleCode.NOT_A_PLACE: _l("“%(step)s” cannot be started on its own: choose the step to which it belongs."),
-    ObstacleCode.NEVER_THERE: _l("The plan has never been at “%(step)s”. To go there, choose to move it."),
+    ObstacleCode.NEVER_THERE: _l("The case has never been at “%(step)s”. To go there, choose to move it."),
     ObstacleCode.OTHER_SCOPE: _l("“%(step)s” belongs to a part of the process: choose the part as a whole."),
     ObstacleCode.IN_A_BODY: _l("“%(step)s” is done for several at once: choose the step as a whole."),
     ObstacleCode.IN_A_RACE: _l(
-        "At “%(step)s”, the plan is waiting for the first of several events. Choose the whole gateway."
+        "At “%(step)s”, the case is waiting for the first of several events. Choose the whole gateway."
     ),
     ObstacleCode.TRANSACTION: _l("What was done in “%(step)s” would not be undone: finish or cancel that part first."),
     ObstacleCode.EVENT_HANDLER: _l("“%(step)s” can only be started by its trigger."),
-    ObstacleCode.LAST_ONE: _l("Nothing would be left of the plan: skip “%(step)s”, or end the whole plan."),
+    ObstacleCode.LAST_ONE: _l("Nothing would be left of the case: skip “%(step)s”, or end the whole case."),
     ObstacleCode.CANNOT_SKIP: _l("At “%(step)s” there is nothing that could count as done."),
-    ObstacleCode.NO_SCOPE: _l("This part of the plan has no data of its own."),
+    ObstacleCode.NO_SCOPE: _l("This part of the case has no data of its own."),
     ObstacleCode.NOTHING_TO_RETRY: _l("There is nothing left to try again."),
-    ObstacleCode.IS_CALLED: _l("To end it, end the parent run."),
+    ObstacleCode.IS_CALLED: _l("To end it, end the parent case."),
     ObstacleCode.DECIDED_THERE: _l(
         "“%(step)s” is a committee decision or is required by law. Leave it to the responsible people, or someone "
         "acting for them by order. It can be skipped only if a law or rule allows it."
@@ -71,10 +71,10 @@ OBSTACLES: Final[Mapping[ObstacleCode, LazyString]] = {
         " the plan to the step where its unit enters that, so the unit can resubmit it."
     ),
     ObstacleCode.RECORDS_DECISION: _l(
-        "From there a decision would be recorded without being made again. Move the plan to “%(step)s” to have it "
+        "From there a decision would be recorded without being made again. Move the case to “%(step)s” to have it "
         "decided again; if only the recording has failed, try that again."
     ),
-    ObstacleCode.NO_BASIS: _l("Write the law or rule by which the plan continues without “%(step)s”."),
+    ObstacleCode.NO_BASIS: _l("Write the law or rule by which the case continues without “%(step)s”."),
     ObstacleCode.SKIP_INSIDE: _l(
         "Without “%(step)s” the plan would never get a result. Open the plan, choose “Repair the plan”, and skip its "
         "open task there."
@@ -90,7 +90,7 @@ _KINDS: Final[dict[str, LazyString]] = {
     "message": _l("waiting for a message"),
     "signal": _l("waiting for an announcement"),
     "condition": _l("waiting for data"),
-    "child": _l("part of the plan"),
+    "child": _l("part of the case"),
 }
 
 Names = Mapping[str, str]
@@ -203,11 +203,11 @@ def _step(act: str, at: Sequence[Sequence[str]], to: str, data: str, names: Name
         RepairAct.REPEAT: _("Back from %(here)s to %(there)s, which is done again", here=here, there=there),
         RepairAct.SKIP: _("%(here)s is skipped", here=here),
         RepairAct.LEAVE_OUT: _(
-            "The plan continues without the decision at %(here)s: %(basis)s", here=here, basis=basis
+            "The case continues without the decision at %(here)s: %(basis)s", here=here, basis=basis
         ),
         RepairAct.DROP: _("%(here)s ends, and nothing follows it", here=here),
         RepairAct.SET: _("Data corrected: %(data)s", data=data),
         RepairAct.RETRY: _("Failed work is tried again"),
-        RepairAct.END: _("The whole plan ends"),
+        RepairAct.END: _("The whole case ends"),
     }[RepairAct(act)]
     return f"{said}; {data}" if data and act == RepairAct.SKIP else str(said)

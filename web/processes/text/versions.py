@@ -40,6 +40,7 @@ _FACTS: Final[tuple[tuple[str, LazyString], ...]] = (
     (r"properties\.saanphaen:legalBasis", _l("the legal basis")),
     (r"properties\.saanphaen:requiredBy", _l("the legal basis")),
     (r"properties\.saanphaen:action", _l("what completing it records")),
+    (r"properties\.saanphaen:stageName", _l("the stage that it begins")),
     (r"properties\.saanphaen:stage", _l("the stage of the plan")),
     (r"properties\.saanphaen:ladder", _l("the reminders")),
     (r"lane", _l("the lane")),

@@ -1,4 +1,4 @@
-"""What the page of a version shows: people, runs, steps in words, forms, files."""
+"""The history page of a version: its cases, decisions, forms and files, and the other versions."""
 
 from __future__ import annotations
 
@@ -19,16 +19,14 @@ from engine import (
     WrittenDecision,
 )
 from web.core.composition import Reading, directory
-from web.core.display.diagrams import Step, steps_of
 from web.core.pagination import CursorPage, cursor_page, int_cursor
 from web.core.text.translated_names import translated
 from web.processes.drafts.approvers import second_people
-from web.processes.start import startable
 from web.processes.text.findings import ToldProblem, told_all
 from web.processes.text.forms import form_fields
 from web.processes.text.instance_rows import RUNS_OF_PAGE, RunLine, run_lines
 from web.processes.text.tables.decision_tables import told_decisions
-from web.processes.versions.running_plans import StandingPlans, standing_plans
+from web.processes.versions.header import read_header
 from workflows.simulation.test_runs.scenarios import scenarios_of
 
 VERSIONS_OF_PAGE = 20
@@ -55,14 +53,6 @@ class VersionLine:
 
 
 @dataclass(frozen=True, slots=True)
-class StepLine:
-    """A step of the diagram in words, with its form."""
-
-    step: Step
-    form: str
-
-
-@dataclass(frozen=True, slots=True)
 class FormLine:
     """A form of the bundle: the steps that use it, and what it asks."""
 
@@ -78,8 +68,6 @@ class VersionPage:
     line: VersionLine
     newest: ProcessDefinition
     back: ProcessDefinition | None  # what can be put in force again: this version, or the one before the newest
-    steps: Sequence[StepLine]
-    standing: StandingPlans
     forms: Sequence[FormLine]
     decisions: Sequence[WrittenDecision]
     files: Sequence[str]
@@ -93,8 +81,8 @@ class VersionPage:
     coming: Sequence[Draft]  # changes of the process that are proposed, or approved for a later day
 
 
-def show_version(read: Reading, definition_id: int, *, problem: str = "", reason: str = "") -> str:
-    """Return the page of a version, with what is wrong with the reason that somebody gave for going back to it."""
+def show_history(read: Reading, definition_id: int, *, problem: str = "", reason: str = "") -> str:
+    """Render the page. `problem` says what is wrong with the `reason` given for a rollback."""
     page = _version_page(
         read,
         read.deployments.get(definition_id),
@@ -104,13 +92,13 @@ def show_version(read: Reading, definition_id: int, *, problem: str = "", reason
     )
     second = second_people(read) if page.back else None
     return render_template(
-        "processes/version.html",
+        "processes/history.html",
         page=page,
         now=read.now,
         problem=problem,
         reason=reason,
         second=second,
-        starts=startable(read, page.newest),
+        header=read_header(read, page.line.definition),
     )
 
 
@@ -163,7 +151,6 @@ def _version_page(
     newest = read.deployments.latest(definition.key)
     bundle = read.deployments.bundle(definition.id)
     process, contents = bundle.process, {name: file.content for name, file in bundle.files.items()}
-    steps = steps_of(read.deployments.xml(definition.id), definition.key)
     runs = read.instances.find(definition_id=definition.id, state=state, limit=RUNS_OF_PAGE + 1, after=runs_after)
     versions = read.deployments.find(process_id=definition.key, limit=VERSIONS_OF_PAGE + 1, after=versions_after)
     runs, runs_page = cursor_page("after", runs, RUNS_OF_PAGE, lambda run: run.id)
@@ -173,8 +160,6 @@ def _version_page(
         line=line,
         newest=newest,
         back=_way_back(read, definition, newest),
-        steps=[StepLine(step, _form_of(process, step)) for step in steps],
-        standing=standing_plans(read, definition.id),
         forms=list(_form_lines(read, definition, process)),
         decisions=told_decisions([process], contents),
         files=list(contents),
@@ -194,11 +179,6 @@ def _way_back(read: Reading, definition: ProcessDefinition, newest: ProcessDefin
         return definition if definition.bundle_hash != newest.bundle_hash else None
     earlier = read.deployments.find(process_id=definition.key, after=newest.id, limit=1)
     return earlier[0] if earlier else None
-
-
-def _form_of(process: Process, step: Step) -> str:
-    element = process.elements.get(step.element_id)
-    return (element.user_task.form_id if element and element.user_task else None) or ""
 
 
 def _form_lines(read: Reading, definition: ProcessDefinition, process: Process) -> Iterable[FormLine]:

@@ -18,7 +18,7 @@ from web.processes.drafts.approvers import second_people
 from web.processes.drafts.whole_versions import hand_in
 from web.processes.test_runs.scenario_labels import undone_lines
 from web.processes.text.findings import told_all
-from web.processes.versions.page import show_version
+from web.processes.versions.page import show_history
 from workflows.organization.roles import ADMINISTRATOR
 from workflows.simulation.test_runs.scenarios import take_over_scenarios
 
@@ -74,7 +74,7 @@ def put_back(definition_id: int) -> Response | tuple[str, int]:
     try:
         draft = hand_in(propose)
     except StateConflict:
-        flash(_("New plans use this version already; nothing was proposed."), "due")
+        flash(_("New cases use this version already; nothing was proposed."), "due")
         return redirect(url_for("processes.version", definition_id=definition_id), code=303)
     except DeploymentRejected:
         problem = _("This version fails the current validation rules. Start a draft from it and fix it there.")
@@ -84,4 +84,4 @@ def put_back(definition_id: int) -> Response | tuple[str, int]:
 
 def _refused(definition_id: int, problem: str, reason: str = "") -> tuple[str, int]:
     with reading() as read:
-        return show_version(read, definition_id, problem=problem, reason=reason), 422
+        return show_history(read, definition_id, problem=problem, reason=reason), 422

@@ -1,4 +1,4 @@
-"""The list of deployed processes, and the page of one version.
+"""The list of deployed processes, and the history page of one version.
 
 The list shows the shipped processes by area, and then the office's own.
 """
@@ -20,7 +20,7 @@ from web.core.permissions.approvals import waiting_proposals
 from web.core.permissions.route_guards import oversees
 from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
-from web.processes.versions.page import VersionLine, show_version, version_lines
+from web.processes.versions.page import VersionLine, show_history, version_lines
 from workflows.core.process_ids import PROCESSES_BY_AREA, SHIPPED, Area
 
 OWN_PROCESSES_OF_PAGE: Final = 50
@@ -122,9 +122,9 @@ def index() -> str:
         return render_template("processes/index.html", overview=overview, waiting=len(waiting_proposals(read)))
 
 
-@blueprint.get("/processes/<int:definition_id>")
+@blueprint.get("/processes/<int:definition_id>/history")
 @oversees
-def version(definition_id: int) -> str:
-    """Show one version."""
+def history(definition_id: int) -> str:
+    """Show the cases and files of a version, and the other versions."""
     with reading() as read:
-        return show_version(read, definition_id)
+        return show_history(read, definition_id)

@@ -13,7 +13,7 @@ from workflows.organization.translations.catalogue import has_thai
 
 _BPMN: Final = "{http://www.omg.org/spec/BPMN/20100524/MODEL}"
 _OWN: Final = "{https://saanphaen.org/schema/1.0}"
-_ATTRIBUTES: Final = ("name", f"{_OWN}legalBasis", f"{_OWN}requiredBy")
+_ATTRIBUTES: Final = ("name", f"{_OWN}legalBasis", f"{_OWN}requiredBy", f"{_OWN}stageName")
 _FORM_TEXTS: Final = frozenset({
     "label", "dateLabel", "timeLabel", "description", "text", "explain", "say", "patternMessage", "prefixAdorner",
     "submitLabel", "confirm",

@@ -1,4 +1,4 @@
-"""The stages into which a diagram is divided, and the cases that are in each."""
+"""The stages into which a diagram is divided."""
 
 from workflows.processes.stages.division import Stage, stages_of
 

@@ -9,6 +9,7 @@ from engine.bpmn.model import Process
 from workflows.processes import definitions
 
 _MARK: Final = "saanphaen:stage"
+_OWN_NAME: Final = "saanphaen:stageName"
 _MERGED: Final[Mapping[str, str]] = {
     "review_decision": "work_plan",
     "analysis": "data_returns",
@@ -71,10 +72,10 @@ def marks_of(process: Process, order: Iterable[str]) -> tuple[dict[str, str], di
     codes: dict[str, str] = {}
     names: dict[str, str] = {}
     for element_id, mark in written.items():
-        if mark and mark not in calendar:
-            names[element_id] = mark
+        if name := process.elements[element_id].properties.get(_OWN_NAME, "").strip():
+            names[element_id] = name
         elif element_id in shipped:
             codes[element_id] = shipped[element_id]
-        elif mark and divides and overview_code(mark) not in codes.values():
+        elif mark in calendar and divides and overview_code(mark) not in codes.values():
             codes[element_id] = overview_code(mark)
     return codes, names

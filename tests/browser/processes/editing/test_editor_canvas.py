@@ -46,6 +46,16 @@ def test_an_administrator_edits_the_plan_without_scrolling_the_page(desk: Page, 
         expect(days).to_have_value(shown)
         expect(days).to_have_attribute("aria-invalid", str(shown == typed).lower())
 
+    desk.locator("#show-submission").click()
+    desk.locator("[data-canvas] .bjs-container [data-element-id=sign_submission]").click()
+    desk.locator("[data-entry-id=due-kind] select").select_option("working-days")
+    expect(days).to_be_in_viewport(ratio=1)
+    assert desk.locator(".bio-properties-panel-scroll-container").evaluate("panel => panel.scrollTop") == 0
+    for control in (".djs-context-pad.open", ".djs-minimap"):
+        box = desk.locator(control).bounding_box()
+        assert box["y"] + box["height"] <= desk.locator(".bjs-container").bounding_box()["y"]
+    look(desk, "editor-stage")
+
     desk.evaluate(DELETE, "draft_to_must_consult")
     expect(findings.locator("summary")).to_contain_text("ผลอื่นจากสาเหตุเดียวกัน")
     expect(findings).to_have_count(before + 1)

@@ -56,3 +56,29 @@ def test_a_run_counts_once_at_a_step_and_behind_each_number_stand_those_runs(dri
         assert [run.id for run in standings.runs(version, "work", late=True)] == [first]
         assert [run.id for run in standings.runs(version, "sum", stuck=True)] == [third]
         assert standings.runs(version, "work", stuck=True) == []
+
+
+def test_an_overview_counts_the_trouble_of_called_processes_and_lists_it_first(driver: Driver) -> None:
+    driver.deploy(process("inner").start().user_task("work", due="= due").catch("sum", timer="= never").end())
+    driver.deploy(process("middle").start().call("deeper", "inner").end())
+    driver.deploy(
+        process("p").start().parallel("fork").call("ask", "middle").end("a").at("fork").user_task("own").end("b")
+    )
+    dues = [driver.clock.now() + dt.timedelta(days=days) for days in (1, 9, 9)]
+    late, stuck, in_time = (driver.start("p", {"due": due.isoformat()}).id for due in dues)
+    driver.engine.run_due()
+    driver.clock.advance(days=2)
+    work = {driver.engine.instance(task.instance_id).root_id: task.id for task in driver.engine.tasks() if task.due_at}
+    driver.engine.complete(work[stuck], {})
+
+    with driver.engine.reading() as read:
+        version = read.deployments.latest("p").id
+        overview = read.standings.overview(version)
+        assert overview.total() == StepCount(3, 1, 1)
+        assert overview.count({"ask": "both", "own": "both"}) == {"both": StepCount(3, 1, 1)}
+        assert overview.count({"own": "own"}) == {"own": StepCount(3, 0, 0)}
+        assert read.standings.overview(version, inside="ask").count({"deeper": "x"}) == {"x": StepCount(3, 1, 1)}
+        assert [case.instance.id for case in overview.most_urgent()] == [stuck, late, in_time]
+        assert [case.instance.id for case in overview.most_urgent(limit=1, offset=1)] == [late]
+        assert [case.task_id for case in overview.most_urgent(["ask"], late=True)] == [work[late]]
+        assert [case.incident.element_id for case in overview.most_urgent(stuck=True)] == ["sum"]

@@ -22,7 +22,7 @@ def test_the_approver_of_an_older_proposal_sees_the_path_and_cannot_approve(prod
     page = html.fromstring(approver.get(address).text)
     refused = approver.post(f"{address}/approve", {"revision": str(draft.revision)})
 
-    assert page.xpath("//*[@data-stuck-path]/ol/li/text()") == ["Ask → Yes", "Accept", "แผนติดขัดที่ “Both <done>”"]
+    assert page.xpath("//*[@data-stuck-path]/ol/li/text()") == ["Ask → Yes", "Accept", "เรื่องติดขัดที่ “Both <done>”"]
     assert not page.xpath(f"//form[@action='{address}/approve']")
     assert "data-stuck-path" in refused.text
     with product.engine.reading() as read:

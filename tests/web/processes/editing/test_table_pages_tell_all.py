@@ -16,7 +16,7 @@ def test_the_draft_its_editor_and_the_version_say_the_same(office: Office, admin
     files = {**lawful(), "term.dmn": grids.written()}
     with office.engine.unit_of_work(SYSTEM) as uow:
         draft = f"/processes/drafts/{uow.drafts.create(files).id}"
-        version = f"/processes/{uow.deployments.deploy(files).definitions[0].id}"
+        version = f"/processes/{uow.deployments.deploy(files).definitions[0].id}/history"
 
     pages = [admin.get(address).text for address in (draft, version, f"{draft}/decision")]
 

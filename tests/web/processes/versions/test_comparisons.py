@@ -129,7 +129,7 @@ def test_rules_of_a_decision_are_told_in_the_words_of_its_values(office: Office,
         version = office.engine.deploy({**plan, "limit.dmn": _table(rule)}).definitions[0].id
 
     (told,) = _sentences(admin, version)
-    page = admin.get(f"/processes/{version}").text
+    page = admin.get(f"/processes/{version}/history").text
     table = page[page.index('id="decisions-title"') :]
 
     assert "เดิม “แผน 5 ปีฉบับใหม่ → 30” เปลี่ยนเป็น “ฉบับทบทวน → 30”" in told

@@ -42,6 +42,7 @@ def addresses(office: Office) -> list[str]:
     return [
         "/processes",
         f"/processes/{version}",
+        f"/processes/{version}/history",
         f"/processes/{version}/diagram.bpmn",
         f"/processes/{version}/files/draft.form",
         "/processes/deploy",
@@ -105,12 +106,11 @@ def test_a_version_shows_diagram_steps_forms_and_runs(office: Office, admin: Bro
     assert f'data-diagram="/processes/{version}/diagram.bpmn"' in page
     assert "&#34;element&#34;: &#34;draft&#34;" in page  # a token where a task waits
     assert "ยกร่างแผน" in page
+    page = admin.get(f"/processes/{version}/history").text
     assert "ชื่อแผน" in page  # what the form asks
     assert f"/processes/runs/{task.instance_id}" in page
     for count in ("2 แบบฟอร์ม", "3 ไฟล์ตามที่นำขึ้นใช้"):
         assert f"<summary>{count}</summary>" in page
-    for form in re.findall(r'href="#(form-[^"]+)"', page):
-        assert f'<ul id="{form}">' in page, "inside the folds, so that the link opens them"
 
 
 def test_runs_are_listed_by_state_and_by_pages(office: Office, admin: Browser) -> None:
@@ -118,14 +118,14 @@ def test_runs_are_listed_by_state_and_by_pages(office: Office, admin: Browser) -
     office.engine.cancel(runs[0], reason="เริ่มผิด")
     version = newest(office)
 
-    first = admin.get(f"/processes/{version}").text
+    first = admin.get(f"/processes/{version}/history").text
     second = admin.get(re.search(r'rel="next" href="([^"#]+)', first)[1].replace("&amp;", "&")).text  # type: ignore[index]
-    ended = admin.get(f"/processes/{version}?state=cancelled").text
+    ended = admin.get(f"/processes/{version}/history?state=cancelled").text
 
     assert f'/processes/runs/{runs[0]}"' not in first
     assert f'/processes/runs/{runs[0]}"' in second
     assert re.findall(r"/processes/runs/(\d+)", ended) == [runs[0]]
-    assert admin.get(f"/processes/{version}?state=nonsense").status_code == 404
+    assert admin.get(f"/processes/{version}/history?state=nonsense").status_code == 404
 
 
 def test_files_come_back_as_they_were_deployed(office: Office, admin: Browser) -> None:
@@ -161,7 +161,7 @@ RISKS = """<definitions xmlns="https://www.omg.org/spec/DMN/20230324/MODEL/" id=
 def test_a_version_shows_its_decision_tables_with_their_hit_policy_in_words(office: Office, admin: Browser) -> None:
     admin.deploy(("plan.bpmn", plan_diagram()), DECIDE_FILE, ("risks.dmn", RISKS.encode()))
 
-    page = admin.get(f"/processes/{newest(office)}").text
+    page = admin.get(f"/processes/{newest(office)}/history").text
 
     table = re.sub(r"<[^>]+>|\s+", " ", page[page.index('id="decisions-title"') :])
     assert "ใช้ค่ามากที่สุดจากกฎที่ตรงเงื่อนไข" in table
@@ -188,7 +188,7 @@ def test_a_new_version_is_deployed_with_note_and_name_and_runs_keep_theirs(offic
 
     answer = admin.deploy(("plan.bpmn", plan_diagram()), DECIDE_FILE, note="ตัดขั้นยกร่าง", version_tag="2571-1")
 
-    told, page = admin.get(answer.location).text, admin.get(f"/processes/{newest(office)}").text
+    told, page = admin.get(answer.location).text, admin.get(f"/processes/{newest(office)}/history").text
     assert answer.status_code == 303
     assert "จัดทำแผน, รุ่นที่ 2" in told
     assert "ผู้ร่างอนุมัติเองคนเดียว" in told
@@ -253,7 +253,7 @@ def test_what_the_gate_only_remarks_stands_on_the_page_of_the_version(office: Of
     answer = admin.deploy(("plan.bpmn", plan), DECIDE_FILE)
 
     assert answer.status_code == 303
-    page = admin.get(f"/processes/{newest(office)}").text
+    page = admin.get(f"/processes/{newest(office)}/history").text
     assert "ไม่มีเงื่อนไขใดเป็นจริงเมื่อ “a = false, b = false” แผนจะติดขัดที่นี่" in page
     assert "เป็นเพียงข้อสังเกต" in page
 

@@ -8,6 +8,7 @@ import re
 from html import unescape
 
 import pytest
+from sqlalchemy import Engine, event
 
 from tests.support.web import Browser, Office
 
@@ -38,23 +39,25 @@ def test_each_number_leads_to_those_plans(office: Office, admin: Browser) -> Non
 
     page = admin.get(f"/processes/{version}").text
 
-    address = f"/processes/{version}/steps/draft"
+    address = f"/processes/{version}?stage=draft&call=&step=draft"
     assert tokens(page) == {
-        "draft": [("2", address), ("เกินกำหนด 1", f"{address}?only=late")],
-        "decide": [("1", f"/processes/{version}/steps/decide")],
+        "draft": [("2", address), ("เกินกำหนด 1", f"{address}&only=late")],
+        "decide": [("1", f"/processes/{version}?stage=decide&call=&step=decide")],
     }
-    for _text, url in tokens(page)["draft"]:
-        assert f'href="{url}"' in page  # without a script the table beside it leads there
+    assert f'href="{address}"' in unescape(page), "the link also exists without JavaScript"
+    assert admin.get(f"/processes/{version}/steps/draft?only=late").location == f"{address}&only=late"
+    assert admin.get(f"/processes/{version}?state=active").location == f"/processes/{version}/history?state=active"
+    assert set(runs_in(admin.get(f"/processes/{version}?cases=all").text)) == {late, in_time, further.instance_id}
     everyone = admin.get(address).text
-    assert runs_in(everyone) == [in_time, late]
-    assert runs_in(admin.get(f"{address}?only=late").text) == [late]
-    assert runs_in(admin.get(f"{address}?only=stuck").text) == []
+    assert runs_in(everyone) == [late, in_time]
+    assert runs_in(admin.get(f"{address}&only=late").text) == [late]
+    assert runs_in(admin.get(f"{address}&only=stuck").text) == []
     assert "สำนักงานจังหวัดลำปาง" in everyone or "ยุทธศาสตร์" in everyone  # with whom it is
 
 
 def test_the_plans_at_a_step_come_in_pages(office: Office, admin: Browser) -> None:
     runs = [office.start(f"plan:{number}").instance_id for number in range(27)]
-    address = f"/processes/{newest(office)}/steps/draft"
+    address = f"/processes/{newest(office)}?stage=draft"
 
     first = admin.get(address).text
     following = re.search(r'rel="next" href="([^"]+)', first)
@@ -88,6 +91,27 @@ def test_a_plan_becomes_late_without_anybody_touching_it(office: Office, admin: 
     assert tokens(office.browser("admin").get(f"/processes/{version}").text)["draft"][1][0] == "เกินกำหนด 1"
 
 
-@pytest.mark.parametrize("address", ["steps/nothing", "steps/draft?only=x"])
+@pytest.mark.parametrize("address", ["/steps/nothing", "/steps/draft?only=x", "?stage=x", "?step=x", "?only=x"])
 def test_what_is_no_step_or_list_is_not_found(office: Office, admin: Browser, address: str) -> None:
-    assert admin.get(f"/processes/{newest(office)}/{address}").status_code == 404
+    assert admin.get(f"/processes/{newest(office)}{address}").status_code == 404
+
+
+def test_more_cases_need_no_more_statements(office: Office, admin: Browser) -> None:
+    address = f"/processes/{newest(office)}"
+    counts = []
+
+    def count(*_arguments: object) -> None:
+        counts[-1] += 1
+
+    for added in (2, 12):
+        for number in range(added):
+            office.start(f"plan:{added}-{number}", due="2020-01-01")
+        admin.get(address)
+        counts.append(0)
+        event.listen(Engine, "before_cursor_execute", count)
+        try:
+            admin.get(address)
+        finally:
+            event.remove(Engine, "before_cursor_execute", count)
+
+    assert counts[0] == counts[1] > 0

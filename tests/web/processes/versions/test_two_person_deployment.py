@@ -51,7 +51,7 @@ def test_an_upload_is_in_force_when_a_second_administrator_has_approved_it(
     newest = versions(office)[0]
     assert (before, asked, own, other) == (1, [False, True], 422, 303)
     assert (newest.version, newest.author, newest.note, newest.version_tag) == (2, "admin", "ตัดขั้นยกร่าง", "2571-1")
-    page = admin.get(f"/processes/{newest.id}").text
+    page = admin.get(f"/processes/{newest.id}/history").text
     facts = re.sub(r"<[^>]+>|\s+", " ", page[page.index('id="files-title"') :])
     assert re.search(r"ผู้จัดทำ\s+ผู้ดูแล ระบบ\s+ผู้อนุมัติ\s+วนิดา พรหมมา", facts)
     assert f'href="{draft}"' in page
@@ -105,7 +105,7 @@ def test_whoever_approves_sees_what_changes_and_which_runs_stay(
     assert "“ยกร่างแผน”" in page  # is left out
     assert "แบบฟอร์ม “พิจารณาแผน” เพิ่มรายการ สถานที่ประชุม" in page
     assert "กระทบเรื่องที่กำลังดำเนินการ 2 เรื่อง" in page
-    assert f'href="/processes/{old.id}?state=active#runs"' in page
+    assert f'href="/processes/{old.id}/history?state=active#runs"' in page
     assert "กระบวนการอื่นที่กำลังดำเนินการ 1 รายการ" in page
     read_first = [page.index(f'id="{part}"') for part in ("changes-title", "impact", "check-title", "decide")]
     assert read_first == sorted(read_first)
@@ -144,7 +144,7 @@ def test_the_page_of_a_version_names_people_and_leads_to_each_comparison(
     newer, old = versions(office)
     waiting = admin.deploy(*files(step="ตัดสินแผน")).location
 
-    page = admin.get(f"/processes/{newer.id}").text
+    page = admin.get(f"/processes/{newer.id}/history").text
 
     table = page[page.index('id="versions-title"') :]
     assert "ผู้อนุมัติ วนิดา พรหมมา" in table
@@ -156,7 +156,7 @@ def test_going_back_to_an_earlier_version_needs_two_as_well(office: Office, admi
     approve(second, admin.deploy(*files()).location)
     run = office.engine.start("plan", {}, "plan:TH-52").id
     newer, old = versions(office)
-    page = admin.get(f"/processes/{newer.id}").text
+    page = admin.get(f"/processes/{newer.id}/history").text
     form = {"reason": "ขั้นยกร่างยังจำเป็น", "seen": str(newer.id)}
 
     without = admin.post(f"/processes/{old.id}/put-back", {"reason": " "})

@@ -5,6 +5,7 @@ import ZeebeBehaviors from "camunda-bpmn-js-behaviors/lib/camunda-cloud";
 import minimap from "diagram-js-minimap";
 import zeebe from "zeebe-bpmn-moddle/resources/zeebe.json";
 import { addTranslations } from "../viewer/names.js";
+import { startStages } from "../viewer/stages.js";
 import { thaiLabels } from "../viewer/thai-labels.js";
 import { betweenModule } from "./between.js";
 import { startComments } from "./comments.js";
@@ -22,7 +23,7 @@ import { startStepEdits } from "./step-edits.js";
 import { thaiKeys } from "./thai-keys.js";
 import { startTools } from "./tools.js";
 import { tellUndone } from "./undone.js";
-import { openView, zoomTo } from "./view.js";
+import { leftOf, openView, zoomTo } from "./view.js";
 import { translateHeading, translateRest, untranslated, wordsModule } from "./words.js";
 
 const place = document.querySelector("[data-editor]");
@@ -56,6 +57,10 @@ async function start() {
   });
   const { warnings } = await modeler.importXML(settings.xml);
   if (warnings.length) console.warn("the diagram was read with remarks", warnings);
+  // These controls would cover shapes if they stayed on the canvas.
+  place.querySelector("[data-dock]").append(...place.querySelectorAll(".djs-context-pad-parent, .djs-minimap"));
+  const showStages = startStageButtons(modeler);
+  showStages(settings.stages);
   openView(modeler);
   markFixedSteps(modeler, settings.contract);
 
@@ -71,7 +76,8 @@ async function start() {
       addresses: { save, copy, meanwhile, edit },
       state: place.querySelector("[data-save-state]"),
       conflict: document.querySelector("#draft-conflict"),
-      onChecked: ({ problems, deadline, known, lanes }) => {
+      onChecked: ({ problems, deadline, known, lanes, stages }) => {
+        showStages(stages);
         showLanes(lanes);
         show(problems, settings.file, deadline);
         place.querySelector("[data-step-list][open]")?.dispatchEvent(new Event("diagram-kept")); // the list beside it follows
@@ -102,6 +108,19 @@ async function start() {
   choose(modeler, modeler.get("elementRegistry").get(wanted?.button.at ?? settings.step), () => wanted && openFinding(place, wanted, mend));
   place.dataset.state = "ready";
   window.saanphaenEditor = { modeler, untranslated, mend };
+}
+
+/** Return a function that replaces the stage buttons with those that the server has rendered. */
+function startStageButtons(modeler) {
+  const buttons = place.querySelector("[data-stages]");
+  const stages = startStages(modeler, buttons, { fades: false, left: () => leftOf(modeler.get("canvas")) });
+  place.querySelector("[data-editor-act=fit]").addEventListener("click", stages.leave);
+  let shown;
+  return (html) => {
+    if (html === shown) return;
+    buttons.innerHTML = shown = html;
+    stages.mark();
+  };
 }
 
 // Whoever comes back from the form or table of a step finds it chosen; the panel listens once it is laid out.

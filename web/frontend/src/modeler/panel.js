@@ -95,19 +95,22 @@ export function panelModule({ choices, levels, offices, known, pages, file, cont
     if (is(element, "bpmn:Collaboration")) return []; // nobody sees its name: that of the process stands at its pool
     const general = [attribute("name", "name", "Name", { kind: isAny(element, ["bpmn:Activity", "bpmn:Gateway", "bpmn:Event"]) ? "long" : "text" })];
     const groups = [{ id: "what", label: "Basic details", fields: general }];
-    if (isAny(element, ["bpmn:Activity", "bpmn:Process", "bpmn:Participant", "bpmn:Event"])) general.push(documentation);
+    const isTask = is(element, "bpmn:UserTask");
+    const details = isTask ? [] : general; // A task's deadline and role come before its long texts.
+    if (isAny(element, ["bpmn:Activity", "bpmn:Process", "bpmn:Participant", "bpmn:Event"])) details.push(documentation);
     if (is(element, "bpmn:Lane")) general.push(laneField(choices.roles));
-    if (is(element, "bpmn:Activity")) general.push(lawField);
-    if (is(element, "bpmn:FlowNode")) general.push(...actionFields(contract, element, translate));
-    if (is(element, "bpmn:UserTask")) {
+    if (is(element, "bpmn:Activity")) details.push(lawField, attribute("stage-name", "saanphaen:stageName", "Begins a stage named"));
+    if (is(element, "bpmn:FlowNode")) details.push(...actionFields(contract, element, translate));
+    if (isTask) {
       const ladder = pick(attribute("ladder", "saanphaen:ladder", "Escalation policy"), choices.ladders);
       const urgency = setting("priority", "zeebe:PriorityDefinition", "priority", "Urgency, from 0 to 100");
       const priority = { ...urgency, kind: "number", whole: true, min: 0, max: 100, isOpen: true };
       const form = pick(setting("form", "zeebe:FormDefinition", "formId", "Form"), choices.forms);
       groups.push(
+        { id: "until-when", label: "Deadline", fields: dueFields(element, translate, choices) },
         { id: "who", label: "Assigned to", fields: whoFields(element, translate, { choices, levels, offices, shared }, (known.before[element.id] ?? known.before[""]).map((number) => known.values[number])) },
         { id: "form-of-task", label: "Form to fill in", fields: [form, fileLink(element, form, "form", ["Edit this form", "Make a new form"])] },
-        { id: "until-when", label: "Deadline", fields: [...dueFields(element, translate, choices), ladder, priority] },
+        { id: "details", label: "Other details", fields: [ladder, priority, ...details] },
       );
     }
     if (is(element, "bpmn:ServiceTask") || is(element, "bpmn:SendTask")) {
@@ -124,7 +127,7 @@ export function panelModule({ choices, levels, offices, known, pages, file, cont
     if (waitKind(element) !== undefined) groups.unshift({ id: "wait", label: startsProcess(element) ? "When it starts" : "How long it waits", fields: waitFields(element, translate) });
     if (messageHolder(element)) groups.push({ id: "told", label: "Which message", fields: messageFields(element, translate, choices) });
     const notes = fixedNotes(contract, element);
-    if (notes.length) groups.unshift({ id: "fixed", label: "What is fixed", fields: [{ id: "fixed", kind: "notes", label: "What is fixed", get: () => notes }] });
+    if (notes.length) groups.splice(isTask ? 2 : 0, 0, { id: "fixed", label: "What is fixed", fields: [{ id: "fixed", kind: "notes", label: "What is fixed", get: () => notes }] });
     return [...groups, ...conditionGroups(element, translate)].map(({ id, label, fields, isFolded }) => ({
       id: `own-${id}`,
       label: translate(label),

@@ -22,7 +22,7 @@ export function stuckPaths(modeler) {
   function show(path) {
     const shape = modeler.get("elementRegistry").get(path.highlight.focus);
     highlight(path.highlight);
-    if (shape) zoomTo(modeler, shape); // At the edge of the view, the palette or minimap could cover it.
+    if (shape) zoomTo(modeler, shape); // At the edge of the view, the palette could cover it.
   }
 
   return {

@@ -91,6 +91,7 @@ function show(canvas, scale, middle) {
   canvas.viewbox({ x: inner.x - leftOf(canvas) / scale, y: middle - height / 2, width, height });
 }
 
-function leftOf(canvas) {
+/** Return the width that the palette covers, with a margin. */
+export function leftOf(canvas) {
   return (canvas.getContainer().querySelector(".djs-palette")?.offsetWidth ?? 0) + 2 * MARGIN;
 }

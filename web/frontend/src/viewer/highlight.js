@@ -26,17 +26,17 @@ function startOf([from, to], focus, size) {
 }
 
 /** Show all elements if they fit at a readable zoom, and otherwise the part around `focus`. */
-function zoomTo(canvas, elements, focus) {
+export function zoomTo(canvas, elements, focus, { smallestFit = SMALLEST_ZOOM, largest = LARGEST_ZOOM, left = 0 } = {}) {
   const root = canvas.findRoot(focus); // A collapsed subprocess has its own root.
   if (root !== canvas.getRootElement()) canvas.setRootElement(root);
   canvas.resized();
   const { outer } = canvas.viewbox(false);
   if (!outer.width || !outer.height) return;
   const all = boundsOf([focus, ...elements.filter((element) => canvas.findRoot(element) === root)]);
-  const fitting = Math.min(outer.width / (all.x[1] - all.x[0]), outer.height / (all.y[1] - all.y[0]));
-  const zoom = Math.min(Math.max(fitting, SMALLEST_ZOOM), LARGEST_ZOOM);
+  const fitting = Math.min((outer.width - left) / (all.x[1] - all.x[0]), outer.height / (all.y[1] - all.y[0]));
+  const zoom = fitting < smallestFit ? SMALLEST_ZOOM : Math.min(fitting, largest);
   const [width, height, centre] = [outer.width / zoom, outer.height / zoom, boundsOf([focus])];
-  canvas.viewbox({ x: startOf(all.x, centre.x, width), y: startOf(all.y, centre.y, height), width, height });
+  canvas.viewbox({ x: startOf(all.x, centre.x, width - left / zoom) - left / zoom, y: startOf(all.y, centre.y, height), width, height });
 }
 
 /**

@@ -1,6 +1,7 @@
 // The diagram with its tokens: bpmn-js for looking only, Thai labels broken at words, the bpmn.io mark left as it is.
 import NavigatedViewer from "bpmn-js/lib/NavigatedViewer";
 import { highlighter } from "./highlight.js";
+import { startStages } from "./stages.js";
 import { thaiLabels, unbroken } from "./thai-labels.js";
 
 export { unbroken };
@@ -14,6 +15,7 @@ const READABLE = 0.9;
  * `data-done='["id", …]'` marks what has been passed, `data-marks='{"added": ["id"], …}'` what differs between versions.
  * After the event `diagram-look` the first of the shapes that `data-look` names and the diagram has is marked and in view.
  * `data-highlight` is a path to mark and zoom to (see highlight.js). It is read again after the event `diagram-highlight`.
+ * Inside an element with `data-staged`, the diagram shows one stage at a time (see stages.js).
  */
 export async function showDiagram(element) {
   const canvas = element.querySelector("[data-diagram-canvas]");
@@ -38,6 +40,9 @@ export async function showDiagram(element) {
   for (const [kind, ids] of marks) {
     for (const id of ids) if (shapes.get(id)) board.addMarker(id, `is-${kind}`);
   }
+  const holder = element.closest("[data-staged]");
+  const stages = holder && startStages(viewer, holder);
+  stages?.writeRoles();
   let tokens = [];
   const place = () => {
     for (const token of tokens) board.removeMarker(token.element, markerOf(token));
@@ -45,7 +50,7 @@ export async function showDiagram(element) {
     tokens = JSON.parse(element.dataset.tokens ?? "[]").filter((token) => shapes.get(token.element));
     for (const token of tokens) {
       board.addMarker(token.element, markerOf(token));
-      overlays.add(token.element, "token", { position: { top: -12, left: -12 }, html: badge(token) });
+      overlays.add(token.element, "token", { position: stages ? { bottom: 10, left: -12 } : { top: -12, left: -12 }, scale: stages ? { min: 1 } : true, html: badge(token) });
     }
   };
   place();
@@ -75,14 +80,26 @@ export async function showDiagram(element) {
   const end = done.findLast((id) => shapes.get(id)?.type === "bpmn:EndEvent") ?? shapes.find(({ type }) => type === "bpmn:StartEvent")?.id;
   const looked = tokens.length ? tokens : changed.length ? changed : end ? [{ element: end }] : [];
   const highlight = highlighter(viewer);
-  const focus = () => highlight(JSON.parse(element.dataset.highlight ?? "{}")) || fit(board, shapes, looked);
+  const focus = () => {
+    const wanted = JSON.parse(element.dataset.highlight ?? "{}");
+    const isHighlighted = highlight(wanted);
+    const isStaged = stages?.open(wanted.focus ? [wanted.focus] : looked.map((token) => token.element));
+    if (!isHighlighted && !isStaged) fit(board, shapes, looked);
+  };
+  const showWhole = () => {
+    stages?.leave();
+    board.resized();
+    fit(board, shapes, []);
+  };
   element.addEventListener("diagram-highlight", focus);
-  if (element.dataset.highlight) matchMedia("print").addEventListener("change", focus);
+  if (stages) matchMedia("print").addEventListener("change", ({ matches }) => stages.refit(matches) || showWhole());
+  else if (element.dataset.highlight) matchMedia("print").addEventListener("change", focus);
   focus();
   look();
   for (const button of element.querySelectorAll("[data-diagram-act]")) {
     button.addEventListener("click", () => {
-      if (button.dataset.diagramAct === "fit") fit(board, shapes, []);
+      if (button.dataset.diagramAct === "fit") showWhole();
+      else if (button.dataset.diagramAct === "print") window.print();
       else if (button.dataset.diagramAct === "here") focus();
       else viewer.get("zoomScroll").stepZoom(button.dataset.diagramAct === "in" ? 1 : -1);
     });

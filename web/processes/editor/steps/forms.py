@@ -185,7 +185,7 @@ def _asked(
         fields.append(_picker("ladder", _("Escalation policy"), choices["ladders"], known, hint=hint))
     if step.event is EventKind.MESSAGE:
         fields.append(_picker("message", _("Message"), choices["messages"], known))
-        hint = _("Used to match a message to the run that is waiting for it.")
+        hint = _("Used to match a message to the case that is waiting for it.")
         fields.append(_picker("key", _("Relates to"), choices["keys"], known, hint=hint))
     if step.event is EventKind.TIMER:
         fields += _wait_fields(step, known)

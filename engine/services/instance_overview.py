@@ -1,0 +1,130 @@
+"""Counts and lists a version's running instances by groups of elements, including the work of called processes."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Mapping
+from typing import Any, Final
+
+from sqlalchemy import Select, Subquery, Text, case, cast, distinct, func, null, select, union_all
+
+from engine.bpmn.model import ElementKind
+from engine.execution.rows import incident_view, instance_view
+from engine.execution.transaction import Transaction
+from engine.services.pagination import bounded
+from engine.states import InstanceState
+from engine.store import IncidentRow, InstanceRow, JobRow, SubscriptionRow, TaskRow
+from engine.store.base import BIG
+from engine.store.incident import OPEN as OPEN_INCIDENT
+from engine.store.job import OPEN as OPEN_JOB
+from engine.store.task import OPEN as OPEN_TASK
+from engine.views import StepCount, WaitingInstance
+
+_I: Final = InstanceRow.__table__.c
+_T: Final = TaskRow.__table__.c
+_J: Final = JobRow.__table__.c
+_S: Final = SubscriptionRow.__table__.c
+_N: Final = IncidentRow.__table__.c
+_RUNNING: Final = (str(InstanceState.ACTIVE), str(InstanceState.SUSPENDED))
+_LISTENERS: Final = frozenset({ElementKind.BOUNDARY_EVENT, ElementKind.START_EVENT})
+
+
+class InstanceOverview:
+    """The running instances of one process version.
+
+    An overdue task or an incident in a called process, at any depth, counts for the call activity. With `inside`, the
+    ID of a call activity, element IDs refer to the process that it calls.
+    """
+
+    def __init__(self, tx: Transaction, definition_id: int, inside: str | None) -> None:
+        self._tx = tx
+        self._model = tx.models.get(tx.connection, definition_id)
+        self._waits = self._all_waits(definition_id, inside)
+
+    def total(self) -> StepCount:
+        """Count all instances."""
+        return StepCount(*self._tx.connection.execute(self._counts(self._waits)).one())
+
+    def count(self, groups: Mapping[str, str]) -> dict[str, StepCount]:
+        """Count each instance once in every group in which it waits. `groups` maps element IDs to group names."""
+        if not groups:
+            return {}
+        grouped = select(self._waits, case(dict(groups), value=self._waits.c.element).label("name")).subquery()
+        rows = self._tx.connection.execute(self._counts(grouped).add_columns(grouped.c.name).group_by(grouped.c.name))
+        return {name: StepCount(runs, late, stuck) for runs, late, stuck, name in rows if name is not None}
+
+    def most_urgent(
+        self,
+        elements: Collection[str] | None = None,
+        *,
+        late: bool = False,
+        stuck: bool = False,
+        limit: int = 100,
+        offset: int = 0,
+    ) -> list[WaitingInstance]:
+        """List the instances at some elements, or at any: those with an incident first, and then by due date."""
+        waits = self._waits.c
+        urgency = [column.nulls_last() for column in (waits.incident, waits.due_at, waits.task, waits.element)]
+        chosen = select(self._waits, func.row_number().over(partition_by=waits.run, order_by=urgency).label("rank"))
+        if elements is not None:
+            chosen = chosen.where(waits.element.in_(list(elements)))
+        if late:
+            chosen = chosen.where(waits.due_at < self._tx.now)
+        if stuck:
+            chosen = chosen.where(waits.incident.is_not(None))
+        first = chosen.subquery().c
+        statement = (
+            select(InstanceRow.__table__, first.element, first.task, first.incident)
+            .where(_I.id == first.run, first.rank == 1)
+            .order_by(first.incident.nulls_last(), first.due_at.nulls_last(), _I.id.desc())
+            .limit(bounded(self._tx, limit))
+            .offset(offset)
+        )
+        rows = self._tx.connection.execute(statement).mappings().all()
+        failed = select(IncidentRow.__table__).where(_N.id.in_([row["incident"] for row in rows if row["incident"]]))
+        incidents = {row["id"]: incident_view(row) for row in self._tx.connection.execute(failed).mappings()}
+        return [
+            WaitingInstance(
+                instance=instance_view(row, self._model.definition),
+                element_id=row["element"],
+                task_id=str(row["task"]) if row["task"] else None,
+                incident=incidents.get(row["incident"]),
+            )
+            for row in rows
+        ]
+
+    def _counts(self, waits: Subquery) -> Select[Any]:
+        run = waits.c.run
+        return select(
+            func.count(distinct(run)),
+            func.count(distinct(case((waits.c.due_at < self._tx.now, run)))),
+            func.count(distinct(case((waits.c.incident.is_not(None), run)))),
+        )
+
+    def _all_waits(self, definition_id: int, inside: str | None) -> Subquery:
+        """Return a row for everything for which an instance, or one that it has called, is waiting."""
+        running = (_I.definition_id == definition_id, _I.state.in_(_RUNNING))
+        child = InstanceRow.__table__.alias("child").c
+        member = _I.id if inside is None else child.id
+        roots = select(_I.id.label("run"), member.label("member"), cast(null(), Text).label("caller")).where(*running)
+        if inside is not None:
+            roots = roots.where(child.parent_id == _I.id, child.parent_element_id == inside, child.state.in_(_RUNNING))
+        family = roots.cte("family", recursive=True)
+        called = select(family.c.run, child.id, func.coalesce(family.c.caller, child.parent_element_id))
+        family = family.union_all(called.where(child.parent_id == family.c.member, child.state.in_(_RUNNING)))
+        elements = self._model.process.elements.values() if inside is None else ()
+        listeners = [element.id for element in elements if element.kind in _LISTENERS]
+        no_id = cast(null(), BIG)
+        no_date = cast(null(), _T.due_at.type)
+
+        def waits(table: Any, task: Any = no_id, due_at: Any = no_date, incident: Any = no_id) -> Select[Any]:
+            element = func.coalesce(family.c.caller, table.element_id).label("element")
+            details = (task.label("task"), due_at.label("due_at"), incident.label("incident"))
+            return select(family.c.run, element, *details).where(table.instance_id == family.c.member)
+
+        return union_all(
+            waits(_T, _T.id, _T.due_at).where(OPEN_TASK),
+            waits(_J).where(OPEN_JOB, _J.element_id.not_in(listeners)),
+            waits(_S).where(_S.element_id.not_in(listeners)),
+            waits(_N, incident=_N.id).where(OPEN_INCIDENT),
+            select(family.c.run, family.c.caller, cast(null(), BIG), no_date, cast(null(), BIG)),
+        ).subquery()

@@ -1,0 +1,33 @@
+"""An administrator reads the provincial process by stage, on a desktop, on a phone and on paper."""
+
+from __future__ import annotations
+
+import re
+
+import pytest
+from playwright.sync_api import expect
+
+from tests.support.deadlines.slow_steps import product_with_history
+from tests.support.pages.browser import look, served, sign_in
+
+pytestmark = pytest.mark.browser
+
+
+def test_a_stage_opens_as_bpmn_and_prints_on_one_page(sqlite_url, tmp_path, desk, phone):
+    with product_with_history(sqlite_url, tmp_path) as product, served(product.app) as address:
+        for page in (desk, phone):
+            sign_in(page, address, person=product.holder("system_admin@TH").actor.id)
+            page.goto(f"{address}/processes")
+            page.locator("[data-row-link]").first.click()
+            expect(page.locator(".stage-path > li")).to_have_count(8)
+            for stage, step in (("data_returns", "return_data"), ("consultation", "plan_meeting")):
+                page.locator(f"#stage-{stage}").click()
+                page.wait_for_url(f"**stage={stage}")
+                page.locator("[data-diagram]").evaluate("diagram => diagram.scrollIntoView({block: 'center'})")
+                expect(page.locator(f"[data-element-id={step}]:not(.is-outside) > .djs-visual")).to_be_in_viewport()
+                page.evaluate("scrollTo({top: 0, behavior: 'instant'})")
+                look(page, f"stage-{stage}")
+
+        desk.locator("#show-report").click()
+        expect(desk.locator(".is-outside[data-element-id=plan_meeting]")).to_be_attached()
+        assert len(re.findall(rb"/Type /Page\b", desk.pdf(prefer_css_page_size=True))) == 1

@@ -1,0 +1,106 @@
+"""The stages of a diagram as every page shows them, in the reader's language."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import Final
+
+from flask_babel import LazyString
+from flask_babel import lazy_gettext as _l
+
+from engine import Element, Process
+from web.core.text.escalation import lane_words, role_words
+from web.core.text.translated_names import translated
+from workflows.processes.stages import Stage, stages_of
+
+STAGE_LABELS: Final[Mapping[str, LazyString]] = {
+    "work_plan": _l("Prepare"),
+    "data_returns": _l("Collect data"),
+    "cluster_inputs": _l("Input for the cluster"),
+    "other_inputs": _l("Late and paper input"),
+    "consolidate": _l("Merge projects"),
+    "draft": _l("Write the draft"),
+    "consultation": _l("Consult"),
+    "committee": _l("Committee decides"),
+    "submission": _l("Sign and submit"),
+    "review": _l("National review"),
+    "announcement": _l("Announce"),
+    "proposals": _l("Collect proposals"),
+    "ranking": _l("Rank projects"),
+    "invitation": _l("Send invitations"),
+    "hearing": _l("Hear opinions"),
+    "answers": _l("Answer opinions"),
+    "report": _l("Publish answers"),
+    "screening": _l("Screen plans"),
+    "batch": _l("Form a batch"),
+    "regional_review": _l("Regional sub-committee"),
+    "policy_committee": _l("National committee"),
+    "cabinet": _l("Cabinet"),
+    "criteria": _l("Set criteria"),
+    "circular": _l("Issue the circular"),
+    "planning": _l("Plans and their review"),
+    "bill": _l("Budget bill"),
+    "act": _l("Budget act"),
+    "allotment": _l("Allotment"),
+    "reports": _l("Progress reports"),
+    "settlement": _l("Year-end settlement"),
+    "expiry": _l("Carry-over expires"),
+    "closing": _l("Close the year"),
+    "evaluation": _l("Evaluation"),
+}
+_COMPUTED_ROLES: Final[Mapping[str, LazyString]] = {
+    "agency.role": _l("Each agency"),
+    "participant.role": _l("Each invited office"),
+    "secretariat": _l("Secretariat"),
+    "convener": _l("Governor or cluster head"),
+    "committee_position": _l("Committee"),
+    "committee_secretary": _l("Committee"),
+    "regional_position": _l("Regional sub-committee"),
+    "national_position": _l("National committee"),
+}
+"""Who is meant by the variables with which shipped diagrams assign tasks."""
+_ROLE: Final = re.compile(r"(\w+)@")
+
+
+@dataclass(frozen=True, slots=True)
+class LabelledStage:
+    """A stage with its label and the roles of its tasks."""
+
+    stage: Stage
+    label: str
+    roles: Mapping[str, str]  # by element ID
+    is_alongside: bool  # whether it is on a branch beside the main path
+
+    @property
+    def code(self) -> str:
+        """Identifies the stage within its diagram."""
+        return self.stage.code
+
+    @property
+    def viewer_data(self) -> dict[str, object]:
+        """What the diagram viewer needs to show the stage."""
+        return {"elements": self.stage.elements, "roles": self.roles}
+
+
+def labelled_stages(process: Process) -> list[LabelledStage]:
+    """Return the stages of a process, with those of the main path first."""
+    stages = []
+    alongside: set[str] = set()
+    for stage in stages_of(process):
+        if stage.is_parallel or (stage.follows and alongside.issuperset(stage.follows)):
+            alongside.add(stage.code)
+        label = translated(stage.name) or str(STAGE_LABELS.get(stage.code, stage.code))
+        roles = {key: role for key in stage.elements if (role := _role(process.elements[key]))}
+        stages.append(LabelledStage(stage, label, roles, is_alongside=stage.code in alongside))
+    return sorted(stages, key=lambda stage: stage.is_alongside)
+
+
+def _role(element: Element) -> str:
+    if element.user_task is None:
+        return ""
+    groups = element.user_task.candidate_groups.text if element.user_task.candidate_groups else ""
+    if codes := _ROLE.findall(groups):
+        return " / ".join(map(role_words, dict.fromkeys(codes)))
+    return str(_COMPUTED_ROLES.get(groups.partition(" ")[0]) or lane_words(element.lane or ""))

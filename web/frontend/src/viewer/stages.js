@@ -1,0 +1,91 @@
+// Shows one stage of a diagram in a viewer or the editor. The server lists each stage's elements in `data-stage`.
+import { zoomTo } from "./highlight.js";
+
+const SMALLEST_FIT = 0.6; // A stage that needs less than this is shown in part, at a readable size.
+const ROLE_OVERHANG = 40;
+const dataOf = (control) => JSON.parse(control.dataset.stage);
+
+/** Connect the stage controls in `holder` to a diagram. `left` returns the width that a palette covers. */
+export function startStages(viewer, holder, { fades = true, left = () => 0 } = {}) {
+  const [canvas, registry] = [viewer.get("canvas"), viewer.get("elementRegistry")];
+  const controls = () => [...holder.querySelectorAll("[data-stage]")];
+  let current;
+
+  function mark() {
+    for (const button of holder.querySelectorAll("button[data-stage]")) button.setAttribute("aria-pressed", button.id === current?.control.id);
+    if (!fades) return;
+    const ids = new Set(current && dataOf(current.control).elements);
+    for (const element of registry.filter(({ businessObject }) => businessObject.$instanceOf("bpmn:FlowElement"))) {
+      const { id, source, target } = element.labelTarget ?? element;
+      const isInside = !current || [id, source?.id, target?.id].some((key) => ids.has(key));
+      canvas[isInside ? "removeMarker" : "addMarker"](element, "is-outside");
+    }
+  }
+
+  function show(control, focusId, smallestFit = SMALLEST_FIT) {
+    const shapes = shapesOf(registry, dataOf(control).elements);
+    if (!shapes.length) return false;
+    current = { control, focusId };
+    mark();
+    const focus = shapes.find(({ id }) => id === focusId) ?? shapes.find(({ type }) => type === "bpmn:UserTask") ?? shapes[0];
+    zoomTo(canvas, shapes, focus, { smallestFit, largest: 1, left: left() });
+    return true;
+  }
+
+  holder.addEventListener("click", ({ target }) => {
+    const button = target.closest("button[data-stage]");
+    if (button) show(button);
+  });
+  holder.addEventListener("htmx:oobAfterSwap", mark);
+  return {
+    mark,
+    /** Show the stage of the first of these elements, preferring the main path, or else the first stage. */
+    open(ids) {
+      const stages = controls();
+      const matches = ids.map((id) => [stages.find((control) => dataOf(control).elements.includes(id)), id]).filter(([control]) => control);
+      const [control, id] = matches.find(([match]) => !match.matches(".is-alongside")) ?? matches[0] ?? [stages[0]];
+      return Boolean(control) && show(control, id);
+    },
+    /** Fit the stage to a canvas of another size. Paper cannot scroll, so it gets the whole stage. */
+    refit: (isPrinted) => current && show(current.control, current.focusId, isPrinted ? 0 : SMALLEST_FIT),
+    leave() {
+      current = undefined;
+      mark();
+    },
+    /** Write each task's role above it, because the names of the lanes are out of sight. */
+    writeRoles() {
+      for (const [id, role] of controls().flatMap((control) => Object.entries(dataOf(control).roles))) {
+        if (registry.get(id)) writeRole(registry.getGraphics(id), registry.get(id).width, role);
+      }
+    },
+  };
+}
+
+/** Return a stage's shapes and labels, without sub-processes that contain other stages and the end events after those. */
+function shapesOf(registry, ids) {
+  const isForeign = (child) => child.businessObject.$instanceOf("bpmn:FlowNode") && !ids.includes(child.businessObject.id);
+  const spans = (shape) => Boolean(shape?.children?.some((child) => isForeign(child) || spans(child)));
+  const isRemote = (shape) => spans(shape) || (shape.type === "bpmn:EndEvent" && spans(shape.incoming[0]?.source));
+  return ids.map((id) => registry.get(id)).filter((shape) => shape?.parent && !isRemote(shape)).flatMap((shape) => [shape, ...shape.labels]);
+}
+
+function writeRole(graphics, width, role) {
+  const newLine = () => {
+    const line = graphics.appendChild(document.createElementNS(graphics.namespaceURI, "text"));
+    line.setAttribute("class", "task-role");
+    line.setAttribute("x", width / 2);
+    line.setAttribute("font-size", 12);
+    return line;
+  };
+  const words = Intl.Segmenter ? Array.from(new Intl.Segmenter("th", { granularity: "word" }).segment(role), ({ segment }) => segment) : role.split(/(?= )/);
+  const lines = [newLine()];
+  for (const word of words) {
+    const line = lines.at(-1);
+    const before = line.textContent;
+    line.textContent += word;
+    if (!before || line.getComputedTextLength() <= width + ROLE_OVERHANG) continue;
+    line.textContent = before;
+    lines.push(Object.assign(newLine(), { textContent: word }));
+  }
+  lines.reverse().forEach((line, index) => line.setAttribute("y", -6 - 14 * index));
+}

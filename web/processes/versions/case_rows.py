@@ -1,0 +1,52 @@
+"""The rows of the list of cases beside a stage."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+
+from engine import Incident, WaitingInstance
+from web.core.composition import Reading, directory
+from web.core.display.instance_labels import trouble_of
+from web.core.text.translated_names import translated
+from web.processes.tasks.assignees import holders_of
+from web.processes.text.instance_rows import RunLine, run_lines
+from workflows.core.calendar import late_from
+from workflows.deadlines.due_dates.queries import when_they_came
+from workflows.organization.roles import unit_of
+
+
+@dataclass(frozen=True, slots=True)
+class CaseRow:
+    """A case with its most urgent step."""
+
+    run: RunLine
+    step: str
+    incident: Incident | None = None
+    holder: str = ""
+    due_at: dt.datetime | None = None
+    working_days: int | None = None
+    received_at: dt.datetime | None = None
+
+    @property
+    def cause(self) -> str:
+        """Why the case is stuck."""
+        return trouble_of(self.incident) if self.incident else ""
+
+
+def case_rows(read: Reading, cases: Sequence[WaitingInstance], step_names: Mapping[str, str]) -> list[CaseRow]:
+    """Add the subject, assignee and due date to each case."""
+    tasks = read.tasks.named([case.task_id for case in cases if case.task_id])
+    holders = holders_of(read, list(tasks.values()))
+    received = when_they_came(read.session, list(tasks.values()))
+    count_days = directory().day_counter(read.session, read.now)
+    rows = []
+    for case, run in zip(cases, run_lines(read, [case.instance for case in cases]), strict=True):
+        task = tasks.get(case.task_id or "")
+        if task is None:
+            rows.append(CaseRow(run, step_names.get(case.element_id or "", ""), case.incident))
+            continue
+        days = count_days(late_from(task.due_at, received[task.id]), unit_of(task.candidate_groups))
+        rows.append(CaseRow(run, translated(task.name), None, holders[task.id], task.due_at, days, received[task.id]))
+    return rows

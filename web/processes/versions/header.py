@@ -1,0 +1,33 @@
+"""The header that the pages of a process version share."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from engine import InstanceState, ProcessDefinition
+from web.core.composition import Reading
+from web.processes.start import startable
+
+_VERSIONS_IN_MENU: Final = 20
+
+
+@dataclass(frozen=True, slots=True)
+class Header:
+    """A version among the newest versions of its process."""
+
+    definition: ProcessDefinition
+    versions: Sequence[ProcessDefinition]  # newest first
+    running: Mapping[int, int]  # the number of running or paused cases, by definition ID
+    may_start: bool
+
+
+def read_header(read: Reading, definition: ProcessDefinition) -> Header:
+    """Return the header of a version."""
+    versions = read.deployments.find(process_id=definition.key, limit=_VERSIONS_IN_MENU)
+    running = {
+        definition_id: count.get(InstanceState.ACTIVE, 0) + count.get(InstanceState.SUSPENDED, 0)
+        for definition_id, count in read.instances.count_by_version(definition.key).items()
+    }
+    return Header(definition, versions, running, definition.id == versions[0].id and bool(startable(read, definition)))

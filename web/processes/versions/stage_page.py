@@ -1,0 +1,161 @@
+"""What the page of a process shows: its stages, one stage's diagram, and the cases in it."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Collection, Mapping
+from typing import Any, Final
+
+from flask import abort, url_for
+from flask_babel import ngettext
+
+from engine import Element, ElementKind, ProcessDefinition, StepCount
+from web.core.composition import Reading
+from web.core.display.instance_labels import element_names
+from web.core.display.stages import LabelledStage, labelled_stages
+from web.core.pagination import offset_page
+from web.processes.text.instance_rows import RUNS_OF_PAGE
+from web.processes.versions.case_rows import case_rows
+from workflows.processes.stages.calls import called_processes, sole_call
+
+FILTERS: Final = ("", "late", "stuck")
+_NO_CASES: Final = StepCount(0, 0, 0)
+_EXPLAINED: Final = frozenset(
+    {ElementKind.USER_TASK, ElementKind.MANUAL_TASK, ElementKind.RECEIVE_TASK, ElementKind.CALL_ACTIVITY}
+)
+_LISTENERS: Final = frozenset({ElementKind.BOUNDARY_EVENT, ElementKind.START_EVENT})
+
+
+class Diagram:
+    """A process version divided into stages."""
+
+    def __init__(self, read: Reading, definition: ProcessDefinition) -> None:
+        self.definition = definition
+        self.process = read.deployments.process(definition.id)
+        self.names = element_names(self.process)
+        self.stages = labelled_stages(self.process)
+        self.stage_codes = {key: stage.code for stage in self.stages for key in stage.stage.elements}
+
+    def main_steps(self, stage: LabelledStage) -> list[Element]:
+        """Return the steps that explain a stage. Automatic steps count only if it has no others."""
+        elements = [self.process.elements[key] for key in stage.stage.elements]
+        return [step for step in elements if step.kind in _EXPLAINED] or [step for step in elements if step.name]
+
+
+class StagePage:
+    """The page for a query.
+
+    `stage` selects the stage, and `call` the call activity whose diagram is shown. The list has the stage's cases,
+    unless `step` narrows it to a step of the diagram shown or `cases=all` widens it. `only` is one of `FILTERS`.
+    """
+
+    def __init__(self, read: Reading, definition_id: int, query: Mapping[str, str]) -> None:
+        self.own = Diagram(read, read.deployments.get(definition_id))
+        self.called = {
+            element_id: Diagram(read, newest)
+            for element_id, key in called_processes(self.own.process).items()
+            for newest in read.deployments.find(process_id=key, limit=1)
+        }
+        self._overview = read.standings.overview(definition_id)
+        self.total = self._overview.total()
+        self.counts = self._overview.count(self.own.stage_codes)
+        self.stage = self._selected(query.get("stage", ""))
+        call = query.get("call", self.sole_call(self.stage))
+        self.call = call if call in self.called and call in self.stage.stage.elements else ""
+        self.shown = self.called.get(self.call, self.own)
+        self._shown_overview = read.standings.overview(definition_id, inside=self.call) if self.call else self._overview
+        self.called_counts = self._shown_overview.count(self.shown.stage_codes) if self.call else {}
+        self.step_counts = self._shown_overview.count({key: key for key in self.shown.names})
+        self.step = query.get("step", "")
+        self.only = query.get("only", "")
+        self.lists_all = query.get("cases") == "all" and not self.step
+        if self.only not in FILTERS or (self.step and self.step not in self.shown.names):
+            abort(404)
+        self._list_cases(read)
+
+    def sole_call(self, stage: LabelledStage) -> str:
+        """Return the call activity as which a stage opens, if it has one and its process is deployed."""
+        call = sole_call(self.own.process, stage.stage) or ""
+        return call if call in self.called else ""
+
+    def url(self, endpoint: str = "processes.version", **changes: Any) -> str:
+        """Return the address of this page with some parameters changed."""
+        query: dict[str, Any] = {
+            "stage": self.stage.code,
+            "call": None if self.call == self.sole_call(self.stage) else self.call,
+            "step": self.step or None,
+            "only": self.only or None,
+            "cases": "all" if self.lists_all else None,
+        }
+        return url_for(endpoint, definition_id=self.own.definition.id, **(query | changes))
+
+    @property
+    def tokens(self) -> list[dict[str, object]]:
+        """The linked counts on the steps of the diagram, with the most urgent step first."""
+        counts = sorted(self.step_counts.items(), key=lambda item: (_urgency(item[1]), item[0]), reverse=True)
+        return [
+            {"element": key, "late": bool(count.late or count.stuck), "badges": self._badges(key, count)}
+            for key, count in counts
+            if count.stuck or self.shown.process.elements[key].kind not in _LISTENERS
+        ]
+
+    @property
+    def fingerprint(self) -> str:
+        """Changes whenever a count or a listed case does."""
+        rows = [(row.run.instance.id, row.run.instance.state, row.step, row.holder, row.due_at) for row in self.rows]
+        state = (self.total, sorted(self.counts.items()), sorted(self.step_counts.items()), rows)
+        return hashlib.sha256(repr(state).encode()).hexdigest()[:16]
+
+    def _selected(self, code: str) -> LabelledStage:
+        """Return the requested stage, or else the one that most needs attention."""
+        stages = [stage for stage in self.own.stages if code in {"", stage.code}]
+        if not stages:
+            abort(404)
+
+        def priority(stage: LabelledStage) -> tuple[int, ...]:
+            count = self.counts.get(stage.code, _NO_CASES)
+            return count.stuck, count.late, 0 if stage.is_alongside else count.runs
+
+        return max(stages, key=priority)
+
+    def _list_cases(self, read: Reading) -> None:
+        elements: Collection[str] | None = None
+        self.listed = self.total
+        if self.step:
+            elements = [self.step]
+            self.listed = self.step_counts.get(self.step, _NO_CASES)
+        elif not self.lists_all:
+            elements = self.stage.stage.elements
+            self.listed = self.counts.get(self.stage.code, _NO_CASES)
+        total = {"": self.listed.runs, "late": self.listed.late, "stuck": self.listed.stuck}[self.only]
+        self.pagination = offset_page("page", total, size=RUNS_OF_PAGE)
+        cases = (self._shown_overview if self.step else self._overview).most_urgent(
+            elements,
+            late=self.only == "late",
+            stuck=self.only == "stuck",
+            limit=RUNS_OF_PAGE,
+            offset=self.pagination.offset,
+        )
+        self.rows = case_rows(read, cases, (self.shown if self.step else self.own).names)
+
+    def _badges(self, element_id: str, count: StepCount) -> list[dict[str, str]]:
+        stage = self.stage.code if self.call else self.own.stage_codes[element_id]
+        badges = (
+            ("", count.runs, ngettext("%(num)d running", "%(num)d running", count.runs)),
+            ("late", count.late, ngettext("%(num)d late", "%(num)d late", count.late)),
+            ("stuck", count.stuck, ngettext("%(num)d stuck", "%(num)d stuck", count.stuck)),
+        )
+        return [
+            {
+                "kind": kind,
+                "text": text if kind else str(number),
+                "title": f"{self.shown.names[element_id]}: {text}",
+                "url": self.url(stage=stage, call=self.call, step=element_id, only=kind or None, cases=None),
+            }
+            for kind, number, text in badges
+            if number
+        ]
+
+
+def _urgency(count: StepCount) -> tuple[int, int, int]:
+    return count.stuck, count.late, count.runs
