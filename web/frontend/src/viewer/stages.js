@@ -69,23 +69,14 @@ function shapesOf(registry, ids) {
   return ids.map((id) => registry.get(id)).filter((shape) => shape?.parent && !isRemote(shape)).flatMap((shape) => [shape, ...shape.labels]);
 }
 
+// A second line would run into other labels, so a long role is cut at a word.
 function writeRole(graphics, width, role) {
-  const newLine = () => {
-    const line = graphics.appendChild(document.createElementNS(graphics.namespaceURI, "text"));
-    line.setAttribute("class", "task-role");
-    line.setAttribute("x", width / 2);
-    line.setAttribute("font-size", 12);
-    return line;
-  };
-  const words = Intl.Segmenter ? Array.from(new Intl.Segmenter("th", { granularity: "word" }).segment(role), ({ segment }) => segment) : role.split(/(?= )/);
-  const lines = [newLine()];
-  for (const word of words) {
-    const line = lines.at(-1);
-    const before = line.textContent;
-    line.textContent += word;
-    if (!before || line.getComputedTextLength() <= width + ROLE_OVERHANG) continue;
-    line.textContent = before;
-    lines.push(Object.assign(newLine(), { textContent: word }));
+  const line = graphics.appendChild(document.createElementNS(graphics.namespaceURI, "text"));
+  for (const [name, value] of Object.entries({ class: "task-role", x: width / 2, y: -6, "font-size": 12 })) line.setAttribute(name, value);
+  const words = Intl.Segmenter ? Array.from(new Intl.Segmenter("th", { granularity: "word" }).segment(role), ({ segment }) => segment) : [...role];
+  line.textContent = role;
+  while (words.length > 1 && line.getComputedTextLength() > width + ROLE_OVERHANG) {
+    words.pop();
+    line.textContent = `${words.join("").trimEnd()}…`;
   }
-  lines.reverse().forEach((line, index) => line.setAttribute("y", -6 - 14 * index));
 }
