@@ -8,7 +8,7 @@ import re
 from html import unescape
 
 import pytest
-from sqlalchemy import Engine, event
+from sqlalchemy import event
 
 from tests.support.web import Browser, Office
 
@@ -108,10 +108,10 @@ def test_more_cases_need_no_more_statements(office: Office, admin: Browser) -> N
             office.start(f"plan:{added}-{number}", due="2020-01-01")
         admin.get(address)
         counts.append(0)
-        event.listen(Engine, "before_cursor_execute", count)
+        event.listen(office.engine._database.engine, "before_cursor_execute", count)
         try:
             admin.get(address)
         finally:
-            event.remove(Engine, "before_cursor_execute", count)
+            event.remove(office.engine._database.engine, "before_cursor_execute", count)
 
     assert counts[0] == counts[1] > 0

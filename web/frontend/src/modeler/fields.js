@@ -24,7 +24,11 @@ function Field({ id, element, field }) {
     label: said ?? translate(label),
     description: description ? translate(description) : english,
     getValue: () => get(element),
-    setValue: (value) => set(services, element, value),
+    setValue: (value) => {
+      // An empty text field also reports when it loses the focus. That is no edit, and would bring back the previous step's panel.
+      if (["text", "long"].includes(kind) && !value && !get(element)) return;
+      set(services, element, value);
+    },
     getOptions: options ? () => options(element).map(({ value, label: words, children }) => ({ value, label: words, children })) : undefined,
     debounce,
     translate,
