@@ -145,7 +145,7 @@ def test_a_change_goes_the_whole_path_and_back(desk: Page, other_desk: Page, add
     expect(other_desk.get_by_text("ดำเนินการแล้ว 3 จาก 3 เรื่อง")).to_be_visible()
     assert {office.engine.instance(run).version for run in runs} == {2}
     desk.goto(f"{address}/processes")
-    desk.get_by_role("main").get_by_role("link", name="จัดทำแผน").first.click()
+    desk.get_by_role("table").get_by_role("link", name="จัดทำแผน").first.click()
     desk.get_by_role("link", name="ประวัติและไฟล์").click()
     desk.get_by_label("เพราะอะไร").fill("ยังไม่พร้อมใช้")
     expect(desk.locator("#undone")).to_contain_text("เห็นชอบทุกขั้น")  # the scenario that goes away with the version

@@ -106,8 +106,8 @@ export function panelModule({ choices, levels, offices, known, pages, file, cont
       const urgency = setting("priority", "zeebe:PriorityDefinition", "priority", "Urgency, from 0 to 100");
       const priority = { ...urgency, kind: "number", whole: true, min: 0, max: 100, isOpen: true };
       const form = pick(setting("form", "zeebe:FormDefinition", "formId", "Form"), choices.forms);
+      groups.unshift({ id: "until-when", label: "Deadline", fields: dueFields(element, translate, choices) });
       groups.push(
-        { id: "until-when", label: "Deadline", fields: dueFields(element, translate, choices) },
         { id: "who", label: "Assigned to", fields: whoFields(element, translate, { choices, levels, offices, shared }, (known.before[element.id] ?? known.before[""]).map((number) => known.values[number])) },
         { id: "form-of-task", label: "Form to fill in", fields: [form, fileLink(element, form, "form", ["Edit this form", "Make a new form"])] },
         { id: "details", label: "Other details", fields: [ladder, priority, ...details] },
@@ -127,7 +127,7 @@ export function panelModule({ choices, levels, offices, known, pages, file, cont
     if (waitKind(element) !== undefined) groups.unshift({ id: "wait", label: startsProcess(element) ? "When it starts" : "How long it waits", fields: waitFields(element, translate) });
     if (messageHolder(element)) groups.push({ id: "told", label: "Which message", fields: messageFields(element, translate, choices) });
     const notes = fixedNotes(contract, element);
-    if (notes.length) groups.splice(isTask ? 2 : 0, 0, { id: "fixed", label: "What is fixed", fields: [{ id: "fixed", kind: "notes", label: "What is fixed", get: () => notes }] });
+    if (notes.length) groups.splice(isTask ? 1 : 0, 0, { id: "fixed", label: "What is fixed", fields: [{ id: "fixed", kind: "notes", label: "What is fixed", get: () => notes }] });
     return [...groups, ...conditionGroups(element, translate)].map(({ id, label, fields, isFolded }) => ({
       id: `own-${id}`,
       label: translate(label),
