@@ -6,10 +6,11 @@ import datetime as dt
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 
-from flask import Blueprint, Response, make_response, render_template, request
+from flask import Blueprint, Response, make_response, redirect, render_template, request, url_for
 from flask_login import current_user
+from werkzeug.wrappers import Response as AnyResponse
 
-from web.core.composition import Reading, directory, reading
+from web.core.composition import Reading, directory, reading, reading_at_hand
 from web.core.display.skipped_step_labels import skip_marks
 from web.core.pagination import Page, page_number
 from web.core.permissions.partner_masking import an_invited_office, is_partner
@@ -20,17 +21,23 @@ from web.core.task_panels.briefing import Concern, Fact, Severity
 from web.core.text.areas import areas_asked, cluster_name, is_within, region_name
 from web.core.text.escalation import diagram_for_reader
 from web.core.text.labels import pending_words
-from web.plans.plan_page.page import ALL, build_view, render_page, visible_document
+from web.plans.plan_page.overview import find_file, shown_edition
+from web.plans.plan_page.page import ALL, CONTENT_TABS, build_view, is_kept_from_drafts, render_page, visible_document
 from web.plans.plan_page.process_instances import chosen_run, runs_of
-from web.plans.plan_page.status import sentence_of_wait
+from web.plans.plan_page.status import due_words, waited_words
+from web.plans.plan_page.tabs import tabs_of
+from workflows.core.money import to_million_baht
+from workflows.plans.access.edition_access import Reader, reader_of
+from workflows.plans.access.visibility import sees_plan
 from workflows.plans.editions.required_files import OPINING
 from workflows.plans.errors import PlanNotFound
+from workflows.plans.models import Document
 from workflows.plans.queries import PlanFilter, PlanList, PlanRow, choices, list_plans
-from workflows.plans.queries.listing import SKIPPED_STATES
+from workflows.plans.queries.listing import SKIPPED_STATES, on_main_line
 from workflows.plans.rules.steps import STAGE_NAMES
 from workflows.plans.schedule.cycle_permissions import may_open_cycle
 from workflows.plans.schedule.cycles import plan_key
-from workflows.plans.states import DocumentState
+from workflows.plans.states import DocumentState, FileRole
 
 LATE, CAME_LATE = "late", "came_late"
 LATENESS = (LATE, CAME_LATE)
@@ -41,7 +48,9 @@ blueprint = Blueprint("plans", __name__, url_prefix="/plans")
 blueprint.add_app_template_global(Fact)
 blueprint.add_app_template_global(Concern)
 blueprint.add_app_template_global(Severity)
-blueprint.add_app_template_global(sentence_of_wait)
+blueprint.add_app_template_global(due_words, "wait_due_words")
+blueprint.add_app_template_global(waited_words)
+blueprint.add_app_template_filter(to_million_baht)
 
 
 @dataclass(frozen=True, slots=True)
@@ -108,6 +117,7 @@ class Line:
     name: str
     whom: str
     working_days: int | None
+    waited_days: int | None
     skipped: str  # who let it go on without a step
 
 
@@ -131,6 +141,8 @@ def read_list(read: Reading, wish: Wish) -> PlanListView:
     """Return the page of the list that the address asks for."""
     session, people, seen = read.session, directory(), sight()
     found = list_plans(session, seen, wish.as_filter(), now=read.now, page=wish.page)
+    if wish.state not in LATENESS:  # These filters show the overdue task, even if it is a side task.
+        found = on_main_line(read, found)
     groups = {group for row in found.rows if row.waiting for group in row.waiting.groups}
     titles = people.group_titles(session, groups) if groups else {}
     count_days = people.day_counter(session, read.now)
@@ -148,6 +160,7 @@ def read_list(read: Reading, wish: Wish) -> PlanListView:
                 name=pending_words(waiting) if waiting else "",
                 whom=whom,
                 working_days=count_days(waiting.counted_from, row.plan.unit) if waiting else None,
+                waited_days=count_days(waiting.since, row.plan.unit) if waiting else None,
                 skipped=marks.get(row.plan.plan_key, ""),
             )
         )
@@ -158,6 +171,18 @@ def read_list(read: Reading, wish: Wish) -> PlanListView:
         "clusters": [(code, cluster_name(code)) for code in known.clusters if is_within(code, wish.region)],
     }
     return PlanListView(wish, found, lines, named, read.now)
+
+
+@blueprint.app_template_global()
+def development_plan_tabs(document: Document) -> list[tuple[str, str, str]]:
+    """Return a plan's tabs. A registered plan has none, and neither has an office that sees only its own part."""
+    is_own = reader_of(current_user.actor.capacity, document) is Reader.OWN
+    with reading_at_hand() as read:
+        is_on_page = request.blueprints[-1] == blueprint.name  # These views have checked the access.
+        is_visible = is_own or is_on_page or sees_plan(read.session, sight(), document.cycle_id, document.unit)
+    if document.is_registered or not is_visible:
+        return []
+    return tabs_of(document.plan_key, reads_working_copy=is_own and not is_kept_from_drafts(current_user, document))
 
 
 @blueprint.get("")
@@ -175,13 +200,18 @@ def index() -> str:
 
 @blueprint.get("/<cycle>/<unit>")
 @signed_in
-def plan(cycle: str, unit: str) -> str:
+def plan(cycle: str, unit: str) -> str | AnyResponse:
     """Show a plan: where it stands, and the part that the URL asks for."""
     with reading() as read:
         document = visible_document(read, current_user, plan_key(cycle, unit))
         view = build_view(read, current_user, document)
         asked = request.args.get("tab", "")
-        tab = asked if asked == ALL or asked in {entry.code for entry in view.tabs} else ""
+        tab = asked if asked in {ALL, *CONTENT_TABS, *(part.code for part in view.parts)} else ""
+        if tab in CONTENT_TABS:
+            edition = shown_edition(read.session, document, view.page, is_sent=view.is_out_of_hand)
+            if content := find_file(edition, FileRole.CONTENT):
+                part = tab if tab == "chapters" else None
+                return redirect(url_for("plans.content.show", cycle=cycle, unit=unit, file_id=content.id, part=part))
         return render_page(read, document, view, tab=tab, run=request.args.get("run", ""))
 
 

@@ -80,8 +80,6 @@ def resolve_and_sign(office, secretary, governor):
     office.skip_printing()
     expect(governor.page.locator("button[value=sign]")).to_be_enabled()
     expect(governor.page.locator("main")).to_contain_text("9,000,000.25")
-    governor.page.click(".fields-fold > summary")
-    governor.fill(document_number="นน 0017.2/901", document_date=ADOPTED)
     governor.finish("sign")
 
 

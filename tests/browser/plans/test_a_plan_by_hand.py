@@ -104,7 +104,7 @@ def test_from_the_work_plan_to_the_submission_with_a_return(product: Product, de
     _return(product, desk)
     _amend(desk)
     _decide(product, desk)
-    _submit(product, desk)
+    _submit(desk, key)
     _screen(desk)
 
     _check_records(product, key)
@@ -160,10 +160,7 @@ def _consult(product: Product, desk: Desk) -> None:
     form.get_by_label("ในห้องประชุม").check()
     desk.send("เสนอลงนามหนังสือเชิญ")
 
-    form = desk.sit_down(GOVERNOR).take("ลงนามหนังสือเชิญประชุม")
-    form.get_by_label("เลขที่หนังสือเชิญ").fill("ลพ 0017.2/ว 812")
-    form.locator(".fields-fold > summary").click()
-    write_date(form, "ลงวันที่", product.day())
+    desk.sit_down(GOVERNOR).take("ลงนามหนังสือเชิญประชุม")
     desk.send("ลงนาม")
 
     form = desk.sit_down(NETWORK).take("ให้ความเห็นต่อร่างแผน")
@@ -253,17 +250,19 @@ def _decide(product: Product, desk: Desk) -> None:
     desk.send("เห็นชอบโดยมีข้อสังเกต")
 
 
-def _submit(product: Product, desk: Desk) -> None:
+def _submit(desk: Desk, key: str) -> None:
     form = desk.sit_down(GOVERNOR).take("ลงนามส่งแผน")
     expect(desk.page.locator("[data-facts]")).to_contain_text("ฉบับที่พิจารณาในงานนี้: ฉบับที่ 3")
     expect(desk.page.locator("[data-concerns]")).to_contain_text("ยังขาด: รายงานผลการสำรวจ")
     desk.page.goto(f"{desk._address}/tasks/{desk.page.get_attribute('[data-task]', 'data-task')}?detail=all")
     assert flaws(desk.page) == []
-    form.locator(".fields-fold > summary").click()
-    form.get_by_label("เลขที่หนังสือนำส่ง").fill("ลพ 0017.2/1570")
-    write_date(form, "ลงวันที่", product.day())
     form.get_by_label("เหตุผลหรือความเห็น").fill("รายงานอยู่ในภาคผนวกของเล่มแผน")
     desk.send("ลงนาม")
+    desk.sit_down(PLANNER).page.goto(f"{desk._address}/plans/{key}/letters")
+    letter = desk.page.locator("[data-letter-kind=submission]")
+    letter.get_by_label("เลขที่หนังสือ").fill("ลพ 0017.2/1570")
+    letter.get_by_role("button", name="บันทึก").click()
+    expect(letter).to_contain_text("ลพ 0017.2/1570")
 
 
 def _screen(desk: Desk) -> None:

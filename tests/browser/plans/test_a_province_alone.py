@@ -89,9 +89,12 @@ def test_from_the_plan_in_force_to_the_next_announcement(sqlite_url, tmp_path, o
         secretary.fill(meeting_no="4/2569", meeting_date=ADOPTED)
         secretary.finish("approve")
         governor.take("ลงนามส่งแผน")
-        governor.page.click(".fields-fold > summary")
-        governor.fill(document_number="นน 0017.2/901", document_date=ADOPTED, comment="แบบ จ.1 อยู่ในเล่ม")
+        governor.fill(comment="แบบ จ.1 อยู่ในเล่ม")
         governor.finish("sign")
+        planner.go(plan)
+        planner.follow("[data-unnumbered]")
+        planner.page.fill("[name=number]", "นน 0017.2/901")
+        planner.press("[data-letter-number] button")
         planner.record_letter(
             "นร 1112/501", "central_team",
             central_team_outcome="return", central_team_date=ADOPTED, central_team_reason="ตัวชี้วัดไม่มีค่าฐาน",

@@ -29,14 +29,16 @@ def test_plan_pages_are_short_and_accessible(tmp_path_factory, desk):
                 desk.goto(url)
                 name = "-".join([person, *url.split("/")[-2:]])
                 assert desk.locator("[data-facts] > li").count() <= MAX_FACTS
-                assert desk.locator("main .btn:visible").count() <= 1
-                for link in desk.locator("[data-comparison]").all():
-                    comparisons.add(desk.request.get(address + link.get_attribute("href")).status)
+                assert desk.locator("main .btn-primary:visible").count() <= 1
+                assert desk.locator("[data-plan-tabs] a").count() <= 5
                 for width in MAX_HEIGHTS:
                     desk.set_viewport_size({"width": width, "height": 740})
                     height = desk.evaluate("document.documentElement.scrollHeight")
                     sizes.append((name, width, height, desk.locator(CONTROLS).count()))
                     look(desk, name)
+                desk.goto(f"{url}?tab=documents")
+                for link in desk.locator("[data-comparison]").all():
+                    comparisons.add(desk.request.get(address + link.get_attribute("href")).status)
 
     assert comparisons == {200}
     assert [size for size in sizes if size[2] > MAX_HEIGHTS[size[1]] or size[3] > MAX_CONTROLS] == []

@@ -109,7 +109,7 @@ def test_a_fault_of_ours_is_told_with_its_reference_until_the_upload_works(
 
 def test_a_part_opens_in_view_without_a_reload_and_has_an_address(product: Product, site: str, desk: Page) -> None:
     sign_in(desk, site, PLANNER)
-    desk.goto(f"{site}/plans/{LAMPANG}?tab=documents")
+    desk.goto(f"{site}/plans/{LAMPANG}?tab=dates")
     desk.evaluate("window.samePage = true")
 
     desk.get_by_role("link", name="ประวัติ").click()
@@ -120,7 +120,7 @@ def test_a_part_opens_in_view_without_a_reload_and_has_an_address(product: Produ
     expect(desk.locator(".plan-history li").first).to_be_in_viewport()
     expect(desk.locator("#tab-history")).to_be_focused()
     desk.go_back()
-    expect(desk.get_by_role("button", name="เพิ่มไฟล์", exact=True)).to_be_visible()
+    expect(desk.locator(".clock-rows")).to_be_visible()
 
 
 def test_without_scripts_parts_open_files_are_sent_and_the_limit_is_told(
@@ -231,6 +231,7 @@ def test_a_plan_is_opened_by_keys_and_its_present_stage_is_the_largest(product: 
     desk.keyboard.press("Enter")
 
     desk.wait_for_url(f"**/plans/{LAMPANG}")
+    desk.click("[data-all-stages] > summary")
     sizes = {
         stage.get_attribute("id"): (stage.locator(".path-mark").bounding_box() or {}).get("width", 0)
         for stage in desk.locator(".path-stage").all()

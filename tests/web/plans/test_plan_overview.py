@@ -1,10 +1,25 @@
-"""The plan page begins with facts, concerns and one action, and loads its details on demand."""
+"""The plan page shows the plan, and one next step from its main line."""
 
 from __future__ import annotations
 
+import re
+from dataclasses import replace
+from decimal import Decimal
+
 from lxml import html
+from sqlalchemy import event
+from werkzeug.datastructures import MultiDict
 
 from tests.support.plans.drafting import LAMPANG
+from tests.web.plans.decisions.test_signing import plan_meeting
+from tests.web.plans.test_plan_pages import upload
+from workflows.deadlines.impact.diagrams import shipped
+from workflows.plans.content import commands
+from workflows.plans.content.objects.kinds import Activity, Indicator, Issue, Project, Target
+from workflows.plans.content.objects.values import Baseline, Kind, Link, Money, YearValue
+from workflows.plans.editions.lifecycle import get_document
+from workflows.plans.models import Step
+from workflows.plans.tracking.main_line import side_elements
 
 PLANNER = "demo-th52-planner"
 
@@ -14,32 +29,165 @@ def plan_page(product, tab="", person=PLANNER):
 
 
 def test_a_detail_is_loaded_only_when_the_url_names_it(drafting):
-    tabs = ["documents", "tasks", "history", "observations", "consultations", "data", "diagram", "dates"]
+    tabs = ["documents", "tasks", "history", "consultations", "observations", "data", "diagram", "dates", "proof"]
 
     for asked, shown in {"": [], "unknown": [], "all": tabs, **{tab: [tab] for tab in tabs}}.items():
         assert plan_page(drafting, asked).xpath("//*[@class='plan-part']/h2/@id") == [f"part-{tab}" for tab in shown]
 
 
-def test_the_only_button_leads_to_the_readers_most_urgent_task(drafting):
-    buttons = "//main//a[contains(@class, 'btn')]/@href"
-    urgent, _later = sorted(drafting.engine.tasks(business_key=LAMPANG), key=lambda task: task.due_at)
+def test_the_only_button_leads_to_the_task_of_the_main_line(drafting):
+    buttons = "//*[@data-next-step]//a[contains(@class, 'btn')]/@href"
+    _side, draft = sorted(drafting.engine.tasks(business_key=LAMPANG), key=lambda task: task.due_at)
     holder = drafting.holder("province_strategy@TH-52")
-    drafting.engine.claim(urgent.id, holder.actor)
+    drafting.engine.claim(draft.id, holder.actor)
 
     governors = plan_page(drafting, person="demo-th52-governor")
 
-    assert plan_page(drafting).xpath(buttons) == [f"/tasks/{urgent.id}"]
+    assert plan_page(drafting).xpath(buttons) == [f"/tasks/{draft.id}"]
     assert governors.xpath(buttons) == []
     assert holder.name in governors.xpath("string(//*[@data-facts]/li[@data-holder])")
 
 
-def test_a_second_task_is_a_fact_until_it_is_overdue(drafting):
-    name = drafting.task(LAMPANG, "draft").name
+def texts(page, path):
+    return [" ".join(" ".join(element.itertext()).split()) for element in page.xpath(path)]
 
-    def mentions():
-        page = plan_page(drafting)
-        return [name in page.xpath(f"string(//*[@data-{slot}])") for slot in ("facts", "concerns")]
 
-    assert mentions() == [True, False]
-    drafting.clock.advance(days=200)
-    assert mentions() == [False, True]
+def write_plan(product):
+    with product.engine.unit_of_work(product.holder("province_strategy@TH-52").actor) as uow:
+
+        def add(body, parent=None):
+            return commands.add(uow, LAMPANG, body, parent=parent).item.uid
+
+        add(Target(name="เมืองเซรามิกน่าอยู่"))
+        water, forest = add(Issue(name="ประเด็นที่ 7 น้ำ")), add(Issue(name="ป่า"))
+        targets = (YearValue(year=2028, target=Decimal(50)), YearValue(year=2032, target=Decimal(90)))
+        add(Indicator(name="ฝาย", unit="แห่ง", baseline=Baseline(value=Decimal(40), year=2025), values=targets), water)
+        for millions, issues in ((1, [water]), (2, [water]), (4, [water, forest]), (8, [])):
+            links = tuple(Link(kind=Kind.ISSUE, uid=uid) for uid in issues)
+            project = add(Project(name=f"โครงการ {millions}", links=links))
+            add(Activity(name="ก่อสร้าง", money=(Money(year=2028, satang=millions * 10**8),)), project)
+
+
+def test_the_overview_shows_the_plan_only_to_those_who_may_read_its_edition(drafting):
+    write_plan(drafting)
+
+    page = plan_page(drafting)
+
+    assert texts(page, "//*[@data-vision]")[0].endswith("เมืองเซรามิกน่าอยู่")
+    assert texts(page, "//*[@data-issue-money]/tbody//th")[:2] == ["1. น้ำ", "2. ป่า"]
+    assert texts(page, "//*[@data-issue-money]//td[1]") == ["3.00", "0.00", "4.00", "8.00", "15.00"]
+    assert texts(page, "//*[@data-issue-money]//td[2]") == ["2", "0", "1", "1", "4"]
+    figures = [cell.split() for cell in texts(page, "//*[@data-main-indicators]//td")]
+    assert [(words[0], words[-1]) for words in figures] == [("40", "2568"), ("90", "2575")]
+    for tab in ("", "chapters", "projects", "documents", "proof"):
+        reviewers = plan_page(drafting, tab, "demo-th-nesdc")
+        assert reviewers.xpath("//*[@data-plan-tabs]")
+        assert not reviewers.xpath("//*[@data-vision or @data-issue-money or @data-plan-book or @data-book] | //code")
+
+
+def test_each_of_the_five_tabs_leads_to_a_page_with_the_same_tabs(drafting):
+    write_plan(drafting)
+    tabs = plan_page(drafting).xpath("//*[@data-plan-tabs]/a/@href")
+
+    assert len(tabs) == 5
+    for url in tabs:
+        page = html.fromstring(drafting.browser(PLANNER).get(url, follow_redirects=True).text)
+        assert page.xpath("//*[@data-plan-tabs]/a/@href") == tabs
+        assert page.xpath("//*[@data-plan-tabs]/a[@aria-current]/@href") == [url]
+        assert not page.find_class("hash")
+
+
+def test_a_larger_plan_needs_no_more_statements(drafting):
+    planner, counts = drafting.browser(PLANNER), []
+
+    with drafting.engine.reading() as read:
+        database = read.session.connection().engine
+
+    def count(*_arguments):
+        counts[-1] += 1
+
+    for _size in range(2):
+        write_plan(drafting)
+        planner.get(f"/plans/{LAMPANG}")
+        counts.append(0)
+        event.listen(database, "before_cursor_execute", count)
+        try:
+            planner.get(f"/plans/{LAMPANG}")
+        finally:
+            event.remove(database, "before_cursor_execute", count)
+
+    assert 0 < counts[1] <= counts[0]
+
+
+def test_an_overdue_side_task_takes_no_headline_on_the_page_or_in_the_list(drafting):
+    draft, side = (drafting.task(LAMPANG, element).name for element in ("draft", "cluster_input"))
+    drafting.clock.advance(days=30)
+
+    page = plan_page(drafting)
+    (row,) = texts(html.fromstring(drafting.browser(PLANNER).get("/plans").text), f"//li[a/@href='/plans/{LAMPANG}']")
+
+    (headline,) = texts(page, "//*[@class='next-step-head']")
+    assert draft in headline
+    assert draft in row
+    assert re.search(r"มาแล้ว \d+ วันทำการ", headline)[0] in row
+    assert texts(page, "//*[@data-side-tasks]//*[@data-overdue]/a") == [side]
+
+
+def test_an_announced_plan_is_finished_although_a_side_task_is_open(drafting):
+    with drafting.engine.unit_of_work() as uow:
+        document = get_document(uow.session, LAMPANG)
+        document.state, document.announced_on = "announced", drafting.day()
+        uow.session.query(Step).filter_by(element_id="draft").update({"state": "done", "done_at": uow.now})
+
+    page = plan_page(drafting)
+
+    assert "รอ" not in texts(page, "//*[@class='answer is-done']")[0]
+    assert not page.xpath("//*[@data-main-action or @aria-current='step']")
+    assert len(page.xpath("//*[@data-side-tasks]//li")) == 1
+
+
+def test_the_day_of_the_meeting_is_the_headline(drafting):
+    upload(drafting.browser(PLANNER))
+    drafting.act(LAMPANG, "draft", {"edition": 1})
+    plan_meeting(drafting, LAMPANG, 8)
+    drafting.act(LAMPANG, "sign_invitation", {}, "sign")
+    assert not plan_page(drafting).xpath("//*[@data-meeting-today]")
+    drafting.clock.advance(days=8)
+
+    page = plan_page(drafting)
+
+    assert "วันนี้มีการประชุม" in texts(page, "//*[@data-next-step]//h2")[0]
+    assert texts(page, "//*[@data-plan-standing]") == ["อยู่ระหว่างรับฟังความคิดเห็น"]
+    assert page.xpath("//*[@data-main-action]/@href") == [f"/tasks/{drafting.task(LAMPANG, 'hold_meeting').id}"]
+
+
+def test_finishing_a_task_does_not_open_a_side_task(drafting):
+    actor = drafting.holder("province_strategy@TH-52").actor
+    drafting.engine.claim(drafting.task(LAMPANG, "cluster_input").id, actor)
+    planner = drafting.browser(PLANNER)
+    upload(planner)
+    drafting.act(LAMPANG, "draft", {"edition": 1})
+    plan_meeting(drafting, LAMPANG, 8)
+    drafting.act(LAMPANG, "sign_invitation", {"comment": "ตรวจอีกครั้ง"}, "return")
+    url = f"/tasks/{drafting.task(LAMPANG, 'plan_meeting').id}"
+    (form,) = html.fromstring(planner.get(url).text).xpath("//form[@data-long-form]")
+    answers = MultiDict((name, value) for name, value in form.form_values() if name != "check_answers")
+
+    response = planner.post(form.action, answers.to_dict(flat=False))
+
+    assert response.location == "/tasks", texts(html.fromstring(response.text), "//*[@data-error-summary]")
+
+
+def test_the_diagram_decides_which_tasks_are_side_tasks():
+    def side_tasks(process):
+        return {element for element in side_elements(process) if process.elements[element].user_task}
+
+    province = shipped("provincial-plan")
+    (flow,) = province.elements["record_cluster_letter"].outgoing
+    joined = replace(province, flows={**province.flows, flow: replace(province.flows[flow], target="draft")})
+
+    assert side_tasks(province) == {"cluster_input", "record_cluster_letter"}
+    assert side_tasks(joined) == {"cluster_input"}
+    assert side_tasks(shipped("cluster-plan")) == {"record_member_input", "settle_addendum"}
+    assert side_tasks(shipped("consultation")) == {"give_opinion"}
+    assert side_tasks(shipped("action-plan")) == set()

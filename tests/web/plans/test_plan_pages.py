@@ -21,7 +21,7 @@ CYCLE = "FY2571-NEW"
 LAMPANG, LAMPHUN, NU1 = f"/plans/{CYCLE}/TH-52", f"/plans/{CYCLE}/TH-51", f"/plans/{CYCLE}/NU1"
 PLANNER = "demo-th52-planner"
 A_PDF = b"%PDF-1.7\n1 0 obj\n<<>>\nendobj\ntrailer\n<<>>\n%%EOF\n"
-TABS = ("tasks", "documents", "history", "observations", "consultations", "data", "diagram", "dates")
+TABS = ("tasks", "documents", "history", "observations", "consultations", "data", "diagram", "dates", "proof")
 
 
 def as_(product: Product, person: str) -> Browser:
@@ -110,7 +110,7 @@ def test_ones_own_plan_comes_first_and_says_what_it_waits_for(drafting: Product)
 
     assert listed(page)[0] == LAMPANG
     row = words(page.split('class="plan-row"')[1])
-    assert "รอ “ส่งข้อมูลให้กลุ่มจังหวัด” และอีก 1 เรื่อง" in row
+    assert "รอ “ยกร่างแผน” และอีก 1 เรื่อง" in row
     assert "กลุ่มงานยุทธศาสตร์ฯ สำนักงานจังหวัดลำปาง" in row
 
 
@@ -157,8 +157,8 @@ def test_a_long_list_comes_in_pages(drafting: Product, monkeypatch: pytest.Monke
 def test_the_first_sentence_says_what_is_waited_for_from_whom_since_when_and_until_when(drafting: Product) -> None:
     page = as_(drafting, PLANNER).get(LAMPANG).text
 
-    assert answer_of(page) == (  # Makha Bucha was a holiday among these days
-        "รอกลุ่มงานยุทธศาสตร์ฯ สำนักงานจังหวัดลำปาง ในขั้นตอน “ส่งข้อมูลให้กลุ่มจังหวัด” มาแล้ว 6 วันทำการ ครบกำหนดวันพุธที่ 1 เมษายน 2569"
+    assert answer_of(page) == (
+        "รอกลุ่มงานยุทธศาสตร์ฯ สำนักงานจังหวัดลำปาง ในขั้นตอน “ยกร่างแผน” มาแล้ว 5 วันทำการ ครบกำหนดวันพฤหัสบดีที่ 16 เมษายน 2569"
     )
     assert "ขั้นต่อไป: รับฟังความคิดเห็น" in words(page)
     assert "เปิดงาน" in page

@@ -50,7 +50,7 @@ def test_what_was_typed_is_read_in_the_analysis_and_in_print(story: Bodies) -> N
     data = words(printed, '//section[@aria-labelledby="part-data"]')
     assert [text for text in returned.values() if text not in beside or text not in data] == []
     assert data.endswith("ผลการวิเคราะห์ จุดแข็งคือเซรามิก ผลการสำรวจ ผู้ตอบ 1,200 คน ประชาชนห่วงฝุ่น")
-    assert {"open" in fold.attrib for fold in html.fromstring(printed.text).find_class("hash-fold")} == {True}
+    assert html.fromstring(printed.text).xpath("//*[@aria-labelledby='part-proof']//code[not(ancestor::details)]")
     history, auditor = (
         story.browser(PLANNER).get(f"/plans/{story.key(LAMPANG)}?tab=history"),
         story.browser("auditor@TH"),

@@ -133,7 +133,7 @@ def test_who_signs_after_the_position_has_ended_is_told_so(bodies: Bodies) -> No
     bodies.do("decide_review", MEETING, "no_change", unit="TH-52", comment="ไม่มีเหตุ")
     task, browser = bodies.task("sign_unchanged", "TH-52"), bodies.browser(GOVERNOR)
     page = html.fromstring(browser.get(f"/tasks/{task.id}").text)
-    assert page.xpath("normalize-space(//*[@data-covering])").startswith("เมื่อท่านลงนามแล้ว ระบบจะจัดทำหนังสือ")
+    assert page.xpath("normalize-space(//*[@data-covering])").startswith("หนังสือจะลงวันที่ที่ท่านลงนาม")
     token = page.xpath('//input[@name="csrf_token"]/@value')[0]
     with bodies.engine.unit_of_work() as uow:
         for held in uow.session.scalars(

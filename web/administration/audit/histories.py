@@ -27,6 +27,7 @@ from workflows.core.form_values import mapping, rows, text
 from workflows.plans.models import Document
 from workflows.plans.registration.audit import REGISTERED, SUPERSEDED
 from workflows.plans.rules.paper_source import RECORDED_FROM_PAPER
+from workflows.plans.rules.registry_numbers import LETTER_NUMBERED
 from workflows.plans.signing.authority_evidence import read_warrant
 from workflows.plans.signing.document_evidence import (
     AUTHORITY,
@@ -38,7 +39,7 @@ from workflows.plans.signing.document_evidence import (
     SUPERSEDED_BY,
 )
 
-_OF_PAPERS: Final = (SENT, DECIDED, KEPT_CHANGED, LETTER_KEPT, REGISTERED, SUPERSEDED)
+_OF_PAPERS: Final = (SENT, DECIDED, KEPT_CHANGED, LETTER_KEPT, LETTER_NUMBERED, REGISTERED, SUPERSEDED)
 _WITH_HASHES: Final = (*_OF_PAPERS, RECORDED_FROM_PAPER)
 _ACTS: Final = [kind for kind in dict.fromkeys((*_OF_PAPERS, *TOLD_KINDS, *KINDS)) if kind not in HistoryFilter.ROUTINE]
 USUAL: Final = [kind for kind in _ACTS if kind in {*TOLD_KINDS, *_WITH_HASHES}]

@@ -35,6 +35,7 @@ from workflows.plans.editions.required_files import INVITING, SIGNINGS
 from workflows.plans.models import Document, LeftOutStep, Step
 from workflows.plans.queries import LeftOutView, PlanPage
 from workflows.plans.queries.registers import DecisionView
+from workflows.plans.rules.registry_numbers import LETTER_NUMBERED, with_numbers
 from workflows.plans.signing.document_evidence import DECIDED, SENT, SUPERSEDED_BY
 from workflows.plans.states import WRITTEN, DocumentState, EditionState, StepState, Subject
 
@@ -160,7 +161,7 @@ def compare(read: Reading, document: Document, page: PlanPage) -> Compared:
     files = [*(file for edition in page.editions for file in edition.files), *page.files]
     damaged = dict(_damaged(read, page, {file.sha256 for file in files if file.role not in WRITTEN}))
     broken = dict.fromkeys(f"{file.name}: {damaged[file.sha256]}" for file in files if file.sha256 in damaged)
-    done = lines_of(read, ("task_completed",), {key: ""})
+    done = with_numbers(lines_of(read, ("task_completed", LETTER_NUMBERED), {key: ""}))
     acts = [*done, *lines_of(read, ("task_completed",), {cycle: ""})]
     papers = check_papers(read, document, page)
     unfounded = [

@@ -37,6 +37,7 @@ KINDS: Final[dict[str, LazyString]] = {
     "plan_registered": _l("A plan was registered from its approval letter"),
     "registration_superseded": _l("A registration was superseded"),
     "recorded_from_paper": _l("Recorded from paper"),
+    "letter_numbered": _l("A letter was given its number"),
     "letter_kept": _l("A letter was printed and kept"),
     "task_due_changed": _l("Due date changed"),
     "decision_made": _l("Decision made"),

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import dataclasses
 import datetime as dt
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from flask_babel import gettext as _
@@ -220,6 +220,14 @@ class BoundForm:
     def sure_id(self) -> str:
         """The id of the box by which somebody says that what is asked about is right."""
         return f"sure-{self.controls[0].field.html_id.removeprefix('field-')}" if self.controls else "sure"
+
+    def controls_without(self, keys: Collection[str]) -> list[Control]:
+        """Return the controls except those with these keys, unless they are required, filled in or wrong."""
+        return [
+            control
+            for control in self.controls
+            if control.field.key not in keys or control.field.required or control.needed or control.unfolds
+        ]
 
     @property
     def last_asked(self) -> Control | None:

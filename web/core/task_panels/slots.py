@@ -1,6 +1,6 @@
 """The fixed slots of the task page, and how features fill them.
 
-A feature returns a `Contribution`. Its template calls `fact`, `concern`, `action`, `attachments`, `wait` and `detail`.
+A feature returns a `Contribution`. Its template calls the methods of `Slots`, such as `fact`, `concern` and `detail`.
 Any other output of that template is discarded, so a feature cannot add a panel of its own.
 """
 
@@ -65,6 +65,8 @@ class Slots:
     more_facts: list[Fact] = field(default_factory=list)  # The detail "about" shows those that do not fit.
     concerns: list[Concern] = field(default_factory=list)
     actions: list[Action] = field(default_factory=list)
+    subject: str = ""
+    left_to_others: set[str] = field(default_factory=set)
     upload: str = ""
     awaited: str = ""
     replaces_form: bool = False
@@ -108,6 +110,16 @@ class Slots:
         self.suggestions[list_id] = texts
         return ""
 
+    def summary(self, *, caller: Body) -> str:
+        """Set the summary of what is signed, which stands above the facts."""
+        self.subject = caller()
+        return ""
+
+    def leave_to_others(self, *keys: str) -> str:
+        """Do not ask for these fields of the form while they are optional and empty."""
+        self.left_to_others.update(keys)
+        return ""
+
     def attachments(self, *, caller: Body) -> str:
         """Set the upload field for files that are submitted with the form."""
         self.upload = caller()
@@ -131,7 +143,7 @@ def fill_slots(
 ) -> Slots:
     """Run the templates of the contributions. They may query the database, so the caller keeps its reading open."""
     slots = Slots(set(opened))
-    calls = (slots.fact, slots.concern, slots.action, slots.attachments, slots.wait, slots.detail)
+    calls = (slots.summary, slots.fact, slots.concern, slots.action, slots.attachments, slots.wait, slots.detail)
     variables: dict[str, Any] = {"task": task, "slots": slots, **{call.__name__: call for call in calls}, **shared}
     current_app.update_template_context(variables)
     for one in contributions:

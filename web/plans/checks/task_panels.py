@@ -45,16 +45,26 @@ from workflows.core.database.read_cache import once_per_reading
 from workflows.organization.bodies import Outcome
 from workflows.plans.content.checks.blocking_rules import blocking, comments_block, examined, rules_at
 from workflows.plans.content.checks.findings import OF_THE_PLAN, Finding
+from workflows.plans.content.checks.signer_concerns import concerns_signer
 from workflows.plans.content.editing.comments import open_comments
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.objects.kinds import Project
+from workflows.plans.content.overview import overview_of
 from workflows.plans.content.projects.budget_totals import unread_amounts
 from workflows.plans.content.queries import unseen_parts
 from workflows.plans.content.storage.images import damage_with_images
 from workflows.plans.content.storage.outdated_books import old_books
 from workflows.plans.content.storage.sealing import files_of_content
 from workflows.plans.editions.lifecycle import find_document, find_edition, has_content
-from workflows.plans.editions.required_files import OPINING, SENDING_STEPS, SIGNING, STEPS, SendingStep, signing_of
+from workflows.plans.editions.required_files import (
+    INVITING,
+    OPINING,
+    SENDING_STEPS,
+    SIGNING,
+    STEPS,
+    SendingStep,
+    signing_of,
+)
 from workflows.plans.editions.task_edition import editions_before
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.handover.file_copies import announced_last
@@ -79,7 +89,7 @@ class InTheWay:
     lacks: Sequence[str] = ()  # those of them that are about the whole plan
     on_total: int = 0  # those of them that can change the total
     doubles: int = 0  # and of these, pairs of projects
-    clerical: Sequence[str] = ()  # one line for each cause that deciders do not see
+    clerical: Sequence[str] = ()  # one line for each cause that is not put before the signer
     projects: int = 0
     satang: int = 0
     unread: int = 0  # amounts that it leaves out
@@ -138,7 +148,8 @@ def findings_in_the_way(task: Task, number: int | None) -> InTheWay | None:
             doubles=sum(one.other is not None for one in warning),
             clerical=cause_lines(
                 one for one in findings if one.is_reported and not one.bears_on_decision and one not in blocked
-            ),
+            )
+            + cause_lines(finding for finding in warning if not concerns_signer(finding)),
             projects=len(content.every(Project)),
             satang=sum(content.money().values()),
             unread=unread_amounts(content),
@@ -205,7 +216,12 @@ def _found(read: Reading, task: Task, document: Document, file: PlanFile, number
         return {"is_broken": True}
     to_weigh = _to_weigh(findings) if (task.process_id, task.element_id) != OPINING else []
     aside = [one for one in findings if not one.is_open]
+    is_signature = task.element_id in {INVITING, SIGNING}
+    for_planner = [finding for finding in to_weigh if is_signature and not concerns_signer(finding)]
+    to_weigh = [finding for finding in to_weigh if not is_signature or concerns_signer(finding)]
     return {
+        "overview": overview_of(content) if is_signature and not document.is_action_plan else None,
+        "for_planner": cause_lines(for_planner),
         "holds": (len(content.every(Project)), sum(content.money().values()), unread_amounts(content)),
         "untouched": len(left_untouched(document, number)),
         "on_total": cause_lines(one for one in to_weigh if one.bears_on_total),

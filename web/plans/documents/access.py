@@ -56,6 +56,9 @@ ROUTES: Final = (
             # None is finished in this plan, as its writers are told.
             Line(Thing.OWN_PLAN, {Answer.FORBIDDEN: SEES[Thing.OWN_PLAN] - PLANNERS}, Answer.UNKNOWN), *_OF_OTHERS,
         )),
+        Route("POST", "papers.save_number", _l("Enter the registry's number"), (
+            Line(Thing.OWN_PLAN, {Answer.FORBIDDEN: SEES[Thing.OWN_PLAN] - PLANNERS}, Answer.UNKNOWN), *_OF_OTHERS,
+        )),
         Route("POST", "papers.save_letterhead", _l("Change the letterhead of a unit"), (
             *written_lines({Thing.OWN_PLAN: PLANNERS}, Thing.OWN_PLAN), *_OF_OTHERS,
         )),

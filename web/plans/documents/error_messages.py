@@ -12,5 +12,7 @@ MESSAGES: Final = {
     "not_printed": _l("The forms could not be printed. Try again, or tell the administrator."),
     "forms_changed": _l("Somebody has changed some of this in the meantime. Review it again, then save."),
     "font_refused": _l("This file is not a font. Choose a TrueType or OpenType file (.ttf, .otf)."),
+    "letter_number_refused": _l("Enter the number that the registry gave, such as 0017.2/1234."),
+    "letter_number_changed": _l("A colleague has changed this letter. Check its number above before you save again."),
     "emblem_refused": _l("This image cannot be printed. Choose a PNG or JPEG file of at most 500 KB."),
 }

@@ -16,6 +16,7 @@ from werkzeug.wrappers import Response
 from engine import Task
 from web.core.composition import Reading
 from web.core.task_panels.slots import Contribution
+from web.plans.documents.letter_number_form import LetterNumberForm
 from web.plans.documents.letterhead_form import LetterheadForm
 from web.plans.documents.views import answer_paper
 from web.plans.plan_page.page import may_draft
@@ -128,13 +129,21 @@ def _slots(context: Mapping[str, object]) -> Contribution:
 
 
 def letters_page(
-    read: Reading, document: Document, form: LetterheadForm | None = None, emblem_problem: str = ""
+    read: Reading,
+    document: Document,
+    form: LetterheadForm | None = None,
+    emblem_problem: str = "",
+    *,
+    refused_number: LetterNumberForm | None = None,
 ) -> str:
     """Return the page of a plan's letters; its writers have the letterhead there, maybe as a refused `form`."""
     prints, writes = prints_of(read.session, document), may_draft(current_user, document)
     rows = _rows(read, readable_letters(read, document), prints)
     stand = {row.kept for row in rows}
     papers = provenance_in(read.session, [document.id]).values() if my_reader(document) in KNOWS_ALL else ()
+    number_forms = {row.letter.task.id: LetterNumberForm(row.letter) for row in rows if row.letter.takes_number}
+    if refused_number is not None:
+        number_forms[refused_number.instance] = refused_number
     return render_template(
         "papers/letters.html",
         document=document,
@@ -142,6 +151,7 @@ def letters_page(
         rows=rows,
         replaced=[one for one in prints if one not in stand] if my_reader(document) in KNOWS_ALL else (),
         names=NAMES,
+        number_forms=number_forms,
         scans=[one for one in papers if one.kind not in {PaperKind.BEFORE_ADOPTION, PaperKind.AGENCY_REPLY}],
         writes=writes,
         today=made_of_today(read.session, document, read.now) if writes else None,

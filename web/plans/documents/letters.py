@@ -6,7 +6,7 @@ from contextlib import suppress
 from dataclasses import replace
 from typing import Final
 
-from flask import abort, flash, redirect, request, url_for
+from flask import abort, flash, make_response, redirect, request, url_for
 from flask_babel import gettext as _
 from flask_login import current_user
 from werkzeug.wrappers import Response
@@ -16,6 +16,7 @@ from web.core.composition import Reading, composition, reading, transact
 from web.core.permissions.route_guards import signed_in
 from web.core.stored_files import not_as_hashed
 from web.core.task_forms import FormSchemaError
+from web.plans.documents.letter_number_form import LetterNumberForm
 from web.plans.documents.letter_page import KNOWS_ALL, answer_letter, letters_page, my_reader, readable_letters
 from web.plans.documents.page import trouble_words
 from web.plans.documents.reports import ONE_AT_A_TIME
@@ -29,6 +30,7 @@ from workflows.plans.content.errors import SealBroken
 from workflows.plans.documents.errors import NotPrinted
 from workflows.plans.documents.models import KeptLetter
 from workflows.plans.documents.official_letters.context import Occasion
+from workflows.plans.documents.official_letters.numbering import number_letter
 from workflows.plans.documents.official_letters.printing import (
     SUFFIXES,
     bytes_kept,
@@ -94,6 +96,25 @@ def renew_letter(cycle: str, unit: str) -> Response:
         return _failed(document, error)
     flash(_("The letter has been regenerated. The previous copy is kept."), "done")
     return redirect(url_for("papers.letters", cycle=cycle, unit=unit), code=303)
+
+
+@blueprint.post(f"{_LETTERS}/number")
+@signed_in
+def save_number(cycle: str, unit: str) -> Response:
+    """Record the registry's number of a letter that was signed online."""
+    with reading() as read:
+        document = visible_document(read, current_user, plan_key(cycle, unit))
+        if not may_draft(current_user, document):
+            raise NotAuthorized
+        signed = _asked(read, document, request.form.get("kind", ""), request.form.get("task", ""))
+        if not signed.takes_number:
+            abort(404)
+        form = LetterNumberForm(signed)
+    if form.submit(lambda uow: number_letter(uow, signed, form.number, previous=form.previous or "")):
+        flash(_("The letter now has its number."), "done")
+        return redirect(url_for("papers.letters", cycle=cycle, unit=unit), code=303)
+    with reading() as read:
+        return make_response(letters_page(read, document, refused_number=form), form.status)
 
 
 def _asked(read: Reading, document: Document, kind: str, task_id: str) -> Occasion:

@@ -27,6 +27,7 @@ from workflows.plans.documents.annual_editions import AnnualPaper
 from workflows.plans.documents.book_jobs import Bindery, ask_for_book, book_beside, book_manuscript, kept_book
 from workflows.plans.documents.errors import NotPrinted
 from workflows.plans.documents.forms import MEDIA_TYPES, BookFormat, Format
+from workflows.plans.documents.models import BookPrinting
 from workflows.plans.documents.print_data import file_name
 from workflows.plans.documents.queries import paper_or_manuscript
 from workflows.plans.documents.render_job import Press
@@ -41,7 +42,7 @@ blueprint.add_app_template_global(troubles_of)
 @blueprint.get(_PAPERS)
 @signed_in
 def show(cycle: str, unit: str, file_id: int) -> str:
-    """Show the papers with their hashes, or why there are none and what can be done."""
+    """Show the book and the forms, or why there are none and what can be done."""
     return _page(cycle, unit, file_id)
 
 
@@ -189,6 +190,14 @@ def papers_beside(cycle: str, unit: str, file_id: int) -> Shelf:
     """Return what the row of a listed file of content says of its papers."""
     with reading_at_hand() as read:
         return shelf_of(read.session, cycle, unit, file_id)
+
+
+@blueprint.app_template_global()
+def book_of_file(file_id: int) -> BookPrinting | None:
+    """Return the book of a listed content file, if one was ordered."""
+    with reading_at_hand() as read:
+        file = read.session.get(PlanFile, file_id)
+        return book_beside(read.session, file) if file else None
 
 
 def _page(cycle: str, unit: str, file_id: int, *, reason: str = "", problem: str = "") -> str:

@@ -26,7 +26,7 @@ from workflows.organization.bodies import Outcome
 from workflows.plans.access.edition_access import Reader, reader_of
 from workflows.plans.documents.official_letters.context import Occasion
 from workflows.plans.documents.official_letters.facts import printed_number
-from workflows.plans.documents.official_letters.printing import wording_of
+from workflows.plans.documents.official_letters.printing import letters_of_task, wording_of
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
 from workflows.plans.editions.lifecycle import find_document, get_document
 from workflows.plans.editions.required_files import INVITING, MEETING, MINUTES
@@ -88,7 +88,8 @@ def letter_slots(read: Reading, task: Task) -> Contribution | None:
     for row in rows(planned.get("invitations")):
         if name := text(row, "name"):
             invited.setdefault(name, text(row, "sector"))  # who stands there twice is invited once
-    signed = given_in(read, task) or {}
+    sent = next((letter for letter in letters_of_task(read, document, task) if letter.is_signed_online), None)
+    signed = sent.given if sent else given_in(read, task) or {}
     signed = {} if signed.get("outcome") == Outcome.RETURN else signed
     with force_locale(_WRITTEN_IN):
         signature = _signature(read, task)
@@ -103,6 +104,7 @@ def letter_slots(read: Reading, task: Task) -> Contribution | None:
         "blocks": blocks,
         "foot": [said[name] for name in ("เจ้าของเรื่อง", "ติดต่อ", "ผู้ประสานงาน") if said[name]],
         "signature": signature,
+        "signed_at": sent.at if sent else None,
         "hides_names": is_partner(document),
         "count": len(invited),
         "sectors": {sector: [name for name, its in invited.items() if its == sector] for sector in Sector},

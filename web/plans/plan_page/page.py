@@ -27,13 +27,24 @@ from web.plans.plan_page.forecast import outlook_values
 from web.plans.plan_page.history import history_of
 from web.plans.plan_page.incidents import stuck_notice
 from web.plans.plan_page.instance_history import told_by_runs
+from web.plans.plan_page.overview import edition_values, shown_edition, unnumbered_letters
 from web.plans.plan_page.process_instances import chosen_run, repair_url, runs_of
 from web.plans.plan_page.rejections import open_objection, said_in_steps
-from web.plans.plan_page.status import Onlooker, Wait, headline_waits, owed_waits, pressing_first, sentence_of, waits_of
+from web.plans.plan_page.status import (
+    Onlooker,
+    Wait,
+    headline_waits,
+    owed_waits,
+    pressing_first,
+    sentence_of,
+    standing_words,
+    waits_of,
+)
 from web.plans.plan_page.submitted_edition import AtTheCentre, at_the_centre
-from web.plans.plan_page.tabs import Tab, tabs_of
+from web.plans.plan_page.tabs import Part, parts_of
 from web.plans.plan_page.vacant_positions import vacant_in
 from web.processes.tasks.assignees import waited_for, whom
+from workflows.core.calendar import day_of
 from workflows.core.form_values import number
 from workflows.organization.authority import is_head_of
 from workflows.organization.roles import split_group
@@ -52,10 +63,12 @@ from workflows.plans.models import Document
 from workflows.plans.queries import DueView, HandedIn, ObservationView, PlanPage, handed_in, plan_page
 from workflows.plans.queries.cycle import calendar_of
 from workflows.plans.queries.path import StageState
+from workflows.plans.queries.phases import Phase, phases_of
 from workflows.plans.queries.reader_view import read_by
 from workflows.plans.queries.registers import EditionView, SendingView, input_from
 from workflows.plans.queries.review.circulars import circulars_to
 from workflows.plans.queries.review.custom_step_results import checks_of
+from workflows.plans.queries.rounds import ConsultationView
 from workflows.plans.review.answering_editions import answerers_in
 from workflows.plans.states import (
     FINAL_STATES,
@@ -65,9 +78,13 @@ from workflows.plans.states import (
     ObservationState,
     StepState,
 )
+from workflows.plans.tracking.main_line import side_task_ids
 
 ALL = "all"
 """The tab that shows every part one below the other, for printing."""
+
+CONTENT_TABS = ("chapters", "projects")
+"""The tabs that lead to the content of an edition."""
 
 _HEADS = frozenset({"governor", "deputy_governor", "cluster_head"})
 MOST_TASKS = 200
@@ -103,7 +120,7 @@ class PlanView:
     sentence: str
     waits: list[Wait]
     dates: tuple[DueView, ...]  # of the cycle's calendar, as they hold for this unit
-    tabs: list[Tab]
+    parts: list[Part]
     hides_editions: bool  # some are not for this reader yet
     may_draft: bool
     may_copy: bool  # no draft is begun, and there is an edition to begin it with
@@ -129,6 +146,27 @@ class PlanView:
     def usual_upload(self, step: str = "") -> Wanted:
         """Return what the upload proposes, beside the task of a step or on the plan's page."""
         return Wanted(FileRole.ATTACHMENT if self.is_answering else usual_kind(self.page, step), step=step)
+
+    @property
+    def next_step(self) -> Wait | None:
+        """The most urgent step of the main line."""
+        return next(iter(headline_waits(self.waits)), None)
+
+    @property
+    def standing(self) -> str:
+        """The plan's status in a few words."""
+        return standing_words(self.page.summary.standing, self.current_stage)
+
+    @property
+    def phases(self) -> list[Phase]:
+        """The main line's stages, shortened."""
+        return phases_of(self.page.stages, self.page.summary.level, self.current_stage)
+
+    @property
+    def meeting_today(self) -> ConsultationView | None:
+        """The round whose meeting is today and has no minutes yet."""
+        awaited = (round_ for round_ in self.page.consultations[-1:] if not (round_.held_on or round_.closed_at))
+        return next((round_ for round_ in awaited if round_.meeting_date == day_of(self.now)), None)
 
     @property
     def other_waits(self) -> list[Wait]:
@@ -189,8 +227,10 @@ class PlanView:
     def current_stage(self) -> str:
         """The code of the stage that is shown large; empty before the first and after the last."""
         current = [stage.code for stage in self.page.stages if stage.state is StageState.CURRENT]
-        pressing = self.waits[0].stage if self.waits else ""
-        return pressing if pressing in current else (current[-1] if current else "")
+        if self.next_step and self.next_step.stage in current:
+            return self.next_step.stage
+        side = {wait.stage for wait in self.waits if wait.is_side}
+        return next((code for code in reversed(current) if code not in side), "")
 
 
 def visible_document(read: Reading, user: SignedIn, plan_key: str) -> Document:
@@ -256,7 +296,13 @@ def build_view(read: Reading, user: SignedIn, document: Document) -> PlanView:
     doable = {task.id for task in tasks if task.is_offered_to(user.person_id, user.actor.groups)}
     asked = cache(lambda group: waited_for(read, group, tasks))  # says which position is vacant, and who acts
     named = [task for task in tasks if task.assignee and not hides_giver(task)]
-    onlooker = Onlooker(read.now, asked, days, _holders(read, named), doable)
+    # One task stands for all those of its step, which may be more than `tasks` holds.
+    listed = {(task.process_id, task.element_id) for task in tasks}
+    unlisted = [step.task_id for step in page.waiting if (step.process_id, step.element_id) not in listed]
+    examples = [*tasks, *(read.tasks.named(unlisted).values() if unlisted else ())]
+    side_ids = side_task_ids(read, examples)
+    side_steps = {(task.process_id, task.element_id) for task in examples if task.id in side_ids}
+    onlooker = Onlooker(read.now, asked, days, _holders(read, named), doable, side_steps)
     dates = as_read(read, document, calendar_of(session, document.cycle_id, document.unit))
     waits = pressing_first([*waits_of(page.waiting, onlooker), *owed_waits(page, onlooker)], onlooker.now)
     return PlanView(
@@ -269,7 +315,7 @@ def build_view(read: Reading, user: SignedIn, document: Document) -> PlanView:
         sentence=sentence_of(page, waits, now=read.now),
         waits=waits,
         dates=dates,
-        tabs=tabs_of(page, len(waits)),
+        parts=parts_of(page, len(waits)),
         lies_with=_lies_with(read, tasks) if may_draft(user, document) else None,
         is_answering=may_draft(user, document) and is_answering(session, document),
         hides_editions=len(page.editions) < len(whole.editions),
@@ -298,9 +344,12 @@ def render_page(
     problems: Sequence[UploadProblem] = (),
 ) -> str:
     """Return the page with none, one or all of its parts; what was refused is shown with what is wrong."""
+    edition = shown_edition(read.session, document, view.page, is_sent=view.is_out_of_hand)
+    of_edition = edition_values(read.session, document, edition)
     if document.is_registered:
-        return render_template("registration/plan.html", view=view, problems=problems)
-    shown = [entry for entry in view.tabs if tab in (ALL, entry.code)]
+        return render_template("registration/plan.html", document=document, view=view, problems=problems, **of_edition)
+    sections = {part.code: part.section for part in view.parts} | {code: code for code in CONTENT_TABS}
+    shown = [entry for entry in view.parts if tab in (ALL, entry.code)]
     codes = {entry.code for entry in shown}
     runs = runs_of(read, document) if "diagram" in codes else []
     circulars = circulars_to(read, view.page.summary.instance_id)
@@ -335,6 +384,8 @@ def render_page(
         view=view,
         plan=view.page.summary,
         open_tab=tab,
+        section=sections.get(tab, "overview"),
+        unnumbered=list(unnumbered_letters(view.page)) if view.may_draft else [],
         shown=shown,
         happenings=happenings,
         most=MOST_HAPPENINGS,
@@ -352,6 +403,7 @@ def render_page(
         told="",
         beside=False,
         back="",
+        **of_edition,
         **outlook_values(read, document, is_kept=view.page.is_kept, with_pace="dates" in codes),
     )
 

@@ -43,6 +43,7 @@ class Wait:
     left_days: int
     task_id: str  # the task, when the person may do it; else empty
     clock_of: str = ""  # the task whose due date this is
+    is_side: bool = False  # the plan goes on without it
 
     @property
     def came_late(self) -> bool:
@@ -64,6 +65,7 @@ class Onlooker:
     days: DaysBetween
     holders: Mapping[str, str]  # name by task
     doable: Collection[str]  # the tasks that are theirs to do
+    side_steps: Collection[tuple[str, str]] = ()  # by process and element
 
 
 def waits_of(steps: Sequence[StepView], onlooker: Onlooker) -> list[Wait]:
@@ -97,18 +99,19 @@ def owed_waits(page: PlanPage, onlooker: Onlooker) -> Iterator[Wait]:
 
 
 def pressing_first(waits: Iterable[Wait], now: dt.datetime) -> list[Wait]:
-    """Return waits in the order of urgency."""
-    return sorted(waits, key=lambda wait: how_pressing(wait.due, wait.since, now))
+    """Return waits in the order of urgency, with side tasks last."""
+    return sorted(waits, key=lambda wait: (wait.is_side, how_pressing(wait.due, wait.since, now)))
 
 
 def headline_waits(waits: Sequence[Wait]) -> list[Wait]:
-    """Return the most urgent wait. During the review, also return the other side's: the committee's or the unit's."""
+    """Return the main line's most urgent wait. During the review, both the unit and a national body can have one."""
+    waits = [wait for wait in waits if not wait.is_side]
     return [*waits[:1], *(one for one in waits[1:] if one.stage == REVIEW == waits[0].stage)]
 
 
 def sentence_of(page: PlanPage, waits: Sequence[Wait], *, now: dt.datetime) -> str:
     """Return the sentence that answers where the plan stands."""
-    if waits:
+    if headline_waits(waits):
         waiting = " ".join(sentence_of_wait(one, now=now) for one in headline_waits(waits))
         cabinet = last_word(page.decisions, {Body.CABINET}) if page.summary.awaits_circular else None
         if cabinet is None or not cabinet.consents:
@@ -159,7 +162,8 @@ def sentence_of_wait(wait: Wait, *, now: dt.datetime) -> str:
         what = _("Waiting for “%(step)s” by %(whom)s", step=wait.name, whom=wait.whom[0])
     else:
         what = _("Waiting for “%(step)s”", step=wait.name)
-    return str(_("%(what)s, %(since)s, %(due)s.", what=what, since=_since(wait, now), due=due_words(wait, now=now)))
+    since = waited_words(wait.since, wait.waited_days, now)
+    return str(_("%(what)s, %(since)s, %(due)s.", what=what, since=since, due=due_words(wait, now=now)))
 
 
 def due_words(wait: Wait, *, now: dt.datetime) -> str:
@@ -178,12 +182,25 @@ def due_words(wait: Wait, *, now: dt.datetime) -> str:
     return str(_("due on %(date)s", date=weekday_date(wait.due)))
 
 
-def _since(wait: Wait, now: dt.datetime) -> str:
-    if bangkok_date(wait.since) == bangkok_date(now):
+def waited_words(since: dt.datetime, working_days: int, now: dt.datetime) -> str:
+    """Return how long a plan has waited, for its page and for the list of plans."""
+    if bangkok_date(since) == bangkok_date(now):
         return str(_("since today"))
-    if wait.waited_days == 0:
-        return str(_("since %(date)s", date=weekday_date(wait.since)))
-    return str(ngettext("for %(num)d working day", "for %(num)d working days", wait.waited_days))
+    if working_days == 0:
+        return str(_("since %(date)s", date=weekday_date(since)))
+    return str(ngettext("for %(num)d working day", "for %(num)d working days", working_days))
+
+
+def standing_words(standing: str, stage: str) -> str:
+    """Return a plan's status. The stored state "drafting" lasts until the submission, so its stage refines it."""
+    by_stage = {
+        "consultation": _("in consultation"),
+        "committee": _("before the committee"),
+        "submission": _("waiting for the signature"),
+    }
+    if standing == DocumentState.DRAFTING and stage in by_stage:
+        return str(by_stage[stage])
+    return labels.label(labels.PLAN_STANDINGS, standing)
 
 
 def _wait(same: Sequence[StepView], onlooker: Onlooker) -> Wait:
@@ -204,4 +221,5 @@ def _wait(same: Sequence[StepView], onlooker: Onlooker) -> Wait:
         left_days=first.working_days_left,
         task_id=doable[0] if doable else "",
         clock_of=first.task_id,
+        is_side=(first.process_id, first.element_id) in onlooker.side_steps,
     )

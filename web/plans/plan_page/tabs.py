@@ -1,9 +1,11 @@
-"""The parts of a plan's page."""
+"""The five tabs of a plan, and the parts that they contain."""
 
 from __future__ import annotations
 
 from dataclasses import dataclass
+from functools import partial
 
+from flask import url_for
 from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
@@ -13,16 +15,30 @@ from workflows.plans.states import Level, ObservationState, is_action_key
 
 
 @dataclass(frozen=True, slots=True)
-class Tab:
+class Part:
     """A part of the page that has an address of its own."""
 
     code: str
     name: LazyString
+    section: str  # the tab that contains it
     count: int | str | None = None
 
 
-def tabs_of(page: PlanPage, waits: int = 0) -> list[Tab]:
-    """Return the tabs with what stands in them counted."""
+def tabs_of(plan_key: str, *, reads_working_copy: bool) -> list[tuple[str, str, str]]:
+    """Return the code, name and URL of each tab. Readers without the working copy are led to their edition."""
+    cycle, unit = plan_key.split("/", 1)
+    url = partial(url_for, cycle=cycle, unit=unit)
+    return [
+        ("overview", _("Overview"), url("plans.plan")),
+        ("chapters", _("Content"), url("writing.index") if reads_working_copy else url("plans.plan", tab="chapters")),
+        ("projects", _("Projects"), url("projects.index") if reads_working_copy else url("plans.plan", tab="projects")),
+        ("opinions", _("Opinions"), url("plans.plan", tab="consultations")),
+        ("documents", _("Documents"), url("plans.plan", tab="documents")),
+    ]
+
+
+def parts_of(page: PlanPage, waits: int = 0) -> list[Part]:
+    """Return the parts, each with the number of its entries."""
     files = sum(len(edition.files) for edition in page.editions) + len(page.files)
     remarks = sum(1 for remark in page.observations if remark.state == ObservationState.OPEN)
     opinions = sum(sum(consultation.answers.values()) for consultation in page.consultations)
@@ -32,15 +48,17 @@ def tabs_of(page: PlanPage, waits: int = 0) -> list[Tab]:
     if any(stage.paper for stage in page.stages if stage.code == ("cluster_inputs" if is_cluster else "data_returns")):
         came = []  # collected before adoption: the count is unknown
     sent = _("%(sent)s/%(asked)s sent", sent=sum(at is not None for at in came), asked=len(came)) if came else None
-    tabs = [
-        Tab("documents", _l("Documents"), files),
-        *([Tab("tasks", _l("Open tasks"), waits)] if waits else []),
-        Tab("history", _l("History")),
-        Tab("observations", _l("Remarks"), remarks),
-        Tab("consultations", _l("Consultation"), opinions),
-        Tab("data", _l("Provincial input") if is_cluster else _l("Data requests"), sent),
-        Tab("diagram", _l("Diagram")),
-        Tab("dates", _l("Due dates")),
+    is_action_plan = is_action_key(page.summary.plan_key)
+    parts = [
+        Part("documents", _l("Editions and files"), "documents", files),
+        *([Part("tasks", _l("Open tasks"), "overview", waits)] if waits else []),
+        Part("history", _l("History"), "overview"),
+        Part("consultations", _l("Consultation"), "opinions", opinions),
+        Part("observations", _l("Remarks"), "overview" if is_action_plan else "opinions", remarks),
+        Part("data", _l("Provincial input") if is_cluster else _l("Data requests"), "overview", sent),
+        Part("diagram", _l("Diagram"), "overview"),
+        Part("dates", _l("Due dates"), "overview"),
+        Part("proof", _l("Evidence"), "documents"),
     ]
-    unused = {"consultations", "data"} if is_action_key(page.summary.plan_key) else set()
-    return [tab for tab in tabs if tab.code not in unused]
+    unused = {"consultations", "data"} if is_action_plan else set()
+    return [part for part in parts if part.code not in unused]

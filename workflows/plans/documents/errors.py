@@ -87,3 +87,15 @@ class EmblemRefused(DomainError):
     """Expected a PNG or JPEG picture of at most 500 KB and 4,000 pixels a side, but got another file."""
 
     code = "emblem_refused"
+
+
+class LetterNumberRefused(DomainError):
+    """The text is not the number of a letter."""
+
+    code = "letter_number_refused"
+
+
+class LetterNumberChanged(DomainError):
+    """The letter has changed since its page was opened."""
+
+    code = "letter_number_changed"

@@ -15,6 +15,7 @@ from workflows.organization.bodies import SIGNERS, Outcome
 from workflows.plans.editions.required_files import INVITING, MEETING, SIGNING
 from workflows.plans.models import Consultation, Document, Step
 from workflows.plans.queries.plan import PlanPage
+from workflows.plans.rules.registry_numbers import numbered_completions
 
 if TYPE_CHECKING:
     from engine import Task, UnitOfWork
@@ -42,7 +43,7 @@ class Called:
 
 def called_in(read: UnitOfWork, instance_id: str, *, until: str | None = None) -> Called:
     """Return the last invitation of a round as the audit trail knows it, or that which the task `until` dealt with."""
-    done = read.history.latest(instance_id, limit=_MOST_STEPS, kinds=("task_completed",))
+    done = numbered_completions(read, instance_id)
     if until is not None:
         done = list(dropwhile(lambda line: line.details.get("task") != until, done))
     dated, signed_in = None, ""
@@ -81,7 +82,7 @@ def handed_in(read: UnitOfWork, page: PlanPage) -> tuple[HandedIn, ...]:
     went = [one for one in page.decisions if one.body in SIGNERS and one.outcome in (Outcome.SIGN, Outcome.SKIPPED)]
     if len(went) <= 1 or page.summary.instance_id is None:
         return (HandedIn(page.submitted_at, page.submission_number or ""),)
-    done = read.history.latest(page.summary.instance_id, limit=_MOST_STEPS, kinds=("task_completed",))
+    done = numbered_completions(read, page.summary.instance_id)
     signed = [line for line in done if line.element_id == SIGNING]
 
     def letter(at: dt.datetime) -> str:
@@ -93,14 +94,14 @@ def handed_in(read: UnitOfWork, page: PlanPage) -> tuple[HandedIn, ...]:
 
 def letter_of(read: UnitOfWork, task: Task) -> str:
     """Return the number of the letter that was entered in a finished task; empty where none was."""
-    done = read.history.latest(task.instance_id, limit=_MOST_STEPS, kinds=("task_completed",))
+    done = numbered_completions(read, task.instance_id)
     said = next((line.details.get("variables") for line in done if line.details.get("task") == task.id), None)
     return text(mapping(said), "document_number")
 
 
 def submission_letters(read: UnitOfWork, document: Document) -> list[tuple[str, dt.date]]:
     """Return the number and date of each letter that submitted a plan, the latest first."""
-    done = read.history.latest(str(document.process_instance_id), limit=_MOST_STEPS, kinds=("task_completed",))
+    done = numbered_completions(read, str(document.process_instance_id))
     signed = ((mapping(line.details.get("variables")), line.at) for line in done if line.element_id == SIGNING)
     return [
         (text(given, "document_number"), day(given, "document_date") or as_day(at))

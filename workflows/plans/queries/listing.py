@@ -4,17 +4,18 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import TypeVarTuple
 
 from sqlalchemy import ColumnElement, Select, func, or_, select
 from sqlalchemy.orm import Session
 
-from engine import find_subjects
+from engine import UnitOfWork, find_subjects
 from workflows.plans.access.visibility import Sight
 from workflows.plans.models import Cycle, CycleUnit, Document
 from workflows.plans.queries.plan import PlanSummary, summary_of
 from workflows.plans.states import DocumentState
+from workflows.plans.tracking.main_line import side_task_ids
 from workflows.plans.tracking.plan_status import WITH_SKIPS, Pending, is_overdue, pending_of, standings_of
 from workflows.plans.tracking.skipped_reviews import HAS_SKIPPED_REVIEW
 
@@ -48,9 +49,14 @@ class PlanRow:
 
     plan: PlanSummary
     cycle_name: str
-    waiting: Pending | None  # what is late by its own fault, else what is due first
+    pending: Sequence[Pending]  # first what is late by its own fault, then by due date
     others: int  # how much is open beside it
     since: dt.datetime | dt.date | None  # the plan stands so, where nothing is waited for
+
+    @property
+    def waiting(self) -> Pending | None:
+        """The most urgent step."""
+        return next(iter(self.pending), None)
 
 
 @dataclass(frozen=True, slots=True)
@@ -96,12 +102,12 @@ def list_plans(session: Session, sight: Sight, wish: PlanFilter, *, now: dt.date
         .offset(skipped)
     ).all()
     documents = [row[0] for row in found]
-    pending, standings = pending_of(session, documents, now), standings_of(session, documents)
+    pending, standings = pending_of(session, documents, now, by_step=True), standings_of(session, documents)
     rows = tuple(
         PlanRow(
             plan=summary_of(document, cycle, unit, standings[document.id]),
             cycle_name=cycle.name,
-            waiting=next(iter(pending[document.id]), None),
+            pending=pending[document.id],
             others=max(0, sum(one.count for one in pending[document.id]) - 1),
             since=None
             if document.is_registered
@@ -110,6 +116,14 @@ def list_plans(session: Session, sight: Sight, wish: PlanFilter, *, now: dt.date
         for document, cycle, unit in found
     )
     return PlanList(rows, total, page, pages)
+
+
+def on_main_line(read: UnitOfWork, plans: PlanList) -> PlanList:
+    """Return a list whose rows name the same step as each plan's page. Side tasks are only counted."""
+    task_ids = [step.task_id for row in plans.rows for step in row.pending if step.task_id]
+    side = side_task_ids(read, read.tasks.named(task_ids).values()) if task_ids else set()
+    rows = (replace(row, pending=[step for step in row.pending if step.task_id not in side]) for row in plans.rows)
+    return replace(plans, rows=tuple(rows))
 
 
 def _counted_by_cycle(session: Session, conditions: Sequence[ColumnElement[bool]]) -> list[tuple[int, int]]:

@@ -124,10 +124,12 @@ def standings_of(session: Session, documents: Sequence[Document]) -> dict[int, s
     return found
 
 
-def pending_of(session: Session, documents: Sequence[Document], now: dt.datetime) -> dict[int, list[Pending]]:
-    """Return what plans wait for, of each stage what presses most, in that order; in a few questions."""
+def pending_of(
+    session: Session, documents: Sequence[Document], now: dt.datetime, *, by_step: bool = False
+) -> dict[int, list[Pending]]:
+    """Return what plans wait for in order of urgency, with one entry for each stage or, if asked, for each step."""
     found: dict[int, list[Pending]] = {one.id: [] for one in documents}
-    tasks = list(_tasks(session, documents, now))
+    tasks = list(_tasks(session, documents, now, by_step=by_step))
     by_letter = _awaiting_letters(session, [document for document, pending in tasks if pending.stage == REVIEW])
     for document, pending in (*tasks, *_owed(session, [one for one in documents if one.id not in by_letter])):
         found[document].append(pending)
@@ -179,21 +181,21 @@ def _due_of(step: ColumnElement[str] | str) -> ScalarSelect[dt.datetime]:
 
 
 @cache
-def _most_pressing() -> Executable:
+def _most_pressing(*, by_step: bool) -> Executable:
     """Select of each plan and stage the open task that presses most (`how_pressing`), picked in the index of steps."""
     is_open = (Step.cycle_id.in_(bindparam("cycles")), Step.state == StepState.OPEN)
     by_own_fault = case(((Step.due < bindparam("now")) & (Step.opened_at <= Step.due), Step.due))
+    keys = ["cycle_id", "document_id", "stage", *(["element_id"] if by_step else [])]
+    columns = [getattr(Step, name) for name in keys]
     stages = (
         select(
-            Step.cycle_id,
-            Step.document_id,
-            Step.stage,
+            *columns,
             func.coalesce(func.min(by_own_fault), func.min(Step.due)).label("due"),
             func.min(Step.id).label("first"),
             func.count().label("tasks"),
         )
         .where(*is_open, Step.document_id.in_(bindparam("documents")))
-        .group_by(Step.cycle_id, Step.document_id, Step.stage)
+        .group_by(*columns)
         .subquery()
     )
     same = aliased(Step)
@@ -203,7 +205,7 @@ def _most_pressing() -> Executable:
         .limit(1)
         .where(
             same.state == StepState.OPEN,
-            *(getattr(same, name) == stages.c[name] for name in ("cycle_id", "document_id", "stage", "due")),
+            *(getattr(same, name) == stages.c[name] for name in (*keys, "due")),
         )
     )
     return (
@@ -214,9 +216,11 @@ def _most_pressing() -> Executable:
     )
 
 
-def _tasks(session: Session, documents: Sequence[Document], now: dt.datetime) -> Iterator[tuple[int, Pending]]:
+def _tasks(
+    session: Session, documents: Sequence[Document], now: dt.datetime, *, by_step: bool
+) -> Iterator[tuple[int, Pending]]:
     plans = {"cycles": sorted({one.cycle_id for one in documents}), "documents": [one.id for one in documents]}
-    for row in session.execute(_most_pressing(), {**plans, "now": now}):
+    for row in session.execute(_most_pressing(by_step=by_step), {**plans, "now": now}):
         task = {"task_id": row.task_id, "name": row.name, "element_id": row.element_id}
         task["groups"] = tuple(filter(None, row.groups.split(",")))
         stage = shown_in(row.stage, row.element_id)

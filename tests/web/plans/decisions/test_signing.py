@@ -107,7 +107,7 @@ def test_the_date_of_the_screeners_holds_up_to_the_next_submission(product: Prod
     signer, above = at(product, GOVERNOR), "//ul[@aria-labelledby='group-above']//a"
     beside_it = html.fromstring(signer.get(f"/tasks/{product.task(key, 'sign_submission').id}").text)
     covering = beside_it.xpath("normalize-space(//*[@data-covering])")
-    assert "ระบบจะจัดทำหนังสือ" in covering
+    assert "เจ้าหน้าที่แผนจะบันทึกเลขที่หนังสือ" in covering
     assert "ฉบับที่ 1" in beside_it.xpath("string(//*[@data-facts]/*[@data-edition])")
     assert beside_it.xpath("//*[@data-part]/a/@href") == [f"/plans/{key}?tab=history"]
     product.act(key, "sign_submission", LETTER | {"document_date": product.day()}, "sign")

@@ -110,7 +110,7 @@ def test_an_older_edition_needs_a_reason_and_its_signer_sees_it_and_is_told(stor
 
     page = story.page(story.task("sign_submission", LAMPANG))
     assert list(files(page)) == ["หนึ่ง.pdf"]
-    assert page.text.index("หนึ่ง.pdf") < page.text.index('name="v:document_number"')
+    assert page.text.index("หนึ่ง.pdf") < page.text.index('name="v:comment"')
     assert "ไม่ใช่ฉบับที่ ก.บ.จ. มีมติครั้งล่าสุด มติดังกล่าวเป็นมติต่อฉบับที่ 2" in decided(page)
     assert "ฉบับแรกถูกต้องกว่า" in decided(page)
     finished = story.page(first)

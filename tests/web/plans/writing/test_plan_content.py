@@ -106,7 +106,7 @@ def test_its_file_stands_among_the_others_and_nobody_uploads_it(drafting: Produc
 
     page = html.fromstring(planner.get(f"{LAMPANG}?tab=documents").text)
     (row,) = page.xpath("//li[.//*[@data-written]]")
-    assert ("เนื้อหาแผน.json" in row.text_content(), row.xpath(".//form")) == (True, [])
+    assert ("อ่านเนื้อหาแผน" in row.text_content(), row.xpath(".//form")) == (True, [])
     assert "content" not in page.xpath("//select[@id='upload-role']//@value")
     assert page.xpath("//select[@id='upload-replaces']//option/@value") == ["", str(book.id)]
     assert send(planner, role="content").status_code == 422

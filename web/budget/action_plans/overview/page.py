@@ -34,8 +34,7 @@ def action_plan_tabs(document: Document) -> list[tuple[str, str, str]]:
     pages = (
         ("proposals", _("Proposals"), "proposals.index"),
         ("ranking", _("Ranking"), "ranking.show"),
-        ("screening", _("Screening"), "screening.page"),
-        ("ministries", _("Ministries"), "ministry_answers.page"),
+        ("replies", _("Replies"), "screening.page"),
     )
     return [
         ("overview", _("Overview"), url_for("plans.plan", **place)),

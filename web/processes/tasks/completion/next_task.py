@@ -1,8 +1,9 @@
-"""Chooses the task that opens after a person has completed one."""
+"""Chooses the task that opens after a person has completed one. It is never a side task of a plan."""
 
 from __future__ import annotations
 
 import datetime as dt
+from collections.abc import Iterable, Iterator
 from typing import Final
 
 from flask import redirect, url_for
@@ -13,6 +14,7 @@ from web.core.composition import Reading, present_user
 from web.core.http.url_cache import address
 from web.core.permissions.visibility import task_filter
 from web.processes.tasks.return_url import back_sent
+from workflows.plans.tracking.main_line import is_side_task
 from workflows.processes.claiming import can_work_on
 
 _LIMIT: Final = 500  # open tasks of one plan
@@ -49,7 +51,10 @@ class OpenWork:
         actor = present_user().actor
         tasks = [one for one in self._on_plan if one.assignee == actor.id or one.is_offered_to(actor.id, actor.groups)]
         tasks.sort(key=lambda task: (task.created_at < ended_at, task.due_at is None, task.due_at or ended_at))
-        return next((task for task in tasks if can_work_on(self._read, task, actor)), None)
+        return next((task for task in self._on_main_line(tasks) if can_work_on(self._read, task, actor)), None)
 
     def _most_urgent(self) -> Task | None:
-        return next(iter(self._read.inbox.page(TaskList.MINE, self._mine, limit=1).items), None)
+        return next(self._on_main_line(self._read.inbox.page(TaskList.MINE, self._mine, limit=1).items), None)
+
+    def _on_main_line(self, tasks: Iterable[Task]) -> Iterator[Task]:
+        return (task for task in tasks if not is_side_task(self._read, task))

@@ -8,13 +8,14 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Final
 
 from engine import Actor, Task
-from workflows.core.form_values import number
+from workflows.core.form_values import number, text
 from workflows.organization.bodies import Body, Outcome
 from workflows.organization.positions.corrections import called
 from workflows.organization.positions.signature_blocks import posts_of
 from workflows.plans.consultation import consultations
 from workflows.plans.documents.rendering.letter_kinds import LetterKind, Said
 from workflows.plans.documents.rendering.style import Digits, Style
+from workflows.plans.editions.required_files import INVITING, SIGNINGS
 from workflows.plans.editions.task_edition import editions_before, sent_until
 from workflows.plans.models import Decision, Document
 from workflows.plans.rules.steps import ANSWERS_POSTPONEMENT
@@ -57,6 +58,23 @@ class Occasion:
     at: dt.datetime
     mark: str = ""  # which completion, and which correction of its decision; a draft has none
     decision: Decision | None = None
+    is_numbered_later: bool = False
+
+    @property
+    def number(self) -> str:
+        """The letter's number as it was typed."""
+        return text(self.given, "document_number")
+
+    @property
+    def is_signed_online(self) -> bool:
+        """Whether its signer completed the task in the system."""
+        return not self.is_draft and self.by is not None and self.task.element_id in {INVITING, *SIGNINGS}
+
+    @property
+    def takes_number(self) -> bool:
+        """Whether the registry's number can be entered or corrected. A number that was signed cannot change."""
+        is_letter = self.kind in {LetterKind.INVITATION, LetterKind.SUBMISSION, LetterKind.UNCHANGED}
+        return is_letter and self.is_signed_online and (self.is_numbered_later or not self.number)
 
     @property
     def is_draft(self) -> bool:

@@ -95,7 +95,15 @@ def facts_of(read: UnitOfWork, it: Occasion, head: Letterhead, site: str) -> Fac
     emblem = b"" if it.is_national else head.emblem
     is_called = it.kind is LetterKind.COMMITTEE_AGENDA and day(it.given, "meeting_date") is not None
     is_draft = it.is_draft and not is_called  # an agenda goes out before its meeting
-    return Facts(kind=it.kind, said={**said, **own}, rows=counted, day=dated, is_draft=is_draft, emblem=emblem)
+    return Facts(
+        kind=it.kind,
+        said={**said, **own},
+        rows=counted,
+        day=dated,
+        is_draft=is_draft,
+        emblem=emblem,
+        signed_on=day_of(it.at) if it.is_signed_online else None,
+    )
 
 
 def printed_number(session: Session, document: Document, kind: LetterKind, typed: str, at: dt.datetime) -> str:

@@ -35,6 +35,7 @@ from workflows.plans.models import Decision, Document, PaperKind, Step
 from workflows.plans.models.decision import STANDS
 from workflows.plans.review.remark_answers import remarks_to_answer
 from workflows.plans.rules.paper_source import RECORDED_FROM_PAPER
+from workflows.plans.rules.registry_numbers import NUMBERED_IN, numbered_completions
 from workflows.plans.rules.steps import ANSWERS_POSTPONEMENT
 from workflows.plans.signing.document_evidence import LETTER_KEPT, PRINTED
 from workflows.plans.states import NATIONAL, StepState
@@ -45,7 +46,6 @@ if TYPE_CHECKING:
 
 SUFFIXES: Final = ("pdf", "docx")
 _MOST: Final = 1_000
-_COMPLETIONS: Final = ("task_completed", RECORDED_FROM_PAPER)
 _UNSIGNED: Final = (LetterKind.INVITED, LetterKind.AGENDA)
 _NO_RESOLUTIONS: Final = (Outcome.RECALLED, Outcome.SKIPPED, Outcome.OBJECT, Outcome.END)
 
@@ -124,13 +124,23 @@ def letters_of_task(
         return
     known = {} if known is None else known
     if task.instance_id not in known:
-        known[task.instance_id] = read.history.latest(task.instance_id, limit=_MOST, kinds=_COMPLETIONS)
+        known[task.instance_id] = numbered_completions(read, task.instance_id, RECORDED_FROM_PAPER)
     own = (one for one in known[task.instance_id] if one.details.get("task") == task.id)
     line, before = next(own, None), next(own, None)
     if line is None or not _ends_in_letter(task, kinds[0], line.details):
         return
     given, by = mapping(line.details.get("variables")), Actor(line.actor, line.capacity)
-    done = Occasion(kind=kinds[0], document=document, task=task, given=given, by=by, at=line.at, mark=str(line.seq))
+    mark = str(line.details.get(NUMBERED_IN, line.seq))  # A new number replaces the stored copy.
+    done = Occasion(
+        kind=kinds[0],
+        document=document,
+        task=task,
+        given=given,
+        by=by,
+        at=line.at,
+        mark=mark,
+        is_numbered_later=NUMBERED_IN in line.details,
+    )
     if before is not None and before.kind == RECORDED_FROM_PAPER:  # the scan is the letter
         is_wet = mapping(before.details.get("paper")).get("kind") == PaperKind.WET_SIGNATURE
         done, kinds = replace(done, by=None), [kind for kind in kinds if is_wet and kind in _UNSIGNED]

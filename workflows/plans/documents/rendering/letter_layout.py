@@ -54,6 +54,7 @@ class Facts:
     day: dt.date
     is_draft: bool
     emblem: bytes = b""
+    signed_on: dt.date | None = None  # only if it was signed in the system
 
 
 @dataclass(frozen=True, slots=True)
@@ -126,6 +127,11 @@ def letter_of(facts: Facts, style: Style) -> Letter:
             blocks += [block for one in parts for block in _blocks(_SHAPES[key], one, facts.said, style)]
         elif facts.rows:
             blocks.append(_table(parts, facts, style))
+    if facts.signed_on is not None:  # This is not part of the layout, so an office's own wording has it too.
+        note = f"ลงนามทางอิเล็กทรอนิกส์เมื่อวันที่ {style.day(facts.signed_on)}"
+        for place, block in enumerate(blocks):
+            if isinstance(block, Block) and block.shape == "sign":
+                blocks[place] = replace(block, text=f"{block.text}\n{note}")
     for place, (one, following) in enumerate(pairwise(blocks)):
         if isinstance(one, Block) and isinstance(following, Block) and following.shape in {"sign", "foot"}:
             blocks[place] = replace(one, stays=True)  # neither stands alone on a page

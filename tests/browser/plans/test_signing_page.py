@@ -1,0 +1,36 @@
+"""The governor's page in the demo's tour fits on about two screens of a phone."""
+
+from __future__ import annotations
+
+import pytest
+from playwright.sync_api import expect
+
+from tests.browser.simulation.test_demo_tour import click, complete_first_task, switch_to
+from tests.support.pages.browser import flaws, look, served
+from tests.support.simulation.demo import demo_app
+
+pytestmark = [pytest.mark.browser, pytest.mark.timeout(600)]  # it loads the demo data first
+
+MAX_HEIGHT = 1600
+
+
+def test_the_signing_page_is_short_in_both_languages(desk, tmp_path_factory):
+    with demo_app(tmp_path_factory) as app, served(app) as address:
+        desk.goto(address)
+        click(desk, "Work an inbox")
+        complete_first_task(desk)
+        switch_to(desk, "Governor")
+        desk.goto(desk.locator("[data-row-link]").first.evaluate("link => link.href"))
+
+        for language, other in (("en", "ไทย"), ("th", "English")):
+            expect(desk.locator("html")).to_have_attribute("lang", language)
+            desk.wait_for_load_state("networkidle")
+            desk.set_viewport_size({"width": 360, "height": 740})
+            expect(desk.locator("[data-signer-summary] [data-issue-money]")).to_be_visible()
+            expect(desk.locator("button[value=sign]")).to_be_enabled()
+            expect(desk.locator(".hash, [name='v:document_number']")).to_have_count(0)
+            assert desk.evaluate("document.documentElement.scrollHeight") <= MAX_HEIGHT
+            assert flaws(desk) == []
+            look(desk, f"signing-{language}")
+            desk.set_viewport_size({"width": 1280, "height": 800})
+            click(desk, other)

@@ -1,0 +1,65 @@
+"""The signer only signs. The planner then enters the number that the registry gave to the letter."""
+
+from __future__ import annotations
+
+import pytest
+from lxml import html
+
+from tests.support.files.letters import said_in
+from tests.web.plans.decisions.test_signing import product, to_the_signature
+from workflows.plans.documents import forms
+
+__all__ = ["product"]
+PLANNER, GOVERNOR = "demo-th51-planner", "demo-th51-governor"
+
+
+@pytest.fixture
+def plan(product, monkeypatch):
+    monkeypatch.setattr(forms, "as_pdf_letter", lambda letter, _style: f"%PDF-{letter}".encode())
+    key = to_the_signature(product)
+    page = product.browser(GOVERNOR).get(f"/tasks/{product.task(key, 'sign_submission').id}").text
+    assert "v:comment" in page
+    assert "v:document_" not in page
+    product.act(key, "sign_submission", {"comment": "เอกสารประกอบจะส่งตามไป"}, "sign")
+    return f"/plans/{key}"
+
+
+def number_form(browser, plan, kind):
+    (form,) = html.fromstring(browser.get(f"{plan}/letters").text).xpath(f"//*[@data-letter-kind='{kind}']//form")
+    return lambda number: browser.post(form.action, {**form.fields, "number": number})
+
+
+@pytest.mark.parametrize("kind", ["invitation", "submission"])
+def test_the_number_reaches_the_letter_the_plan_and_the_audit_report(product, plan, kind):
+    planner, auditor = product.browser(PLANNER), product.browser("demo-th-auditor")
+
+    def letter():
+        with planner.get(f"{plan}/letters/{kind}.docx") as response:
+            return said_in(response.data)
+
+    assert "ลงนามทางอิเล็กทรอนิกส์" in letter()
+    assert "data-unnumbered" in planner.get(plan).text
+    (report,) = html.fromstring(auditor.get(plan).text).xpath("//main//a[contains(@href, 'audit')]/@href")
+    alarms = auditor.get(report).text.count("notice-late")
+
+    assert number_form(planner, plan, kind)("ลพ 0017.2/4321").status_code == 303
+
+    assert "๐๐๑๗.๒/๔๓๒๑" in letter()
+    assert "ลพ 0017.2/4321" in planner.get(f"{plan}?tab=all").text
+    assert ("data-unnumbered" in planner.get(plan).text) == (kind == "invitation")
+    audited = auditor.get(report).text
+    assert "ลพ 0017.2/4321" in audited
+    assert audited.count("notice-late") == alarms
+
+
+def test_an_older_page_does_not_replace_a_letters_number(product, plan):
+    planner = product.browser(PLANNER)
+    send = number_form(planner, plan, "submission")
+    assert [send(number).status_code for number in ("", "-", "ลพ 1/11", "ลพ 1/11")] == [422, 422, 303, 303]
+
+    refused = html.fromstring(send("ลพ 1/22").text)
+
+    assert refused.xpath("//input[@aria-invalid]/@value") == ["ลพ 1/22"]
+    assert "ลพ 1/11" in planner.get(plan).text
+    number_form(planner, plan, "submission")("ลพ 1/22")
+    assert "ลพ 1/22" in planner.get(plan).text

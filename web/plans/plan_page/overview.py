@@ -1,0 +1,70 @@
+"""Prepares what a plan's page shows of the plan itself: one edition, its book and its unnumbered letters."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from flask import url_for
+from sqlalchemy.orm import Session
+
+from workflows.organization.bodies import Outcome
+from workflows.plans.content.overview import find_overview
+from workflows.plans.documents.annual_editions import AnnualPaper
+from workflows.plans.documents.forms import BookFormat
+from workflows.plans.editions.required_files import INVITING, SIGNINGS
+from workflows.plans.handover.seal_on_send import sent_last
+from workflows.plans.models import Document
+from workflows.plans.queries import PlanPage, StepView
+from workflows.plans.queries.registers import EditionView, FileView
+from workflows.plans.states import EditionState, FileRole, StepState
+
+
+def shown_edition(session: Session, document: Document, page: PlanPage, *, is_sent: bool) -> EditionView | None:
+    """Return the reader's newest edition, or the one that was sent once the plan has left its writers."""
+    number = sent_last(session, document) if is_sent and len(page.editions) > 1 else None
+    return min(page.editions, key=lambda edition: edition.number != number, default=None)
+
+
+def find_file(edition: EditionView | None, role: FileRole) -> FileView | None:
+    """Return an edition's first file of a kind."""
+    return next((file for file in edition.files if file.role == role), None) if edition else None
+
+
+def edition_values(session: Session, document: Document, edition: EditionView | None) -> dict[str, object]:
+    """Return the template values for the edition that the page shows."""
+    content = find_file(edition, FileRole.CONTENT)
+    return {
+        "shown_edition": edition,
+        "content_file": content,
+        "overview": find_overview(session, content.id, content.sha256) if content else None,
+        "book_url": _book_url(document, edition) if edition else "",
+    }
+
+
+def unnumbered_letters(page: PlanPage) -> Iterator[StepView]:
+    """Yield the signatures of the current invitation and the last submission if their letters have no number."""
+    signed = {
+        step.element_id: step
+        for step in page.steps
+        if step.outcome == Outcome.SKIPPED or (step.state == StepState.DONE and step.outcome != Outcome.RETURN)
+    }
+    lacking = [] if page.submission_number or page.announced_on else list(SIGNINGS)
+    if any(round_.meeting_date and not (round_.letter_number or round_.held_on) for round_ in page.consultations[-1:]):
+        lacking.append(INVITING)
+    for element_id in lacking:
+        step = signed.get(element_id)
+        if step is not None and step.paper_id is None and step.outcome != Outcome.SKIPPED:
+            yield step
+
+
+def _book_url(document: Document, edition: EditionView) -> str:
+    cycle, unit = document.plan_key.split("/", 1)
+    if uploaded := find_file(edition, FileRole.PLAN):
+        return url_for("plans.files.download", cycle=cycle, unit=unit, file_id=uploaded.id, show=1)
+    content = find_file(edition, FileRole.CONTENT)
+    if content is None:
+        return ""
+    if edition.state == EditionState.DRAFT:  # Its stored book may be out of date, which that page says.
+        return url_for("papers.show", cycle=cycle, unit=unit, file_id=content.id)
+    form = AnnualPaper.BOOK if document.is_action_plan else BookFormat.PDF
+    return url_for("papers.download", cycle=cycle, unit=unit, file_id=content.id, form=form, show=1)

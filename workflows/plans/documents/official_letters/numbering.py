@@ -1,0 +1,57 @@
+"""Records the number that an office's registry gives to a letter after it was signed online."""
+
+from __future__ import annotations
+
+from sqlalchemy import select, update
+
+from engine import UnitOfWork, find_task_by
+from workflows.organization.bodies import Outcome
+from workflows.plans.content.storage.working_copy import POLICY
+from workflows.plans.documents.errors import LetterNumberChanged, LetterNumberRefused
+from workflows.plans.documents.official_letters.context import Occasion
+from workflows.plans.documents.official_letters.printing import letters_in
+from workflows.plans.documents.rendering.letter_kinds import LetterKind
+from workflows.plans.editions.lifecycle import drafters_of
+from workflows.plans.models import Consultation, Document, Step
+from workflows.plans.rules.registry_numbers import LETTER_NUMBERED
+from workflows.plans.states import StepState
+
+
+def number_letter(uow: UnitOfWork, letter: Occasion, number: str, *, previous: str) -> None:
+    """Give a letter its number, or correct the `previous` one. The signature's own audit entry stays as it is.
+
+    Raises:
+        NotAuthorized: The actor does not write the plan.
+        LetterNumberRefused: The text is not a letter number.
+        LetterNumberChanged: Somebody has changed the number or withdrawn the signature.
+    """
+    session, task = uow.session, letter.task
+    POLICY.check_position(session, "number_letter", uow.actor, uow.now, position=drafters_of(letter.document))
+    if not any(character.isdigit() for character in number) or not number.isprintable():
+        raise LetterNumberRefused(field="number")
+    uow.instances.hold(task.instance_id)
+    document = session.get_one(Document, letter.document.id, with_for_update=True)
+    current = next((other for other in letters_in(uow, document, letter.kind) if other.task.id == task.id), None)
+    if current is None or not current.takes_number or current.number not in {previous, number}:
+        raise LetterNumberChanged(field="number")
+    if current.number == number:
+        return
+    details = {"plan": document.plan_key, "of_task": task.id, "number": number}
+    uow.history.attest(task.instance_id, LETTER_NUMBERED, details, element_id=None)
+    find_task_by(session, task.id, number)
+    if letter.kind is LetterKind.INVITATION:
+        of_round = Consultation.process_instance_id == int(task.instance_id)
+        session.execute(update(Consultation).where(of_round).values(letter_number=number))
+    elif _last_signature(uow, document, task.element_id) == task.id:
+        document.submission_number = number
+
+
+def _last_signature(uow: UnitOfWork, document: Document, element_id: str) -> str | None:
+    """Return the task by which the plan was last sent, which may have been signed on paper or skipped."""
+    steps = select(Step).where(Step.document_id == document.id, Step.element_id == element_id).order_by(Step.id.desc())
+    sent = (
+        step.task_id
+        for step in uow.session.scalars(steps).all()
+        if step.outcome == Outcome.SKIPPED or (step.state == StepState.DONE and step.outcome != Outcome.RETURN)
+    )
+    return next(sent, None)
