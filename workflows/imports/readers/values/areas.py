@@ -28,6 +28,9 @@ _EVERYWHERE: Final = re.compile(
 )
 _BETWEEN: Final = re.compile(r"[\s,;/()]+(?:และ)?|และ")
 _NUMBERED: Final = re.compile(r"^(?:[-•]|\d[\d.]*\)?)\s*(?=\D)")
+_TAMBON_GOVERNMENT: Final = re.compile(
+    r"(?:เทศบาล|องค์การบริหารส่วน)ตำบล ?(?P<name>[ก-๙]+)(?P<address>(?: (?:อำเภอ|จังหวัด) ?[ก-๙]+)*)"
+)
 _LONGEST: Final = 1_000
 _ALIKE: Final = 0.84
 _VARIANTS: Final = {
@@ -72,6 +75,28 @@ class Areas:
         """Tell whether a province is one of these."""
         return province.removeprefix("TH-") in self._provinces
 
+    def certain_area(self, text: str, *, may_be_bare: bool = True) -> str | None:
+        """Return the area that a text names without doubt. If only its tambon is doubtful, that is its district."""
+        named = self.in_text(text, may_be_bare=may_be_bare)
+        if named.doubt is None:
+            return named.area
+        district = self.in_text(text, may_be_bare=False, smallest=DISTRICT)
+        return district.area if district.doubt is None and (district.area or "").isdecimal() else None
+
+    def district_of_local_government(self, office: str) -> str | None:
+        """Return the district of a tambon's municipality or administration, if its full name fits only one."""
+        found = _TAMBON_GOVERNMENT.fullmatch(canonical(office))
+        if found is None:
+            return None
+        if found["address"]:
+            area = self.certain_area(office) or ""
+            return area[:DISTRICT] if area.isdecimal() else None
+        name = plain_heading(found["name"])
+        # A municipality can also be named after its district.
+        codes = (code for level in (TAMBON, DISTRICT) for code in _names(level, self._provinces).get(name, ()))
+        districts = {code[:DISTRICT] for code in codes}
+        return districts.pop() if len(districts) == 1 else None
+
     def other_province(self, texts: Sequence[str], *, may_be_bare: bool = True) -> str | None:
         """Return the province that most of some texts name, itself or by its districts, if it is none of these."""
         named = Counter(code for text in texts for code in self._provinces_in(text, may_be_bare=may_be_bare))
@@ -93,7 +118,7 @@ class Areas:
         every = _names(DISTRICT, tuple(sorted({code for codes in _names(PROVINCE, ()).values() for code in codes})))
         return {codes[0][:PROVINCE] for word in words if len(codes := every.get(plain_heading(word), ())) == 1}
 
-    def _in_text(self, text: str, *, may_be_bare: bool = True) -> Named:
+    def _in_text(self, text: str, *, may_be_bare: bool = True, smallest: int = TAMBON) -> Named:
         """Return the area of an address: `หมู่ 4 ต.ปงแสนทอง อ.เมือง`; names without their level only if they may be."""
         text = canonical(text)[:_LONGEST]
         called = list(CALLED.finditer(text))
@@ -107,7 +132,7 @@ class Areas:
         within = self._provinces
         for level in reversed(_LEVELS):
             here: list[str] = []
-            for words in (words for of, words in said if of == level and words[:1].isalpha()):
+            for words in (words for of, words in said if of == level <= smallest and words[:1].isalpha()):
                 found, doubt = _listed(words, _names(level, within))
                 here += found
                 doubts += [doubt] if doubt else []

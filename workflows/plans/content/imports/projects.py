@@ -225,7 +225,7 @@ class ProjectLines:
             if doubt is Code.UNKNOWN_AREA:
                 outcome.doubts["place"] = (Doubt.KEPT_AS_TYPED, "")
             elif guess and not outcome.accepts(guess, self._confirmed):
-                return known or Place(text=typed)
+                return known or self._around.sure_place(typed)
             return replace(known, text=found.text, area=found.area) if known is not None else same or found
 
         places = _listed(line, "place", body.places, lambda one: (place_name(one),), place, outcome=outcome)

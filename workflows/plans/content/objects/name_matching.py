@@ -94,8 +94,7 @@ class Surroundings:
 
     def sure_place(self, typed: str) -> Place:
         """Return a place that is typed on a page; an area that it only resembles is left to be chosen there."""
-        place, doubt = self.place(typed)
-        return place if doubt is None else Place(text=typed)
+        return Place(text=typed, area=self.areas.certain_area(typed))
 
     def spelt(self, typed: str) -> str:
         """Return a place with the tambon and district that were guessed as the register spells them."""

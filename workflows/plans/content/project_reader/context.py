@@ -37,7 +37,7 @@ def office_in(title: str) -> str | None:
 
 def district_in(title: str, areas: Areas) -> str | None:
     """Return the code of the district or tambon that a title names without doubt."""
-    found = [areas.in_text(title, may_be_bare=False)]
-    if not title.isdecimal():
-        found.append(areas.by_name(title, (DISTRICT,)))
-    return next((one.area for one in found if one.area and one.area.isdecimal() and not one.doubt), None)
+    found = [areas.certain_area(title, may_be_bare=False)]
+    if not title.isdecimal() and not (bare := areas.by_name(title, (DISTRICT,))).doubt:
+        found.append(bare.area)
+    return next((area for area in found if area and area.isdecimal()), None)

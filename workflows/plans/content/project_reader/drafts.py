@@ -12,6 +12,7 @@ from workflows.imports.readers.interpretation.choices import CellRef
 from workflows.imports.readers.interpretation.model import Check
 from workflows.imports.readers.values.areas import CALLED, Areas, full_name
 from workflows.imports.readers.values.outliers import jumps
+from workflows.organization.structure.abbreviations import in_full
 from workflows.plans.content.project_reader import headings as heads
 from workflows.plans.content.project_reader.budgets import Money, sum_of
 from workflows.plans.content.project_reader.record_starts import CONTINUED, is_sub_item
@@ -93,7 +94,7 @@ class Draft:
             indicator=texts.get(heads.INDICATOR),
             unit=texts.get(heads.UNIT),
             place=place,
-            area=named.area if place or not named.doubt else None,
+            area=named.area if place else _implied_area(texts.get(heads.NAME, ""), texts.get(heads.UNIT, ""), areas),
             money=self.money.years,
             total=self.money.total,
             source=texts.get(heads.SOURCE),
@@ -162,3 +163,11 @@ def _place(said: Mapping[str, str]) -> str | None:
         if (text := said.get(field))
     ]
     return " ".join(parts) or None
+
+
+def _implied_area(name: str, office: str, areas: Areas) -> str | None:
+    """Return the area that a project's name states, or else the district of the local government that runs it."""
+    area = areas.certain_area(name, may_be_bare=False)
+    if area not in {None, areas.whole} or any(level[2] for level in CALLED.finditer(name)):
+        return area
+    return areas.district_of_local_government(in_full(office)) or area
