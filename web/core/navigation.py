@@ -25,7 +25,7 @@ blueprint.add_app_template_global(own_unit)
 
 _PLACES: Final = "saanphaen.places"
 _PARENT_BLUEPRINTS: Final[dict[str, str]] = {
-    **dict.fromkeys(("content", "findings", "paper_records", "projects", "registration", "writing"), "plans"),
+    **dict.fromkeys(("content", "findings", "needs", "paper_records", "projects", "registration", "writing"), "plans"),
     **dict.fromkeys(("action_plans", "action_rules", "ministry_answers", "proposals", "ranking", "screening"), "plans"),
     "clocks": "deadlines",
     "inviting": "users",

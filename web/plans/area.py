@@ -29,6 +29,8 @@ from web.plans.documents.access import ROUTES as DOCUMENTS_ACCESS
 from web.plans.documents.error_messages import MESSAGES as DOCUMENTS_MESSAGES
 from web.plans.editions.measure_uses import citing_uses, measure_uses
 from web.plans.error_messages import MESSAGES as PLANS_MESSAGES
+from web.plans.needs.access import ROUTES as NEEDS_ACCESS
+from web.plans.needs.views import blueprint as needs_blueprint
 from web.plans.panels.agendas import register as register_agendas
 from web.plans.panels.circulars import circular_slots
 from web.plans.panels.covering_letter import covering_letter_slots
@@ -81,6 +83,7 @@ AREA: Final = WebArea(
         plans_blueprint,
         cycles_blueprint,
         writing_blueprint,
+        needs_blueprint,
         projects_blueprint,
         sealed_projects_blueprint,
         checks_blueprint,
@@ -94,6 +97,7 @@ AREA: Final = WebArea(
     access=(
         Ordered(40, PLANS_ACCESS),
         Ordered(50, WRITING_ACCESS),
+        Ordered(55, NEEDS_ACCESS),
         Ordered(60, CYCLES_ACCESS),
         Ordered(130, DATA_REQUESTS_ACCESS),
         Ordered(290, CHECKS_ACCESS),

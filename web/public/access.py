@@ -59,5 +59,8 @@ ROUTES: Final = under(
     Route("GET", "public.delivery_csv", _l("Download for Excel (CSV)"), _OPEN),
     Route("GET", "public.delivery_json", _l("Download released data as JSON"), _OPEN),
     Route("GET", "public.image", _l("An image in a chapter"), _NOT_YET),
+    Route("GET", "public.read_plan", _l("Read what the plan says"), _NOT_YET),
+    Route("GET", "public.plan_image", _l("An image in a chapter"), _NOT_YET),
+    Route("GET", "public.generated_book", _l("Public copy of the plan book"), _NOT_YET),
     Route("GET", "public.draft", _l("Read the draft of the plan"), _OPEN),
 )  # fmt: skip

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from flask import Response, abort, render_template, request
-from flask_babel import gettext as _
 from werkzeug.wrappers import Response as AnyResponse
 
 from web.core.composition import reading
@@ -11,11 +10,11 @@ from web.core.permissions.route_guards import public
 from web.core.text.plan_content import KINDS
 from web.plans.attachments.images import send_image
 from web.public.blueprint import KEPT_SECONDS, ROUND, blueprint, shared
-from web.public.outline import Topic, outline_of
+from web.public.outline import outline_of
 from web.public.paging import paged
+from web.public.topics import chosen_topic
 from workflows.participation.opinions import public_queries as seen
 from workflows.participation.opinions.process.unanswered_check import tally
-from workflows.plans.content.objects.tree import Content
 
 
 @blueprint.get(f"{ROUND}/draft")
@@ -25,7 +24,7 @@ def draft(unit: str, cycle: str, number: int) -> Response:
     with reading() as read:
         heard = seen.public_round(read.session, unit, cycle, number, now=read.now)
         content = seen.find_draft(read.session, heard)
-        topic = _chosen(content) if content else None
+        topic = chosen_topic(content) if content else None
         if topic is None:
             books, outline = seen.draft_books(read.session, heard), content and outline_of(content)
             return shared(render_template("public/draft.html", heard=heard, outline=outline, books=books))
@@ -61,16 +60,3 @@ def opinions(unit: str, cycle: str, number: int) -> Response:
         return shared(
             render_template("public/opinions.html", heard=heard, page=page, objects=objects, about=about, **told)
         )
-
-
-def _chosen(content: Content) -> Topic | None:
-    outline, asked = outline_of(content), request.args
-    if sought := asked.get("q", "").strip():
-        return Topic("", _("“%(words)s” in the draft", words=sought), outline.found(sought))
-    if uid := asked.get("about"):
-        entries = outline.entries(content.within(uid)) if uid in content.items else abort(404)
-        chosen = [one for one in entries if one.uid == uid and one.view and one.view.block.id == asked.get("block")]
-        return Topic(uid, entries[0].text, chosen or entries)
-    if key := asked.get("topic"):
-        return next((one for one in (*outline.topics, *outline.chapters) if one.key == key), None) or abort(404)
-    return None

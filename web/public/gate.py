@@ -36,7 +36,7 @@ PAGES_OF_AREAS: Final = frozenset({"papers.ask_code", "papers.check"})
 """Public pages outside the public site. They are listed here because an area may not import the gate."""
 PRIVATE_PAGES: Final = frozenset({"public.invitation", "public.answer_invitation"})
 """Pages behind a personal link, which name the invitee and the meeting's coordinator."""
-STORED_FILES: Final = frozenset({"public.book", "public.image", "public.delivery_photo"})
+STORED_FILES: Final = frozenset({"public.book", "public.image", "public.plan_image", "public.delivery_photo"})
 """Uploads, which a person checks before they are published."""
 TICKETS: Final = frozenset({"public.say"})
 """Pages that also answer with a signed ticket in JSON. It holds no typed text, and masking could damage it."""

@@ -17,7 +17,7 @@ from flask_babel import gettext as _
 from engine import fold, sought_words
 from web.core.display.richtext import BlockView, block_name, block_views, book_numbers
 from web.core.text.formatting import number
-from web.core.text.periods import period_label
+from web.plans.editions.baselines import baseline_period
 from web.public.labels import money_words
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.personal_data.masking import PUBLIC_OUTPUT
@@ -28,9 +28,21 @@ from workflows.imports.readers.values.areas import DISTRICT
 from workflows.participation.opinions.public_queries import places_in_words
 from workflows.plans.content.diff.block_text import block_lines
 from workflows.plans.content.diff.word_diff import words_of
-from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Issue, Need, Project, ProjectSet, Section
+from workflows.plans.content.objects.issue_numbers import label_of
+from workflows.plans.content.objects.kinds import (
+    Activity,
+    Body,
+    Indicator,
+    Issue,
+    Need,
+    Project,
+    ProjectSet,
+    Section,
+    Target,
+)
+from workflows.plans.content.objects.name_matching import is_of_the_plan
 from workflows.plans.content.objects.tree import Content, Item
-from workflows.plans.content.objects.values import Kind
+from workflows.plans.content.objects.values import Horizon, Kind
 from workflows.plans.content.projects.project_issues import issue_ids_of
 
 Facts = tuple[tuple[str, str], ...]
@@ -84,6 +96,9 @@ class Outline:
         tops = content.parts(None, Body)
         aims = (one for one in tops if not isinstance(one.body, Section | Need | Issue | Project | ProjectSet))
         listed = (one for one in content.items.values() if isinstance(one.body, Project | ProjectSet))
+        indicators = (item for item in content.every(Indicator) if is_of_the_plan(content, item))
+        targets = sorted(content.every(Target), key=lambda target: target.body.horizon is not Horizon.FIVE_YEARS)
+        self.vision = targets[0].body.name if targets else ""
         others = (
             Topic("projects", _("All projects"), self.entries(listed), _sum_words(self.projects)),
             Topic(
@@ -91,6 +106,7 @@ class Outline:
                 _("Goals of the plan"),
                 self.entries(one for top in aims for one in content.within(top.uid)),
             ),
+            Topic("indicators", _("How success is measured"), self.entries(indicators)),
             Topic("needs", _("Problems and needs of the people"), self.entries(content.every(Need))),
         )
         self.topics = [*self.issues, *(one for one in others if one.entries)]
@@ -147,7 +163,7 @@ def _sum_words(projects: Sequence[Entry]) -> str:
 
 
 def _entries(content: Content, item: Item[Body]) -> Iterator[Entry]:
-    body, name = item.body, item.body.called.strip() or _("(without a name)")
+    body, name = item.body, label_of(content, item).strip() or _("(without a name)")
     if isinstance(body, Project | Activity):
         yield _work(content, item.uid, body, name)
         return
@@ -188,9 +204,12 @@ def _brief(body: Body) -> Iterator[tuple[str, str]]:
         yield _("Where it is"), places_in_words([body.place])
     elif isinstance(body, Indicator):
         yield _("Measured in"), body.unit
-        yield _("Starting value"), number(body.baseline.value) if body.baseline else ""
+        if body.baseline:
+            yield _("Starting value"), f"{number(body.baseline.value)} ({baseline_period(body.baseline)})"
+        elif body.measure:
+            yield _("Starting value"), _("This figure is not published yet.")
         if (cited := body.citation) and cited.source:
-            yield _("Source of the data"), f"{cited.source} ({period_label(cited.period, cited.period_kind)})"
+            yield _("Source of the data"), cited.source
         aims = (f"{number(one.target)} ({_year(one.year)})" for one in body.values if one.target is not None)
         yield _("Target to reach"), " · ".join(one.replace(" ", "\u00a0") for one in aims)
 

@@ -11,6 +11,7 @@ from web.core.permissions.installation_scope import own_unit
 from web.core.permissions.route_guards import public
 from web.public import labels
 from web.public.action_plans import action_plan_page
+from web.public.approved_plan import approved_plan
 from web.public.blueprint import PLAN, ROUND, blueprint, shared
 from web.public.outline import outline_of
 from web.public.support.queries import supported
@@ -85,6 +86,7 @@ def _standing(code: str, cycle: str | None) -> Response:
         years = seen.plans_of(session, unit)
         announced = next((key for key, one in years.items() if one.state == DocumentState.ANNOUNCED), None)
         shown = plan.at["cycle"] if plan else None
+        in_force = seen.find_plan(session, unit, announced, now=read.now) if announced not in {None, shown} else None
         page = render_template(
             "public/status.html",
             unit=unit,
@@ -95,7 +97,8 @@ def _standing(code: str, cycle: str | None) -> Response:
             outline=draft and outline_of(draft),
             totals=heard and tally(session, heard),
             forum=heard and seen.find_forum(read, heard),
-            in_force=announced not in {None, shown} and seen.find_plan(session, unit, announced, now=read.now),
+            in_force=in_force,
+            approved=approved_plan(session, plan) or approved_plan(session, in_force),
             years={key: one for key, one in years.items() if key not in {shown, announced}},
             delivery_years=released_years(session, unit.code),
             action_plans=announced_action_plans(session, unit.code),

@@ -167,6 +167,15 @@ def edit_measure(
     return measure
 
 
+def transfer_measures(session: Session, duplicate: str, office: str, *, actor: Actor, now: dt.datetime) -> None:
+    """Give the measures of a merged duplicate to the office that stays. The caller checks the permission."""
+    measures = session.scalars(select(Measure).filter_by(owner=duplicate).order_by(Measure.id).with_for_update()).all()
+    for measure in measures:
+        session.add(MeasureChange(**_change(measure, "owner", (duplicate, office), actor, now)))
+        measure.owner = office
+        measure.revision += 1
+
+
 def archive_measure(
     session: Session, measure_id: int, *, actor: Actor, now: dt.datetime, archived: bool = True
 ) -> Measure:

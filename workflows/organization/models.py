@@ -62,6 +62,7 @@ class Unit(Base):
     owes_data: Mapped[bool]  # to the plan of its province
     renamed: Mapped[int] = mapped_column(default=0)  # of the nation: how often offices got other names
     closed_at: Mapped[Moment | None]  # from then on nobody is appointed there, and nobody asks or invites it
+    merged_into: Mapped[Txt | None]  # of a closed duplicate: the office that its name and code mean now
 
     @validates("name_th")
     def _keep_order(self, _key: str, name: str) -> str:

@@ -24,9 +24,12 @@ from workflows.participation.opinions.process.handlers import CONSULTATION_INVER
 from workflows.participation.partnerships.offers import OFFER
 from workflows.participation.partnerships.process import AGREEMENT
 from workflows.participation.partnerships.tasks import COMMITMENT
+from workflows.participation.stakeholders.commands import register_offices
 from workflows.participation.stakeholders.undo import UndoStakeholderImport
+from workflows.participation.surveys.closing import closing_surveys
 from workflows.participation.surveys.undo import UndoSurveyImport
 from workflows.plans.consultation.parties import Parties
+from workflows.plans.content.editing.office_registration import OFFICE_REGISTRAR
 from workflows.plans.declarations import HandlerTable, PlanningArea
 from workflows.plans.documents.annexes import ANSWERS_ANNEX
 from workflows.plans.editions.generated_minutes import COMMITTEE_MEETINGS
@@ -39,7 +42,7 @@ if TYPE_CHECKING:
 
 
 def _handlers(lower: HandlerTable, parties: Parties) -> HandlerTable:
-    return {**guarded(lower), **ConsultationHandlers(parties, issue_links).table()}
+    return {**guarded(closing_surveys(lower)), **ConsultationHandlers(parties, issue_links).table()}
 
 
 def _planning_listeners(_working_days: WorkingDays) -> list[Ordered[EventListener]]:
@@ -81,6 +84,10 @@ AREA: Final = PlanningArea(
         UndoStakeholderImport,
         UndoSurveyImport,
     ),
-    provides=(ANSWERS_ANNEX.provided_by(_answers_annex), COMMITTEE_MEETINGS.provided_by(meetings_on_plans)),
+    provides=(
+        ANSWERS_ANNEX.provided_by(_answers_annex),
+        COMMITTEE_MEETINGS.provided_by(meetings_on_plans),
+        OFFICE_REGISTRAR.provided_by(register_offices),
+    ),
     scheduled_jobs=_scheduled_jobs,
 )

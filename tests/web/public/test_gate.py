@@ -41,6 +41,7 @@ DECLARED_COLUMNS = {
 JSON_OR_EMPTY = {"budget_project.brief"}
 NOT_IN_THE_DEMO = {"plan_left_out.reason"}  # The demo skips no step.
 NOT_CRAWLED = gate.STORED_FILES | {"public.receipt", "public.invitation", "public.invited_survey"}
+NEEDS_WORKER = {"public.generated_book"}  # test_approved_plan.py prints and reads it.
 PAGES_OF_A_KIND = 4
 ROUND = "/p/TH-52/FY2571-NEW/1"
 DRAFT = f"{ROUND}/draft"
@@ -181,10 +182,11 @@ def test_no_text_field_of_the_demo_leaks(tmp_path_factory, monkeypatch):
     assert leaks(output) == []
     assert unplanted == NOT_IN_THE_DEMO
     public = {one for one in endpoints if one.startswith("public.")}
-    assert public - NOT_CRAWLED - {endpoint for endpoint, _address, _text in output} <= REPORT_ENDPOINTS
+    assert public - NOT_CRAWLED - {endpoint for endpoint, _address, _text in output} <= REPORT_ENDPOINTS | NEEDS_WORKER
     assert [address for _endpoint, address, text in output if re.search(r"(?:080-000|0-0000)[\d-]*…", text)] == []
     with_masks = {endpoint for endpoint, _address, text in output if "[ไม่แสดงชื่อ]" in text}
     assert with_masks >= {"public.delivery_project", "public.dataset_csv", "public.survey", "public.draft"}
+    assert "public.read_plan" in with_masks
 
 
 def test_no_text_field_of_a_published_report_leaks(sqlite_url, tmp_path, monkeypatch):

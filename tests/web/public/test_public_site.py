@@ -105,7 +105,7 @@ def test_it_is_the_same_thai_page_for_everybody_and_may_be_kept(hearing):
 def test_the_sealed_draft_has_a_button_at_each_paragraph_and_nothing_of_the_working_copy(hearing):
     later, chapter = added(hearing, Project(name="โครงการที่ยังร่างอยู่")), uid_of(hearing, CHAPTER)
 
-    assert read(hearing, f"{ROUND}/draft", "//li//strong") == [ISSUE, "โครงการทั้งหมด", CHAPTER]
+    assert read(hearing, f"{ROUND}/draft", "//li//strong") == [f"1. {ISSUE}", "โครงการทั้งหมด", CHAPTER]
     buttons = read(hearing, f"{ROUND}/draft?topic={chapter}", "//div[@class='say']//a/@href")
     assert buttons == [f"{ROUND}/say?about={chapter}{more}" for more in ("", "&passage=1", "&passage=2")]
     assert read(hearing, f"{ROUND}/draft?topic=projects", "//h2") == [f"โครงการ {WEIR}", f"โครงการ {ROAD}"]

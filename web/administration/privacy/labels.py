@@ -101,6 +101,7 @@ TABLE_WORDS: Final[dict[str, LazyString]] = {
     "content_image": _l("Image uploads"),
     "content_duplicates": _l("Likely duplicates"),
     "content_project": _l("Projects of editions that were submitted"),
+    "paper_public_book": _l("Public copy of the plan book"),
     "paper_book": _l("Generated plan book"),
     "paper_file": _l("Forms printed from the content of plans"),
     "paper_letter": _l("Letters and minutes"),

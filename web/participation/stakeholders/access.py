@@ -30,6 +30,8 @@ ROUTES: Final = under(
     Route("GET", "stakeholders.edit", _l("Correct the details"), write_lines()),
     Route("POST", "stakeholders.save", _l("Correct the details"), write_lines(Answer.CHECKED)),
     Route("POST", "stakeholders.remove", _l("Remove from the register"), write_lines(Answer.CHECKED)),
+    Route("GET", "stakeholders.merge", _l("Merge duplicates"), budget.write_lines()),
+    Route("POST", "stakeholders.merge", _l("Merge duplicates"), budget.write_lines(Answer.CHECKED)),
     Route("GET", "stakeholders.quotas", _l("Quotas"), write_lines()),
     Route("POST", "stakeholders.save_quotas", _l("Quotas"), write_lines(Answer.CHECKED)),
     Route("GET", "stakeholders.upload", _l("Import a stakeholder list"), write_lines()),

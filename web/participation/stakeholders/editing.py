@@ -1,16 +1,17 @@
-"""The pages that add, edit and remove an organisation, and that set the quotas."""
+"""The pages that add, edit, merge and remove an organisation, and that set the quotas."""
 
 from __future__ import annotations
 
-from flask import Blueprint, flash, redirect, request, url_for
+from flask import Blueprint, abort, flash, redirect, request, url_for
 from flask.typing import ResponseReturnValue
 from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
 from web.core.composition import reading, unit_of_work
 from web.core.permissions.route_guards import signed_in
-from web.participation.stakeholders.forms import EditOrganisationForm, NewOrganisationForm, QuotasForm
+from web.participation.stakeholders.forms import EditOrganisationForm, MergeForm, NewOrganisationForm, QuotasForm
 from web.participation.stakeholders.layout import writable_frame
+from workflows.participation.office_merging import merge_offices
 from workflows.participation.stakeholders import commands
 from workflows.participation.stakeholders.queries import provinces_of
 from workflows.participation.stakeholders.quotas import quotas_of, set_quotas
@@ -22,6 +23,7 @@ def add_routes(blueprint: Blueprint) -> None:
         blueprint.get(f"/<unit>/stakeholders/{path}")(show)
         blueprint.post(f"/<unit>/stakeholders/{path}")(store)
     blueprint.post("/<unit>/stakeholders/entries/<office>/remove")(remove)
+    blueprint.route("/<unit>/stakeholders/merge", methods=["GET", "POST"])(merge)
 
 
 @signed_in
@@ -54,6 +56,19 @@ def remove(unit: str, office: str) -> Response:
     with unit_of_work() as uow:
         commands.remove(uow, unit, office, reason=request.form.get("reason", ""))
     return _done(unit, _("Removed from the register"))
+
+
+@signed_in
+def merge(unit: str) -> ResponseReturnValue:
+    """Merge a duplicate into another entry."""
+    frame = writable_frame(unit)
+    if not frame.access.plans_for(unit):
+        abort(403)
+    with reading() as read:
+        form = MergeForm(read, unit, request.args.get("office", ""))
+    if form.submit(lambda uow: merge_offices(uow, unit, form.duplicate, form.kept)):
+        return _done(unit, _("The two entries are merged."))
+    return form.render("stakeholders/merge.html", frame=frame)
 
 
 @signed_in

@@ -13,8 +13,10 @@ from web.core.composition import Reading
 from web.core.record_forms import Choice, EditForm, Form, LegacyVersion, Text, WholeNumber
 from web.core.text.labels import SECTORS
 from web.participation.stakeholders.labels import FIELDS, GROUPS, KINDS, options
+from workflows.organization.structure.similar_offices import similar_offices
+from workflows.participation.office_merging import possible_duplicates
 from workflows.participation.stakeholders.commands import lock_entry, may_rename
-from workflows.participation.stakeholders.queries import Stakeholder
+from workflows.participation.stakeholders.queries import Stakeholder, stakeholders
 from workflows.participation.stakeholders.quotas import MAX_QUOTA, lock_quotas
 from workflows.participation.stakeholders.register import MAX_LENGTH
 
@@ -61,6 +63,32 @@ class EditOrganisationForm(OrganisationFields, EditForm[Stakeholder]):
     def lock(self, uow: UnitOfWork) -> Stakeholder:
         register, office = lock_entry(uow, self.unit, self.record.code)
         return register.entry(office)
+
+
+class MergeForm(Form):
+    """Chooses a duplicate and the entry that stays. It proposes the office from which it was opened."""
+
+    duplicate = Choice[str](
+        _l("Duplicate entry"),
+        hint=_l(
+            "An office that has staff or is asked for data appears here "
+            "once the head of the provincial office has closed it."
+        ),
+    )
+    kept = Choice[str](_l("Entry that stays"))
+
+    def __init__(self, read: Reading, unit: str, office: str) -> None:
+        duplicates = possible_duplicates(read.session, unit, read.now)
+        entries = {entry.code: entry for entry in stakeholders(read.session, unit, read.now) if entry.is_kept_by(unit)}
+        names = {code: entry.name for code, entry in entries.items()}
+        initial = {}
+        if entry := entries.get(office):
+            own, other = ("duplicate", "kept") if office in duplicates else ("kept", "duplicate")
+            similar = similar_offices(entry.name, names if office in duplicates else duplicates, entry.province)
+            initial = {own: office, other: next(iter(similar), "")}
+        super().__init__(initial)
+        self.change("duplicate", choices=duplicates)
+        self.change("kept", choices=names)
 
 
 class QuotasForm(EditForm[Mapping[str, int]]):

@@ -78,8 +78,13 @@ class StakeholderImporter(TableImporter):
 
     @override
     def apply(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
+        same_as = {index: code for index in range(self.most_rows) if (code := request.form.get(f"same-{index}"))}
         imports.apply_list(
-            uow, stored, shown=request.form.get("fingerprint", ""), default_sector=request.form.get("sector", "")
+            uow,
+            stored,
+            shown=request.form.get("fingerprint", ""),
+            default_sector=request.form.get("sector", ""),
+            same_as=same_as,
         )
 
     @override

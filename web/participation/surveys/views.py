@@ -19,10 +19,11 @@ from web.plans.working_copy import place_of
 from workflows.organization.structure.installation_scope import planner_of
 from workflows.participation.surveys import commands, queries
 from workflows.participation.surveys.models import Survey
-from workflows.participation.surveys.plan_input import add_need, plan_for_needs
+from workflows.participation.surveys.plan_input import add_need, adopt_written_answer, plan_for_needs, written_need_uid
 from workflows.participation.surveys.questions import MAX_LABEL
 from workflows.participation.surveys.replies import review_held
 from workflows.participation.surveys.results import Results
+from workflows.plans.content.editing.agency_needs import need_uids
 
 
 @blueprint.get(UNIT)
@@ -90,20 +91,38 @@ def result(survey_id: int, key: int) -> str:
         if tally and (option not in tally.counts or not question.options):
             option = tally.ranked[0] if question.options and tally.average is None else None
         page = offset_page("page", read.session.scalar(select(func.count()).select_from(texts.subquery())) or 0)
+        plan = plan_for_needs(read.session, survey.unit) if planner_of(survey.unit) in frame.access.groups else None
         return render_template(
-            "surveys/result.html", frame=frame, survey=survey, question=question, tally=tally, option=option,
-            invited=invited, breakdown=results.breakdown(question), words=labels, page=page,
+            "surveys/result.html",
+            frame=frame,
+            survey=survey,
+            question=question,
+            tally=tally,
+            option=option,
+            invited=invited,
+            breakdown=results.breakdown(question),
+            words=labels,
+            page=page,
             texts=read.session.execute(texts.offset(page.offset).limit(page.size)).all() if tally else [],
-            plan=planner_of(survey.unit) in frame.access.groups and plan_for_needs(read.session, survey.unit),
-            districts=queries.districts_of(survey.unit), longest=MAX_LABEL,
-        )  # fmt: skip
+            plan=plan,
+            adopted=need_uids(read.session, plan) if plan else (),
+            need_uid=written_need_uid,
+            districts=queries.districts_of(survey.unit),
+            longest=MAX_LABEL,
+        )
 
 
 @blueprint.post(f"{SURVEY}/results/<int:key>")
 @signed_in
 def make_need(survey_id: int, key: int) -> Response:
-    """Add a result to the plan as a need, and open it there."""
+    """Add a result to the plan as a need and open it there. After a written answer, return to the other answers."""
     form = request.form
+    if answer := form.get("answer"):
+        invited = form.get("invited") == "1"
+        transact(lambda uow: adopt_written_answer(uow, survey_id, key, answer, invited=invited))
+        page = int_cursor("page")
+        back = url_for(".result", survey_id=survey_id, key=key, invited=int(invited), page=page, _anchor=answer)
+        return redirect(back, code=303)
     texts = {"district": form.get("district", ""), "name": whole(form.get("name", ""), MAX_LABEL)}
     plan_key, uid = transact(
         lambda uow: add_need(

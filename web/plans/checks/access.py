@@ -35,7 +35,10 @@ _WRITE: Final = (
     line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
 )
 """Their forms name something of the content, which is checked."""
-_WRITTEN: Final = (*written_lines(_WRITERS, *PLANS, ends=Answer.CONFLICT), line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN))
+WRITE_LINES: Final = (
+    *written_lines(_WRITERS, *PLANS, ends=Answer.CONFLICT),
+    line(Thing.UNKNOWN, NOBODY, Answer.UNKNOWN),
+)
 _TRACE: Final = _l("File access is logged.")
 
 ROUTES: Final = (
@@ -51,7 +54,7 @@ ROUTES: Final = (
         Route("GET", "findings.fix_form", _l("Fix all findings of one cause"), WORKING_COPY_LINES),
         Route("POST", "findings.fix_cause", _l("Fix all findings of one cause"), _WRITE),
         Route("GET", "findings.names", _l("Match typed names"), WORKING_COPY_LINES),
-        Route("POST", "findings.match_names", _l("Match typed names"), _WRITTEN),
+        Route("POST", "findings.match_names", _l("Match typed names"), WRITE_LINES),
         Route("GET", "findings.above", _l("Links to regional and national levels"), WORKING_COPY_LINES),
         Route("POST", "findings.align", _l("Link a part of a plan to a regional or national target"), _WRITE),
         Route("GET", "findings.summary", _l("View an edition summary"), READ_LINES, trace=_TRACE),

@@ -14,6 +14,7 @@ from web.plans.checks.blueprint import blueprint
 from web.plans.checks.number_question import NumberQuestion
 from web.plans.working_copy import plan_to_write, workspace
 from workflows.plans.content.editing import name_resolution
+from workflows.plans.content.editing.office_registration import missing_offices
 from workflows.plans.content.editing.shared_numbers import match_with_answers
 from workflows.plans.content.objects.unmatched_names import best_guess, typed_names, without_issue
 
@@ -36,6 +37,7 @@ def names(cycle: str, unit: str) -> str:
             space=space,
             part=part,
             only=only,
+            missing=missing_offices(read.session, space.content),
             additions={
                 one.key: choice for one in lines if (choice := name_resolution.default_addition(space.content, one))
             },

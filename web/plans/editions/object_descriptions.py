@@ -54,6 +54,7 @@ WORDS: Final[Mapping[str | None, LazyString]] = {
     Direction.DOWN: _l("The lower, the better"),
     NeedSource.VILLAGE: _l("Village plan"),
     NeedSource.SURVEY: _l("Survey of needs"),
+    NeedSource.AGENCY: _l("An agency's reply"),
     NeedSource.OPINION: _l("Opinion at a consultation"),
 }
 _STAGES: Final[Mapping[Stage, LazyString]] = {

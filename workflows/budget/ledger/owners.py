@@ -6,6 +6,7 @@ from collections.abc import Collection, Sequence
 from contextlib import suppress
 
 from sqlalchemy import select
+from sqlalchemy.orm import aliased
 
 from workflows.budget.ledger.command_support import lock_year, log
 from workflows.budget.ledger.models import BudgetYear, YearProject
@@ -16,6 +17,7 @@ from workflows.budget.ledger.states import Action, State
 from workflows.budget.ledger.years import ProjectRow
 from workflows.core.database.command_context import Context
 from workflows.organization.geography import provinces_around
+from workflows.organization.models import Unit
 from workflows.organization.roles import UnitKind
 from workflows.organization.structure.office_names import read_office
 from workflows.plans.content.errors import SealBroken
@@ -39,6 +41,7 @@ def link_years(uow: Context, units: Collection[str], superseded_years: Collectio
     """Link the budget years of provinces and clusters. They are locked in the order of their ids, as elsewhere."""
     years = select(BudgetYear.id, BudgetYear.fiscal_year).where(BudgetYear.unit.in_(units)).order_by(BudgetYear.id)
     for year_id, fiscal_year in uow.session.execute(years).all():
+        _follow_merges(uow, year_id)
         link_projects(uow, year_id, is_superseded=fiscal_year in superseded_years)
 
 
@@ -50,6 +53,25 @@ def link_projects(uow: Context, year_id: int, *, is_superseded: bool = False) ->
     with suppress(SealBroken):  # The seal monitor reports a damaged plan, which must not stop the budget's jobs.
         _match_plan(uow, year_id, is_superseded=is_superseded)
     _match_owners(uow, year_id)
+
+
+def _follow_merges(uow: Context, year_id: int) -> None:
+    """Move the projects of merged duplicates, including those whose owner a planner chose."""
+    duplicate, kept = aliased(Unit), aliased(Unit)
+    owned = (
+        select(YearProject, kept)
+        .where(YearProject.year_id == year_id)
+        .join(duplicate, duplicate.code == YearProject.owner)
+    )
+    owned = owned.join(kept, kept.code == duplicate.merged_into)
+    if uow.session.execute(owned.limit(1)).first() is None:
+        return
+    lock_year(uow, year_id)
+    for project, office in uow.session.execute(owned.execution_options(populate_existing=True)).all():
+        _record_change(uow, project, project.owner_name, office.name_th)
+        project.owner = office.code
+        project.owner_name = office.name_th
+    uow.session.flush()
 
 
 def _match_owners(uow: Context, year_id: int) -> None:

@@ -263,14 +263,21 @@ def look_up(session: Session, province: str, emails: Collection[str], now: dt.da
     """Return what the register has of a province, its clusters and the nation, and of people with these addresses."""
     session.flush()
     near = or_(Unit.parent == province, Unit.code.in_([province, NATION, *clusters()]))
-    units = session.execute(select(Unit.code, Unit.kind, Unit.name_th, Unit.closed_at).where(near, ~is_undone_office()))
+    units = session.execute(
+        select(Unit.code, Unit.kind, Unit.name_th, Unit.closed_at, Unit.merged_into).where(near, ~is_undone_office())
+    ).all()
     former: dict[str | None, list[str]] = defaultdict(list)
     renamed = select(Correction.unit, Correction.before).join(Unit, Unit.code == Correction.unit)
     for code, before in session.execute(renamed.where(Unit.parent == province, Correction.what == "name_th")):
         former[code].append(before)
+    for unit in units:
+        if unit.merged_into:
+            former[unit.merged_into].append(unit.name_th)
     offices = {
-        code: KnownOffice(code, UnitKind(kind), name, closed_at is not None, tuple(former.get(code, ())))
-        for code, kind, name, closed_at in units
+        code: KnownOffice(
+            code, UnitKind(kind), name, closed_at is not None, tuple(former.get(code, ())), bool(merged_into)
+        )
+        for code, kind, name, closed_at, merged_into in units
     }
     positions = select(Position.code).join(Unit, Unit.code == Position.unit).where(near)
     at_offices = select(Holding.person_id).where(Holding.position.in_(positions), ~is_undone_term())

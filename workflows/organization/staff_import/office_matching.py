@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
-from difflib import get_close_matches
 from typing import Final
 
 from workflows.organization.geography import provinces
@@ -18,13 +17,12 @@ from workflows.organization.staff_import.register_snapshot import Register
 from workflows.organization.staff_import.role_matching import is_acting, office_of, role_in, role_of_kind, roles_at
 from workflows.organization.staff_import.term_dates import BETWEEN
 from workflows.organization.structure.office_names import OfficeWords, key_of, read_office, tidy
+from workflows.organization.structure.similar_offices import similar_offices
 
 NEW: Final = "+"
 """Begins the mark of an office that is not there yet."""
 OWN: Final = "own"
 """Marks the provincial office as an office of its own, for those who work there and have no part in planning."""
-_ALIKE: Final = 0.93
-"""From when on the names of two provincial offices may be one with a slip of the hand."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -126,8 +124,8 @@ class _Finder:
         alike: list[str] = []
         if there or (len(named) > 1 and not district):
             usual = ""
-        elif "จังหวัด" in office.name:
-            alike = self._alike(key)
+        else:
+            alike = self._alike(office.name)
             usual = "" if alike else usual
         self._names.setdefault(key, office.name)
         waiting = [number for number in numbers if usual or not self._put_back(number)]
@@ -213,12 +211,14 @@ class _Finder:
             return there[0]
         return f"{NEW}{key}" if f"{NEW}{key}" in self.found.new else None
 
-    def _alike(self, key: str) -> list[str]:
-        """Return names of offices that may be the same with a slip of the hand."""
+    def _alike(self, name: str) -> list[str]:
+        """Return the names of similar offices. A provincial office may also be misspelt within the list itself."""
         offices = self._register.offices
-        there = self._register.by_key.items()
-        names = {known: offices[codes[0]].name for known, codes in there if self._is_open(codes[0])} | self._names
-        return [names[one] for one in get_close_matches(key, [*names], n=3, cutoff=_ALIKE) if one != key]
+        there = self._register.by_key.values()
+        names = [offices[codes[0]].name for codes in there if self._is_open(codes[0])]
+        if "จังหวัด" in name:
+            names += self._names.values()
+        return similar_offices(name, {known: known for known in names}, self._register.province)
 
     def _is_open(self, code: str) -> bool:
         return code in self._register.offices and not self._register.offices[code].is_closed

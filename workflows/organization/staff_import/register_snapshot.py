@@ -27,6 +27,7 @@ class KnownOffice:
     is_closed: bool = False
     former: tuple[str, ...] = ()
     """Names that were corrected: an older list still has them."""
+    is_merged: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -104,6 +105,7 @@ class Register:
 
     def __post_init__(self) -> None:
         inside = [office for office in self.offices.values() if office.code.startswith(f"{self.province}-")]
+        inside = [office for office in inside if not office.is_merged]
         people = self.people.values()
         earlier = {(key_of(name, self.province), office.code) for office in inside for name in office.former}
         present = _grouped((key_of(office.name, self.province), office.code) for office in inside)

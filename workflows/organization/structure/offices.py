@@ -97,11 +97,17 @@ def offices_by_name(session: Session, province: str, *, undone: bool = True) -> 
     """Return the offices of a province, closed ones too, by what all ways to write their names have in common.
 
     Look one up by `office_names.same_name`. Without `undone`, the offices of undone imports are left out.
+    The name of a merged duplicate leads to the office that stayed.
     """
     home = geography.provinces()[province].name_th
     offices = select(Unit).where(Unit.parent == province).order_by(Unit.closed_at.is_(None), Unit.code)
-    found = session.scalars(offices if undone else offices.where(~is_undone_office()))
-    return {same_name(office.name_th, province=home): office for office in found}
+    found = {
+        office.code: office for office in session.scalars(offices if undone else offices.where(~is_undone_office()))
+    }
+    return {
+        same_name(office.name_th, province=home): found.get(office.merged_into or "", office)
+        for office in found.values()
+    }
 
 
 def add_districts(session: Session, province: str) -> list[Unit]:
@@ -183,7 +189,7 @@ def reopen_office(session: Session, code: str, *, reason: str, actor: Actor, now
     office = get_unit(session, code)
     if office.closed_at is None:
         raise OfficeRefused(f"Expected a closed office, but {code} is open.", unit=code)
-    correct(session, office, {"closed_at": None}, reason=reason, actor=actor, now=now)
+    correct(session, office, {"closed_at": None, "merged_into": None}, reason=reason, actor=actor, now=now)
     return office
 
 

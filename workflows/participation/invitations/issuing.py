@@ -23,7 +23,7 @@ from workflows.participation.invitations.rules import (
 )
 from workflows.participation.opinions.rounds import Round
 from workflows.participation.stakeholders.permissions import access_of
-from workflows.participation.stakeholders.queries import stakeholders
+from workflows.participation.stakeholders.queries import invitation_addresses
 from workflows.plans.models import Invitation
 from workflows.plans.states import Presence, Sector
 
@@ -43,9 +43,9 @@ def issue_links(session: Session, round_: Round, now: dt.datetime) -> None:
     day = round_.consultation.meeting_date
     is_ahead = day is not None and day >= day_of(now) and round_.consultation.paper_id is None
     emails: dict[str, str] = {}
-    for one in stakeholders(session, round_.document.unit, now) if is_ahead else ():
-        key = name_key(one.name)
-        emails[key] = "" if key in emails else one.email  # a namesake must not receive the link
+    for name, addresses in invitation_addresses(session, round_.document.unit, now) if is_ahead else ():
+        key = name_key(name)
+        emails[key] = "" if key in emails else addresses  # a namesake must not receive the link
     for invitation, link in zip(new, issued, strict=True):
         session.add(Participation(invitation_id=invitation.id, link_id=link.id))
         if email := ", ".join(find_addresses(emails.get(name_key(invitation.name), "").replace(",", ", "))):

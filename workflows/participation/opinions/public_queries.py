@@ -21,6 +21,7 @@ from workflows.participation.opinions.early_closing import shortenings_of
 from workflows.participation.opinions.forums import notes_of
 from workflows.participation.opinions.public_stages import Stage, Station, stations_of
 from workflows.participation.opinions.rounds import Round, get_round
+from workflows.plans.content.baselines.public import without_unreleased_baselines
 from workflows.plans.content.diff.block_text import block_lines
 from workflows.plans.content.objects.kinds import Body, Section
 from workflows.plans.content.objects.tree import Content
@@ -258,12 +259,23 @@ def early_closings(session: Session, round_: Round) -> list[EarlyClosing]:
 
 def find_draft(session: Session, round_: Round) -> Content | None:
     """Return the content that was put before the public; None where there are only files, or it never was."""
-    return find_sealed(session, round_.document, _shown_edition(round_))
+    return public_content(session, round_.document, _shown_edition(round_))
+
+
+def public_content(session: Session, document: Document, number: int | None) -> Content | None:
+    """Return the content of a sealed edition without the catalogue's unreleased and withdrawn figures."""
+    content = find_sealed(session, document, number)
+    return without_unreleased_baselines(session, content) if content else None
 
 
 def shows_image(session: Session, round_: Round, sha256: str) -> bool:
     """Return whether that content holds an image."""
-    content_hash = sealed_hash(session, round_.document, _shown_edition(round_))
+    return has_image(session, round_.document, _shown_edition(round_), sha256)
+
+
+def has_image(session: Session, document: Document, number: int | None, sha256: str) -> bool:
+    """Return whether a sealed edition holds an image."""
+    content_hash = sealed_hash(session, document, number)
     return content_hash is not None and sha256 in sealed_images(session, content_hash)
 
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
@@ -56,6 +56,21 @@ def add(uow: UnitOfWork, unit: str, values: Mapping[str, str]) -> Stakeholder:
     uow.session.flush()
     announce_offices(uow, province)
     return register.entry(office)
+
+
+def register_offices(uow: UnitOfWork, unit: str, province: str, names: Sequence[str]) -> dict[str, str]:
+    """Add the offices that projects name, and return their codes. A name that fits several offices is left out."""
+    access_of(uow).require_write(unit)
+    register = Register(uow.session, province, lock=True)
+    codes = {}
+    for name in names:
+        validate({"name": name}, province)
+        sector = sector_of(name, province) or "regional"
+        offices = register.matches(name) or [register.add(uow, name, sector, added_for=unit)]
+        if len(offices) == 1:
+            codes[name] = offices[0].code
+    uow.session.flush()
+    return codes
 
 
 def edit(uow: UnitOfWork, unit: str, code: str, values: Mapping[str, str], *, shown: str | None) -> None:

@@ -33,3 +33,9 @@ class InviteesFixed(DomainError):
     """The invitation is already submitted for signature or sent."""
 
     code = "invitees_fixed"
+
+
+class MergeRefused(DomainError):
+    """The two entries are the same, lie in different provinces, or the one that stays cannot take over the work."""
+
+    code = "stakeholder_merge_refused"

@@ -5,14 +5,14 @@ from __future__ import annotations
 import hashlib
 import re
 from collections import Counter, defaultdict
-from collections.abc import Sequence
-from dataclasses import dataclass
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, replace
 from typing import Final
 
 from workflows.imports.readers.findings import Code, Finding, Place
 from workflows.organization.roles import UnitKind
-from workflows.organization.structure.abbreviations import in_full
 from workflows.organization.structure.office_names import key_of, read_office
+from workflows.organization.structure.similar_offices import similar_offices, without_head_title
 from workflows.participation.readers.opinions.vocabulary import SECTORS
 from workflows.participation.readers.stakeholders import StakeholderLine
 from workflows.participation.stakeholders import classification
@@ -22,23 +22,6 @@ from workflows.participation.stakeholders.register import Register, validate
 
 REJECTED: Final = ("invalid", "ambiguous", "closed", "own_office")
 STATUSES: Final = (*REJECTED, "no_sector", "changed", "new", "repeated", "same")
-_HEADS: Final = (
-    ("^(?:นาย)?อำเภอ ?", "ที่ว่าการอำเภอ"),
-    ("^นายกเทศมนตรี ?(?:เทศบาล)?", "เทศบาล"),
-    ("^(?:นายก|ประธาน(?:กรรมการ)?|ผู้อำนวยการ|ผู้จัดการ|อธิการบดี|ผู้บังคับการ|ผู้แทน|หัวหน้า) ?(?=.{6})", ""),
-    ("^พัฒนาการ(?=จังหวัด)", "สำนักงานพัฒนาชุมชน"),
-    ("^ท้องถิ่น(?=จังหวัด)", "สำนักงานส่งเสริมการปกครองท้องถิ่น"),
-    ("^ปลัด(?=จังหวัด)", "ที่ทำการปกครอง"),
-    ("^(?:รอง)?ผู้ว่าราชการ|^นายแพทย์(?=สาธารณสุข)|^เจ้าพนักงาน(?=ที่ดิน)", "สำนักงาน"),
-    (
-        (
-            "^(?=(?:เกษตร(?:และสหกรณ์)?|ประมง|ปศุสัตว์|สหกรณ์|พาณิชย์|อุตสาหกรรม|พลังงาน|แรงงาน|จัดหางาน|คลัง|ขนส่ง|สถิติ|วัฒนธรรม"
-            "|ศึกษาธิการ|สาธารณสุข|ประชาสัมพันธ์|โยธาธิการและผังเมือง|พัฒนาสังคมและความมั่นคงของมนุษย์)จังหวัด)"
-        ),
-        "สำนักงาน",
-    ),
-)
-"""Invitation lists often name the head of an office. These replacements give the office."""
 
 
 @dataclass(slots=True)
@@ -57,6 +40,7 @@ class Review:
 
     def __init__(self, register: Register, lines: Sequence[StakeholderLine]) -> None:
         self._register, self._province = register, register.province
+        self._lines = lines
         self.findings: list[Finding] = []
         self._seen: set[str] = set()
         named = [(line, self._name(line.name), self._values(line)) for line in lines]
@@ -72,14 +56,32 @@ class Review:
         self.counts = Counter(row.status for row in self.rows)
         self.fingerprint = hashlib.sha256(repr(self.rows).encode()).hexdigest()
 
+    def near_matches(self) -> dict[int, dict[str, str]]:
+        """Return, by the index of each new row, the codes and names of the open offices that it may mean."""
+        offices = {code: office.name_th for code, office in self._register.offices.items() if not office.closed_at}
+        return {
+            index: {code: offices[code] for code in codes}
+            for index, row in enumerate(self.rows)
+            if row.entry is None and row.status in {"new", "no_sector"}
+            if (codes := similar_offices(row.name, offices, self._province))
+        }
+
+    def confirmed(self, same_as: Mapping[int, str]) -> Review:
+        """Return the review in which some rows, and their repetitions, mean the near match that a person chose."""
+        names = {
+            key_of(self.rows[index].name, self._province): offices[same_as[index]]
+            for index, offices in self.near_matches().items()
+            if same_as.get(index) in offices
+        }
+        lines = [
+            replace(line, name=names.get(key_of(row.name, self._province), line.name))
+            for line, row in zip(self._lines, self.rows, strict=True)
+        ]
+        return Review(self._register, lines)
+
     def _name(self, typed: str) -> str:
         name = typed[:301]
-        if self._register.matches(name):
-            return name
-        name = in_full(name)
-        for head, office in _HEADS:
-            name = re.sub(head, office, name)
-        return name
+        return name if self._register.matches(name) else without_head_title(name)
 
     def _values(self, line: StakeholderLine) -> dict[str, str]:
         district = classification.district_named(line.district, self._province)

@@ -78,14 +78,21 @@ def locked_register(uow: UnitOfWork, province: str) -> Register:
     return Register(uow.session, province, lock=True)
 
 
-def apply_list(uow: UnitOfWork, stored: StoredImport, *, shown: str, default_sector: str) -> None:
-    """Import a previewed list. `shown` is the fingerprint of the review that the user saw."""
+def apply_list(
+    uow: UnitOfWork, stored: StoredImport, *, shown: str, default_sector: str, same_as: Mapping[int, str] | None = None
+) -> None:
+    """Import a previewed list. `shown` is the fingerprint of the review that the user saw.
+
+    `same_as` holds the office that the user chose for a row with near matches, by the index of the row.
+    """
     register = locked_register(uow, stored.scope)
     require_ready(stored)
     file = file_of(stored)
     review = Review(register, file.lines)
     if review.fingerprint != shown:
         raise PreviewOutdated(target=True)
+    if same_as:
+        review = review.confirmed(same_as)
     if review.counts["no_sector"]:
         validate({"sector": default_sector}, stored.scope)
     written = []

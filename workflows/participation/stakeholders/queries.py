@@ -5,16 +5,20 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Collection
 from dataclasses import dataclass
+from typing import Final
 
 from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
 from workflows.organization.geography import provinces
-from workflows.organization.models import Unit
+from workflows.organization.models import Holding, Person, Position, Unit, covers
+from workflows.organization.permissions import OWNER_ROLES
 from workflows.organization.units import members_at
 from workflows.participation.stakeholders.classification import PUBLIC_SECTORS, district_in, kind_in
 from workflows.participation.stakeholders.models import Profile
 from workflows.plans.states import Sector
+
+_MAX_STAFF_ADDRESSES: Final = 5
 
 
 @dataclass(frozen=True, slots=True)
@@ -48,6 +52,24 @@ def stakeholders(session: Session, unit: str, at: dt.datetime, *, removed: bool 
     found = _read(session, Unit.parent.in_(provinces_of(session, unit, at)) & Unit.closed_at.is_(None) & listed)
     order = {sector.value: number for number, sector in enumerate(Sector)}
     return sorted(found, key=lambda one: order.get(one.sector, len(order)))
+
+
+def invitation_addresses(session: Session, unit: str, at: dt.datetime) -> list[tuple[str, str]]:
+    """Return each entry's name and email addresses: those of its contact, or else of its staff, planners first."""
+    entries = stakeholders(session, unit, at)
+    staff: dict[str, dict[str, None]] = {entry.code: {} for entry in entries if not entry.email}
+    holders = (
+        select(Position.unit, Person.email)
+        .select_from(Holding)
+        .join(Position)
+        .join(Person)
+        .where(Position.unit.in_(staff), covers(Holding, at), Person.left_at.is_(None) | (Person.left_at > at))
+        .order_by(Position.role.not_in(list(OWNER_ROLES.values())), Holding.id)
+    )
+    for office, email in session.execute(holders):
+        if email and len(staff[office]) < _MAX_STAFF_ADDRESSES:
+            staff[office][email] = None
+    return [(entry.name, entry.email or ", ".join(staff[entry.code])) for entry in entries]
 
 
 def by_code(session: Session, codes: Collection[str]) -> dict[str, Stakeholder]:

@@ -64,8 +64,11 @@ class Register:
             self.offices[office.code], self._profiles[office.code] = office, profile
             if is_undone:
                 self._undone[office.name_th] = office
-            else:
+            elif not office.merged_into:
                 self._by_key[key_of(office.name_th, province)].append(office)
+        for office in self.offices.values():
+            if office.merged_into:
+                self._by_key.setdefault(key_of(office.name_th, province), [self.offices[office.merged_into]])
 
     def entry(self, office: Unit) -> Stakeholder:
         """Return an office with its details."""

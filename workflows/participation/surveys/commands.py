@@ -8,6 +8,7 @@ from dataclasses import replace
 from typing import Final
 
 from sqlalchemy import delete, select, update
+from sqlalchemy.orm import Session
 
 from engine import UnitOfWork
 from workflows.core.calendar import day_of, end_of
@@ -139,9 +140,14 @@ def open_until(uow: UnitOfWork, survey_id: int, last_day: dt.date | None) -> Non
     if last_day is not None and last_day < day_of(uow.now):
         raise LastDayPassed(field="last_day")
     if last_day or survey.is_open(uow.now):
-        survey.closes_at = end_of(last_day) if last_day else uow.now
-        links = PersonalLink.id.in_(select(Invitee.link_id).filter_by(survey_id=survey.id))
-        uow.session.execute(update(PersonalLink).where(links).values(expires_at=survey.closes_at))
+        set_closing_time(uow.session, survey, end_of(last_day) if last_day else uow.now)
+
+
+def set_closing_time(session: Session, survey: Survey, closes_at: dt.datetime) -> None:
+    """Set when a locked survey closes and its personal links expire."""
+    survey.closes_at = closes_at
+    links = PersonalLink.id.in_(select(Invitee.link_id).filter_by(survey_id=survey.id))
+    session.execute(update(PersonalLink).where(links).values(expires_at=closes_at))
 
 
 def has_replies(uow: UnitOfWork, survey: Survey) -> bool:

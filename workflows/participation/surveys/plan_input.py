@@ -10,12 +10,13 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import UnitOfWork
+from workflows.core.personal_data.masking import PUBLIC
 from workflows.core.thai import shortened, tidy
 from workflows.participation.surveys.commands import lock_survey
 from workflows.participation.surveys.errors import NoDraftPlan, SurveyNotFound
 from workflows.participation.surveys.models import Survey
-from workflows.participation.surveys.queries import districts_of, get_question
-from workflows.participation.surveys.questions import OTHER
+from workflows.participation.surveys.queries import districts_of, get_question, written_answers
+from workflows.participation.surveys.questions import OTHER, digest
 from workflows.participation.surveys.results import Results, Tally
 from workflows.plans.content.objects.kinds import Need
 from workflows.plans.content.objects.tree import Item
@@ -66,6 +67,29 @@ def add_need(
         if copy.find(uid) is None:
             copy.add(Item(uid=uid, body=need))
     return plan.plan_key, uid
+
+
+def written_need_uid(survey: Survey, text: str) -> str:
+    """Return the id that a written answer has once it is a need of the plan."""
+    return uid_of("survey answer", survey.id, digest(text))
+
+
+def adopt_written_answer(uow: UnitOfWork, survey_id: int, key: int, uid: str, *, invited: bool) -> None:
+    """Add a visible written answer as a need, once. It gets no district, which could identify its writer."""
+    survey = lock_survey(uow, survey_id)
+    question = get_question(survey, key)
+    answers = uow.session.execute(written_answers(survey, key, invited=invited)).all()
+    answer = next((row for row in answers if written_need_uid(survey, row[0]) == uid), None)
+    if answer is None or Results(uow.session, survey, invited=invited).total(question) is None:
+        raise SurveyNotFound
+    if (plan := plan_for_needs(uow.session, survey.unit)) is None:
+        raise NoDraftPlan
+    text, count = answer
+    source = f"{survey.title} ข้อ “{shortened(question.text, 120)}” {_AUDIENCES[invited]} {count:,} คน"
+    need = Need(name=f"{tidy(PUBLIC.mask(text))} (ที่มา: {source})", source=NeedSource.SURVEY)
+    with writing(uow, plan.plan_key) as copy:
+        if copy.find(uid) is None:
+            copy.add(Item(uid=uid, body=need))
 
 
 def answered_results(session: Session, surveys: Sequence[Survey]) -> list[tuple[str, Results]]:

@@ -105,6 +105,18 @@ class BookPrinting(Job):
         return {"pdf": self.pdf_sha256, "docx": self.docx_sha256} if self.state == PrintState.READY else {}
 
 
+class PublicBook(LeasedRow):
+    """The job that prints an approved plan's book for the public, with its result."""
+
+    __tablename__ = "paper_public_book"
+
+    document_id: Mapped[Ref] = mapped_column(ForeignKey("plan_document.id"), primary_key=True, autoincrement=False)
+    stamp: Mapped[Txt]  # the decision, withheld files and data releases for which it was ordered
+    source_sha256: Mapped[Txt] = mapped_column(default="")  # of the masked content, its imprint and its annex
+    size: Mapped[int] = mapped_column(default=0)  # 0 if the plan has no generated book
+    pdf: Mapped[bytes] = mapped_column(LargeBinary, deferred=True, default=b"")
+
+
 class Paper(Base):
     """A paper beside a sealed edition; append-only by trigger."""
 

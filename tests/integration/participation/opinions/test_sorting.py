@@ -80,4 +80,8 @@ def test_only_close_topics_are_proposed(hearing):
 
     rows = AtDesk(hearing).open("/sort").xpath("//*[@data-opinion]")
 
-    assert [row.xpath(".//label[not(@hidden)]/input/@value") for row in rows] == [[str(water), ""], [], []]
+    assert [row.xpath(".//label[not(@hidden)]/input/@value") for row in rows] == [
+        [str(water), "new:น้ำเพื่อการเกษตร", ""],
+        [],
+        [],
+    ]

@@ -76,7 +76,7 @@ TABLES: Final = (
         "plain:unit,what person:person_id,recorded_by name:before,after text:reason",
         ("what was corrected of persons and offices", DUTY, ADMINISTRATORS, "for good, as proof"),
     ),
-    table("org_unit", Way.NONE, "plain:code,kind,name_th,name_order,name_en,parent,sector", NOTHING),
+    table("org_unit", Way.NONE, "plain:code,kind,name_th,name_order,name_en,parent,sector,merged_into", NOTHING),
     table(
         "org_words",
         Way.DELETED,

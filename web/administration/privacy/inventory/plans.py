@@ -73,6 +73,12 @@ TABLES: Final = (
         ("the plan as a book", OFFICE, "who reads the edition", f"{ARCHIVED}; of a working copy a day"),
     ),
     table(
+        "paper_public_book",
+        Way.BY_LAW,
+        "plain:stamp,source_sha256 data:pdf",
+        ("the approved plan as a book, with personal data masked", OFFICE, "everybody", ARCHIVED),
+    ),
+    table(
         "paper_letter",
         Way.BY_LAW,
         "plain:task_id,kind,mark,version,pdf_sha256,docx_sha256,capacity data:pdf,docx person:actor",

@@ -31,9 +31,11 @@ from workflows.participation.opinions.classification.topic_assignment import UNS
 from workflows.participation.opinions.classification.topic_suggestions import means_of
 from workflows.participation.opinions.errors import GroupChanged, GroupRefused, NothingChosen
 from workflows.participation.opinions.rounds import Round, begin_work
+from workflows.participation.surveys.starting_topics import StartingTopics
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import IS_IN, Opinion, OpinionGroup
 
+_NEW: Final = "new:"  # begins the choice of a topic that does not exist yet
 _LINES: Final = 20
 _SETS: Final = 5
 _OF_A_SET: Final = 10
@@ -137,8 +139,14 @@ def _proposals(read: Reading, opened: Opened, texts: Sequence[tuple[str, int | N
     ranked = [list(dict.fromkeys([known, *means.likeliest(text)])) for text, known in texts]
     wanted = select(OpinionGroup).where(OpinionGroup.id.in_({one for its in ranked for one in its if one}))
     groups = {one.id: one for one in read.session.scalars(wanted)}
-    proposals = [[groups[one] for one in its if one and one in groups][:3] for its in ranked]
-    return {"proposals": proposals, "choices": topic_choices(read, opened), "typed": sent_text}
+    starting = StartingTopics(read.session, opened.round, read.now)
+    proposals = []
+    for (text, _known), group_ids in zip(texts, ranked, strict=True):
+        existing = [groups[group_id] for group_id in group_ids if group_id and group_id in groups]
+        new = [{"id": _NEW + name, "topic": name, "disposition": None} for name in starting.likeliest(text)]
+        proposals.append([*existing, *new][:3])
+    choices = topic_choices(read, opened)
+    return {"proposals": proposals, "choices": choices, "starting_topics": starting.names, "typed": sent_text}
 
 
 def _sort_page(read: Reading, opened: Opened, wrong: str = "") -> str:
@@ -192,14 +200,19 @@ def _digests(most: int) -> list[str]:
     return [one.replace("\0", "") for one in request.form.getlist("wording")[:most]]
 
 
+def _topic_name(line: str) -> str:
+    chosen = sent_text(f"into-{line}")
+    return sent_text(f"topic-{line}") or (chosen.removeprefix(_NEW) if chosen.startswith(_NEW) else "")
+
+
 def _topic_for(uow: UnitOfWork, round_: Round, line: str) -> int:
-    named = sent_text(f"topic-{line}")
+    named = _topic_name(line)
     return group_named(uow, round_, named).id if named else sent_number(f"into-{line}")
 
 
 def _sort(uow: UnitOfWork, round_: Round) -> tuple[str, list[int]]:
     begin_work(uow, round_)
-    meant = [one for one in _digests(_LINES) if sent_text(f"topic-{one}") or sent_number(f"into-{one}")]
+    meant = [one for one in _digests(_LINES) if _topic_name(one) or sent_number(f"into-{one}")]
     if not meant:
         raise NothingChosen
     shown, chosen = Opinion.id <= sent_number("newest"), defaultdict(list)

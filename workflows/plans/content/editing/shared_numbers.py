@@ -8,6 +8,7 @@ from dataclasses import dataclass
 
 from engine import UnitOfWork
 from workflows.plans.content.editing.name_resolution import NEW, match
+from workflows.plans.content.editing.office_registration import register_and_match
 from workflows.plans.content.objects.issue_numbers import at_position, numbered_issues, stored_name, typed_number
 from workflows.plans.content.objects.kinds import Issue
 from workflows.plans.content.objects.tree import Content
@@ -51,9 +52,9 @@ def match_with_answers(
     """Match names as `match` does. `answers` holds `NEW` or one of the `others` for the name of each question."""
     merged = {key: answer for key, answer in answers.items() if answer != NEW}
     if not merged:
-        return match(uow, plan_key, chosen)
+        return register_and_match(uow, plan_key, chosen)
     additions = _additions(working_copy(uow, plan_key), chosen)
-    done, gone = match(uow, plan_key, {key: choice for key, choice in chosen.items() if key not in merged})
+    done, gone = register_and_match(uow, plan_key, {key: choice for key, choice in chosen.items() if key not in merged})
     by_name = {issue.body.name: issue.uid for issue in working_copy(uow, plan_key).every(Issue)}
     uids: dict[str, str] = {}
     for name in additions:

@@ -20,12 +20,12 @@ def changed_codes(session: Session, unit: str, links: Collection[tuple[str, str]
 
     A renamed office keeps its links, unless the rename was taken back or another office has the former name now.
     """
-    undone, histories = _corrections(session, {code for _name, code in links if code})
+    undone, histories, merged = _corrections(session, {code for _name, code in links if code})
+    changed = {(name, code): merged[code] for name, code in links if code in merged}
     doubtful = [(name, code) for name, code in links if name and (not code or code in undone or code in histories)]
     if not doubtful:
-        return {}
+        return changed
     register = Surroundings.of(session, unit)
-    changed = {}
     for name, code in doubtful:
         current = register.office(name) or ""
         if current == code:
@@ -35,25 +35,28 @@ def changed_codes(session: Session, unit: str, links: Collection[tuple[str, str]
     return changed
 
 
-def _corrections(session: Session, codes: Collection[str]) -> tuple[set[str], dict[str, list[str]]]:
-    """Return the offices of undone imports, and all names of each renamed office with the present one last."""
+def _corrections(session: Session, codes: Collection[str]) -> tuple[set[str], dict[str, list[str]], dict[str, str]]:
+    """Return the offices of undone imports, each renamed office's names in order, and where duplicates were merged."""
     if not codes:
-        return set(), {}
+        return set(), {}, {}
     rename = aliased(Correction)
     rows = session.execute(
-        select(Unit.code, Unit.name_th, rename.before, is_undone_office())
+        select(Unit.code, Unit.name_th, rename.before, is_undone_office(), Unit.merged_into)
         .outerjoin(rename, (rename.unit == Unit.code) & (rename.what == "name_th"))
         .where(Unit.code.in_(codes))
         .order_by(rename.id)
     )
     undone = set()
+    merged = {}
     histories: defaultdict[str, list[str]] = defaultdict(list)
-    for code, name, former_name, is_undone in rows:
-        if is_undone:
+    for code, name, former_name, is_undone, merged_into in rows:
+        if merged_into:
+            merged[code] = merged_into
+        elif is_undone:
             undone.add(code)
         elif former_name:
             histories[code] = [*histories[code][:-1], former_name, name]
-    return undone, histories
+    return undone, histories, merged
 
 
 def _has_lost_name(code: str, history: Sequence[str], name: str, *, is_taken: bool) -> bool:

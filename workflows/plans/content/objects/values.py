@@ -59,6 +59,7 @@ class NeedSource(StrEnum):
     VILLAGE = "village"
     SURVEY = "survey"
     OPINION = "opinion"
+    AGENCY = "agency"
 
 
 class Stage(StrEnum):

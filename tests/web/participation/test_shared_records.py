@@ -1,0 +1,175 @@
+"""Offices, needs and topics are taken from existing records, and nobody types them again."""
+
+from contextlib import closing
+from io import BytesIO
+
+import pytest
+from lxml import html
+
+from tests.support.budget.progress import ReportOffice
+from tests.support.imports.list_files import workbook
+from tests.support.participation.opinions import ISSUE, open_hearing, said
+from tests.support.participation.surveys import submit
+from tests.support.plans.drafting import LAMPANG
+from tests.support.plans.live_blocks import recorded
+from tests.support.plans.paper_records import AGENCY, LoneOffice
+from tests.support.plans.writing import WRITERS
+from workflows.budget.ledger.models import YearProject
+from workflows.budget.ledger.years import ActivityRow, ProjectRow
+from workflows.data.models import Measure
+from workflows.organization.models import Person
+from workflows.organization.staff_import.applying import look_up
+from workflows.organization.structure.office_names import key_of
+from workflows.participation.office_merging import merge_offices
+from workflows.participation.stakeholders.commands import find_or_add
+from workflows.participation.stakeholders.queries import invitation_addresses, stakeholders
+from workflows.plans.content.objects.kinds import Need, Project
+from workflows.plans.content.objects.tree import Item
+from workflows.plans.content.objects.values import Party
+from workflows.plans.content.queries import working_copy
+from workflows.plans.content.storage.working_copy import new_uid, writing
+from workflows.plans.models import DataReturn, Opinion, OpinionGroup
+from workflows.simulation.replay.participation.surveys import add_survey
+
+REGISTER = "/participation/TH-55/stakeholders"
+AGRICULTURE = "สำนักงานเกษตรจังหวัดน่าน"
+TOURISM = "สำนักงานการท่องเที่ยวและกีฬาจังหวัดน่าน"
+HEAD = "ท่องเที่ยวและกีฬาจังหวัดน่าน"
+
+
+@pytest.fixture
+def office(database_url, tmp_path):
+    with closing(LoneOffice(database_url, tmp_path)) as office:
+        yield office
+
+
+@pytest.fixture
+def planner(office):
+    return office.browser("planner")
+
+
+def register(office, name, **details):
+    with office.engine.unit_of_work() as uow:
+        return find_or_add(uow, "TH-55", name, sector="regional", **details).code
+
+
+def entries(office):
+    with office.engine.reading() as read:
+        return {entry.name: entry for entry in stakeholders(read.session, office.unit, read.now)}
+
+
+def bodies(office, kind):
+    with office.engine.unit_of_work(office.actor("planner")) as uow:
+        return [item.body for item in working_copy(uow, office.key).every(kind)]
+
+
+def add_projects(office, *offices):
+    with office.engine.unit_of_work(office.actor("planner")) as uow, writing(uow, office.key) as copy:
+        for name in offices:
+            copy.add(Item(uid=new_uid(), body=Project(name="ฝาย", parties=(Party(name=name),))))
+
+
+def found(client, url, path):
+    return html.fromstring(client.get(url).text).xpath(path)
+
+
+@pytest.mark.parametrize("is_same", [True, False])
+def test_the_stakeholder_import_asks_about_a_heads_title(office, planner, is_same):
+    code = register(office, TOURISM)
+    file = workbook(["หน่วยงาน", "อีเมล"], [HEAD, "tour@example.org"])
+    url = planner.post(f"{REGISTER}/import", {"file": (BytesIO(file), "list.xlsx")}).location
+    assert found(planner, url, "//*[@data-near-match]//input[@required][not(@checked)]/@value") == [code, "new"]
+    submit(planner, url, "//form[.//*[@data-near-match]]", sector="regional", **{"same-0": code if is_same else "new"})
+    assert [name for name, entry in entries(office).items() if entry.email] == [TOURISM if is_same else HEAD]
+
+
+def test_one_tick_registers_only_the_clear_offices(office, planner):
+    local = "องค์การบริหารส่วนตำบลดงพญา"
+    add_projects(office, local, "อบต.ดงพญา", "เกษตรจังหวัดน่าน", f"{TOURISM} / {AGRICULTURE}", "สำนักงานจังหวัดน่าน")
+    url = f"/plans/{office.key}/names"
+    tick = {"add_rest": found(planner, url, "//*[@data-register]/@value")[0]}
+    assert office.browser("secretary").post(url, dict(tick)).status_code == 403
+    assert planner.post(url, tick).status_code == 303
+    assert set(entries(office)) == {AGRICULTURE, local}
+    code = entries(office)[local].code
+    assert [project.parties[0].unit for project in bodies(office, Project)] == [code, code, None, None, None]
+
+
+def test_references_follow_a_merge(office, planner):
+    add_projects(office, HEAD)
+    kept = register(office, TOURISM, phone="054710000")
+    duplicate = register(office, HEAD, phone="054719999", email="tour@example.org")
+    measure = recorded(office.engine, {"2025": 1}, released=False, catalogue=office.unit)
+    with office.engine.unit_of_work() as uow:
+        uow.session.get(Measure, measure).owner = duplicate
+    url = f"{REGISTER}/merge?office={duplicate}"
+    form = "//form[.//*[@name='kept']]"
+    assert submit(planner, url, form, kept=duplicate).status_code == 422
+    assert submit(planner, url, form, duplicate=entries(office)[AGRICULTURE].code).status_code == 422
+
+    assert submit(planner, url, form).status_code == 303
+
+    assert set(entries(office)) == {AGRICULTURE, TOURISM}
+    assert (entries(office)[TOURISM].phone, entries(office)[TOURISM].email) == ("054710000", "tour@example.org")
+    assert bodies(office, Project)[0].parties[0].unit == office.rows(Measure)[0].owner == register(office, HEAD) == kept
+    with office.engine.reading() as read:
+        assert look_up(read.session, office.unit, [], read.now).by_key[key_of(HEAD, office.unit)] == [kept]
+
+
+def test_a_budget_project_follows_a_merge(database_url, tmp_path):
+    rows = [ProjectRow("p", "ฝาย", [ActivityRow("a", "ก่อสร้าง", 100)], owner_name=HEAD)]
+    with closing(ReportOffice(database_url, tmp_path, rows)) as office:
+        duplicate = register(office, HEAD)
+        kept = register(office, TOURISM)
+        with office.engine.unit_of_work() as uow:
+            merge_offices(uow, "TH-55", duplicate, kept)
+        assert [(project.owner, project.owner_name) for project in office.rows(YearProject)] == [(kept, TOURISM)]
+
+
+def test_an_office_without_a_contact_is_reached_through_its_current_staff(office):
+    for person in ("present", "gone"):
+        office.employ(person, AGENCY)
+    with office.engine.unit_of_work() as uow:
+        for person in ("present", "gone"):
+            uow.session.get(Person, person).email = f"{person}@example.org"
+        uow.session.get(Person, "gone").left_at = uow.now
+    with office.engine.reading() as read:
+        assert invitation_addresses(read.session, office.unit, read.now) == [(AGRICULTURE, "present@example.org")]
+
+
+def test_an_agencys_need_is_adopted_once_with_its_source(office, planner):
+    office.do("planner", "work_plan", note="แผนงาน", questions="ข้อมูล")
+    (reply,) = office.rows(DataReturn)
+    with office.engine.unit_of_work() as uow:
+        uow.session.get(DataReturn, reply.id).needs = "1. ขาดน้ำ โทร 0812345678\n\n- ถนนชำรุด"
+    url = f"/plans/{office.key}/needs"
+    assert url in planner.get(found(planner, url, "//main//header//a/@href")[0]).text
+    first, second = found(planner, url, "//button[@name='need']/@value")
+    for uid in (first, first, "unknown"):
+        assert planner.post(url, {"need": uid}).status_code == 303
+    assert bodies(office, Need) == [Need(name=f"ขาดน้ำ โทร [ไม่แสดงหมายเลข] (ที่มา: {AGRICULTURE})", source="agency")]
+    assert found(planner, url, "//button[@name='need']/@value") == [second]
+
+
+def test_a_written_answer_is_adopted_once_with_its_source(office, planner):
+    url = f"/surveys/{add_survey(office.engine, office.unit, 80)}/results/6"
+    uid = found(planner, url, "//button[@name='answer']/@value")[0]
+    assert [planner.post(url, {"answer": answer}).status_code for answer in (uid, uid, "unknown")] == [303, 303, 404]
+    (need,) = bodies(office, Need)
+    text = found(planner, url, "//li[*[@data-adopted]]/p/text()")[0].strip()
+    assert need.name.startswith(f"{text} (ที่มา: ")
+    assert (need.source, need.place) == ("survey", None)
+
+
+def test_survey_options_and_issues_are_the_first_topics(sqlite_url, tmp_path):
+    with closing(open_hearing(sqlite_url, tmp_path)) as product:
+        add_survey(product.engine, "TH-52", 8)
+        (opinion,) = said(product, "น้ำท่วมหมู่บ้านทุกปี")
+        planner = product.browser(product.holder(WRITERS).actor.id)
+        url = f"/plans/{LAMPANG}/opinions/1/sort"
+        assert ISSUE in found(planner, url, "//datalist/option/@value")
+        first = found(planner, url, "//main//input[@type='radio']")[0]
+        submit(planner, url, "//form[.//*[@name='newest']]", **{first.name: first.get("value")})
+        with product.engine.reading() as read:
+            topic = read.session.get(OpinionGroup, read.session.get(Opinion, opinion).group_id).topic
+        assert topic == "น้ำท่วม ภัยแล้ง และภัยพิบัติ"

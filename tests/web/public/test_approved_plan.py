@@ -1,0 +1,113 @@
+"""Citizens read the approved edition and its generated book, without personal data or unreleased figures."""
+
+from contextlib import closing
+from decimal import Decimal
+
+import pytest
+from lxml import html
+from sqlalchemy import select
+
+from tests.support.files.pdf_text import bare, bare_text_of
+from tests.support.plans.live_blocks import live, recorded
+from tests.support.plans.paper_records import LoneOffice, ago, decided
+from workflows.core.richtext.blocks import Block, Run
+from workflows.data.models import Series
+from workflows.data.releases.commands import withdraw
+from workflows.participation.documents.public_books import PublicBookPrinter
+from workflows.plans.content.objects.citations import baseline_from
+from workflows.plans.content.objects.kinds import Indicator, Issue, Section, Target
+from workflows.plans.content.objects.tree import Item
+from workflows.plans.content.objects.values import Citation, MeasureLink
+from workflows.plans.content.storage.working_copy import new_uid, writing
+from workflows.plans.documents.models import BookPrinting
+from workflows.plans.documents.render_job import Press
+from workflows.simulation.replay.participation.surveys import add_survey
+
+HOME = "/p/TH-55"
+PLAN = f"{HOME}/FY2571-NEW"
+VISION = "เมืองแห่งความสุข"
+
+
+@pytest.fixture
+def office(database_url, tmp_path):
+    with closing(LoneOffice(database_url, tmp_path)) as office:
+        yield office
+
+
+def indicator(office, name, number, *, released):
+    measure = recorded(office.engine, {"2025": number}, released=released, name=name, catalogue=office.unit)
+    (series,) = office.rows(Series, Series.measure_id == measure)
+    citation = Citation(
+        series=series.id, period="2025", period_kind=series.period_kind, version=1, value=Decimal(number)
+    )
+    link = MeasureLink(catalogue=office.unit, id=measure, series=series.id, name=name)
+    return Indicator(name=name, baseline=baseline_from(citation), measure=link)
+
+
+def submit(office, *bodies):
+    with office.engine.unit_of_work(office.actor("planner")) as uow, writing(uow, office.key) as copy:
+        for body in bodies:
+            copy.add(Item(uid=new_uid(), body=body))
+    office.start_after("committee")
+    Press(office.engine, site="").print_due()
+    office.sign_on_paper(dated=ago(10))
+
+
+def approve(office):
+    office.receive(decided("policy_committee", "agree", ago(5)), decided("cabinet", "approve", ago(2)))
+
+
+def book_text(citizen):
+    return bare_text_of(citizen.get(f"{PLAN}/book.pdf").data).translate(str.maketrans("๐๑๒๓๔๕๖๗๘๙", "0123456789"))
+
+
+def test_the_plan_and_its_book_show_only_what_is_public(office):
+    citizen = office.app.test_client()
+    printer = PublicBookPrinter(office.engine, site="")
+    visitors = indicator(office, "นักท่องเที่ยว", 73_519, released=True)
+    patients = indicator(office, "ผู้ป่วย", 86_247, released=False)
+    runs = (Run(text="ฝายบ้านดอน โทร 080-"), Run(text="000-0123", bold=True))
+    blocks = (Block(id="a", runs=runs), live(view="line", measure=visitors.measure.id))
+    chapter = Section(name="สภาพทั่วไป", blocks=blocks)
+    submit(office, chapter, Target(name=VISION), Issue(name="ประเด็นที่ 3 ป่าต้นน้ำ"), visitors, patients)
+    assert printer.print_due() == 0
+    assert {citizen.get(f"{PLAN}/{page}").status_code for page in ("read", "book.pdf")} == {404}
+    assert VISION not in citizen.get(HOME).text
+
+    approve(office)
+    assert [printer.print_due(), printer.print_due()] == [1, 0]
+
+    home = citizen.get(HOME).text
+    assert all(text in home for text in (VISION, "1. ป่าต้นน้ำ", f"{PLAN}/book.pdf"))
+    assert "สภาพทั่วไป" in citizen.get(f"{PLAN}/read").text
+    pages = "".join(citizen.get(f"{PLAN}/read?{query}").text for query in ("q=บ้านดอน", "topic=indicators"))
+    assert "73,519 (" in pages
+    for output in (bare(pages), book_text(citizen)):
+        shown = [text for text in ("ฝายบ้านดอน", "73,519", "86,247", "000-0123") if bare(text) in output]
+        assert shown == ["ฝายบ้านดอน", "73,519"]
+    with office.engine.reading() as read:
+        assert read.session.scalars(select(BookPrinting)).one().is_coming
+
+    with office.engine.unit_of_work() as uow:
+        withdraw(uow, visitors.measure.id, "ตัวเลขผิด")
+    assert citizen.get(f"{PLAN}/book.pdf").status_code == 404
+    assert printer.print_due() == 1
+    assert bare("73,519") not in book_text(citizen)
+    assert "73,519" not in citizen.get(f"{PLAN}/read?topic=indicators").text
+
+
+def test_the_announcement_offers_the_address_and_closes_the_survey(office):
+    citizen = office.app.test_client()
+    survey = f"/p/survey/{add_survey(office.engine, office.unit, 8)}"
+    office.upload("plan.pdf")
+    submit(office)
+    approve(office)
+    task = html.fromstring(office.browser("planner").get(f"/tasks/{office.task('announce').id}").text)
+    assert task.xpath("//*[@name='v:url']/@value") == [f"http://localhost{PLAN}"]
+    assert survey in citizen.get(HOME).text
+
+    office.announce()
+
+    assert survey not in citizen.get(HOME).text
+    assert "<form" not in citizen.get(survey).text
+    assert "https://www.nan.go.th/plan" in citizen.get(HOME).text

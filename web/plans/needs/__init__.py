@@ -1,0 +1,1 @@
+"""The needs that agencies have stated for a plan."""

@@ -1,0 +1,16 @@
+"""Readers of the working copy see the agencies' needs, and its writers add them to the plan."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+
+from web.core.permissions.access_terms import Route, under
+from web.plans.checks.access import WORKING_COPY_LINES, WRITE_LINES
+
+ROUTES: Final = under(
+    "plans",
+    Route("GET", "needs.index", _l("Needs that agencies stated"), WORKING_COPY_LINES),
+    Route("POST", "needs.adopt", _l("Add to the plan as a need"), WRITE_LINES),
+)

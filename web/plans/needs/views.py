@@ -1,0 +1,40 @@
+"""Lists the needs in agencies' replies, so that a planner can add them to the plan."""
+
+from __future__ import annotations
+
+from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask_babel import gettext as _
+from werkzeug.wrappers import Response
+
+from web.core.composition import reading, transact
+from web.core.pagination import int_cursor, offset_page
+from web.core.permissions.route_guards import signed_in
+from web.plans.working_copy import plan_to_write, workspace
+from workflows.plans.content.editing.agency_needs import adopt_agency_need, agency_needs
+
+blueprint = Blueprint("needs", __name__)
+
+
+@blueprint.get("/plans/<cycle>/<unit>/needs")
+@signed_in
+def index(cycle: str, unit: str) -> str:
+    """Show each need, and whether the plan has it."""
+    with reading() as read:
+        space = workspace(read, cycle, unit)
+        needs = agency_needs(read.session, space.document)
+        page = offset_page("page", len(needs))
+        return render_template("plans/agency_needs.html", space=space, needs=page.slice(needs), page=page)
+
+
+@blueprint.post("/plans/<cycle>/<unit>/needs")
+@signed_in
+def adopt(cycle: str, unit: str) -> Response:
+    """Add a need to the plan, and return to its place in the list."""
+    with reading() as read:
+        plan_key = plan_to_write(read, cycle, unit).plan_key
+    uid = request.form.get("need", "")
+    is_adopted = transact(lambda uow: adopt_agency_need(uow, plan_key, uid))
+    if not is_adopted:
+        flash(_("Nothing has been changed."), "due")
+    anchor = uid if is_adopted else None
+    return redirect(url_for(".index", cycle=cycle, unit=unit, page=int_cursor("page"), _anchor=anchor), code=303)

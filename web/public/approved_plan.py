@@ -1,0 +1,88 @@
+"""The approved edition of a plan: its topics and chapters, its images and its generated book."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+
+from flask import Response, abort, render_template
+from sqlalchemy.orm import Session
+from werkzeug.wrappers import Response as AnyResponse
+
+from web.core.composition import Reading, reading
+from web.core.http.downloads import download
+from web.core.permissions.route_guards import public
+from web.core.text.plan_content import KINDS
+from web.plans.attachments.images import send_image
+from web.public.blueprint import KEPT_SECONDS, PLAN, blueprint, shared
+from web.public.gate import masked
+from web.public.outline import Outline, outline_of
+from web.public.paging import paged
+from web.public.topics import chosen_topic
+from workflows.participation.documents.public_books import public_book
+from workflows.participation.opinions import public_queries
+from workflows.participation.opinions.public_queries import PublicPlan
+from workflows.plans.documents.models import PublicBook
+from workflows.plans.models import PlanFile
+
+
+@dataclass(frozen=True, slots=True)
+class ApprovedPlan:
+    """What the public can read of an approved plan."""
+
+    plan: PublicPlan
+    outline: Outline | None
+    generated_book: PublicBook | None
+    uploaded_books: Sequence[PlanFile]
+
+
+def approved_plan(session: Session, plan: PublicPlan | None) -> ApprovedPlan | None:
+    """Return the approved edition of a plan, or None before its approval."""
+    if plan is None or not plan.approved:
+        return None
+    content = public_queries.public_content(session, plan.document, plan.approved)
+    outline = outline_of(content) if content else None
+    return ApprovedPlan(
+        plan, outline, public_book(session, plan.document), public_queries.approved_books(session, plan)
+    )
+
+
+@blueprint.get(f"{PLAN}/read")
+@public
+def read_plan(unit: str, cycle: str) -> Response:
+    """Show the table of contents, a topic, one item or the results of a search."""
+    with reading() as read:
+        plan = _plan(read, unit, cycle)
+        content = public_queries.public_content(read.session, plan.document, plan.approved) or abort(404)
+        frame = {"unit": public_queries.public_unit(read.session, unit), "document": plan.document, "plan": plan}
+        topic = chosen_topic(content, is_draft=False)
+        if topic is None:
+            return shared(render_template("public/contents.html", approved=approved_plan(read.session, plan), **frame))
+        page = paged(topic.entries, lambda entry: len(entry.said))
+        return shared(render_template("public/topic.html", heard=None, topic=topic, page=page, kinds=KINDS, **frame))
+
+
+@blueprint.get(f"{PLAN}/images/<sha256>")
+@public
+def plan_image(unit: str, cycle: str, sha256: str) -> AnyResponse:
+    """Serve an image of the approved edition."""
+    with reading() as read:
+        plan = _plan(read, unit, cycle)
+        if not public_queries.has_image(read.session, plan.document, plan.approved, sha256):
+            abort(404)
+    return send_image(sha256, f"public, max-age={KEPT_SECONDS}")
+
+
+@blueprint.get(f"{PLAN}/book.pdf")
+@public
+def generated_book(unit: str, cycle: str) -> Response:
+    """Serve the book that the worker printed from masked content."""
+    with reading() as read:
+        document = _plan(read, unit, cycle).document
+        book = public_book(read.session, document) or abort(404)
+        return shared(download(book.pdf, f"{masked(document.title)}.pdf", "application/pdf", ascii_name="plan.pdf"))
+
+
+def _plan(read: Reading, unit: str, cycle: str) -> PublicPlan:
+    owner = public_queries.public_unit(read.session, unit)
+    return public_queries.find_plan(read.session, owner, cycle, now=read.now) or abort(404)

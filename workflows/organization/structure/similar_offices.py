@@ -1,0 +1,86 @@
+"""Finds the offices that a name may mean. The result is only ever a suggestion for a person to confirm."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from difflib import SequenceMatcher
+from functools import lru_cache
+from typing import Final
+
+from workflows.imports.readers.values.areas import Areas
+from workflows.organization.structure.abbreviations import in_full
+from workflows.organization.structure.office_names import key_of, tidy
+
+_HEADS: Final = (
+    ("^(?:นาย)?อำเภอ ?", "ที่ว่าการอำเภอ"),
+    ("^นายกเทศมนตรี ?(?:เทศบาล)?", "เทศบาล"),
+    ("^(?:นายก|ประธาน(?:กรรมการ)?|ผู้อำนวยการ|ผู้จัดการ|อธิการบดี|ผู้บังคับการ|ผู้แทน|หัวหน้า) ?(?=.{6})", ""),
+    ("^พัฒนาการ(?=จังหวัด)", "สำนักงานพัฒนาชุมชน"),
+    ("^ท้องถิ่น(?=จังหวัด)", "สำนักงานส่งเสริมการปกครองท้องถิ่น"),
+    ("^ปลัด(?=จังหวัด)", "ที่ทำการปกครอง"),
+    ("^(?:รอง)?ผู้ว่าราชการ|^นายแพทย์(?=สาธารณสุข)|^เจ้าพนักงาน(?=ที่ดิน)", "สำนักงาน"),
+    (
+        (
+            "^(?=(?:เกษตร(?:และสหกรณ์)?|ประมง|ปศุสัตว์|สหกรณ์|พาณิชย์|อุตสาหกรรม|พลังงาน|แรงงาน|จัดหางาน|คลัง|ขนส่ง|สถิติ|วัฒนธรรม"
+            "|ศึกษาธิการ|สาธารณสุข|ประชาสัมพันธ์|โยธาธิการและผังเมือง|พัฒนาสังคมและความมั่นคงของมนุษย์)จังหวัด)"
+        ),
+        "สำนักงาน",
+    ),
+)
+"""Invitation lists often name the head of an office. These replacements give the office."""
+_GENERAL_WORDS: Final = re.compile("^(?:สำนักงาน|ที่ทำการ|หน่วยงานด้าน)?(?:การ)?|ประจำ(?=จังหวัด)")
+_KIND: Final = re.compile("^.*?(?:ตำบล|อำเภอ|บ้าน)|^(?:โรงพยาบาล|โรงเรียน|วิทยาลัย|มูลนิธิ|สมาคม|ชมรม)")
+_MIN_SIMILARITY: Final = 0.85
+_MAX_TYPOS: Final = 2
+_MAX_SUGGESTIONS: Final = 3
+
+
+def without_head_title(name: str) -> str:
+    """Return the office that a well-known title of its head stands for, or else the name in full."""
+    name = in_full(name)
+    for head, office in _HEADS:
+        name = re.sub(head, office, name)
+    return name
+
+
+def similar_offices(name: str, offices: Mapping[str, str], province: str) -> list[str]:
+    """Return the keys of the `offices` whose names differ only by a head's title, a general word or a typing error.
+
+    Names with different numbers, or of different real places, are never similar.
+    """
+    core, numbers = _features(name, province)
+    scores = {}
+    for key, other in offices.items():
+        other_core, other_numbers = _features(other, province)
+        if not core or numbers != other_numbers or abs(len(core) - len(other_core)) > _MAX_TYPOS:
+            continue
+        score = _similarity(core, other_core)
+        if score >= _MIN_SIMILARITY and not _are_distinct(name, other, province):
+            scores[key] = score
+    return sorted(scores, key=lambda key: -scores[key])[:_MAX_SUGGESTIONS]
+
+
+@lru_cache(maxsize=8_192)
+def _features(name: str, province: str) -> tuple[str, tuple[str, ...]]:
+    core = key_of(_GENERAL_WORDS.sub("", without_head_title(tidy(name))), province)
+    return core, tuple(re.findall(r"\d+|@.*", core))
+
+
+def _similarity(first: str, second: str) -> float:
+    if len(set(first) ^ set(second)) > 2 * _MAX_TYPOS:
+        return 0
+    # A long shared beginning would make all short place names look alike.
+    if (kind := _KIND.match(first)) and second.startswith(kind[0]):
+        first = first[kind.end() :]
+        second = second[kind.end() :]
+    matcher = SequenceMatcher(None, first, second, autojunk=False)
+    shared = sum(block.size for block in matcher.get_matching_blocks())
+    return matcher.ratio() if max(len(first), len(second)) - shared <= _MAX_TYPOS else 0
+
+
+def _are_distinct(first: str, second: str, province: str) -> bool:
+    """Tell whether two names are of different places, or are namesakes, which the importers tell apart by district."""
+    areas = Areas(province)
+    places = {areas.certain_area(in_full(name), may_be_bare=False) for name in (first, second)} - {None, province}
+    return len(places) > 1 or key_of(first, province) == key_of(second, province)

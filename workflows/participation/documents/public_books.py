@@ -1,0 +1,130 @@
+"""Prints the book of every approved plan for the public, and prints it again when what is public changes."""
+
+from __future__ import annotations
+
+import datetime as dt
+import hashlib
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import ColumnElement, func, select
+from sqlalchemy.orm import Session
+from typing_extensions import override
+
+from workflows.core.files.store import FileStore
+from workflows.core.jobs.leases import Lease, LeasedRunner
+from workflows.data.releases.models import Release
+from workflows.organization.geography import cluster_of, provinces_around
+from workflows.participation.documents.masked_manuscript import masked_manuscript
+from workflows.participation.opinions.public_queries import approved_edition, public_content
+from workflows.plans.content.objects.kinds import Section
+from workflows.plans.content.public_editions import sealed_files
+from workflows.plans.documents.book_jobs import ask_for_book, book_manuscript
+from workflows.plans.documents.forms import BookFormat
+from workflows.plans.documents.models import PublicBook
+from workflows.plans.documents.print_data import Manuscript
+from workflows.plans.models import Decision, Document, PlanFile, Withholding
+from workflows.plans.rules.plan_types import DEVELOPMENT_PLAN
+from workflows.plans.states import DocumentState, FileRole
+
+if TYPE_CHECKING:
+    from engine import ProcessEngine
+
+_CHECK_EVERY: Final = dt.timedelta(seconds=30)
+_RETRY_AFTER: Final = dt.timedelta(hours=1)
+
+
+def public_book(session: Session, document: Document) -> PublicBook | None:
+    """Return a plan's public book, unless it is still to be printed or may show something that is no longer public."""
+    book = session.get(PublicBook, document.id)
+    if book is None or book.due_at or not book.size:
+        return None
+    return book if book.stamp == _stamps(session, Document.id == document.id).get(document.id) else None
+
+
+class PublicBookPrinter(LeasedRunner):
+    """Finds the approved plans itself, so it also covers those of earlier releases and of offices' own diagrams."""
+
+    table = PublicBook
+    failure_event = "printing_failed"
+    offline_event = "printing_without_database"
+
+    def __init__(self, engine: ProcessEngine, *, site: str, files: FileStore | None = None) -> None:
+        super().__init__(engine)
+        self._site = site
+        self._files = files
+        self._checked_at: dt.datetime | None = None
+
+    @override
+    def __call__(self, now: dt.datetime, /) -> None:
+        if self._checked_at is None or abs(now - self._checked_at) >= _CHECK_EVERY:
+            self._checked_at = now
+            self._start(self.print_due)
+
+    def print_due(self) -> int:
+        """Order the books that are missing or outdated, print them, and return how many jobs ran."""
+        with self._engine.reading() as read:
+            ordered = {tuple(row) for row in read.session.execute(select(PublicBook.document_id, PublicBook.stamp))}
+            outdated = [order for order in _stamps(read.session).items() if order not in ordered]
+        for document_id, stamp in outdated:
+            self._order(document_id, stamp)
+        return self.run_due()
+
+    def _order(self, document_id: int, stamp: str) -> None:
+        with self._engine.unit_of_work() as uow:
+            uow.session.get(Document, document_id, with_for_update=True)  # Two workers take turns.
+            book = uow.session.get(PublicBook, document_id, with_for_update=True)
+            book = book or PublicBook(document_id=document_id, turn=0)
+            if book.stamp != stamp:
+                book.stamp = stamp
+                book.turn += 1  # A job that is still printing loses its lease.
+                book.attempts = 0
+                book.due_at = book.changed_at = uow.now
+                uow.session.add(book)
+
+    @override
+    def _execute(self, lease: Lease) -> None:
+        with self._engine.reading() as read:
+            source = self._source(read.session, read.session.get_one(Document, lease.job_id), read.now)
+            printed = read.session.get_one(PublicBook, lease.job_id).source_sha256
+        if source is None:
+            self._finish(lease, pdf=b"", size=0, source_sha256="")
+            return
+        file, manuscript = source
+        sha256 = hashlib.sha256(manuscript.file + repr((manuscript.imprint, manuscript.annex)).encode()).hexdigest()
+        if sha256 == printed:
+            self._finish(lease)
+            return
+        files, _style = manuscript.print_book(
+            lambda _version, _error: None, lambda _steps: self._renew(lease), files=self._files
+        )
+        pdf = files[BookFormat.PDF]
+        # The office gets its own, unmasked book without asking, too.
+        self._finish(lease, lambda uow: ask_for_book(uow, file), pdf=pdf, size=len(pdf), source_sha256=sha256)
+
+    @override
+    def _fail(self, lease: Lease, error: Exception) -> None:
+        self._release(lease, _RETRY_AFTER, attempts=0)
+
+    def _source(self, session: Session, document: Document, now: dt.datetime) -> tuple[PlanFile, Manuscript] | None:
+        """Return what to print. A plan whose chapters were written elsewhere has only its uploaded book."""
+        number = approved_edition(session, document)
+        content = None if document.is_registered else public_content(session, document, number)
+        if content is None or not any(chapter.body.is_written for chapter in content.every(Section)):
+            return None
+        file = sealed_files(session, document, number, FileRole.CONTENT)[0]
+        return file, masked_manuscript(book_manuscript(session, file, site=self._site, now=now), content)
+
+
+def _stamps(session: Session, *only: ColumnElement[bool]) -> dict[int, str]:
+    """Return for each approved plan a text that changes with everything that decides what its book may show."""
+    newest = select(Release.catalogue, func.max(Release.id)).group_by(Release.catalogue)
+    releases = {row[0]: row[1] for row in session.execute(newest)}
+    decision = select(func.max(Decision.id)).where(Decision.document_id == Document.id).scalar_subquery()
+    withholding = select(func.max(Withholding.id)).where(Withholding.document_id == Document.id).scalar_subquery()
+    is_approved = Document.state.in_((DocumentState.APPROVED, DocumentState.ANNOUNCED))
+    plans = select(Document.id, Document.unit, Document.state, decision, withholding)
+    stamps = {}
+    for document_id, unit, *facts in session.execute(plans.where(is_approved, DEVELOPMENT_PLAN, *only)):
+        catalogues = sorted({unit, cluster_of(unit) or unit, *provinces_around(unit)})
+        stamps[document_id] = " ".join(map(str, [*facts, *(releases.get(code, 0) for code in catalogues)]))
+    return stamps

@@ -1,0 +1,82 @@
+"""Merges a duplicate into the office that stays. Sealed editions, invitations and past replies keep their wording."""
+
+from __future__ import annotations
+
+import datetime as dt
+
+from sqlalchemy import exists, select, update
+from sqlalchemy.orm import Session
+
+from engine import UnitOfWork
+from workflows.data.measures import transfer_measures
+from workflows.data.models import Measure
+from workflows.organization.models import ActingOrder, Holding, Position, Unit
+from workflows.organization.permissions import OWNER_ROLES, PlanningOfficeAccess
+from workflows.organization.positions.corrections import correct
+from workflows.organization.structure.office_listener import announce_offices
+from workflows.organization.structure.undone_imports import is_undone_office
+from workflows.participation.committees.models import Seat
+from workflows.participation.partnerships.models import Commitment
+from workflows.participation.stakeholders.commands import lock_entry
+from workflows.participation.stakeholders.errors import MergeRefused, StakeholderChanged
+from workflows.participation.stakeholders.models import Profile
+from workflows.participation.stakeholders.queries import provinces_of
+from workflows.participation.stakeholders.register import CONTACT_FIELDS, PROFILE_FIELDS
+from workflows.participation.surveys.models import Invitee
+
+
+def possible_duplicates(session: Session, unit: str, now: dt.datetime) -> dict[str, str]:
+    """Return the names of the offices that a unit may merge into another, by code.
+
+    Ending positions is the head's decision, so these are closed offices and the register's own entries without staff.
+    """
+    positions = select(Position.code).where(Position.unit == Unit.code).correlate(Unit)
+    has_staff = positions.join(Holding).exists() | positions.join(ActingOrder).exists()
+    is_own_entry = (Profile.added_for != "") & ~has_staff & ~Unit.owes_data
+    offices = (
+        select(Unit.code, Unit.name_th)
+        .outerjoin(Profile)
+        .where(Unit.parent.in_(provinces_of(session, unit, now)), (Unit.parent == unit) | (Profile.added_for == unit))
+        .where(Unit.merged_into.is_(None), ~is_undone_office(), Unit.closed_at.is_not(None) | is_own_entry)
+        .order_by(Unit.name_order)
+    )
+    return {row.code: row.name_th for row in session.execute(offices)}
+
+
+def merge_offices(uow: UnitOfWork, unit: str, duplicate_code: str, kept_code: str) -> None:
+    """Close a duplicate. The office that stays takes over its references, and the details that it lacks itself."""
+    session = uow.session
+    register, kept = lock_entry(uow, unit, kept_code)
+    PlanningOfficeAccess.of(session, uow.actor, uow.now).require_write(unit)
+    session.refresh(kept)
+    if kept.closed_at or duplicate_code not in possible_duplicates(session, unit, uow.now):
+        raise StakeholderChanged(field="duplicate")
+    duplicate = register.offices.get(duplicate_code)
+    if duplicate is None or duplicate is kept or (kept.kind not in OWNER_ROLES and _is_owner(session, duplicate_code)):
+        raise MergeRefused(field="kept")
+    entries = register.entry(kept), register.entry(duplicate)
+    details = {field: getattr(entries[0], field) or getattr(entries[1], field) for field in ("sector", *PROFILE_FIELDS)}
+    reason = f"รวม{duplicate.name_th}เข้ากับ{kept.name_th}"
+    register.write(uow, kept, details, reason=reason)
+    register.write(uow, duplicate, dict.fromkeys(("sector", *CONTACT_FIELDS), ""), reason=reason)
+    closing = {"closed_at": duplicate.closed_at or uow.now, "merged_into": kept_code}
+    correct(session, duplicate, closing, reason=reason, actor=uow.actor, now=uow.now)
+    _move_references(uow, duplicate_code, kept_code)
+    announce_offices(uow, register.province)
+
+
+def _is_owner(session: Session, code: str) -> bool:
+    owns = exists().where(Measure.owner == code) | exists().where(Commitment.owner_code == code)
+    return bool(session.scalar(select(owns)))
+
+
+def _move_references(uow: UnitOfWork, duplicate: str, kept: str) -> None:
+    session = uow.session
+    session.execute(update(Unit).filter_by(merged_into=duplicate).values(merged_into=kept))
+    session.execute(update(Commitment).filter_by(partner_code=duplicate).values(partner_code=kept))
+    session.execute(update(Commitment).filter_by(owner_code=duplicate).values(owner_code=kept))
+    session.execute(update(Seat).filter_by(reference=duplicate).values(reference=kept))
+    invited = session.scalars(select(Invitee.survey_id).filter_by(unit=kept)).all()
+    links = update(Invitee).filter_by(unit=duplicate).where(Invitee.survey_id.not_in(invited))
+    session.execute(links.values(unit=kept))
+    transfer_measures(session, duplicate, kept, actor=uow.actor, now=uow.now)

@@ -1,0 +1,44 @@
+"""Hides from the public the baselines that cite a catalogue value which is not released."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Final
+
+from sqlalchemy import exists, select
+from sqlalchemy.orm import Session, aliased
+
+from engine import Cache
+from workflows.data.models import Series
+from workflows.data.releases.models import Release, ReleasedValue
+from workflows.plans.content.baselines.catalogue import released_calculations
+from workflows.plans.content.objects.kinds import Indicator
+from workflows.plans.content.objects.tree import Content
+
+_public: Final = Cache[tuple[Content, frozenset[str]], Content](8)
+
+
+def without_unreleased_baselines(session: Session, content: Content) -> Content:
+    """Return sealed content with only those cited baselines that were released and not withdrawn since."""
+    cited = {item.uid: item.body.citation for item in content.every(Indicator) if item.body.citation}
+    if not cited:
+        return content
+    later = aliased(Release)
+    withdrawn = exists().where(later.measure_id == Release.measure_id, later.id > Release.id, later.withdrawn)
+    values = (
+        select(ReleasedValue.series_id, ReleasedValue.period, ReleasedValue.number)
+        .select_from(Series)
+        .join(Release, Release.measure_id == Series.measure_id)
+        .join(ReleasedValue, (ReleasedValue.release_id == Release.id) & (ReleasedValue.series_id == Series.id))
+        .where(Series.id.in_({citation.series for citation in cited.values()}), ~withdrawn)
+        .where(ReleasedValue.period.in_({citation.period for citation in cited.values()}))
+    )
+    released = {tuple(row) for row in session.execute(values)}
+    released |= {(value.series, value.period, value.value) for value in released_calculations(session, cited.values())}
+    hidden = frozenset(uid for uid, value in cited.items() if (value.series, value.period, value.value) not in released)
+    return _public.get_or_load((content, hidden), lambda: _without_baselines(content, hidden)) if hidden else content
+
+
+def _without_baselines(content: Content, uids: frozenset[str]) -> Content:
+    indicators = (item for item in content.every(Indicator) if item.uid in uids)
+    return content.saying({item.uid: replace(item, body=replace(item.body, baseline=None)) for item in indicators})
