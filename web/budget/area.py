@@ -31,7 +31,6 @@ from web.budget.evaluation.error_messages import MESSAGES as EVALUATION_MESSAGES
 from web.budget.evaluation.next_plan import blueprint as next_plan_blueprint
 from web.budget.evaluation.task_page import install_panels as install_evaluation_panels
 from web.budget.evaluation.views import blueprint as evaluation_blueprint
-from web.budget.layout import TABS
 from web.budget.ledger.access import ROUTES as LEDGER_ACCESS
 from web.budget.ledger.error_messages import MESSAGES as LEDGER_MESSAGES
 from web.budget.ledger.views import blueprint as ledger_blueprint
@@ -67,16 +66,8 @@ from web.budget.project_changes.error_messages import MESSAGES as PROJECT_CHANGE
 from web.budget.statements.access import ROUTES as STATEMENTS_ACCESS
 from web.budget.statements.views import blueprint as statements_blueprint
 from web.core.declarations.web_area import WebArea
-from web.core.navigation import FISCAL_YEAR, Place, mark_section
+from web.core.navigation import FISCAL_YEAR, Place
 from workflows.core.ordering import Ordered
-
-
-def _mark_year_pages() -> None:
-    """Make all pages of a fiscal year highlight its navigation entry."""
-    for tab in TABS:
-        for page in (tab, *tab.details):
-            mark_section(page.endpoint.partition(".")[0], "monitoring")
-
 
 AREA: Final = WebArea(
     blueprints=(
@@ -132,6 +123,20 @@ AREA: Final = WebArea(
             about=_l("Spending, progress and results of the year"),
             section=FISCAL_YEAR,
             order=60,
+            blueprints=(
+                "budget",
+                "budget_statements",
+                "delivery_releases",
+                "evaluation",
+                "plan_indicators",
+                "progress",
+                "progress_sheet",
+                "project_changes",
+                "signals",
+                "spending",
+                "visits",
+                "year_end",
+            ),
         ),
     ),
     task_panels=(
@@ -156,5 +161,5 @@ AREA: Final = WebArea(
         LEDGER_MESSAGES,
         PROJECT_CHANGES_MESSAGES,
     ),
-    set_up=(lambda _app: describe_submissions(), lambda _app: _mark_year_pages()),
+    set_up=(lambda _app: describe_submissions(),),
 )

@@ -24,12 +24,6 @@ blueprint = Blueprint("navigation", __name__)
 blueprint.add_app_template_global(own_unit)
 
 _PLACES: Final = "saanphaen.places"
-_PARENT_BLUEPRINTS: Final[dict[str, str]] = {
-    **dict.fromkeys(("content", "findings", "needs", "paper_records", "projects", "registration", "writing"), "plans"),
-    **dict.fromkeys(("action_plans", "action_rules", "ministry_answers", "proposals", "ranking", "screening"), "plans"),
-    "clocks": "deadlines",
-    "inviting": "users",
-}
 _MAX_FILTER_LENGTH: Final = 100
 
 
@@ -84,6 +78,7 @@ class Place:
         shared_filters: The query parameters that the tab takes over from the current page.
         national_only: Whether an installation for a single province or cluster hides the page.
         redirects_to: The endpoints that show the page, if `endpoint` only chooses among them.
+        blueprints: The other blueprints whose pages highlight the same section.
     """
 
     endpoint: str
@@ -96,6 +91,7 @@ class Place:
     shared_filters: tuple[str, ...] = ()
     national_only: bool = False
     redirects_to: tuple[str, ...] = ()
+    blueprints: tuple[str, ...] = ()
 
     @property
     def is_requested(self) -> bool:
@@ -122,11 +118,6 @@ def places() -> Sequence[Place]:
     """Return the declared pages of the current application in their order."""
     declared: Sequence[Place] = current_app.extensions[_PLACES]
     return declared
-
-
-def mark_section(name: str, entry: str) -> None:
-    """Make the pages of the blueprint `name` highlight the navigation entry of the blueprint `entry`."""
-    _PARENT_BLUEPRINTS[name] = entry
 
 
 def menu_of(user: Any) -> tuple[Entry, ...]:
@@ -195,10 +186,8 @@ def index() -> Response:
 
 def _current_place() -> Place | None:
     """Return the requested page if it is declared, otherwise the first declared page of its blueprint."""
-    endpoint = request.endpoint or ""
-    name = "data" if endpoint.startswith("data_") else endpoint.partition(".")[0]
-    name = _PARENT_BLUEPRINTS.get(name, name)
-    if "cycle" in (request.view_args or ()):  # Every page of a plan has the plan's cycle in its path.
-        name = "plans"
+    is_of_a_plan = "cycle" in (request.view_args or ())  # Every page of a plan has the plan's cycle in its path.
+    name = "plans" if is_of_a_plan else (request.endpoint or "").partition(".")[0]
     exact = next((place for place in places() if place.is_requested), None)
-    return exact or next((place for place in places() if place.endpoint.partition(".")[0] == name), None)
+    related = (place for place in places() if name in (place.endpoint.partition(".")[0], *place.blueprints))
+    return exact or next(related, None)

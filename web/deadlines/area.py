@@ -46,6 +46,7 @@ AREA: Final = WebArea(
             section=DEADLINES,
             order=80,
             shared_filters=("region", "cluster"),
+            blueprints=("clocks",),
         ),
         Place(
             endpoint="deadlines.calendar",

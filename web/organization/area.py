@@ -57,6 +57,7 @@ AREA: Final = WebArea(
             about=_l("Accounts, sessions and two-factor authentication"),
             section=PEOPLE,
             order=245,
+            blueprints=("inviting",),
         ),
     ),
     error_messages=(APPROVALS_MESSAGES, ORGANIZATION_MESSAGES),

@@ -60,6 +60,7 @@ AREA: Final = WebArea(
             about=_l("Stakeholders, invitations, surveys, meetings and partnerships"),
             section=PARTICIPATION,
             order=100,
+            blueprints=("committees", "invitations", "partnerships", "surveys"),
         ),
         Place(
             endpoint="opinions.index",

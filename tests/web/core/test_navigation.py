@@ -61,7 +61,10 @@ def test_every_page_opens_within_two_clicks_and_no_shortcut_is_shared(office, pe
     assert inbox.xpath(f"{ENTRIES}/@href") == entries
     assert set(inbox.xpath("//a[@data-goto]/@href")) <= reached
     assert len(inbox.xpath("//@data-goto")) == len(set(inbox.xpath("//@data-goto")))
-    assert {browser.get(url, follow_redirects=True).status_code for url in reached} == {200}
+    for url in reached:
+        response = browser.get(url, follow_redirects=True)
+        assert response.status_code == 200, url
+        assert len(html.fromstring(response.text).find_class("tabs")) <= 1, url
     if person == "admin":
         assert len(reached) == len(PLACES) - 1
 
@@ -75,6 +78,20 @@ def test_the_entry_that_leads_to_the_current_page_is_marked_in_the_users_languag
     assert [marked(url) for url in ("/tasks", "/users", "/holidays/new")] == ["งานของฉัน", "บุคลากร", "กำหนดเวลา"]
     admin.post("/preferences/language", {"language": "en"})
     assert marked("/tasks") == "My work"
+
+
+def test_every_page_of_these_areas_highlights_a_section(office):
+    related = [name for place in PLACES for name in place.blueprints]
+    known = {*related, *(place.endpoint.partition(".")[0] for place in PLACES)}
+    areas = ("web.budget.", "web.data.", "web.deadlines.", "web.participation.")
+    needed = {
+        rule.endpoint.partition(".")[0]
+        for rule in office.app.url_map.iter_rules()
+        if office.app.view_functions[rule.endpoint].__module__.startswith(areas) and "cycle" not in rule.arguments
+    }
+
+    assert needed - {"public"} <= known <= set(office.app.blueprints)
+    assert len(related) == len(set(related))
 
 
 def test_the_former_list_of_pages_redirects(office):

@@ -13,7 +13,6 @@ from web.budget.evaluation import labels
 from web.budget.evaluation.carried_projects import choose_projects
 from web.budget.evaluation.page import load, scope_url
 from web.core.composition import Reading, current_access, reading, reading_at_hand, unit_of_work
-from web.core.navigation import mark_section
 from web.core.pagination import int_cursor
 from web.core.permissions.route_guards import signed_in
 from workflows.budget.evaluation.carried_results import previous_results
@@ -33,7 +32,6 @@ from workflows.plans.states import FINAL_STATES
 
 blueprint = Blueprint("previous_plan", __name__, url_prefix="/plans/<cycle>/<unit>/previous")
 blueprint.context_processor(lambda: {"evaluation_words": labels, "scope_url": scope_url})
-mark_section(blueprint.name, "plans")
 
 
 @blueprint.get("")

@@ -10,7 +10,6 @@ from flask_babel import gettext as _
 from werkzeug import Response
 
 from web.core.composition import Reading, reading, transact
-from web.core.navigation import mark_section
 from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
 from web.participation.invitations import labels
@@ -34,8 +33,6 @@ from workflows.participation.opinions.rounds import Round
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
-
-mark_section("invitations", "stakeholders")
 
 
 @blueprint.get("")

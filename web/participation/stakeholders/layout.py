@@ -8,7 +8,6 @@ from typing import Final
 from flask_babel import LazyString
 
 from web.core.composition import current_access
-from web.core.navigation import mark_section
 from web.data.labels import area_label
 from workflows.participation.stakeholders.permissions import ParticipationAccess
 
@@ -55,4 +54,3 @@ def writable_frame(unit: str) -> UnitFrame:
 def add_tab(endpoint: str, label: LazyString, order: int) -> None:
     """Add a tab for an endpoint that takes `unit`."""
     _TABS[endpoint] = (order, endpoint, label)
-    mark_section(endpoint.partition(".")[0], "stakeholders")
