@@ -21,13 +21,13 @@ def _activity(uid, parent, *amounts, **more):
     return Item(uid=uid, parent=parent, body=Activity(name="ดำเนินงาน", money=money, **more))
 
 
-def register_plan(office, issue="เกษตรมูลค่าสูง", supersedes=""):
+def register_plan(office, issue="เกษตรมูลค่าสูง", supersedes="", issue_uid="issue"):
     """Register four projects, of which only `later` asks for nothing in FY2571."""
     weir = Project(name=WEIR, reason="ขาดน้ำ", stated_total=1, codes=(Code(scheme="emenscr", value="71-1"),))
     items = [
         Item(uid="chapter", body=Section(name="บทนำ")),
-        Item(uid="issue", body=Issue(name=issue)),
-        Item(uid="water", parent="issue", body=Guideline(name="พัฒนาแหล่งน้ำ")),
+        Item(uid=issue_uid, body=Issue(name=issue)),
+        Item(uid="water", parent=issue_uid, body=Guideline(name="พัฒนาแหล่งน้ำ")),
         Item(uid="set", body=ProjectSet(name="น้ำ", links=(Link(kind=Kind.GUIDELINE, uid="water"),))),
         Item(uid="canal", parent="set", body=Project(name="ขุดลอกคลองส่งน้ำ")),
         _activity("dig", "canal", (2028, 9_000_000_00, "กรมชลประทาน")),

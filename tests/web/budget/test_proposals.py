@@ -25,7 +25,9 @@ from workflows.plans.content.errors import StructureReadOnly
 from workflows.plans.content.history.undo import undo
 from workflows.plans.content.models import ContentChange
 from workflows.plans.content.objects.codec import to_json
+from workflows.plans.content.objects.issue_numbers import numbered_issues
 from workflows.plans.content.objects.kinds import Issue, Project
+from workflows.plans.content.objects.values import Kind, Link
 from workflows.plans.content.queries import edition_content, working_copy
 
 
@@ -236,6 +238,17 @@ def test_a_planner_changes_many_restores_withdrawn_ones_and_adopts_a_newer_editi
 
     assert do(office, working_copy).items["issue"].body.name == "เกษตรยั่งยืน"
     assert {request(office, uid).ministry for uid in both} == {"กระทรวงคมนาคม"}
+
+
+def test_an_issue_that_the_development_plan_dropped_does_not_shift_the_others_numbers(office):
+    do(office, pick, ["weir"])
+    do(office, commands.add, Project(name="ตลาดกลาง", links=(Link(kind=Kind.ISSUE, uid="issue"),)))
+    register_plan(office, "ท่องเที่ยว", basis_of(do(office, working_copy)).source_plan, issue_uid="tourism")
+
+    office.browser("planner").post(url(office, "source"))
+
+    labels = [issue.label for issue in numbered_issues(do(office, working_copy)).values()]
+    assert labels == ["1. ท่องเที่ยว", "2. เกษตรมูลค่าสูง"]
 
 
 def test_a_project_proposed_twice_is_marked_on_both_pages(office):

@@ -98,3 +98,6 @@ def _copy_structure(copy: WorkingCopy, source: Content) -> None:
     for item in reversed(content.beside_projects):
         if not (item.uid in needed or copy.has_parts(item.uid) or isinstance(item.body, AnnualBasis | Section)):
             copy.remove(item.uid)
+    for issue in copy.content().every(Issue):
+        if issue.uid not in source.items:  # It goes last, so that the others have the source's numbers.
+            copy.move(issue.uid, issue.parent)
