@@ -31,7 +31,7 @@ def save_letterhead(cycle: str, unit: str) -> Response:
         form = LetterheadForm(read, document)
     form.validate()
     problem = form.receive_emblem()
-    if problem or not form.submit(lambda uow: change_letterhead(uow, document, form.texts(), form.emblem())):
+    if problem or not form.submit(lambda uow: change_letterhead(uow, document, form.settings(), form.emblem())):
         if form.picture is not None:
             problem = problem or _("Choose the file of the emblem again.")
             form.add_error("emblem", problem)

@@ -12,7 +12,7 @@ from typing_extensions import override
 from engine import UnitOfWork
 from web.core.composition import Reading
 from web.core.error_pages.field_errors import own_words
-from web.core.record_forms import Checkbox, EditForm, LongText, Text
+from web.core.record_forms import Checkbox, Choice, EditForm, LongText, Text
 from web.core.record_forms.field_set import FieldOptions, Words
 from web.plans.documents.reports import ONE_AT_A_TIME
 from workflows.core.calendar import day_of
@@ -26,6 +26,7 @@ from workflows.plans.documents.official_letters.letterheads import (
     letterhead_of,
     locked_letterhead,
 )
+from workflows.plans.documents.rendering.style import Digits
 from workflows.plans.models import Document
 
 _LONGEST: Final = 300
@@ -71,6 +72,12 @@ class LetterheadForm(EditForm[Letterhead]):
         ),
     )
     post = _PrintedLines(_l("Lines under that name"))
+    book_digits = Choice[str](
+        _l("Digits in plan books and forms"),
+        {Digits.THAI.value: _l("Thai digits"), Digits.ARABIC.value: _l("Arabic digits")},
+        required=False,
+        hint=_l("Leave it empty to follow the template. Submitted editions keep their digits."),
+    )
     without_emblem = Checkbox(_l("Remove the current emblem"), stored=False)
 
     def __init__(self, read: Reading, document: Document) -> None:
@@ -117,6 +124,10 @@ class LetterheadForm(EditForm[Letterhead]):
     def texts(self) -> dict[str, str]:
         """Return the texts as they are printed."""
         return {key: _printed(self.values[key]) for key in TEXTS}
+
+    def settings(self) -> dict[str, str | None]:
+        """Return everything that is stored besides the emblem."""
+        return {**self.texts(), "book_digits": self.book_digits}
 
     def emblem(self) -> bytes | None:
         """Return the new emblem: empty if it is removed, and None if it stays."""

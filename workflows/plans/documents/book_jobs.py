@@ -17,7 +17,7 @@ from workflows.plans.content.checks.alignment import trees_of
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.objects.rows import from_file
 from workflows.plans.documents.annexes import ANSWERS_ANNEX, annexed_to
-from workflows.plans.documents.form_versions import style_of
+from workflows.plans.documents.form_versions import style_of, with_chosen_digits
 from workflows.plans.documents.forms import BookFormat
 from workflows.plans.documents.models import BookPrinting, Printing, PrintState, Template
 from workflows.plans.documents.print_data import Failed, Manuscript, manuscript_of
@@ -89,7 +89,7 @@ def book_manuscript(session: Session, file: PlanFile, *, site: str, now: dt.date
     if printing is None or printing.state != PrintState.READY:
         return manuscript
     own = [style_of(session, session.get_one(Template, int(printing.version)))] if printing.version.isdigit() else []
-    return replace(manuscript, styles=[*own, Style()])
+    return replace(manuscript, styles=with_chosen_digits(session, edition, [*own, Style()]))
 
 
 class Bindery(Press):

@@ -5,6 +5,7 @@ from __future__ import annotations
 import datetime as dt
 import hashlib
 from collections.abc import Sequence
+from dataclasses import replace
 from typing import Final
 
 import orjson
@@ -17,7 +18,7 @@ from workflows.organization.safeguards.two_person_rule import guard
 from workflows.plans.content.objects.rows import SCHEMA
 from workflows.plans.documents.errors import FontRefused, FormsChanged
 from workflows.plans.documents.forms import BookFormat, Format, printed, printed_book, printed_letter
-from workflows.plans.documents.models import Font, Template
+from workflows.plans.documents.models import Font, Letterhead, Template
 from workflows.plans.documents.rendering.filled_forms import Imprint
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
 from workflows.plans.documents.rendering.letter_layout import letters_of, sample_facts
@@ -31,7 +32,7 @@ from workflows.plans.documents.rendering.style import (
     shipped_letters,
     shipped_source,
 )
-from workflows.plans.models import Cycle, Document
+from workflows.plans.models import Cycle, Document, Edition
 from workflows.plans.states import CycleState
 
 LARGEST_FONT: Final = 3 * 1024**2
@@ -58,6 +59,16 @@ def styles_for(session: Session, document: Document, *, at: dt.datetime | None =
     fitting = _fitting(document.unit, session.get_one(Cycle, document.cycle_id).fiscal_year)
     newest = (fitting if at is None else fitting.where(Template.at <= at)).limit(_TRIED)
     return [*(style_of(session, one) for one in session.scalars(newest).all()), Style()]
+
+
+def with_chosen_digits(session: Session, edition: Edition, styles: Sequence[Style]) -> Sequence[Style]:
+    """Apply the digits that the plan's unit has chosen. A sealed edition keeps the choice made before its sealing."""
+    unit = session.get_one(Document, edition.document_id).unit
+    choices = select(Letterhead.book_digits).where(Letterhead.unit == unit)
+    if edition.sealed_at:
+        choices = choices.where(Letterhead.at <= edition.sealed_at)
+    digits = session.scalar(choices.order_by(Letterhead.id.desc()).limit(1))
+    return [replace(style, digits=Digits(digits)) for style in styles] if digits else styles
 
 
 def style_in_force(session: Session, unit: str, year: int) -> Style:

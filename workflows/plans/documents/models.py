@@ -143,6 +143,7 @@ class Letterhead(Base):
     contact: Mapped[Txt]
     signer: Mapped[Txt]  # of those that nobody signs in a task; empty: who heads the unit
     post: Mapped[Txt]
+    book_digits: Mapped[Txt | None]  # for plan books and forms; None follows the template
     emblem: Mapped[bytes] = mapped_column(LargeBinary)
     actor: Mapped[Txt]
     capacity: Mapped[Txt]

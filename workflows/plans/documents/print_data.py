@@ -25,7 +25,7 @@ from workflows.plans.documents.annual_editions import (
     PrintsAnnualPapers,
 )
 from workflows.plans.documents.errors import NotPrinted
-from workflows.plans.documents.form_versions import styles_for
+from workflows.plans.documents.form_versions import styles_for, with_chosen_digits
 from workflows.plans.documents.forms import BookFiles, BookFormat, Done, Format, paper_name, printed, printed_book
 from workflows.plans.documents.print_orders import CODE
 from workflows.plans.documents.rendering.filled_forms import Imprint, Sheet
@@ -146,4 +146,5 @@ def manuscript_of(session: Session, file: PlanFile, *, site: str, now: dt.dateti
     )
     content = bytes_of(session, file)
     annual = READ_ANNUAL_EDITION.get()(session, document, edition, content) if document.is_action_plan else None
-    return Manuscript(content, document.level, imprint, styles_for(session, document), annual=annual)
+    styles = with_chosen_digits(session, edition, styles_for(session, document))
+    return Manuscript(content, document.level, imprint, styles, annual=annual)

@@ -14,6 +14,8 @@ from lxml import html
 from sqlalchemy import delete, select
 
 from tests.support.command import Command
+from tests.support.files.letters import said_in
+from tests.support.pages.edit_forms import OpenForm
 from tests.support.plans.drafting import LAMPANG as PLAN
 from tests.support.plans.rich_chapter import paragraph, rich_blocks
 from tests.support.plans.word_chapter import map_png
@@ -130,3 +132,32 @@ def test_the_job_prints_stored_images_and_the_page_names_characters_without_a_fo
         assert file.read("word/media/image1.png") == encoded.data
     store.path_of(encoded.sha256).unlink()
     assert printed()[0] == ["failed"]
+
+
+def test_a_planner_chooses_the_digits_and_a_sealed_edition_keeps_them(drafting, monkeypatch):
+    planner = drafting.browser(PLANNER)
+    send(planner)
+    with drafting.engine.unit_of_work() as uow:
+        commands.add(uow, PLAN, Project(name="ฝาย 12 แห่ง ๓๔ หมู่บ้าน"))
+    papers = f"{LAMPANG}/files/{files_of(drafting)[1].id}/papers"
+    monkeypatch.setattr(forms, "as_pdf_book", lambda book, *_rest: (b"%PDF-", [3] * len(book.entries)))
+    monkeypatch.setattr(print_data, "printed", lambda *_given: b"form")
+    (settings,) = html.fromstring(planner.get(papers).text).xpath("//a[@data-digits]/@href")
+
+    def choose(digits):
+        return OpenForm(planner, settings.partition("#")[0], "book_digits").send({"book_digits": digits}).status_code
+
+    def book():
+        planner.post(f"{papers}/book", {})
+        Bindery(drafting.engine, site="").print_due()
+        with planner.get(f"{papers}/book-docx") as response:
+            return said_in(response.data)
+
+    assert "ฝาย ๑๒ แห่ง ๓๔" in book()
+    assert (choose("roman"), choose("arabic")) == (422, 303)
+    assert "ฝาย 12 แห่ง 34" in book()
+    drafting.act(PLAN, "draft", {"edition": 1})
+    Press(drafting.engine, site="").print_due()
+    drafting.clock.advance(seconds=60)
+    assert choose("thai") == 303
+    assert "ฝาย 12 แห่ง 34" in book()

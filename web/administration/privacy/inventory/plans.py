@@ -87,7 +87,7 @@ TABLES: Final = (
     table(
         "paper_letterhead",
         Way.BY_LAW,
-        "plain:unit,prefix,post,emblem,capacity text:address,owner,contact name:signer person:actor",
+        "plain:unit,prefix,post,book_digits,emblem,capacity text:address,owner,contact name:signer person:actor",
         ("what a unit's letters say of it", OFFICE, PLAN, ARCHIVED),
     ),
     table("paper_file", Way.BY_LAW, "plain:format,name,sha256 data:body", RECORD),

@@ -77,7 +77,9 @@ def locked_letterhead(uow: UnitOfWork, document: Document) -> Letterhead:
     return uow.session.scalar(newest) or letterhead_of(uow.session, document, uow.now)
 
 
-def change_letterhead(uow: UnitOfWork, document: Document, texts: Mapping[str, str], emblem: bytes | None) -> None:
+def change_letterhead(
+    uow: UnitOfWork, document: Document, settings: Mapping[str, str | None], emblem: bytes | None
+) -> None:
     """Keep another one for all plans of a unit; without an `emblem` that stays as it is.
 
     Raises:
@@ -85,7 +87,7 @@ def change_letterhead(uow: UnitOfWork, document: Document, texts: Mapping[str, s
     """
     POLICY.check_position(uow.session, "change_letterhead", uow.actor, uow.now, position=drafters_of(document))
     before = locked_letterhead(uow, document)
-    values = {**texts, "emblem": before.emblem if emblem is None else emblem}
+    values = {"book_digits": before.book_digits, **settings, "emblem": before.emblem if emblem is None else emblem}
     if any(getattr(before, name) != value for name, value in values.items()):
         by = {"actor": uow.actor.id, "capacity": uow.actor.capacity, "at": uow.now}
         uow.session.add(Letterhead(unit=document.unit, **values, **by))
