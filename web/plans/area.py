@@ -120,7 +120,6 @@ AREA: Final = WebArea(
             blueprints=(
                 "action_plans",
                 "action_rules",
-                "content",
                 "findings",
                 "ministry_answers",
                 "needs",
