@@ -11,9 +11,11 @@ from sqlalchemy import MetaData
 def is_modelled(name: str | None, kind: str, _parent: object) -> bool:
     """Tell whether the models know of a table or index: those of words are made only where the database can."""
     from engine.store.subject import WORDS_INDEX, WORDS_TABLE
+    from workflows.core.search.models import FTS_TABLE, TRIGRAM_INDEX_PREFIX
     from workflows.organization.people_search import INDEX, INDEX_OF_POSTGRESQL
 
-    made_beside = (WORDS_TABLE, INDEX) if kind == "table" else (WORDS_INDEX, INDEX_OF_POSTGRESQL)
+    indexes = (WORDS_INDEX, INDEX_OF_POSTGRESQL, TRIGRAM_INDEX_PREFIX)
+    made_beside = (WORDS_TABLE, INDEX, FTS_TABLE) if kind == "table" else indexes
     return kind not in {"table", "index"} or not (name or "").startswith(made_beside)
 
 

@@ -31,6 +31,7 @@ from workflows.budget.project_changes.queries import is_paper_decision
 from workflows.core.calendar import BANGKOK, DueDates, UnitCalendar, WorkingDaysBetween, seed_holidays
 from workflows.core.ordering import Ordered, in_order
 from workflows.core.process_ids import SHIPPED
+from workflows.core.search.indexing import Indexer
 from workflows.data.area import AREA as DATA
 from workflows.deadlines.area import AREA as DEADLINES
 from workflows.deadlines.area import calendar_recount
@@ -296,3 +297,8 @@ def units_for_cycle(session: Session, codes: Sequence[str], at: dt.datetime) -> 
 def recounting() -> Recounting:
     """Return the duty that moves open due dates after a change of the calendar."""
     return calendar_recount()
+
+
+def search_indexer(engine: ProcessEngine) -> Indexer:
+    """Return the job that indexes the records of all areas for the search."""
+    return Indexer(engine, (source for area in AREAS for source in area.search_index))

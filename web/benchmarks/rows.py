@@ -67,6 +67,7 @@ _SCENARIO_TARGETS: Final = {
     "data-pages/profile": 200,
     "data-pages/catalogue": 200,
     "data-pages/import": 5,
+    "global-search": 100,
     "monitoring-pages/governor": 200,
     "monitoring-pages/national": 500,
     "monitoring-pages/public": 200,

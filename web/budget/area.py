@@ -63,6 +63,7 @@ from web.budget.project_changes import blueprint as project_changes_blueprint
 from web.budget.project_changes import install_panels as install_project_changes_panels
 from web.budget.project_changes.access import ROUTES as PROJECT_CHANGES_ACCESS
 from web.budget.project_changes.error_messages import MESSAGES as PROJECT_CHANGES_MESSAGES
+from web.budget.search import SOURCES as SEARCH_SOURCES
 from web.budget.statements.access import ROUTES as STATEMENTS_ACCESS
 from web.budget.statements.views import blueprint as statements_blueprint
 from web.core.declarations.web_area import WebArea
@@ -162,4 +163,5 @@ AREA: Final = WebArea(
         PROJECT_CHANGES_MESSAGES,
     ),
     set_up=(lambda _app: describe_submissions(),),
+    search=SEARCH_SOURCES,
 )

@@ -91,7 +91,7 @@ def _load(settings: Settings, url: str) -> None:
     from web.simulation.demo.sample_import import add_sample_import
     from web.simulation.demo.sample_proposal import add_sample_proposal
     from workflows.core.files.store import DirectoryStore
-    from workflows.install import open_engine
+    from workflows.install import open_engine, search_indexer
     from workflows.simulation.demo import build
 
     store = DirectoryStore(settings.data_dir / "files")
@@ -107,6 +107,7 @@ def _load(settings: Settings, url: str) -> None:
         if is_new:
             add_sample_import(engine)
             add_sample_proposal(engine)
+        search_indexer(engine).run_due()
     finally:
         engine.close()
 

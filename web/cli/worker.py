@@ -120,12 +120,14 @@ def _runners(engine: ProcessEngine, settings: Settings, app: Callable[[], Flask]
     from web.participation.committees.worker import PackMaker
     from workflows.data.imports.jobs import ImportRunner
     from workflows.data.subscriptions.job import SubscriptionRefresher
+    from workflows.install import search_indexer
     from workflows.participation.documents.public_books import PublicBookPrinter
     from workflows.participation.opinions.classification.comparison_job import Comparer
     from workflows.plans.content.similarity.duplicate_search import Seeker
     from workflows.plans.documents.book_jobs import presses_of
 
     return [
+        search_indexer(engine),
         Deliveries(engine, settings),
         *presses_of(engine, site=settings.site_on_paper, files=file_store(settings)),
         PublicBookPrinter(engine, site=settings.site_on_paper, files=file_store(settings)),

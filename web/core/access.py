@@ -29,6 +29,7 @@ ROUTES: Final = (
     *under(
         "account",
         Route("GET", "navigation.index", _l("Redirect to the home page"), page_lines(SIGNED_IN)),
+        Route("GET", "search.index", _l("Search everything"), page_lines(SIGNED_IN)),
         Route("POST", "picking.search", _l("Search people for a field; the page says who can be chosen"), page_lines(
             SIGNED_IN, answer=Answer.CHECKED
         )),

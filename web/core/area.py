@@ -16,10 +16,12 @@ from web.core.help import blueprint as help_blueprint
 from web.core.help.access import ROUTES as HELP_ACCESS
 from web.core.http.preferences import install_preferences
 from web.core.navigation import blueprint as navigation_blueprint
+from web.core.search.pages import SOURCES as SEARCH_SOURCES
+from web.core.search.views import blueprint as search_blueprint
 from workflows.core.ordering import Ordered
 
 AREA: Final = WebArea(
-    blueprints=(navigation_blueprint, people_picker_blueprint, help_blueprint),
+    blueprints=(navigation_blueprint, people_picker_blueprint, help_blueprint, search_blueprint),
     access=(Ordered(10, CORE_ACCESS), Ordered(310, HELP_ACCESS)),
     set_up=(
         install_preferences,
@@ -29,4 +31,5 @@ AREA: Final = WebArea(
         install_confirm_questions,
         install_form_redisplay,
     ),
+    search=SEARCH_SOURCES,
 )

@@ -15,6 +15,7 @@ from web.organization.approvals import blueprint as approvals_blueprint
 from web.organization.approvals.access import ROUTES as APPROVALS_ACCESS
 from web.organization.approvals.error_messages import MESSAGES as APPROVALS_MESSAGES
 from web.organization.error_messages import MESSAGES as ORGANIZATION_MESSAGES
+from web.organization.search import SOURCES as SEARCH_SOURCES
 from web.organization.staffing import blueprint as staffing_blueprint
 from web.organization.staffing.access import ROUTES as STAFFING_ACCESS
 from web.organization.substitutes import blueprint as substitutes_blueprint
@@ -62,4 +63,5 @@ AREA: Final = WebArea(
     ),
     error_messages=(APPROVALS_MESSAGES, ORGANIZATION_MESSAGES),
     set_up=(install_accounts,),
+    search=SEARCH_SOURCES,
 )

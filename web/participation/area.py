@@ -24,6 +24,7 @@ from web.participation.partnerships.access import ROUTES as PARTNERSHIPS_ACCESS
 from web.participation.partnerships.error_messages import MESSAGES as PARTNERSHIPS_MESSAGES
 from web.participation.partnerships.panels import install_panels as install_partnerships_panels
 from web.participation.partnerships.views import blueprint as partnerships_blueprint
+from web.participation.search import SOURCES as SEARCH_SOURCES
 from web.participation.stakeholders.access import ROUTES as STAKEHOLDERS_ACCESS
 from web.participation.stakeholders.error_messages import MESSAGES as STAKEHOLDERS_MESSAGES
 from web.participation.stakeholders.invitees import install_panels as install_stakeholders_panels
@@ -88,4 +89,5 @@ AREA: Final = WebArea(
         STAKEHOLDERS_MESSAGES,
         SURVEYS_MESSAGES,
     ),
+    search=SEARCH_SOURCES,
 )

@@ -15,6 +15,7 @@ from web.processes.error_messages import MESSAGES as PROCESSES_MESSAGES
 from web.processes.instances.case_status import standing_slots
 from web.processes.instances.earlier_answers import earlier_slots
 from web.processes.routes import blueprint as processes_blueprint
+from web.processes.search import SOURCES as SEARCH_SOURCES
 from web.processes.start import name_matters
 from web.processes.tasks import blueprint as tasks_blueprint
 from web.processes.tasks.access import ROUTES as TASKS_ACCESS
@@ -64,4 +65,5 @@ AREA: Final = WebArea(
     task_panels=(Ordered(240, _install_processes_panels),),
     error_messages=(PROCESSES_MESSAGES,),
     provides=(MARK_REFUSAL.provided_by(mark_refusal),),
+    search=SEARCH_SOURCES,
 )

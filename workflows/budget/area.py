@@ -29,6 +29,7 @@ from workflows.budget.monitoring.undo_spending import UndoSpendingImport
 from workflows.budget.monitoring.visits.tasks import CHECK_REQUEST, VISIT, CheckTasks
 from workflows.budget.project_changes.decisions import CHANGE
 from workflows.budget.project_changes.paper_resolution import RecordChangeDecision
+from workflows.budget.search import PROJECTS
 from workflows.core.ordering import Ordered
 from workflows.organization.authority import Authority
 from workflows.plans.consultation.parties import Parties
@@ -100,4 +101,5 @@ AREA: Final = PlanningArea(
         READ_ANNUAL_EDITION.provided_by(_read_annual_edition),
     ),
     scheduled_jobs=_scheduled_jobs,
+    search_index=(PROJECTS,),
 )

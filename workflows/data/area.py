@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Final
 
 from workflows.data.imports.undo_command import UndoDataImport
+from workflows.data.search import MEASURES
 from workflows.organization.declarations import Area
 
-AREA: Final = Area(commands=(UndoDataImport,))
+AREA: Final = Area(commands=(UndoDataImport,), search_index=(MEASURES,))

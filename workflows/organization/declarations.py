@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any
 
 from workflows.core.hooks import Provider
 from workflows.core.ordering import Ordered
+from workflows.core.search.sources import IndexSource
 from workflows.organization.approvals.commands import ChangeCommand, Command
 from workflows.organization.authority import Authority
 
@@ -34,3 +35,5 @@ class Area:
     """Functions that subscribe to the events of all database sessions. A second call must change nothing."""
     start_up: Sequence[Ordered[Callable[[ProcessEngine], object]]] = ()
     """Functions that run whenever the engine opens, for example to correct the data of an earlier release."""
+    search_index: Sequence[IndexSource] = ()
+    """The records that the search index holds."""

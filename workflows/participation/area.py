@@ -24,6 +24,8 @@ from workflows.participation.opinions.process.handlers import CONSULTATION_INVER
 from workflows.participation.partnerships.offers import OFFER
 from workflows.participation.partnerships.process import AGREEMENT
 from workflows.participation.partnerships.tasks import COMMITMENT
+from workflows.participation.search.opinions import OPINIONS
+from workflows.participation.search.records import AGREEMENTS, CONSULTATIONS, MEETINGS
 from workflows.participation.stakeholders.commands import register_offices
 from workflows.participation.stakeholders.undo import UndoStakeholderImport
 from workflows.participation.surveys.closing import closing_surveys
@@ -90,4 +92,5 @@ AREA: Final = PlanningArea(
         OFFICE_REGISTRAR.provided_by(register_offices),
     ),
     scheduled_jobs=_scheduled_jobs,
+    search_index=(OPINIONS, MEETINGS, CONSULTATIONS, AGREEMENTS),
 )

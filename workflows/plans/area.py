@@ -52,6 +52,8 @@ from workflows.plans.review.remark_answers import keep_answers
 from workflows.plans.rules.letter_search import keep_letter_number
 from workflows.plans.rules.process_contracts import CLUSTER_PLAN
 from workflows.plans.schedule.contract import PLANNING_CYCLE
+from workflows.plans.search.content import DRAFTS, EDITIONS
+from workflows.plans.search.letters import LETTERS
 from workflows.plans.signing.authorship import authors_among
 from workflows.plans.states import FileRole
 from workflows.plans.tracking.deputy_notifications import tell_of_signing
@@ -128,4 +130,5 @@ AREA: Final = PlanningArea(
     ),
     scheduled_jobs=_scheduled_jobs,
     start_up=(Ordered(10, seal_what_was_sent),),
+    search_index=(DRAFTS, EDITIONS, LETTERS),
 )

@@ -19,7 +19,7 @@ from web.organization.accounts.demo import create_demo_accounts
 from web.simulation.demo.sample_import import add_sample_import
 from web.simulation.demo.sample_proposal import add_sample_proposal
 from workflows.core.files.store import DirectoryStore
-from workflows.install import open_engine
+from workflows.install import open_engine, search_indexer
 from workflows.plans.documents import print_data
 from workflows.simulation.demo import build
 
@@ -41,6 +41,7 @@ def _load(folder):
         create_demo_accounts(engine)
         add_sample_import(engine)
         add_sample_proposal(engine)
+        search_indexer(engine).run_due()
 
 
 @contextmanager

@@ -8,7 +8,7 @@ from flask_babel import force_locale
 from tests.support.web import Office
 from web.core.http.url_cache import with_query
 
-SHOWN = '{{ _("Search tasks") }}|{{ _("done %(when)s", when=when) }}|{{ url_for("tasks.inbox") }}'
+SHOWN = '{{ _("Search everything") }}|{{ _("done %(when)s", when=when) }}|{{ url_for("tasks.inbox") }}'
 
 
 def _shown(app: Flask, language: str, under: str = "") -> str:
@@ -21,7 +21,7 @@ def test_each_language_has_its_own_words_and_variables_are_escaped(office: Offic
     first, again = ([_shown(app, language) for language in ("th", "en")] for _ in range(2))
 
     assert first == again
-    assert first[1] == "Search tasks|done &lt;b&gt;|/tasks"
+    assert first[1] == "Search everything|done &lt;b&gt;|/tasks"
     assert first[0].startswith("ค้นหา")
     assert "&lt;b&gt;" in first[0]
 

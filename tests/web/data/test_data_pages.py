@@ -23,6 +23,7 @@ from workflows.data.decisions import undo
 from workflows.data.measures import Description, add_measure
 from workflows.data.observations import Origin
 from workflows.data.states import Channel
+from workflows.install import search_indexer
 
 
 class Site:
@@ -223,7 +224,8 @@ def test_the_catalogue_is_searched_filtered_and_paged(site):
     for query, count in {"": 50, "page=2": 2, "q=CROP+50": 1, "q=%25": 0, "q=อายุ60": 1, "state=expired": 1}.items():
         assert len(site.open(f"/data?{query}").texts("//*[@data-measure]")) == count, query
     assert (site.text("invented"), site.text("expired")) == ("Invented data", "Update overdue")
-    assert site.open("/tasks?q=crop").text("matching-measures").startswith("51 measures")
+    search_indexer(site.product.engine).run_due()
+    assert site.open("/search?q=crop&group=figures").text("summary") == "51 results."
 
 
 def test_a_measure_without_values_opens_everywhere_and_is_found_by_its_owner(site):

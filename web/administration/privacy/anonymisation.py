@@ -19,6 +19,7 @@ from web.administration.privacy.models import PrivacyAct
 from web.administration.privacy.person import PersonUnknown, Subject
 from web.administration.privacy.table_descriptions import Kept, Way
 from workflows.core.errors import DomainError
+from workflows.core.search.indexing import remove_name
 from workflows.organization.name_order import name_order
 from workflows.organization.positions.capacities import capacities_of
 from workflows.organization.positions.corrections import ERASED
@@ -146,6 +147,7 @@ def anonymise(uow: UnitOfWork, subject: Subject, *, reason: str, progress: Progr
     reference = f"{ERASED}{secrets.token_hex(4).upper()}]"
     for name in subject.names:
         uow.erasure.erase(name, reference, reason=reason.strip(), progress=progress)
+        remove_name(uow.session, name)
     _erase_account(uow.session, subject, uow)
     for kept in PERSONAL:
         if kept.way in (Way.REPLACED, Way.ERASED) and not kept.table.startswith("bpm_"):

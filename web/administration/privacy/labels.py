@@ -13,6 +13,7 @@ _SET: Final = _l("until they expire, then deleted automatically")
 
 TABLE_WORDS: Final[dict[str, LazyString]] = {
     "org_person": _l("Name and email address"),
+    "search_entry": _l("Search index entries"),
     "org_words": _l("Search terms for the person"),
     "org_holding": _l("Positions that were held"),
     "org_acting_order": _l("Acting orders"),

@@ -26,6 +26,7 @@ from web.core.permissions.access_expectations import install_access_expectations
 from web.core.permissions.route_guards import enforce_access, opens
 from web.core.runtime.application import configured_application
 from web.core.runtime.logs import follow_requests
+from web.core.search.results import install_search
 from web.core.task_panels.registry import Panels
 from web.core.text.formatting import install_formatting
 from web.core.users.directory_port import Directory
@@ -70,6 +71,7 @@ def _install_template_globals(app: Flask, settings: Settings) -> None:
 def _install_areas(app: Flask, areas: Sequence[WebArea], panels: Panels) -> None:
     install_access_expectations(app, declared_routes(areas))
     install_navigation(app, declared_places(areas))
+    install_search(app, (source for area in areas for source in area.search))
     for install_panels in declared_task_panels(areas):
         install_panels(panels)
     for area in areas:

@@ -11,6 +11,7 @@ from flask_babel import LazyString
 
 from web.core.navigation import Place
 from web.core.permissions.access_terms import Route
+from web.core.search.sources import Source
 from web.core.task_panels.registry import Panels
 from workflows.core.hooks import Provider
 from workflows.core.ordering import Ordered, in_order
@@ -29,6 +30,7 @@ class WebArea:
         navigation: The pages that the navigation offers, each in its section.
         task_panels: Functions that add to the task page. The order decides between contributions that have the same
             order in `Panels.contribute`, and between those that have none.
+        search: The kinds of record that the global search finds.
         error_messages: The `MESSAGES` of each feature's `error_messages.py`.
         provides: The functions behind the hooks of lower areas.
         set_up: Functions that add anything else, such as error handlers and template globals. They run after the
@@ -39,6 +41,7 @@ class WebArea:
     access: Sequence[Ordered[Sequence[Route]]] = ()
     navigation: Sequence[Place] = ()
     task_panels: Sequence[Ordered[Callable[[Panels], None]]] = ()
+    search: Sequence[Source[Any]] = ()
     error_messages: Sequence[Mapping[str, LazyString]] = ()
     provides: Sequence[Provider[Any]] = ()
     set_up: Sequence[Callable[[Flask], None]] = ()

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from functools import lru_cache
+
 from flask import g
 from sqlalchemy.orm import Session
 
@@ -25,3 +27,9 @@ def translated(name: str | None) -> str:
         return name or ""
     catalogue: Catalogue = g.get("name_catalogue", SHIPPED)
     return catalogue.find(str(name)) or name
+
+
+@lru_cache(maxsize=4_096)
+def in_both_languages(name: str) -> tuple[str, str]:
+    """Return a name and its shipped English translation, whatever the reader's language is."""
+    return name, SHIPPED.find(name) or name

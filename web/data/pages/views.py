@@ -8,7 +8,7 @@ from flask import Blueprint, render_template, request
 from flask_babel import gettext as _
 from werkzeug.wrappers import Response
 
-from web.core.composition import Reading, current_access, reading, reading_at_hand
+from web.core.composition import Reading, current_access, reading
 from web.core.http.downloads import download_sheet
 from web.core.pagination import offset_page
 from web.core.permissions.route_guards import requires_role, signed_in
@@ -147,14 +147,6 @@ def export(measure_id: int) -> Response:
         if request.args.get("series") and (series := selected_series(read.session, measure)):
             return download_sheet(series_sheet(read.session, measure, series), request.args.get("format", "csv"))
         return download_sheet(measure_sheet(read.session, measure), "csv")
-
-
-@blueprint.app_template_global()
-def count_matching_measures(text: str) -> int:
-    """Count the measures that a search finds in the user's default catalogue."""
-    with reading_at_hand() as read:
-        units = readable_catalogues(read.session, current_access(DataAccess))
-        return len(find_measures(read.session, units[0], MeasureFilter(text[:_MAX_SEARCH]))) if units else 0
 
 
 def _owners(read: Reading, catalogue: str) -> dict[str, str]:

@@ -42,6 +42,7 @@ class Sought:
     group: str = ""
     disposition: str = ""
     same: str = ""  # a digest
+    only: str = ""  # the ID of one opinion
     q: str = ""
 
     def conditions(self, session: Session, round_: Round) -> list[ColumnElement[bool]]:
@@ -74,6 +75,8 @@ class Sought:
         ):
             if value:
                 yield func.coalesce(column, "") == "" if value == NONE else column == value
+        if self.only:
+            yield Opinion.id == (as_id(self.only) or 0)
         if self.group:
             known = as_id(self.group)
             yield Opinion.group_id == known if known or self.group == NONE else false()

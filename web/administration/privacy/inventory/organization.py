@@ -83,6 +83,13 @@ TABLES: Final = (
         "person:person_id plain:unit contact:words",
         ("finding people and offices by name, position and address", OFFICE, NOBODY, "as long as the person"),
     ),
+    table(
+        "search_entry",
+        Way.DELETED,
+        "plain:source,part,category,scope,kind,audience text:title,title_words,words,text data:facts",
+        ("finding records by their words", OFFICE, "who reads the indexed record", "as long as the indexed record"),
+    ),
+    table("search_change", Way.NONE, "plain:source,part", NOTHING),
     table("org_position", Way.NONE, "plain:code,role,unit", NOTHING),
     table("org_cluster_membership", Way.NONE, "plain:province,cluster,source", NOTHING),
 )

@@ -1,5 +1,7 @@
 // Single-key shortcuts by the key's place (event.code), so that the Thai layout works; they can be switched off.
 
+import { openSearch } from "./search.js";
+
 const TYPING = "input:not([type=checkbox]):not([type=radio]), textarea, select, [contenteditable]";
 
 export function startKeyboard() {
@@ -28,7 +30,7 @@ export function startKeyboard() {
     if (event.code === "Slash") {
       event.preventDefault();
       if (event.shiftKey) document.getElementById("shortcuts-help")?.showModal();
-      else document.querySelector("[data-search]")?.focus();
+      else openSearch();
       return;
     }
     if (event.shiftKey) return;

@@ -113,6 +113,12 @@ class Log:
         return sorted((line, str(old)[1:-1], str(new)[1:-1]) for line, old, new in self._session.execute(wanted))
 
 
+def erased_names(session: Session, document_id: int) -> list[str]:
+    """Return the names that were anonymised in a plan's content."""
+    erased = select(_C.old).where(_C.document_id == document_id, _C.uid == "", _C.act == _ERASED)
+    return [orjson.loads(name) for name in session.scalars(erased) if name]
+
+
 def note_erasure(session: Session, name: str, reference: str, *, now: dt.datetime) -> None:
     """Let the logs that hold a name, which stay as they are, be read without it; working copies have lost it already.
 

@@ -1,0 +1,111 @@
+"""The search index follows its records on both databases, with and without a trigram index."""
+
+import runpy
+from contextlib import closing
+from dataclasses import replace
+from pathlib import Path
+
+import pytest
+from alembic.migration import MigrationContext
+from alembic.operations import Operations
+from sqlalchemy import delete, select, text, update
+
+from workflows import install
+from workflows.core.search.indexing import Indexer
+from workflows.core.search.models import SearchEntry
+from workflows.core.search.queries import NEAR_SCOPES, find_entries
+from workflows.core.search.terms import Terms
+from workflows.participation.partnerships.models import Partnership
+from workflows.participation.search.records import AGREEMENTS
+
+NEAR = ["TH-52"]
+DISTANT = [*range(NEAR_SCOPES), "TH-52"]
+
+
+@pytest.fixture
+def engine(database_url):
+    with closing(install.open_engine(database_url)) as opened:
+        with opened.unit_of_work() as uow:
+            for unit in ("TH-52", "TH-50"):
+                title = 'น้ำที่ดื่มได้ ๒๕๖๙ Wa"ter 5%0'
+                uow.session.add(
+                    Partnership(unit=unit, kind="mou", title=title, purpose="", state="active", is_public=False)
+                )
+        yield opened
+
+
+def count(engine, query, scopes=DISTANT):
+    with engine.reading() as read:
+        return len(find_entries(read.session, Terms.parse(query), "agreement", scopes, limit=5))
+
+
+def execute(engine, statement):
+    with engine.unit_of_work() as uow:
+        uow.session.execute(statement)
+
+
+@pytest.mark.parametrize("has_index", [True, False])
+def test_the_scan_and_the_index_find_the_same(engine, database_url, has_index):
+    install.search_indexer(engine).run_due()
+    if not has_index:
+        is_sqlite = database_url.startswith("sqlite")
+        execute(engine, text("DROP TABLE search_words" if is_sqlite else "DROP EXTENSION pg_trgm CASCADE"))
+    found = [
+        "น้ำ",
+        "นำ\u0e49",
+        "ท\u0e48\u0e35ดื่ม",
+        "ได้\u0e49",
+        "2569",
+        '"๒๕๖๙"',
+        'WA"TER',
+        "5%0",
+        "25\x0069",
+        "lampang wa",
+    ]
+    missing = ["2%9", "2_69", "2569 OR x", "2569 zz", "NEAR(a", "a\\b", "chiang"]
+
+    for scopes in (NEAR, DISTANT):
+        counts = {query: count(engine, query, scopes) for query in found + missing}
+        assert counts == dict.fromkeys(found, 1) | dict.fromkeys(missing, 0)
+
+
+def test_old_text_leaves_in_the_transaction_that_changes_or_deletes_it(engine):
+    indexer = install.search_indexer(engine)
+    indexer.run_due()
+    execute(engine, update(Partnership).values(title="coffee"))
+    assert count(engine, "2569") == 0
+
+    indexer.run_due()
+    assert count(engine, "coffee") == 1
+
+    execute(engine, delete(Partnership))
+    with engine.reading() as read:
+        assert read.session.scalars(select(SearchEntry)).all() == []
+
+
+def test_a_damaged_record_does_not_block_the_others(engine):
+    def entries(read, changes):
+        for entry in AGREEMENTS.entries(read, changes):
+            if entry.scope == "TH-50":
+                raise ValueError("damaged")
+            yield entry
+
+    Indexer(engine, [replace(AGREEMENTS, entries=entries)]).run_due()
+
+    assert count(engine, "2569", ["TH-50", "TH-52"]) == 1
+
+
+def test_the_migration_queues_existing_records_and_no_later_one_drops_a_trigger(engine, database_url):
+    (path,) = (Path(install.__file__).parents[1] / "migrations/versions").glob("*_search_index.py")
+    migration = runpy.run_path(str(path))
+    is_sqlite = database_url.startswith("sqlite")
+    triggers = text("SELECT name FROM sqlite_master" if is_sqlite else "SELECT tgname FROM pg_trigger")
+    with engine.unit_of_work() as uow, Operations.context(MigrationContext.configure(uow.session.connection())):
+        before = set(uow.session.scalars(triggers))
+        migration["downgrade"]()
+        migration["upgrade"]()
+        assert set(uow.session.scalars(triggers)) == before
+
+    assert count(engine, "2569") == 0
+    install.search_indexer(engine).run_due()
+    assert count(engine, "2569") == 1

@@ -1,0 +1,211 @@
+"""The search finds in the demo what each role may read, and nothing else."""
+
+from functools import cache
+from urllib.parse import urlencode
+
+import pytest
+from lxml import html
+from sqlalchemy import select, update
+
+from engine import Actor
+from tests.support.simulation.demo import demo_app
+from tests.support.web import new_browser
+from web.administration.privacy.anonymisation import anonymise
+from web.administration.privacy.person import named_subject
+from web.core.search.sources import GROUPS
+from workflows.core.search.models import SearchEntry
+from workflows.install import search_indexer
+from workflows.organization.models import Holding
+from workflows.organization.roles import ROLES
+from workflows.plans.models import Consultation, Document, Opinion
+from workflows.simulation.replay.people import agency_of
+
+PLANNER = "province_strategy@TH-52"
+NEIGHBOUR = "province_strategy@TH-51"
+ADMIN = "system_admin@TH"
+QUERIES = {
+    "pages": "holidays",
+    "projects": "lampang",
+    "plans": "lampang",
+    "offices": "lampang",
+    "figures": "lampang",
+    "letters": "letter",
+    "meetings": "lampang",
+    "agreements": "lampang",
+    "tasks": "ลำปาง",
+    "opinions": "lamphun",
+    "processes": "provincial",
+    "cases": "ลำปาง",
+    "help": "password",
+}
+
+
+class Site:
+    def __init__(self, app):
+        self.app = app
+        self.engine = app.extensions["saanphaen"].engine
+        self.browser = cache(self._sign_in)
+        with self.engine.reading() as read:
+            holdings = read.session.scalars(select(Holding).where(Holding.valid_to.is_(None)))
+            self.holders = {holding.position: holding.person_id for holding in holdings}
+
+    def _sign_in(self, position):
+        browser = new_browser(self.app)
+        assert browser.post("/demo/switch", {"person": self.holders[position], "capacity": position}).status_code == 303
+        return browser
+
+    def position_of(self, role):
+        positions = (position for position in self.holders if position.startswith(f"{role}@"))
+        return max(positions, key=lambda position: "TH-52" in position)
+
+    def page(self, position, query, group=""):
+        answer = self.browser(position).get(f"/search?{urlencode({'q': query, 'group': group, 'part': 'results'})}")
+        assert answer.status_code == 200
+        return html.document_fromstring(answer.text)
+
+    def links(self, position, query, group=""):
+        return self.page(position, query, group).xpath("//a[@data-result]/@href")
+
+    def opens(self, position, url):
+        answer = self.browser(position).get(url.partition("#")[0])
+        return answer.status_code < 400
+
+    def add_opinion(self, text, **columns):
+        with self.engine.unit_of_work() as uow:
+            round_id = uow.session.scalar(select(Consultation.id).join(Document).where(Document.unit == "TH-52"))
+            values = {"sector": "civil", "speaker": "", "on_what": "", "reason": "", "channel": "meeting"} | columns
+            uow.session.add(Opinion(consultation_id=round_id, text=text, given_at=uow.now, **values))
+        search_indexer(self.engine).run_due()
+
+    def is_indexed(self, word):
+        with self.engine.reading() as read:
+            return bool(read.session.scalar(select(SearchEntry.id).where(SearchEntry.words.contains(word))))
+
+
+@pytest.fixture(scope="module")
+def site(tmp_path_factory):
+    with demo_app(tmp_path_factory) as app:
+        yield Site(app)
+
+
+def by_page(site, links):
+    """Keep one link for each endpoint, plan and file."""
+    routes = site.app.url_map.bind("")
+    samples = {}
+    for link in links:
+        endpoint, values = routes.match(link.partition("?")[0].partition("#")[0])
+        samples[endpoint, values.get("cycle"), values.get("unit", "")[:5], values.get("file_id")] = link
+    return samples.values()
+
+
+@pytest.mark.parametrize("group", GROUPS)
+def test_every_role_can_open_what_it_finds(site, group):
+    found = {}
+    for position in (*map(site.position_of, ROLES), NEIGHBOUR):
+        found[position] = by_page(site, site.links(position, QUERIES[group], group))
+        assert [link for link in found[position] if not site.opens(position, link)] == [], position
+    assert any(found.values())
+
+
+@pytest.mark.parametrize("group", ["figures", "meetings", "agreements", "cases", "pages"])
+def test_a_role_that_does_not_find_a_record_cannot_open_it(site, group):
+    link = site.links(ADMIN, QUERIES[group], group)[0]
+    for position in (*map(site.position_of, ROLES), NEIGHBOUR):
+        assert link in site.links(position, QUERIES[group], group) or not site.opens(position, link), position
+
+
+def test_a_draft_is_found_by_its_unit_and_in_part_by_an_assigned_office(site):
+    def drafts(position):
+        return {link for link in site.links(position, "แม่ฮ่องสอน เกษตร", "plans") if "/TH-58/content/" in link}
+
+    assigned = drafts(agency_of("TH-58"))
+    assert set() < assigned < drafts("province_strategy@TH-58")
+    assert all(site.opens(agency_of("TH-58"), link) for link in assigned)
+    assert not any(map(drafts, (ADMIN, PLANNER, "nesdc@TH", "local_government@TH-58-PAO")))
+
+
+def test_a_partner_finds_the_invitation_but_not_the_minutes(site):
+    partner = agency_of("TH-51")
+
+    assert site.links(partner, "ลพ ๐๐๑๗.๒/ว๘๑๒", "letters")
+    assert site.links(NEIGHBOUR, "รายงานการประชุม", "letters")
+    assert site.links(partner, "รายงานการประชุม", "letters") == []
+
+
+def test_people_of_another_province_are_not_found(site):
+    def finds(position):
+        return bool(site.page(position, "ผู้ว่าราชการจังหวัดลำปาง", "offices").xpath("//*[@data-result]"))
+
+    assert [finds(position) for position in (PLANNER, ADMIN, NEIGHBOUR)] == [True, True, False]
+
+
+def test_masked_words_are_neither_found_nor_counted_nor_shown(site):
+    site.add_opinion("นายบุญเหลือ ดอยงาม ขอกังหันลม โทร 0812345678", speaker="นายบุญเหลือ ดอยงาม")
+    partner = agency_of("TH-52")
+
+    shown = site.page(partner, "กังหันลม").text_content()
+    assert "ขอกังหันลม" in shown
+    assert "ดอยงาม" not in shown
+    assert "5678" not in shown
+    unknown = site.page(partner, "ดอยหาย").text_content()
+    assert site.page(partner, "ดอยงาม").text_content() == unknown.replace("ดอยหาย", "ดอยงาม")
+    assert site.links(PLANNER, "ดอยงาม")
+    assert not site.is_indexed("0812345678")
+
+
+def test_only_the_unit_and_auditors_find_a_held_opinion(site):
+    site.add_opinion("กระเช้าลอยฟ้า", state="held")
+    site.add_opinion("เรือดำน้ำ", channel="site")
+    positions = list(map(site.position_of, ROLES))
+
+    finders = {position for position in positions if site.links(position, "กระเช้าลอยฟ้า", "opinions")}
+
+    assert finders == {position for position in positions if position.endswith("@TH-52")} | {"auditor@TH"}
+    assert site.links(agency_of("TH-52"), "เรือดำน้ำ") == []
+    (link,) = site.links(PLANNER, "เรือดำน้ำ")
+    assert site.browser(PLANNER).get(link).text.count("data-opinion=") == 1
+
+
+def test_withdrawal_and_anonymisation_remove_entries_at_once(site):
+    site.add_opinion("หอดูดาว")
+    site.add_opinion("Somsak Invented wants a zipline")
+    assert (site.is_indexed("หอดูดาว"), site.is_indexed("somsak")) == (True, True)
+
+    with site.engine.unit_of_work(Actor(site.holders[ADMIN], capacity=ADMIN)) as uow:
+        uow.session.execute(update(Opinion).filter_by(text="หอดูดาว").values(state="withdrawn"))
+        anonymise(uow, named_subject("Somsak Invented"), reason="on request")
+
+    assert (site.is_indexed("หอดูดาว"), site.is_indexed("somsak")) == (False, False)
+    search_indexer(site.engine).run_due()
+    assert [site.is_indexed(word) for word in ("หอดูดาว", "somsak", "zipline")] == [False, False, True]
+
+
+def test_markup_in_a_record_is_shown_as_text(site):
+    site.add_opinion("<b>kayak</b>")
+
+    page = site.page(PLANNER, "kayak")
+
+    assert page.xpath("//b") == []
+    assert page.xpath("//mark")[0].text == "kayak"
+
+
+@pytest.mark.parametrize("query", ["holiday", "วันหยุด", '"วันหยุด"', ";yosp6f", "้นสรกฟั", "วัน\u200bหยุด*"])
+def test_a_page_is_found_in_either_language_and_keyboard_layout(site, query):
+    assert "/holidays" in site.links(ADMIN, query)
+
+
+@pytest.mark.parametrize(
+    ("query", "message"),
+    [
+        ("", "ค้นหาแผน"),
+        ("ก", "อย่างน้อย 2 ตัวอักษร"),
+        ('%"_', "อย่างน้อย 2 ตัวอักษร"),
+        ("ปร", "3 ตัวอักษรขึ้นไป"),
+        ("ยาว" * 100, "เฉพาะส่วนต้น"),
+        ("9" * 40, "ไม่พบ"),
+        ("' OR 1=1 --", "ไม่พบ"),
+        ("qq\x00qq", "ไม่พบ"),
+    ],
+)
+def test_an_odd_search_gets_a_message(site, query, message):
+    assert message in site.page(ADMIN, query).xpath("string(//*[@data-summary])")

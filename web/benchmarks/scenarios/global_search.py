@@ -1,0 +1,42 @@
+"""Measures the search page at 94 units and five years. The main figure is that of the slowest role."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from contextlib import closing
+from urllib.parse import urlencode
+
+from tests.support.product import Product
+from web.benchmarks.rows import Row
+from web.benchmarks.run import Run
+from web.benchmarks.scenarios.measuring import as_in_production, database_and_folder, latency_rows, time_page
+from web.benchmarks.scenarios.monitoring_data import ALL_UNITS
+from web.benchmarks.scenarios.search_data import build
+from workflows.simulation.replay.people import agency_of
+
+POSITIONS = {
+    "planner": "province_strategy@TH-52",
+    "agency": agency_of("TH-52"),
+    "national": "nesdc@TH",
+    "administrator": "system_admin@TH",
+}
+FOUND = ("โครงการ", "การ", "น้ำ", "ชลประทาน", "ท่องเที่ยว ลำปาง", "ผู้สูงอายุ", "ฒนาจัง", "0017.2/1", "Lampang", "plan", "ปร")
+RARE = ("หมู่ที่ 4321", "นราธิวาส กาแฟ", "อวกาศยาน", "holiday")
+
+
+def measure(run: Run) -> Iterator[Row]:
+    """Yield each role's times for common, rare, short and unknown words."""
+    with database_and_folder(run) as (database, folder), closing(Product(database, folder)) as product:
+        build(product, run.size(ALL_UNITS, ("TH-52", "TH-96")))
+        slowest = 0.0
+        with as_in_production(run, database):
+            for name, position in POSITIONS.items():
+                browser = product.browser(product.holder(position).actor.id)
+                times = []
+                for query in (*FOUND, *RARE):
+                    expected = "data-result" if query in FOUND else "data-summary"
+                    times += time_page(browser, f"/search?{urlencode({'q': query})}", expected, run.size(4, 1))
+                p95, median = latency_rows(run, f"global-search/{name}", times)
+                slowest = max(slowest, p95.value)
+                yield from (p95, median)
+        yield run.row("global-search", slowest, unit="ms p95")

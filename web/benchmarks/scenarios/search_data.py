@@ -1,0 +1,134 @@
+"""Builds five years of invented, searchable records for some units.
+
+Each unit and year has a submitted plan with 100 projects, 20 chapters of 2,000 characters, 100 opinions and 12 letters,
+and 25 funded projects, 20 measures, 7 meetings and 3 agreements. To save time, the index entries of sealed editions
+and letters are written directly, and only Lampang has working copies. The prose is drawn from the Thai user guide.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+import json
+import random
+from collections.abc import Iterable, Iterator, Sequence
+from typing import Any
+
+from sqlalchemy import delete, insert, select, update
+
+from engine import Base, UnitOfWork
+from tests.support.product import Product
+from web.benchmarks.scenarios import monitoring_data
+from web.core.help import guide
+from workflows.core.search.indexing import row_of
+from workflows.core.search.models import SearchChange, SearchEntry
+from workflows.core.search.sources import Entry
+from workflows.install import search_indexer
+from workflows.organization.directory.search_scope import unit_keywords
+from workflows.plans.models import Document, Edition
+
+_VERBS = ("พัฒนา", "ส่งเสริม", "ปรับปรุง", "ยกระดับ", "ฟื้นฟู")
+_TOPICS = ("แหล่งน้ำ", "ระบบชลประทาน", "การท่องเที่ยว", "อาชีพผู้สูงอายุ", "ถนน", "กาแฟ", "ป่าชุมชน", "ตลาด", "โรงเรียน")
+
+
+class _Texts:
+    def __init__(self) -> None:
+        self._chance = random.Random(2569)
+        self._prose = " ".join(page.body.striptags() for page in guide.pages("th").values())
+
+    def name(self) -> str:
+        return f"{self._chance.choice(_VERBS)}{self._chance.choice(_TOPICS)} หมู่ที่ {self._chance.randrange(10_000)}"
+
+    def prose(self, length: int) -> str:
+        start = self._chance.randrange(len(self._prose) - length)
+        return f"{self.name()} {self._prose[start : start + length]}"
+
+
+def build(product: Product, units: Sequence[str]) -> None:
+    """Add the records and index them."""
+    texts = _Texts()
+    monitoring_data.build(product.engine, units)
+    for year in range(2571, 2576):
+        product.open_cycle(units, fiscal_year=year)
+    with product.engine.unit_of_work() as uow:
+        _insert(uow, "committee", ({"unit": unit} for unit in units), settings="{}")
+        for plan in uow.session.scalars(select(Document).order_by(Document.id)).all():
+            _add_records(uow, plan, texts)
+            content = list(_content(plan, _submit(uow, plan), texts))
+            rows = [row_of("edition", entry) for entry in content]
+            rows += [row_of("letter", entry) for entry in _letters(plan)]
+            uow.session.connection().execute(insert(SearchEntry), rows)
+            if plan.unit == "TH-52":
+                _insert(uow, "content_object", map(_draft, content), document_id=plan.id)
+        uow.session.execute(delete(SearchChange).where(SearchChange.source.in_(("edition", "letter"))))
+    search_indexer(product.engine).run_due()
+
+
+def _insert(uow: UnitOfWork, name: str, rows: Iterable[dict[str, Any]] = ({},), **shared: object) -> Any:
+    """Insert rows with blanks in the required columns that are not given, and return the first row's key."""
+    table = Base.metadata.tables[name]
+    blanks = {"TEXT": "", "BOOLEAN": False, "DATE": uow.now.date(), "TIME": dt.time(9), "DATETIME": uow.now}
+    required = (column for column in table.c if not (column.nullable or column.primary_key or column.server_default))
+    common = {column.name: blanks.get(str(column.type), 1) for column in required} | shared
+    statement = insert(table).returning(*table.primary_key)
+    return uow.session.connection().execute(statement, [common | row for row in rows]).all()[0][0]
+
+
+def _submit(uow: UnitOfWork, plan: Document) -> int:
+    edition_id = _insert(uow, "plan_edition", document_id=plan.id, state="draft")
+    file_id: int = _insert(uow, "plan_file", document_id=plan.id, edition_id=edition_id, role="content")
+    uow.session.execute(update(Edition).filter_by(id=edition_id).values(state="submitted", sealed_at=uow.now))
+    state = "submitted" if plan.plan_key.startswith("FY2575") else "announced"
+    uow.session.execute(update(Document).filter_by(id=plan.id).values(submitted_at=uow.now, state=state))
+    return file_id
+
+
+def _add_records(uow: UnitOfWork, plan: Document, texts: _Texts) -> None:
+    unit = plan.unit
+    round_id = _insert(uow, "plan_consultation", document_id=plan.id, meeting_date=uow.now.date())
+    opinions = ({"text": texts.prose(120), "channel": "site" if number % 5 else "meeting"} for number in range(100))
+    _insert(uow, "plan_opinion", opinions, consultation_id=round_id, state="in")
+    measures = ({"name": texts.name(), "meaning": texts.prose(80)} for _ in range(20))
+    _insert(uow, "data_measure", measures, catalogue=unit, owner=unit, period_kind="year")
+    meetings = ({"number": f"{number}/{plan.id}", "place": texts.prose(200)} for number in range(6))
+    _insert(uow, "committee_meeting", meetings, unit=unit, stage="signed")
+    agreements = ({"title": texts.name(), "purpose": texts.prose(200)} for _ in range(3))
+    _insert(uow, "partnership", agreements, unit=unit, kind="mou", state="active")
+
+
+def _content(plan: Document, file_id: int, texts: _Texts) -> Iterator[Entry]:
+    for category, kind, prefix, count, length in (
+        ("project", "project", "โครงการ", 100, 300),
+        ("passage", "section", "การ", 20, 2_000),
+    ):
+        for number in range(count):
+            yield Entry(
+                record=plan.id,
+                part=f"{kind}{number}",
+                category=category,
+                scope=file_id,
+                kind=kind,
+                title=prefix + texts.name(),
+                text=texts.prose(length),
+                keywords=unit_keywords(plan.unit),
+            )
+
+
+def _draft(entry: Entry) -> dict[str, Any]:
+    blocks = [{"id": "text", "runs": [{"text": entry.text}]}]
+    body: dict[str, object] = {"reason": entry.text} if entry.kind == "project" else {"blocks": blocks}
+    return {"uid": entry.part, "kind": entry.kind, "body": json.dumps({"name": entry.title, **body})}
+
+
+def _letters(plan: Document) -> Iterator[Entry]:
+    for serial in range(12):
+        number = f"0017.2/{serial}{plan.id}"
+        yield Entry(
+            record=plan.id,
+            category="letter",
+            scope=plan.id,
+            kind="invitation",
+            audience="own partner reviewer watcher",
+            title=f"หนังสือเชิญประชุม {number}",
+            keywords=f"invitation letter {unit_keywords(plan.unit)}",
+            facts={"number": number, "date": "2026-03-02"},
+        )

@@ -1,0 +1,54 @@
+"""Finds the projects of fiscal years for the global search."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import Final
+
+from flask import url_for
+from flask_babel import gettext as _
+from sqlalchemy import select
+
+from web.budget.labels import PARTS, STATUS_TONES, STATUSES, amount
+from web.core.composition import current_access
+from web.core.search.sources import Result, Search, Source, ranked
+from web.core.text.areas import area_name
+from web.core.text.formatting import bangkok_date
+from workflows.budget.ledger.balances import positions_of
+from workflows.budget.ledger.models import BudgetYear, YearProject
+from workflows.budget.ledger.permissions import BudgetAccess
+from workflows.budget.monitoring.project_rows import ProjectRow
+from workflows.budget.monitoring.reports.status import statuses_of
+from workflows.budget.search import search_projects
+from workflows.core.search.queries import Hit, load_entries
+from workflows.core.search.terms import Rank
+
+
+def _find(search: Search) -> list[tuple[Rank, Hit]]:
+    return ranked(search_projects(search.read.session, search.terms, current_access(BudgetAccess), limit=search.limit))
+
+
+def _describe(search: Search, hits: Sequence[Hit]) -> Iterator[Result]:
+    session = search.read.session
+    wanted = select(YearProject, BudgetYear).join(BudgetYear).where(YearProject.id.in_([hit.record for hit in hits]))
+    projects = {project.id: (project, year) for project, year in session.execute(wanted)}
+    year_ids = {year.id for _project, year in projects.values()}
+    ledgers = positions_of(session, year_ids)
+    progress = statuses_of(session, year_ids, bangkok_date(search.read.now))
+    for entry in load_entries(session, hits):
+        project, year = projects[entry.record]
+        row = ProjectRow.of(project, ledgers[year.id], progress.get(project.id))
+        parts = ((name, getattr(row.money, part)) for part, name in PARTS.items())
+        yield Result(
+            title=entry.title,
+            url=url_for("budget.project", year_id=year.id, project_id=project.id),
+            icon="folder2-open",
+            context=[_("Fiscal year %(year)s", year=year.fiscal_year), area_name(year.unit)],
+            status=STATUSES[row.status],
+            tone=STATUS_TONES.get(row.status, ""),
+            text=entry.text,
+            facts=[(name, _("%(amount)s baht", amount=amount(satang))) for name, satang in parts if satang],
+        )
+
+
+SOURCES: Final = (Source("projects", _find, _describe),)

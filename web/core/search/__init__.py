@@ -1,0 +1,1 @@
+"""The global search. Each area declares its sources in `WebArea.search`."""

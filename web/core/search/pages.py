@@ -1,0 +1,61 @@
+"""Finds pages and help topics in either language."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from functools import lru_cache
+from typing import Final
+
+from flask import url_for
+from flask_babel import force_locale
+from markupsafe import Markup
+
+from web.core.help import guide
+from web.core.navigation import Place, places
+from web.core.permissions.installation_scope import own_unit
+from web.core.permissions.route_guards import opens
+from web.core.search.sources import Result, Search, Source
+from web.core.text.template_texts import language
+from workflows.core.search.terms import Rank
+
+_LANGUAGES: Final = ("th", "en")
+_plain: Final = lru_cache(maxsize=512)(Markup.striptags)
+
+
+def _find_pages(search: Search) -> Iterator[tuple[Rank, Place]]:
+    for place in places():
+        if place.national_only and own_unit():
+            continue
+        thai, english = (_texts(place, code) for code in _LANGUAGES)
+        if search.terms.match(*thai, *english) and opens(place.endpoint):
+            yield search.terms.rank(thai[0], english[0]), place
+
+
+@lru_cache(maxsize=512)
+def _texts(place: Place, code: str) -> tuple[str, str]:
+    with force_locale(code):
+        return str(place.label), str(place.about)
+
+
+def _describe_pages(_search: Search, found: Sequence[Place]) -> Iterator[Result]:
+    for place in found:
+        yield Result(
+            title=str(place.label), url=url_for(place.endpoint), icon=place.section.icon, context=[place.about]
+        )
+
+
+def _find_help(search: Search) -> Iterator[tuple[Rank, guide.Page]]:
+    guides = [guide.pages(code) for code in _LANGUAGES]
+    for slug, page in guide.pages(language()).items():
+        versions = [pages[slug] for pages in guides if slug in pages]
+        if any(search.terms.are_in(version.search_text) for version in versions):
+            yield search.terms.rank(*(version.title for version in versions)), page
+
+
+def _describe_help(_search: Search, found: Sequence[guide.Page]) -> Iterator[Result]:
+    for page in found:
+        url = url_for("help.show", slug=page.slug)
+        yield Result(title=page.title, url=url, icon="question-circle", text=f"{page.summary} {_plain(page.body)}")
+
+
+SOURCES: Final = (Source("pages", _find_pages, _describe_pages), Source("help", _find_help, _describe_help))

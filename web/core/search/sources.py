@@ -1,0 +1,83 @@
+"""The form in which an area declares what the search finds, and how a result looks."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Sequence
+from dataclasses import dataclass, field
+from typing import Any, Final, Generic, TypeVar
+
+from flask_babel import lazy_gettext as _l
+
+from web.core.composition import Reading
+from workflows.core.search.queries import Hit
+from workflows.core.search.terms import Rank, Terms
+
+T = TypeVar("T")
+
+GROUPS: Final = {
+    "pages": _l("Pages"),
+    "projects": _l("Projects"),
+    "plans": _l("Plans and chapters"),
+    "offices": _l("Offices and people"),
+    "figures": _l("Statistics"),
+    "letters": _l("Letters"),
+    "meetings": _l("Meetings"),
+    "agreements": _l("Agreements"),
+    "tasks": _l("Tasks"),
+    "opinions": _l("Opinions"),
+    "processes": _l("Processes"),
+    "cases": _l("Cases"),
+    "help": _l("Help"),
+}
+"""The headings of the results. Groups that match equally well appear in this order."""
+
+
+@dataclass(frozen=True, slots=True)
+class Search:
+    """One search of the signed-in user. A source need not find more than `limit` records."""
+
+    read: Reading
+    terms: Terms
+    limit: int
+    _shared: dict[object, Any] = field(default_factory=dict)
+
+    def shared(self, load: Callable[[Search], T]) -> T:
+        """Return something that several sources need, and load it only once."""
+        if load not in self._shared:
+            self._shared[load] = load(self)
+        value: T = self._shared[load]
+        return value
+
+
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Result:
+    """A record as the results show it. All texts are already masked for the user."""
+
+    title: str
+    url: str  # empty if the user has no page for the record
+    icon: str
+    context: Sequence[object] = ()  # what it is and where it belongs
+    status: object = ""
+    tone: str = ""  # the colour of the status: late, due, done or brand
+    text: str = ""  # the excerpt comes from it
+    facts: Sequence[tuple[object, object]] = ()  # labels and values for the preview
+
+
+@dataclass(frozen=True)
+class Source(Generic[T]):
+    """One kind of record.
+
+    Attributes:
+        group: A key of `GROUPS`.
+        find: Returns the matching records with their ranks. These are counted, so it must apply all permissions.
+        describe: Returns one result for each of the few records that are shown, in the same order.
+    """
+
+    group: str
+    find: Callable[[Search], Iterable[tuple[Rank, T]]]
+    describe: Callable[[Search, Sequence[T]], Iterable[Result]]
+
+
+def ranked(hits: Iterable[Hit]) -> list[tuple[Rank, Hit]]:
+    """Return index hits in the form of `Source.find`."""
+    return [(hit.rank, hit) for hit in hits]

@@ -1,0 +1,56 @@
+"""The search page. The search dialog loads its frame and its results from the same URL."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from flask import Blueprint, render_template, request
+
+from web.core.composition import reading
+from web.core.pagination import offset_page
+from web.core.permissions.route_guards import signed_in
+from web.core.search.excerpts import Highlighter
+from web.core.search.results import describe, find_groups
+from web.core.search.sources import GROUPS
+from workflows.core.search.queries import MAX_RESULTS, has_backlog
+from workflows.core.search.terms import MAX_LENGTH, Terms, corrected
+
+blueprint = Blueprint("search", __name__)
+
+_SHOWN: Final = 3  # results of each group in the overview
+_SHOWN_IN_ALL: Final = 10  # a few groups share this many
+_COUNTED: Final = 20
+_PAGE_SIZE: Final = 25
+_USUAL_BACKLOG: Final = 100
+_PARTS: Final = {"dialog": "search/_dialog.html", "results": "search/_results.html"}
+
+
+@blueprint.get("/search")
+@signed_in
+def index() -> str:
+    """Show the best results of every group, or one page of a single group."""
+    typed = request.args.get("q", "").strip()
+    only = request.args["group"] if request.args.get("group") in GROUPS else ""
+    as_typed = Terms.parse(typed)
+    with reading() as read:
+        search, groups = find_groups(read, typed, only=only, limit=MAX_RESULTS if only else _COUNTED)
+        total = sum(len(group.matches) for group in groups)
+        page = offset_page("page", total, size=_PAGE_SIZE) if only else None
+        shown = max(_SHOWN, _SHOWN_IN_ALL // (len(groups) or 1))
+        sections = [
+            (group, describe(search, page.slice(group.matches) if page else group.matches[:shown])) for group in groups
+        ]
+        return render_template(
+            _PARTS.get(request.args.get("part", ""), "search/index.html"),
+            query=corrected(typed[:MAX_LENGTH]),
+            terms=search.terms,
+            is_cut=as_typed.is_cut,
+            is_rewritten=search.terms.words != as_typed.words,
+            sections=sections,
+            total=total,
+            has_more=any(group.has_more for group in groups),
+            page=page,
+            headings=GROUPS,
+            highlighter=Highlighter(search.terms),
+            is_indexing=has_backlog(read.session, more_than=_USUAL_BACKLOG if groups else 0),
+        )

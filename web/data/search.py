@@ -1,0 +1,55 @@
+"""Finds statistics for the global search."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import Final
+
+from flask import url_for
+from flask_babel import gettext as _
+
+from web.core.composition import current_access
+from web.core.search.sources import Result, Search, Source, ranked
+from web.core.text.areas import area_name
+from web.core.text.formatting import bangkok_date
+from web.core.text.periods import period_label
+from web.data.labels import series_label, with_unit
+from workflows.core.search.queries import Hit
+from workflows.core.search.terms import Rank
+from workflows.data.permissions import DataAccess
+from workflows.data.queries.summaries import summarise
+from workflows.data.search import search_measures
+
+_RECENT_VALUES: Final = 5
+
+
+def _find(search: Search) -> list[tuple[Rank, Hit]]:
+    return ranked(search_measures(search.read.session, search.terms, current_access(DataAccess), limit=search.limit))
+
+
+def _describe(search: Search, hits: Sequence[Hit]) -> Iterator[Result]:
+    today = bangkok_date(search.read.now)
+    for summary in summarise(search.read.session, [hit.record for hit in hits]):
+        measure = summary.measure
+        values = [
+            (period_label(figure.period, line.series.period_kind), with_unit(figure.number, measure.unit))
+            for line in summary.lines
+            for figure in reversed(line.recent)
+            if figure.number is not None
+        ]
+        is_overdue = not measure.archived_at and measure.expires_on is not None and measure.expires_on < today
+        yield Result(
+            title=measure.name,
+            url=url_for("data.measure", measure_id=measure.id),
+            icon="graph-up",
+            context=[*reversed(values[0]), series_label(summary.lines[0].series)]
+            if values
+            else [area_name(measure.catalogue)],
+            status=_("Archived") if measure.archived_at else _("Update overdue") if is_overdue else "",
+            tone="due" if is_overdue else "",
+            text=measure.meaning,
+            facts=values[:_RECENT_VALUES],
+        )
+
+
+SOURCES: Final = (Source("figures", _find, _describe),)

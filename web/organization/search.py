@@ -1,0 +1,70 @@
+"""Finds offices and people for the global search."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import Final
+
+from flask import url_for
+from flask_babel import gettext as _
+
+from web.core.composition import current_access, directory
+from web.core.search.sources import Result, Search, Source
+from web.core.text.areas import area_name
+from web.core.text.labels import UNIT_KINDS, label
+from web.core.text.template_texts import language
+from workflows.core.search.terms import Rank
+from workflows.organization.directory.search_scope import DirectoryAccess, find_units
+from workflows.organization.models import Unit
+from workflows.organization.people_search import Candidate, find_people
+from workflows.organization.positions.titles import unit_name
+
+
+def unit_result(unit: Unit, url: str) -> Result:
+    """Return the result for an office or another unit."""
+    return Result(
+        title=unit_name(unit, language=language()) or unit.name_th,
+        url=url,
+        icon="geo-alt",
+        context=[label(UNIT_KINDS, unit.kind), area_name(unit.parent) if unit.parent else ""],
+        status=_("Office closed") if unit.closed_at else "",
+    )
+
+
+def _find_units(search: Search) -> Iterator[tuple[Rank, Unit]]:
+    headed = current_access(DirectoryAccess).headed_units
+    for unit in find_units(search.read.session, search.terms, headed, limit=search.limit):
+        yield search.terms.rank(unit.name_th, unit.name_en), unit
+
+
+def _describe_units(_search: Search, units: Sequence[Unit]) -> list[Result]:
+    return [unit_result(unit, url_for("staffing.office", unit=unit.code)) for unit in units]
+
+
+def _find_people(search: Search) -> list[tuple[Rank, Candidate]]:
+    read = search.read
+    among = current_access(DirectoryAccess).people
+    found = find_people(
+        read.session, search.terms.text, among, read.now, limit=search.limit, candidates=search.limit * 3
+    )
+    return [(min(search.terms.rank(person.name), Rank.PART_IN_TITLE), person) for person in found.people]
+
+
+def _describe_people(search: Search, people: Sequence[Candidate]) -> Iterator[Result]:
+    access = current_access(DirectoryAccess)
+    positions = {post.position for person in people for post in person.posts}
+    titles = directory().group_titles(search.read.session, positions)
+    for person in people:
+        yield Result(
+            title=person.name,
+            url=url_for("staffing.person", person_id=person.person) if access.opens(person) else "",
+            icon="person",
+            context=[
+                _("Acting for: %(position)s", position=titles[post.position]) if post.acting else titles[post.position]
+                for post in person.posts
+            ],
+            text=" · ".join(post.title for post in person.posts if post.title),
+        )
+
+
+SOURCES: Final = (Source("offices", _find_units, _describe_units), Source("offices", _find_people, _describe_people))

@@ -1,0 +1,169 @@
+"""Finds opinions, meetings, agreements and stakeholders for the global search."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import Final
+
+from flask import url_for
+from flask_babel import gettext as _
+from sqlalchemy import select
+
+from web.core.composition import current_access, present_user
+from web.core.search.sources import Result, Search, Source, ranked
+from web.core.text.areas import area_name
+from web.core.text.formatting import short_date
+from web.core.text.labels import DISPOSITIONS, label
+from web.core.text.translated_names import translated
+from web.organization.search import unit_result
+from web.participation.committees.labels import STAGES
+from web.participation.opinions.labels import STATES as OPINION_STATES
+from web.participation.partnerships.labels import STATES as AGREEMENT_STATES
+from web.plans.search import searched_plans
+from web.plans.working_copy import place_of
+from workflows.core.search.models import SearchEntry
+from workflows.core.search.queries import Hit, find_entries, load_entries
+from workflows.core.search.terms import MAX_LENGTH, Rank
+from workflows.organization.directory.search_scope import DirectoryAccess, find_units, readable_units
+from workflows.organization.geography import provinces
+from workflows.organization.models import Unit
+from workflows.organization.permissions import PlanningOfficeAccess
+from workflows.participation.committees.models import Meeting, Stage
+from workflows.participation.partnerships.models import Partnership
+from workflows.participation.partnerships.states import State
+from workflows.participation.search.opinions import FoundOpinion, find_opinions, opinion_text
+from workflows.participation.search.records import MEETINGS
+from workflows.participation.stakeholders.permissions import ParticipationAccess
+from workflows.plans.models import Consultation, Opinion
+from workflows.plans.states import OpinionState
+
+
+def _find_opinions(search: Search) -> list[tuple[Rank, FoundOpinion]]:
+    plans = searched_plans(search).values()
+    found = find_opinions(search.read.session, search.terms, plans, present_user().actor, limit=search.limit)
+    return [(Rank.PART_IN_TITLE, opinion) for opinion in found]
+
+
+def _describe_opinions(search: Search, found: Sequence[FoundOpinion]) -> Iterator[Result]:
+    wanted = select(Opinion, Consultation).join(Consultation).where(Opinion.id.in_([match.id for match in found]))
+    opinions = {opinion.id: (opinion, consultation) for opinion, consultation in search.read.session.execute(wanted)}
+    for match in found:
+        opinion, consultation = opinions[match.id]
+        plan = searched_plans(search)[consultation.document_id]
+        reads_answer = match.partner_text is None or match.is_assigned or consultation.answered_at is not None
+        status, tone = _opinion_status(opinion) if reads_answer else ("", "")
+        yield Result(
+            title=opinion_text(opinion) if match.partner_text is None else match.partner_text,
+            url=_opinion_url(match, opinion, plan.key, consultation.round),
+            icon="chat-left-text",
+            context=[translated(plan.title)],
+            status=status,
+            tone=tone,
+        )
+
+
+def _opinion_status(opinion: Opinion) -> tuple[str, str]:
+    if opinion.state != OpinionState.IN:
+        return label(OPINION_STATES, opinion.state), ""
+    if opinion.disposition is None:
+        return _("Not answered yet"), "due"
+    return label(DISPOSITIONS, opinion.disposition), "done" if opinion.disposition == "accepted" else ""
+
+
+def _opinion_url(match: FoundOpinion, opinion: Opinion, plan_key: str, number: int) -> str:
+    place = place_of(plan_key)
+    if match.partner_text is None:
+        return url_for("opinions.register", **place, number=number, state=opinion.state, only=opinion.id)
+    if match.is_assigned:
+        return url_for("opinions.group", **place, number=number, group_id=opinion.group_id)
+    return url_for("plans.spoken", **place, round=number, after=opinion.id - 1)
+
+
+def _units(_search: Search) -> list[str]:
+    access = current_access(ParticipationAccess)
+    return readable_units(access, access.may_read)
+
+
+def _find_meetings(search: Search) -> list[tuple[Rank, Hit]]:
+    return ranked(find_entries(search.read.session, search.terms, "meeting", search.shared(_units), limit=search.limit))
+
+
+def _describe_meetings(search: Search, hits: Sequence[Hit]) -> Iterator[Result]:
+    session = search.read.session
+    ids = [hit.record for hit in hits]
+    meetings = {row.id: row for row in session.scalars(select(Meeting).where(Meeting.id.in_(ids)))}
+    consultations = {row.id: row for row in session.scalars(select(Consultation).where(Consultation.id.in_(ids)))}
+    for entry in load_entries(session, hits):
+        if entry.source == MEETINGS.name:
+            yield _committee_meeting(entry, meetings[entry.record])
+        else:
+            yield _consultation(entry, consultations[entry.record])
+
+
+def _committee_meeting(entry: SearchEntry, meeting: Meeting) -> Result:
+    status, style = STAGES[Stage(meeting.stage)]
+    return Result(
+        title=_("Committee meeting %(number)s", number=meeting.number),
+        url=url_for("committees.show", meeting_id=meeting.id),
+        icon="calendar-event",
+        context=[short_date(meeting.day), area_name(meeting.unit)],
+        status=status,
+        tone=style.removeprefix("chip-"),
+        text=entry.text,
+    )
+
+
+def _consultation(entry: SearchEntry, consultation: Consultation) -> Result:
+    return Result(
+        title=_("Consultation meeting"),
+        url=url_for("invitations.show", unit=entry.scope, round_id=consultation.id),
+        icon="calendar-event",
+        context=[short_date(consultation.held_on or consultation.meeting_date), area_name(entry.scope)],
+        status=_("Meeting held") if consultation.held_on else _("Meeting planned"),
+        tone="done" if consultation.held_on else "",
+        text=entry.text,
+    )
+
+
+def _find_agreements(search: Search) -> list[tuple[Rank, Hit]]:
+    access = current_access(PlanningOfficeAccess)
+    units = readable_units(access, access.may_read)
+    return ranked(find_entries(search.read.session, search.terms, "agreement", units, limit=search.limit))
+
+
+def _describe_agreements(search: Search, hits: Sequence[Hit]) -> Iterator[Result]:
+    session = search.read.session
+    wanted = select(Partnership.id, Partnership.state).where(Partnership.id.in_([hit.record for hit in hits]))
+    states = {row.id: State(row.state) for row in session.execute(wanted)}
+    for entry in load_entries(session, hits):
+        status, tone = AGREEMENT_STATES[states[entry.record]]
+        yield Result(
+            title=entry.title,
+            url=url_for("partnerships.show", partnership_id=entry.record),
+            icon="people",
+            context=[area_name(entry.scope)],
+            status=status,
+            tone=tone,
+            text=entry.text,
+        )
+
+
+def _find_stakeholders(search: Search) -> Iterator[tuple[Rank, Unit]]:
+    """Find the offices in the registers that the user reads. A head finds the office's own page instead."""
+    registers = [unit for unit in search.shared(_units) if unit in provinces()]
+    conditions = (Unit.parent.in_(registers), Unit.closed_at.is_(None), ~current_access(DirectoryAccess).headed_units)
+    for unit in find_units(search.read.session, search.terms, *conditions, limit=search.limit):
+        yield search.terms.rank(unit.name_th, unit.name_en), unit
+
+
+def _describe_stakeholders(_search: Search, units: Sequence[Unit]) -> Iterator[Result]:
+    for unit in units:
+        yield unit_result(unit, url_for("stakeholders.register", unit=unit.parent, q=unit.name_th[:MAX_LENGTH]))
+
+
+SOURCES: Final = (
+    Source("opinions", _find_opinions, _describe_opinions),
+    Source("meetings", _find_meetings, _describe_meetings),
+    Source("agreements", _find_agreements, _describe_agreements),
+    Source("offices", _find_stakeholders, _describe_stakeholders),
+)

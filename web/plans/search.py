@@ -1,0 +1,155 @@
+"""Finds plans, cycles, chapters, projects and letters for the global search."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterator, Sequence
+from functools import partial
+from typing import Final
+
+import orjson
+from flask import url_for
+from flask_babel import gettext as _
+from sqlalchemy import select
+
+from web.core.composition import present_user
+from web.core.permissions.visibility import sight
+from web.core.search.sources import Result, Search, Source, ranked
+from web.core.text.formatting import short_date
+from web.core.text.labels import CYCLE_STATES, PLAN_STATES, label
+from web.core.text.plan_content import KINDS
+from web.core.text.translated_names import in_both_languages, translated
+from web.plans.documents.letter_page import NAMES
+from web.plans.working_copy import content_address, place_of, reads_working_copy
+from workflows.core.database.read_cache import once_per_reading, shared_row
+from workflows.core.search.models import SearchEntry
+from workflows.core.search.queries import Hit, load_entries
+from workflows.core.search.terms import Rank, Terms
+from workflows.organization.directory.search_scope import unit_keywords
+from workflows.plans.access.edition_access import Reader
+from workflows.plans.content.objects.values import Kind
+from workflows.plans.content.queries import copy_of
+from workflows.plans.documents.rendering.letter_kinds import LetterKind
+from workflows.plans.models import Cycle, Document
+from workflows.plans.search.content import DRAFTS, PASSAGE, PROJECT, ReadableContent
+from workflows.plans.search.letters import find_letters
+from workflows.plans.search.scope import VisiblePlan, visible_plans
+
+_working_copy: Final = once_per_reading(copy_of)
+_TONES: Final = {"announced": "done", "approved": "done", "submitted": "brand", "returned": "due", "rejected": "late"}
+
+
+def searched_plans(search: Search) -> dict[int, VisiblePlan]:
+    """Return the plans that the user sees, by ID."""
+    return visible_plans(search.read.session, sight(), present_user().actor.capacity)
+
+
+def _find_plans(search: Search) -> Iterator[tuple[Rank, VisiblePlan]]:
+    for plan in searched_plans(search).values():
+        titles = in_both_languages(plan.title)
+        if search.terms.match(*titles, plan.key, unit_keywords(plan.unit)):
+            yield search.terms.rank(*titles), plan
+
+
+def _describe_plans(_search: Search, plans: Sequence[VisiblePlan]) -> Iterator[Result]:
+    for plan in plans:
+        yield Result(
+            title=translated(plan.title),
+            url=url_for("plans.plan", **place_of(plan.key)),
+            icon="journal-text",
+            status=label(PLAN_STATES, plan.state),
+            tone=_TONES.get(plan.state, ""),
+        )
+
+
+def _find_cycles(search: Search) -> Iterator[tuple[Rank, Cycle]]:
+    cycle_ids = {plan.cycle_id for plan in searched_plans(search).values()}
+    for cycle in search.read.session.scalars(select(Cycle).where(Cycle.id.in_(cycle_ids)).order_by(Cycle.id.desc())):
+        if search.terms.match(*in_both_languages(cycle.name), cycle.code, cycle.circular_number or ""):
+            yield Rank.PART_IN_TITLE, cycle
+
+
+def _describe_cycles(_search: Search, cycles: Sequence[Cycle]) -> Iterator[Result]:
+    for cycle in cycles:
+        yield Result(
+            title=translated(cycle.name),
+            url=url_for("cycles.cycle", code=cycle.code),
+            icon="kanban",
+            context=[_("Planning cycle"), cycle.circular_number],
+            status=label(CYCLE_STATES, cycle.state),
+        )
+
+
+def _readable_content(search: Search) -> ReadableContent:
+    read = search.read
+    plans = searched_plans(search).values()
+    own = next((plan for plan in plans if plan.reader is Reader.OWN), None)
+    drafts = own is not None and reads_working_copy(read, read.session.get_one(Document, own.id))
+    return ReadableContent.of(read, plans, present_user().actor.groups, drafts=drafts)
+
+
+def _find_content(category: str, search: Search) -> list[tuple[Rank, Hit]]:
+    content = search.shared(_readable_content)
+    return ranked(content.find(search.read.session, search.terms, category, limit=search.limit))
+
+
+def _describe_content(icon: str, search: Search, hits: Sequence[Hit]) -> Iterator[Result]:
+    plans = searched_plans(search)
+    for entry in load_entries(search.read.session, hits):
+        plan = plans[entry.record]
+        is_draft = entry.source == DRAFTS.name
+        yield Result(
+            title=entry.title or str(KINDS[entry.kind]),
+            url=_draft_url(search, plan, entry) if is_draft else _edition_url(plan, entry),
+            icon=icon,
+            context=[KINDS[entry.kind], translated(plan.title)],
+            status=_("Working copy") if is_draft else label(PLAN_STATES, plan.state),
+            tone="" if is_draft else _TONES.get(plan.state, ""),
+            text=entry.text,
+        )
+
+
+def _edition_url(plan: VisiblePlan, entry: SearchEntry) -> str:
+    return url_for("plans.content.show", **place_of(plan.key), file_id=entry.scope, to=entry.part)
+
+
+def _draft_url(search: Search, plan: VisiblePlan, entry: SearchEntry) -> str:
+    session = search.read.session
+    document = shared_row(session, Document, plan.id)
+    if document.is_action_plan and entry.kind == Kind.PROJECT:
+        return url_for("proposals.show", document_id=plan.id, uid=entry.part)
+    return content_address(_working_copy(session, document), entry.part)
+
+
+def _find_letters(search: Search) -> list[tuple[Rank, Hit]]:
+    session = search.read.session
+    plans = searched_plans(search).values()
+    hits = find_letters(session, search.terms, plans, limit=search.limit)
+    # The index has the printed name of a letter, which may differ from its name on the pages.
+    if not hits and (kinds := [kind for kind, name in NAMES.items() if search.terms.match(str(name))]):
+        hits = find_letters(session, Terms(("letter",)), plans, SearchEntry.kind.in_(kinds), limit=search.limit)
+    return [(min(hit.rank, Rank.PART_IN_TITLE), hit) for hit in hits]
+
+
+def _describe_letters(search: Search, hits: Sequence[Hit]) -> Iterator[Result]:
+    plans = searched_plans(search)
+    for entry in load_entries(search.read.session, hits):
+        plan = plans[entry.record]
+        facts = orjson.loads(entry.facts)
+        name = NAMES[LetterKind(entry.kind)] if entry.kind else _("Recorded from paper")
+        yield Result(
+            title=f"{name} {facts['number']}".strip(),
+            url=url_for("papers.letters", **place_of(plan.key)),
+            icon="send",
+            context=[translated(plan.title)],
+            status=short_date(dt.date.fromisoformat(facts["date"])),
+        )
+
+
+SOURCES: Final = (
+    Source("plans", _find_plans, _describe_plans),
+    Source("plans", partial(_find_content, PASSAGE), partial(_describe_content, "file-earmark-text")),
+    Source("plans", _find_cycles, _describe_cycles),
+    Source("projects", partial(_find_content, PROJECT), partial(_describe_content, "folder2-open")),
+    Source("letters", _find_letters, _describe_letters),
+)

@@ -1,0 +1,172 @@
+"""Finds tasks, cases and processes for the global search. The engine has its own index of tasks and subjects."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+from typing import Final
+
+from flask import url_for
+from flask_babel import gettext as _
+from sqlalchemy import select
+
+from engine import (
+    Base,
+    Cache,
+    Condition,
+    ElementKind,
+    Instance,
+    Named,
+    ProcessDefinition,
+    Query,
+    Task,
+    TaskList,
+    find_subjects,
+)
+from web.core.composition import composition, present_user
+from web.core.permissions.partner_masking import hides_giver
+from web.core.permissions.route_guards import opens
+from web.core.permissions.visibility import task_filter
+from web.core.search.sources import Result, Search, Source
+from web.core.text.formatting import due_day, short_date
+from web.core.text.labels import INSTANCE_STATES, TASK_STATES, label
+from web.core.text.translated_names import in_both_languages, translated
+from web.processes.start import startable
+from web.processes.tasks.page_sections.case_numbers import subject_cited
+from web.processes.text.choices import MOST_CHOICES
+from workflows.core.search.terms import Rank
+from workflows.organization.custom_cases import is_matter
+from workflows.organization.directory.task_search import named_by
+
+_INSTANCES: Final = Base.metadata.tables["bpm_process_instance"].c
+_english_steps: Final = Cache[tuple[str, str], dict[str, str]](512)
+Case = tuple[Instance, str]
+"""A case with the URL at which the user sees it."""
+
+
+def _definitions(search: Search) -> Sequence[ProcessDefinition]:
+    return search.read.deployments.find(latest_only=True, limit=MOST_CHOICES)
+
+
+def _steps_in_english(search: Search, definition: ProcessDefinition) -> dict[str, str]:
+    key = (definition.key, definition.bundle_hash)
+    steps = _english_steps.get(key)
+    if steps is None:
+        elements = search.read.deployments.process(definition.id).elements.values()
+        tasks = (element for element in elements if element.kind is ElementKind.USER_TASK)
+        steps = {f"{definition.key}/{task.id}": in_both_languages(task.name or "")[1].lower() for task in tasks}
+        _english_steps.put(key, steps)
+    return steps
+
+
+def _with_english_steps(search: Search, named: Named) -> Named:
+    if not named.word.isascii() or not named.word[0].isalpha():
+        return named
+    names = (_steps_in_english(search, definition) for definition in search.shared(_definitions))
+    return replace(
+        named, steps=frozenset(step for steps in names for step, name in steps.items() if named.word in name)
+    )
+
+
+def _text(search: Search) -> str:
+    return subject_cited(search.read, search.terms.text) or search.terms.text
+
+
+def _tasks(search: Search) -> list[Task]:
+    read = search.read
+    text = _text(search)
+    named = tuple(_with_english_steps(search, word) for word in named_by(read.session, text))
+    wanted = replace(task_filter(present_user()), groups=present_user().all_groups, text=text, named=named)
+    tasks: dict[str, Task] = {}
+    for task_list in (TaskList.TO_DO, TaskList.WAITING, TaskList.DONE):
+        if len(tasks) < search.limit:
+            page = read.inbox.page(task_list, wanted, limit=search.limit)
+            tasks |= {task.id: task for task in page.items if not hides_giver(task)}
+    return list(tasks.values())
+
+
+def _find_tasks(search: Search) -> Iterator[tuple[Rank, Task]]:
+    for task in search.shared(_tasks):
+        rank = search.terms.rank(*in_both_languages(task.name or ""))
+        yield (Rank.TEXT if task.ended_at else rank), task
+
+
+def _subjects(search: Search, records: Sequence[Task | Instance]) -> dict[str | None, str]:
+    keys = sorted({record.business_key for record in records if record.business_key})
+    subjects = composition().panels.subjects(search.read, keys, linked=False)
+    return {key: translated(subjects[key].title) if key in subjects else key for key in keys}
+
+
+def _describe_tasks(search: Search, tasks: Sequence[Task]) -> Iterator[Result]:
+    subjects = _subjects(search, tasks)
+    for task in tasks:
+        is_late = task.ended_at is None and task.due_at is not None and task.due_at <= search.read.now
+        yield Result(
+            title=translated(task.name) or task.element_id,
+            url=url_for("tasks.show", task_id=task.id),
+            icon="inbox",
+            context=[subjects.get(task.business_key)],
+            status=_("Overdue") if is_late else label(TASK_STATES, task.state),
+            tone="late" if is_late else "" if task.ended_at else "brand",
+            facts=[(_("Due date"), due_day(task.due_at))] if task.due_at else (),
+        )
+
+
+def _case_urls(search: Search) -> dict[int, str]:
+    """Administrators and auditors open every case. Others reach a custom case through one of its tasks."""
+    if not opens("processes.instance"):
+        tasks = (task for task in search.shared(_tasks) if is_matter(task.process_id, task.business_key))
+        first_tasks = {task.business_key: task for task in reversed(list(tasks))}.values()
+        return {int(task.instance_id): url_for("tasks.show", task_id=task.id) for task in first_tasks}
+    session = search.read.session
+    has_subject = _INSTANCES.business_key.in_(find_subjects(session.connection(), _text(search)))
+    cases = select(_INSTANCES.id).where(has_subject, _INSTANCES.id == _INSTANCES.root_id)
+    case_ids = session.scalars(cases.order_by(_INSTANCES.started_at.desc()).limit(search.limit))
+    return {case_id: url_for("processes.instance", instance_id=case_id) for case_id in case_ids}
+
+
+def _find_cases(search: Search) -> Iterator[tuple[Rank, Case]]:
+    if urls := _case_urls(search):
+        query = Query([Condition("id", list(urls))], order=["-started_at"], limit=search.limit)
+        for hit in search.read.queries.instances(query).hits:
+            yield search.terms.rank(hit.record.business_key or ""), (hit.record, urls[int(hit.record.id)])
+
+
+def _describe_cases(search: Search, cases: Sequence[Case]) -> Iterator[Result]:
+    subjects = _subjects(search, [instance for instance, _url in cases])
+    for instance, url in cases:
+        definition = search.read.deployments.get(instance.definition_id)
+        yield Result(
+            title=subjects[instance.business_key],
+            url=url,
+            icon="activity",
+            context=[translated(definition.name), short_date(instance.started_at)],
+            status=_("stuck") if instance.has_incident else label(INSTANCE_STATES, instance.state),
+            tone="late" if instance.has_incident else "" if instance.ended_at else "brand",
+        )
+
+
+def _find_processes(search: Search) -> Iterator[tuple[Rank, ProcessDefinition]]:
+    reads_all = opens("processes.version")
+    for definition in search.shared(_definitions):
+        names = (*in_both_languages(definition.name or ""), translated(definition.name), definition.key)
+        if search.terms.match(*names) and (reads_all or startable(search.read, definition)):
+            yield search.terms.rank(*names), definition
+
+
+def _describe_processes(_search: Search, definitions: Sequence[ProcessDefinition]) -> Iterator[Result]:
+    for definition in definitions:
+        if opens("processes.version"):
+            url = url_for("processes.version", definition_id=definition.id)
+            status = _("Version %(number)s", number=definition.version)
+        else:
+            url = url_for("processes.new_matter", process=definition.key)
+            status = _("Start a case")
+        yield Result(title=translated(definition.name) or definition.key, url=url, icon="diagram-3", status=status)
+
+
+SOURCES: Final = (
+    Source("tasks", _find_tasks, _describe_tasks),
+    Source("cases", _find_cases, _describe_cases),
+    Source("processes", _find_processes, _describe_processes),
+)

@@ -1,0 +1,1 @@
+"""The search index that all areas share."""

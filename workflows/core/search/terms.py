@@ -1,0 +1,104 @@
+"""Normalises what a user typed, and ranks titles against it."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+from enum import IntEnum
+from functools import lru_cache
+from typing import Final, Self
+
+from engine import fold, mended
+
+MAX_LENGTH: Final = 100
+MAX_WORDS: Final = 8
+TRIGRAM: Final = 3
+
+_TONE_BEFORE_VOWEL: Final = re.compile("([\u0e48-\u0e4c])([\u0e31\u0e34-\u0e39])")
+_TONE_AFTER_AM: Final = re.compile("\u0e33([\u0e48-\u0e4b])")
+_REPEATED_MARK: Final = re.compile("([\u0e31\u0e34-\u0e3a\u0e47-\u0e4c])\\1+")
+_CONTROLS: Final = re.compile("[\\x00-\\x08\\x0e-\\x1f\\x7f\ud800-\udfff]")
+_WRAPPERS: Final = "\"'“”‘’«»()[]*%,;:?!"
+_QWERTY: Final = "1234567890-=qwertyuiop[]\\asdfghjkl;'zxcvbnm,./@#$%^&*()_+QWERTYUIOP{}ASDFGHJKL:\"ZXCVBNM<>?"
+_KEDMANEE: Final = 'ๅ/-ภถุึคตจขชๆไำพะัีรนยบลฃฟหกดเ้่าสวงผปแอิืทมใฝ๑๒๓๔ู฿๕๖๗๘๙๐"ฎฑธํ๊ณฯญฐ,ฤฆฏโฌ็๋ษศซ.()ฉฮฺ์?ฒฬฦ'
+_IMPOSSIBLE: Final = re.compile(r"(?:^|[\sเ-ไ])[\u0e30-\u0e3a\u0e47-\u0e4e]|[a-z][A-Z]|[;=\[\]]|[a-z][\d,]+[a-z]")
+_TO_THAI: Final = str.maketrans(_QWERTY, _KEDMANEE)
+_TO_LATIN: Final = str.maketrans(_KEDMANEE, _QWERTY)
+
+
+class Rank(IntEnum):
+    """Where a record matches. Lower ranks are listed first."""
+
+    WHOLE_TITLE = 0
+    TITLE = 1
+    PART_IN_TITLE = 2
+    TEXT = 3
+
+
+def corrected(text: str) -> str:
+    """Return a text on one line, with Thai marks in their proper order and without repeated marks."""
+    text = _TONE_BEFORE_VOWEL.sub(r"\2\1", mended(_CONTROLS.sub("", text)))
+    text = _TONE_AFTER_AM.sub("\\1\u0e33", text)
+    return " ".join(_REPEATED_MARK.sub(r"\1", text).split())
+
+
+def normalised(text: str) -> str:
+    """Return a text in the form in which searches compare it."""
+    return fold(corrected(text))
+
+
+_normalised_name: Final = lru_cache(maxsize=8_192)(normalised)
+
+
+def in_other_layout(text: str) -> str:
+    """Return what the same keys type in the other keyboard layout, or nothing if that cannot be Thai or English."""
+    retyped = text.translate(_TO_THAI if text.isascii() else _TO_LATIN)
+    return "" if _IMPOSSIBLE.search(retyped) else retyped
+
+
+@dataclass(frozen=True, slots=True)
+class Terms:
+    """The normalised words of a search. A record must contain all of them."""
+
+    words: tuple[str, ...]
+    is_cut: bool = False
+
+    @classmethod
+    def parse(cls, typed: str) -> Self:
+        """Split a search into words. Quotes and wildcards around a word are dropped."""
+        stripped = (word.strip(_WRAPPERS) for word in normalised(typed[:MAX_LENGTH]).split())
+        words = tuple(dict.fromkeys(word for word in stripped if any(map(str.isalnum, word))))
+        return cls(words[:MAX_WORDS], len(typed) > MAX_LENGTH or len(words) > MAX_WORDS)
+
+    @property
+    def text(self) -> str:
+        """The words as a readable text."""
+        return mended(" ".join(self.words))
+
+    @property
+    def is_searchable(self) -> bool:
+        """Whether there is more than a single letter."""
+        return len(self.text) > 1 or self.text.isdecimal()
+
+    @property
+    def long_words(self) -> list[str]:
+        """The words that a trigram index can look up."""
+        return [word for word in self.words if len(word) >= TRIGRAM]
+
+    def are_in(self, words: str) -> bool:
+        """Tell whether a normalised text contains every word."""
+        return all(word in words for word in self.words)
+
+    def match(self, *names: str) -> bool:
+        """Tell whether some short texts together contain every word."""
+        return self.are_in(" ".join(map(_normalised_name, names)))
+
+    def rank(self, *titles: str) -> Rank:
+        """Return the rank of a matching record, given its title in each language."""
+        return min(self.rank_normalised(_normalised_name(title)) for title in titles)
+
+    def rank_normalised(self, title: str) -> Rank:
+        """Return the rank of a matching record, given its normalised title."""
+        if self.are_in(title):
+            return Rank.WHOLE_TITLE if title == " ".join(self.words) else Rank.TITLE
+        return Rank.PART_IN_TITLE if any(word in title for word in self.words) else Rank.TEXT

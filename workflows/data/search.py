@@ -1,0 +1,40 @@
+"""Indexes and finds the measures of the data catalogues."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.core.search.queries import Hit, find_entries
+from workflows.core.search.sources import Changes, Entry, IndexSource
+from workflows.core.search.terms import Terms
+from workflows.data.models import Measure
+from workflows.data.permissions import DataAccess
+from workflows.organization.directory.search_scope import readable_units, unit_keywords
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+
+def search_measures(session: Session, terms: Terms, access: DataAccess, *, limit: int) -> list[Hit]:
+    """Return the matching measures of all catalogues that the user reads."""
+    catalogues = readable_units(access, access.may_read) if access.reads_all else access.catalogues
+    return find_entries(session, terms, "measure", catalogues, limit=limit)
+
+
+def _entries(read: UnitOfWork, changes: Changes) -> Iterator[Entry]:
+    for measure in read.session.scalars(select(Measure).where(Measure.id.in_(changes))):
+        yield Entry(
+            record=measure.id,
+            category="measure",
+            scope=measure.catalogue,
+            title=measure.name,
+            text=measure.meaning,
+            keywords=f"{measure.unit} {unit_keywords(measure.catalogue)}",
+        )
+
+
+MEASURES: Final = IndexSource("measure", _entries)

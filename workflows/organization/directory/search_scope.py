@@ -1,0 +1,69 @@
+"""Which units and people a user finds with the global search."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from functools import cache
+
+from sqlalchemy import ColumnElement, func, select, true
+from sqlalchemy.orm import Session
+
+from workflows.core.search.terms import Terms
+from workflows.organization.authority import administers, is_auditor, is_head_of
+from workflows.organization.geography import clusters, province_of, provinces
+from workflows.organization.models import Unit, Words
+from workflows.organization.people_search import Among, Candidate, Others
+from workflows.organization.permissions import Access
+from workflows.organization.roles import split_group
+
+
+class DirectoryAccess(Access):
+    """Everybody finds their colleagues. Only heads, administrators and auditors open a person's record."""
+
+    __slots__ = ()
+
+    @property
+    def people(self) -> Among:
+        """Whom the user finds. A province's staff also find the staff of the offices in it."""
+        units = tuple(sorted(self.homes | self.offices))
+        if self._reads_everybody:
+            return Among(others=Others.EVERYBODY)
+        return Among(units=units, areas=tuple(unit for unit in units if unit in provinces()))
+
+    @property
+    def headed_units(self) -> ColumnElement[bool]:
+        """The condition for the units whose page the user opens."""
+        if administers(self.groups):
+            return true()
+        headed = [unit for unit in self.homes | self.offices if is_head_of(self.groups, unit)]
+        return Unit.code.in_(headed) | Unit.parent.in_([unit for unit in headed if unit in provinces()])
+
+    def opens(self, person: Candidate) -> bool:
+        """Tell whether the user opens a person's record."""
+        units = {split_group(post.position)[1] for post in person.posts if post.acting is None}
+        units |= {province_of(unit) or unit for unit in units}
+        return self._reads_everybody or any(is_head_of(self.groups, unit) for unit in units)
+
+    @property
+    def _reads_everybody(self) -> bool:
+        return administers(self.groups) or is_auditor(self.groups)
+
+
+def find_units(session: Session, terms: Terms, *conditions: ColumnElement[bool], limit: int) -> Sequence[Unit]:
+    """Return the units whose Thai or English name matches, the shortest names first."""
+    matches = (Words.words.contains(word, autoescape=True) for word in terms.words)
+    units = select(Unit).join(Words, Words.unit == Unit.code).where(*conditions, *matches)
+    return session.scalars(units.order_by(func.length(Unit.name_th), Unit.code).limit(limit)).all()
+
+
+def readable_units(access: Access, may_read: Callable[[str], bool]) -> list[str]:
+    """Return the provinces and clusters that pass a permission, the user's own first."""
+    homes = access.homes
+    return sorted(filter(may_read, (*provinces(), *clusters())), key=lambda unit: unit not in homes)
+
+
+@cache
+def unit_keywords(unit: str) -> str:
+    """Return the name of a province or cluster in both languages."""
+    area = provinces().get(unit) or clusters().get(unit)
+    return f"{area.name_th} {area.name_en}" if area else ""

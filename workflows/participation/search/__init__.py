@@ -1,0 +1,1 @@
+"""Makes opinions, meetings and agreements searchable."""

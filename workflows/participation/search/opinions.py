@@ -1,0 +1,95 @@
+"""Indexes and finds opinions. The index holds neither their senders nor phone and ID numbers."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+from dataclasses import replace
+from functools import cache
+from itertools import islice
+from typing import TYPE_CHECKING, Final, NamedTuple
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.core.personal_data.masking import PUBLIC, STAFF
+from workflows.core.search.models import SearchEntry
+from workflows.core.search.queries import find_entries
+from workflows.core.search.sources import Changes, Entry, IndexSource
+from workflows.core.search.terms import Terms, normalised
+from workflows.organization.directory.search_scope import unit_keywords
+from workflows.plans.access.edition_access import Reader, reads_held_opinions
+from workflows.plans.access.partner_masking import known_names, names_on_record
+from workflows.plans.models import Consultation, Document, Opinion, OpinionGroup
+from workflows.plans.queries.consultation_opinions import FROM_TASKS
+from workflows.plans.search.scope import VisiblePlan
+from workflows.plans.states import OpinionState
+
+if TYPE_CHECKING:
+    from engine import Actor, UnitOfWork
+
+_MAX_MASKED: Final = 2_000  # matches that one search checks against a partner's masking
+
+
+class FoundOpinion(NamedTuple):
+    """A matching opinion."""
+
+    id: int
+    partner_text: str | None = None  # set if the user is a partner of the plan
+    is_assigned: bool = False  # the partner reads it only because their office answers its topic
+
+
+def find_opinions(
+    session: Session, terms: Terms, plans: Collection[VisiblePlan], actor: Actor, *, limit: int
+) -> list[FoundOpinion]:
+    """Return the opinions that match in the form in which the user reads them."""
+    registers = [plan for plan in plans if plan.reader is not Reader.PARTNER]
+    with_held = [str(plan.id) for plan in registers if reads_held_opinions(actor.capacity, plan)]
+    is_readable = (SearchEntry.kind == OpinionState.IN) | (SearchEntry.scope + "").in_(with_held)
+    hits = find_entries(session, terms, "opinion", [plan.id for plan in registers], is_readable, limit=limit)
+    others = {plan.id: plan for plan in plans if plan.reader is Reader.PARTNER}
+    masked = islice(_as_partner(session, terms, others, actor.groups), limit - len(hits))
+    return [*(FoundOpinion(hit.record) for hit in hits), *masked]
+
+
+def opinion_text(opinion: Opinion) -> str:
+    """Return an opinion and its subject without phone and ID numbers."""
+    return " · ".join(STAFF.mask(text) for text in (opinion.text, opinion.on_what) if text.strip("-– "))
+
+
+def _as_partner(
+    session: Session, terms: Terms, plans: dict[int, VisiblePlan], groups: Collection[str]
+) -> Iterator[FoundOpinion]:
+    hits = find_entries(session, terms, "opinion", plans, limit=_MAX_MASKED)
+    if not hits:
+        return
+    is_assigned = Opinion.group_id.in_(select(OpinionGroup.id).where(OpinionGroup.owner.in_(groups)))
+    opinions = (
+        select(Opinion, Consultation.document_id, FROM_TASKS)
+        .join(Consultation)
+        .where(Opinion.id.in_([hit.record for hit in hits]), Opinion.state == OpinionState.IN, FROM_TASKS | is_assigned)
+        .order_by(Opinion.id.desc())
+    )
+    pattern_of = cache(lambda plan_id: known_names(names_on_record(session, plan_id)))
+    for opinion, plan_id, is_spoken in session.execute(opinions).all():
+        profile = replace(STAFF if is_spoken else PUBLIC, known_names=pattern_of(plan_id))
+        text = opinion_text(opinion)
+        visible = " ".join(piece for piece, kind in profile.pieces(text) if not kind)
+        if terms.are_in(normalised(f"{visible} {unit_keywords(plans[plan_id].unit)}")):
+            yield FoundOpinion(opinion.id, profile.mask(text), is_assigned=not is_spoken)
+
+
+def _entries(read: UnitOfWork, changes: Changes) -> Iterator[Entry]:
+    opinions = select(Opinion, Document.id, Document.unit).select_from(Opinion).join(Consultation).join(Document)
+    is_kept = Opinion.state.not_in((OpinionState.WITHDRAWN, OpinionState.WITHHELD))
+    for opinion, plan_id, unit in read.session.execute(opinions.where(Opinion.id.in_(changes), is_kept)):
+        yield Entry(
+            record=opinion.id,
+            category="opinion",
+            scope=plan_id,
+            kind=opinion.state,
+            text=opinion_text(opinion),
+            keywords=unit_keywords(unit),
+        )
+
+
+OPINIONS: Final = IndexSource("opinion", _entries)

@@ -1,0 +1,71 @@
+"""Indexes the meetings and agreements of provinces and clusters."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import select
+from sqlalchemy.orm import selectinload
+
+from workflows.core.search.sources import Changes, Entry, IndexSource
+from workflows.organization.directory.search_scope import unit_keywords
+from workflows.organization.geography import clusters
+from workflows.organization.units import unit_names
+from workflows.participation.committees.models import Meeting
+from workflows.participation.partnerships.models import Partnership
+from workflows.plans.models import Consultation, Document
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+
+def _committee_meetings(read: UnitOfWork, changes: Changes) -> Iterator[Entry]:
+    meetings = select(Meeting).where(Meeting.id.in_(changes)).options(selectinload(Meeting.items))
+    for meeting in read.session.scalars(meetings):
+        yield Entry(
+            record=meeting.id,
+            category="meeting",
+            scope=meeting.unit,
+            title=f"การประชุมคณะกรรมการ ครั้งที่ {meeting.number} committee meeting",
+            text=" · ".join((meeting.place, *(item.title for item in meeting.items))),
+            keywords=f"{'ก.บ.ก.' if meeting.unit in clusters() else 'ก.บ.จ.'} {unit_keywords(meeting.unit)}",
+        )
+
+
+def _consultations(read: UnitOfWork, changes: Changes) -> Iterator[Entry]:
+    rounds = select(Consultation, Document).join(Document).where(Consultation.id.in_(changes))
+    has_meeting = Consultation.meeting_date.is_not(None) & Consultation.paper_id.is_(None)
+    for consultation, document in read.session.execute(rounds.where(has_meeting)):
+        yield Entry(
+            record=consultation.id,
+            category="meeting",
+            scope=document.unit,
+            title="การประชุมปรึกษาหารือ consultation meeting",
+            text=f"{consultation.place} · {document.title}",
+            keywords=f"การรับฟังความคิดเห็น consultative {unit_keywords(document.unit)}",
+        )
+
+
+def _agreements(read: UnitOfWork, changes: Changes) -> Iterator[Entry]:
+    changed = select(Partnership).where(Partnership.id.in_(changes)).options(selectinload(Partnership.all_commitments))
+    agreements = read.session.scalars(changed).all()
+    codes = {commitment.partner_code for agreement in agreements for commitment in agreement.commitments}
+    names = unit_names(read.session, codes)
+    for agreement in agreements:
+        partners = (name for commitment in agreement.commitments for name in names.get(commitment.partner_code, ()))
+        promises = (commitment.description for commitment in agreement.commitments)
+        texts = dict.fromkeys((agreement.purpose, agreement.reference, *promises, *partners))
+        yield Entry(
+            record=agreement.id,
+            category="agreement",
+            scope=agreement.unit,
+            title=agreement.title,
+            text=" · ".join(filter(None, texts)),
+            keywords=f"ข้อตกลง agreement {agreement.kind} {unit_keywords(agreement.unit)}",
+        )
+
+
+MEETINGS: Final = IndexSource("meeting", _committee_meetings)
+CONSULTATIONS: Final = IndexSource("consultation", _consultations)
+AGREEMENTS: Final = IndexSource("agreement", _agreements)

@@ -1,0 +1,1 @@
+"""Makes plans, their content and their letters searchable."""

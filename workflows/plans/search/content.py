@@ -1,0 +1,132 @@
+"""Indexes and finds the chapters, projects and other objects of working copies and sealed editions."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Mapping
+from dataclasses import dataclass, replace
+from typing import TYPE_CHECKING, Final, Self
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session
+
+from workflows.core.richtext.walk import texts
+from workflows.core.search.models import SearchEntry
+from workflows.core.search.queries import Hit, find_entries
+from workflows.core.search.sources import Changes, Entry, IndexSource
+from workflows.core.search.terms import Terms, corrected
+from workflows.imports.readers.values.areas import full_name
+from workflows.organization.directory.search_scope import unit_keywords
+from workflows.plans.access.edition_access import Reader
+from workflows.plans.content.models import ContentObject
+from workflows.plans.content.objects.kinds import Activity, AnnualBasis, Body, Issue, Project, ProjectSet, Section
+from workflows.plans.content.objects.rows import item_of, read_file
+from workflows.plans.content.ownership.assigned_parts import assigned_parts
+from workflows.plans.content.ownership.office_shares import Share
+from workflows.plans.content.storage.cache import content_of
+from workflows.plans.content.storage.change_log import erased_names
+from workflows.plans.content.storage.sealing import sealed_bytes
+from workflows.plans.models import Document, PlanFile
+from workflows.plans.search.scope import VisiblePlan, newest_files, readable_files
+from workflows.plans.states import FINAL_STATES
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+PROJECT: Final = "project"
+PASSAGE: Final = "passage"
+
+
+@dataclass(frozen=True, slots=True)
+class ReadableContent:
+    """The versions that a user searches: the working copy of a plan in progress, or else its newest edition."""
+
+    drafts: list[int]
+    files: list[int]
+    assigned: Mapping[int, list[str]]  # the objects that an office reads in others' working copies, by plan
+
+    @classmethod
+    def of(cls, read: UnitOfWork, plans: Collection[VisiblePlan], groups: Collection[str], *, drafts: bool) -> Self:
+        """Work it out for a user's positions. `drafts` is false for a head who may not read working copies."""
+        files = readable_files(read.session, plans)
+        own = (plan for plan in plans if drafts and plan.reader is Reader.OWN)
+        working = [plan.id for plan in own if plan.state not in FINAL_STATES or plan.id not in files]
+        others = (plan for plan in plans if plan.reader is Reader.PARTNER and plan.state not in FINAL_STATES)
+        assigned = {plan.id: uids for plan in others if (uids := _assigned_objects(read, plan.id, groups))}
+        return cls(working, [file_id for plan_id, file_id in files.items() if plan_id not in working], assigned)
+
+    def find(self, session: Session, terms: Terms, category: str, *, limit: int) -> list[Hit]:
+        """Return the matching objects, drafts first."""
+        in_drafts = f"draft_{category}"
+        hits = find_entries(session, terms, in_drafts, self.drafts, limit=limit)
+        for plan_id, uids in self.assigned.items():
+            hits += find_entries(session, terms, in_drafts, [plan_id], SearchEntry.part.in_(uids), limit=limit)
+        return hits + find_entries(session, terms, category, self.files, limit=limit)
+
+
+def _assigned_objects(read: UnitOfWork, plan_id: int, groups: Collection[str]) -> list[str]:
+    document = read.session.get_one(Document, plan_id)
+    parts = assigned_parts(read, document, to=groups)
+    if not parts:
+        return []
+    content = content_of(read.session, document)
+    share = Share.of(read.session, content, parts)
+    return [uid for uid in content.items if share.has(content, uid)]
+
+
+def _draft_entries(read: UnitOfWork, changes: Changes) -> Iterator[Entry]:
+    for document in read.session.scalars(select(Document).where(Document.id.in_(changes))).all():
+        objects = select(ContentObject).filter_by(document_id=document.id)
+        for item in map(item_of, read.session.scalars(objects.where(ContentObject.uid.in_(changes[document.id])))):
+            if entry := _entry(document, item.uid, item.body):
+                yield replace(entry, category=f"draft_{entry.category}")
+
+
+def _edition_entries(read: UnitOfWork, changes: Changes) -> Iterator[Entry]:
+    session = read.session
+    for plan_id, files in newest_files(session, Document.id.in_(changes)).items():
+        document = session.get_one(Document, plan_id)
+        erased = erased_names(session, plan_id)
+        for file_id, _readers in files:
+            content = read_file(sealed_bytes(session, session.get_one(PlanFile, file_id).sha256))
+            for item in content.items.values():
+                if entry := _entry(document, item.uid, item.body):
+                    title = _without(entry.title, erased)
+                    yield replace(entry, scope=file_id, title=title, text=_without(entry.text, erased))
+
+
+def _without(text: str, names: Collection[str]) -> str:
+    """Leave out anonymised names. A sealed edition must keep them, but they must not lead to it."""
+    for name in names:
+        text = corrected(text).replace(corrected(name), "…")
+    return text
+
+
+def _entry(document: Document, uid: str, body: Body) -> Entry | None:
+    if isinstance(body, AnnualBasis):
+        return None
+    return Entry(
+        record=document.id,
+        part=uid,
+        category=PROJECT if isinstance(body, ProjectSet | Project | Activity) else PASSAGE,
+        scope=document.id,
+        kind=body.kind,
+        title=body.called,
+        text=" · ".join(filter(None, _texts(body))),
+        keywords=unit_keywords(document.unit),
+    )
+
+
+def _texts(body: Body) -> Iterator[str]:
+    if isinstance(body, Section):
+        yield from (text.text for block in body.blocks for text in texts(block) if text.role != "link")
+    if isinstance(body, Project | Activity):
+        yield from (party.name for party in body.parties)
+        yield from (place.text or full_name(place.area or "") for place in body.places)
+    if isinstance(body, Project | Issue):
+        yield body.objectives
+    if isinstance(body, Project):
+        yield from (body.output, body.outcome, body.target_group, body.reason)
+
+
+DRAFTS: Final = IndexSource("draft", _draft_entries)
+EDITIONS: Final = IndexSource("edition", _edition_entries, batch_size=1)

@@ -1,0 +1,82 @@
+"""Indexes and finds the issued letters of plans, and those recorded from paper, by kind and number."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import ColumnElement, false, or_, select
+from sqlalchemy.orm import Session
+
+from workflows.core.calendar import day_of
+from workflows.core.form_values import day, text
+from workflows.core.search.models import SearchEntry
+from workflows.core.search.queries import Hit, find_entries
+from workflows.core.search.sources import Changes, Entry, IndexSource
+from workflows.core.search.terms import Terms
+from workflows.organization.directory.search_scope import unit_keywords
+from workflows.plans.access.edition_access import Reader
+from workflows.plans.documents.official_letters.facts import printed_number
+from workflows.plans.documents.official_letters.printing import letters_in, reads_letter
+from workflows.plans.documents.rendering.letter_kinds import SORTS
+from workflows.plans.models import Document, PaperKind, PaperRecord
+from workflows.plans.search.scope import VisiblePlan
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+
+def find_letters(
+    session: Session, terms: Terms, plans: Collection[VisiblePlan], *conditions: ColumnElement[bool], limit: int
+) -> list[Hit]:
+    """Return the matching letters that the user reads."""
+    by_reader: dict[Reader, list[int]] = {}
+    for plan in plans:
+        by_reader.setdefault(plan.reader, []).append(plan.id)
+    allowed = (
+        SearchEntry.audience.contains(reader.value) & (len(by_reader) == 1 or SearchEntry.record.in_(plan_ids))
+        for reader, plan_ids in by_reader.items()
+    )
+    scopes = [plan.id for plan in plans]
+    return find_entries(session, terms, "letter", scopes, or_(false(), *allowed), *conditions, limit=limit)
+
+
+def _entries(read: UnitOfWork, changes: Changes) -> Iterator[Entry]:
+    for document in read.session.scalars(select(Document).where(Document.id.in_(changes))).all():
+        yield from _issued(read, document)
+        yield from _from_paper(read.session, document)
+
+
+def _issued(read: UnitOfWork, document: Document) -> Iterator[Entry]:
+    for letter in letters_in(read, document):
+        if letter.is_draft:
+            continue
+        number = printed_number(read.session, document, letter.kind, text(letter.given, "document_number"), letter.at)
+        dated = day(letter.given, "document_date") or day_of(letter.at)
+        yield Entry(
+            record=document.id,
+            category="letter",
+            scope=document.id,
+            kind=letter.kind,
+            audience=" ".join(reader.value for reader in Reader if reads_letter(reader, letter)),
+            title=f"{SORTS[letter.kind].name} {number}",
+            keywords=f"{letter.kind} letter {number.replace(' ', '')} {unit_keywords(document.unit)}",
+            facts={"number": number, "date": dated.isoformat()},
+        )
+
+
+def _from_paper(session: Session, document: Document) -> Iterator[Entry]:
+    is_letter = PaperRecord.kind.not_in((PaperKind.BEFORE_ADOPTION, PaperKind.AGENCY_REPLY))
+    for paper in session.scalars(select(PaperRecord).filter_by(document_id=document.id).where(is_letter)):
+        yield Entry(
+            record=document.id,
+            category="letter",
+            scope=document.id,
+            audience=f"{Reader.OWN.value} {Reader.WATCHER.value}",
+            title=paper.reference,
+            keywords=f"หนังสือ letter {paper.reference.replace(' ', '')} {unit_keywords(document.unit)}",
+            facts={"number": paper.reference, "date": paper.dated.isoformat()},
+        )
+
+
+LETTERS: Final = IndexSource("letter", _entries, batch_size=10)

@@ -1,0 +1,85 @@
+"""Which plans, and which version of each, a user searches."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterable
+from typing import Final, NamedTuple
+
+from sqlalchemy import ColumnElement, func, select, true
+from sqlalchemy.orm import Session
+
+from workflows.core.database.read_cache import once_per_reading
+from workflows.plans.access.edition_access import READS, Reached, Reader, reader_of
+from workflows.plans.access.visibility import Sight
+from workflows.plans.models import Consultation, Cycle, CycleUnit, Document, Edition, PlanFile
+from workflows.plans.states import DocumentState, EditionState, FileRole
+
+_MAX_LISTED: Final = 200
+
+
+class VisiblePlan(NamedTuple):
+    """A plan that a user sees."""
+
+    id: int
+    unit: str
+    key: str
+    title: str
+    state: str
+    cycle_id: int
+    reader: Reader
+
+
+class _SealedEdition(NamedTuple):
+    number: int
+    state: str
+    sealed_at: dt.datetime | None
+
+
+@once_per_reading
+def visible_plans(session: Session, sight: Sight, capacity: str) -> dict[int, VisiblePlan]:
+    """Return the plans by ID, those of the user's own unit and the newest first."""
+    plans = (
+        select(Document.id, Document.unit, Document.plan_key, Document.title, Document.state, Document.cycle_id)
+        .join(CycleUnit, (CycleUnit.cycle_id == Document.cycle_id) & (CycleUnit.unit == Document.unit))
+        .join(Cycle, Cycle.id == Document.cycle_id)
+        .where(sight.of_units(), Document.state != DocumentState.SUPERSEDED)
+        .order_by(Document.unit != sight.home, Cycle.fiscal_year.desc(), Document.id)
+    )
+    rows = session.connection().execute(plans).all()
+    readers = {unit: reader_of(capacity, row) for unit, row in {row[1]: row for row in rows}.items()}
+    return {row[0]: VisiblePlan._make((*row, readers[row[1]])) for row in rows}
+
+
+def newest_files(session: Session, *conditions: ColumnElement[bool]) -> dict[int, list[tuple[int, frozenset[Reader]]]]:
+    """Return by plan the sealed content files that are the newest for some reader, each with those readers."""
+    consulted = select(func.min(Consultation.edition_number)).where(Consultation.document_id == Document.id)
+    files = (
+        select(Document.id, PlanFile.id, consulted.scalar_subquery(), Document.submitted_at)
+        .add_columns(Edition.number, Edition.state, Edition.sealed_at)
+        .select_from(Document)
+        .join(Edition, Edition.document_id == Document.id)
+        .join(PlanFile, PlanFile.edition_id == Edition.id)
+        .where(PlanFile.role == FileRole.CONTENT, Edition.state != EditionState.DRAFT, *conditions)
+        .order_by(Edition.number.desc())
+    )
+    found: dict[int, list[tuple[int, frozenset[Reader]]]] = {}
+    for plan_id, file_id, first_consulted, submitted_at, *edition in session.connection().execute(files).all():
+        newer = found.setdefault(plan_id, [])
+        stage = Reached(first_consulted, submitted_at).stage_of(_SealedEdition(*edition))
+        if readers := READS[stage].difference(*(served for _file_id, served in newer)):
+            newer.append((file_id, readers))
+    return found
+
+
+def readable_files(session: Session, plans: Iterable[VisiblePlan]) -> dict[int, int]:
+    """Return by plan the newest sealed content file that the user reads."""
+    readers = {plan.id: plan.reader for plan in plans}
+    # Reading the files of all plans is faster than sending a long list of IDs.
+    files = newest_files(session, Document.id.in_(readers) if len(readers) <= _MAX_LISTED else true())
+    return {
+        plan_id: file_id
+        for plan_id, reader in readers.items()
+        for file_id, allowed in files.get(plan_id, ())
+        if reader in allowed
+    }
