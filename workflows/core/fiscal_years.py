@@ -15,6 +15,9 @@ if TYPE_CHECKING:
 
 FIRST_FISCAL_MONTH: Final = 10
 _ERA_OFFSET: Final = 543
+_COMMON_YEARS: Final = range(1857, 2200)
+_SHORT_COMMON_YEARS: Final = range(40)
+_SHORT_BUDDHIST_YEARS: Final = range(40, 100)
 
 
 @overload
@@ -33,6 +36,15 @@ def to_common_year(year: SQLColumnExpression[int]) -> ColumnElement[int]: ...
 def to_common_year(year: int | SQLColumnExpression[int]) -> int | ColumnElement[int]:
     """Convert a year of the Buddhist Era, or an SQL expression for one, to the Common Era."""
     return year - _ERA_OFFSET
+
+
+def from_either_era(year: int) -> int:
+    """Return a typed year in the Buddhist Era: 2570, 70, 2027 and 27 are all 2570. Other numbers stay unchanged."""
+    if year in _SHORT_BUDDHIST_YEARS:
+        return 2500 + year
+    if year in _SHORT_COMMON_YEARS:
+        return to_buddhist_year(2000 + year)
+    return to_buddhist_year(year) if year in _COMMON_YEARS else year
 
 
 def buddhist_year(day: dt.date) -> int:

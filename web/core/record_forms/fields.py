@@ -19,7 +19,7 @@ from web.core.task_forms import Field, FieldType, Option
 from web.core.task_forms.date_limits import read_limits
 from web.core.task_forms.values import Wrong
 from web.core.text.formatting import long_date, short_date
-from workflows.core.fiscal_years import to_buddhist_year
+from workflows.core.fiscal_years import from_either_era
 from workflows.core.money import MAX_SATANG, format_baht, is_implausible
 from workflows.core.thai import tidy
 from workflows.imports.readers.values.amounts import typed_money
@@ -253,7 +253,7 @@ class Day(FormField[Value]):
         parts = (text, text, text)
         with suppress(ValueError):
             day = dt.date.fromisoformat(text)
-            parts = (str(day.day), str(day.month), str(to_buddhist_year(day.year)))
+            parts = (str(day.day), str(day.month), str(from_either_era(day.year)))
         for part, digits in zip(("day", "month", "year"), parts, strict=True):
             submission[f"{name}:{part}"] = [digits]
 

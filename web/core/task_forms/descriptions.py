@@ -13,10 +13,9 @@ from web.core.task_forms.bulk_entry.paste_report import short
 from web.core.task_forms.numbers import with_commas
 from web.core.task_forms.schema import FieldType
 from web.core.text.formatting import long_date
-from workflows.core.fiscal_years import to_common_year
-from workflows.core.thai import whole_year
+from workflows.core.fiscal_years import from_either_era, to_common_year
 
-_SHORT_YEARS = range(10, 100)
+_SHORTEST_YEAR = 10
 _SILENT = frozenset({FieldType.GROUP, FieldType.TEXT, FieldType.LIST})
 
 
@@ -96,7 +95,7 @@ def _day(parts: Sequence[str]) -> str:
     """Return a day in words; empty where the parts are none."""
     try:
         day, month, year = map(int, parts)
-        return long_date(dt.date(to_common_year(whole_year(year) if year in _SHORT_YEARS else year), month, day))
+        return long_date(dt.date(to_common_year(from_either_era(year) if year >= _SHORTEST_YEAR else year), month, day))
     except (ValueError, OverflowError):
         return ""
 

@@ -199,7 +199,7 @@ def read_value(kind: str, text: str, evaluate: Callable[[str], object]) -> objec
     if kind == ValueKind.DATE:
         day = read_date(_SHORT_YEAR_FIRST.sub("25", stripped))
         if day is None or not EARLIEST <= to_buddhist_year(day.year) <= LATEST:
-            raise UnreadableValue(_("Write the date with day, month and year of the Buddhist era: 25/11/2569."))
+            raise UnreadableValue(_("Write the date with day, month and year: 25/11/2569 or 25/11/2026."))
         return day
     return evaluate(stripped)
 

@@ -16,9 +16,9 @@ from web.core.task_forms.numbers import other_unit, plain_figures, unit_in
 from web.core.task_forms.schema import Field, FieldType, Option
 from web.core.text.typed_text import with_closed_marks, with_plain_lines
 from workflows.core.calendar import BANGKOK
-from workflows.core.fiscal_years import to_buddhist_year, to_common_year
+from workflows.core.fiscal_years import from_either_era, to_buddhist_year, to_common_year
 from workflows.core.numbers import format_number, format_plain
-from workflows.core.thai import trimmed, whole_year
+from workflows.core.thai import trimmed
 from workflows.organization.directory.shared_emails import EMAIL_ADDRESS
 
 Raw = Mapping[str, Sequence[str]]
@@ -165,18 +165,8 @@ def _year(field: Field, text: str) -> Decimal:
 
 
 def _buddhist(field: Field, text: str) -> int:
-    """Return a year of the Buddhist era in full."""
-    year = int(text) if text.isdecimal() and len(text) <= _MOST_DIGITS else 0
-    full = whole_year(year) if len(text) == _SHORT_YEAR and text.isdecimal() else year
-    if EARLIEST <= to_buddhist_year(full) <= LATEST:
-        raise Wrong(
-            _(
-                "%(label)s needs the year in the Buddhist era: %(christian)s is %(buddhist)s.",
-                label=field.label,
-                christian=text,
-                buddhist=to_buddhist_year(full),
-            )
-        )
+    """Read a year of either era, and return it in the Buddhist era."""
+    full = from_either_era(int(text)) if _YEAR.fullmatch(text) else 0
     if not EARLIEST <= full <= LATEST:
         raise Wrong(_("%(label)s needs a year of four digits, like 2569.", label=field.label))
     return full
@@ -247,7 +237,7 @@ def _date(field: Field, raw: Raw) -> dt.date | None:
 
 
 EARLIEST, LATEST = 2400, 2700
-_SHORT_YEAR = 2  # digits: 69 is 2569
+_YEAR = re.compile(r"\d\d|[12]\d{3}")
 _MOST_DIGITS = 9  # more is no date, and too much for one
 
 

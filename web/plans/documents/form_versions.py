@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Mapping
 from typing import Final
 
@@ -25,7 +26,7 @@ from web.plans.documents.previews import LETTERS, SAMPLES, plans_to_preview, pre
 from web.plans.documents.reports import ONE_AT_A_TIME
 from web.plans.documents.views import blueprint
 from workflows.core.calendar import day_of
-from workflows.core.fiscal_years import to_buddhist_year
+from workflows.core.fiscal_years import from_either_era, to_buddhist_year
 from workflows.core.thai import canonical
 from workflows.organization.approvals.change_queries import get_change
 from workflows.organization.approvals.changes import command_of_change
@@ -101,7 +102,7 @@ def _command(typed: Mapping[str, str]) -> AddFormVersion:
     custom = {
         name: "" if typed[name].strip() == shipped().strip() else typed[name] for name, shipped in _SHIPPED.items()
     }
-    first, last = (int(canonical(typed[name]) or 0) for name in ("from_year", "to_year"))
+    first, last = (int(_typed_year(typed[name]) or 0) for name in ("from_year", "to_year"))
     return AddFormVersion(
         typed["unit"],
         first,
@@ -218,17 +219,23 @@ def _problems(read: Reading, typed: Mapping[str, str], *, needs_note: bool) -> d
     found = {
         name: _("Choose an item from the list.") for name, known in _choices(read).items() if typed[name] not in known
     }
-    first, last = canonical(typed["from_year"]), canonical(typed["to_year"])
+    first, last = _typed_year(typed["from_year"]), _typed_year(typed["to_year"])
     if first not in _YEARS:
-        found["from_year"] = _("Write a year of the Buddhist era, such as 2571.")
+        found["from_year"] = _("Enter a fiscal year, such as 2571.")
     elif last and (last not in _YEARS or last < first):
-        found["to_year"] = _("Write a year of the Buddhist era from %(year)s on, or nothing.", year=first)
+        found["to_year"] = _("Enter a year from %(year)s on, or leave this empty.", year=first)
     for name in _SHIPPED:
         if not typed[name].strip() or len(typed[name]) > LONGEST_SOURCE:
             found[name] = _("A template has between 1 and 100,000 characters.")
     if needs_note and (problem := reason_problem(typed["note"].strip())):
         found["note"] = problem
     return found
+
+
+def _typed_year(text: str) -> str:
+    """Return a four-digit year of either era in the Buddhist era, and any other text for the caller to refuse."""
+    digits = canonical(text)
+    return str(from_either_era(int(digits))) if re.fullmatch("2[0-9]{3}", digits) else digits
 
 
 def _years(first: object, last: object) -> str:

@@ -8,7 +8,7 @@ from flask_babel import lazy_gettext as _l
 
 MESSAGES: Final = {
     "registration_unit": _l("Choose a province or cluster that plans in this installation."),
-    "registration_period": _l("Enter a period of four or five years of the Buddhist era, such as 2566-2570."),
+    "registration_period": _l("Enter a period of four or five years, such as 2566-2570."),
     "registration_period_taken": _l(
         "The unit already has a plan for these years. Correct the period, or choose the registration that this one "
         "supersedes."

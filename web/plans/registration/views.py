@@ -73,7 +73,7 @@ class RegistrationForm(ApprovalForm):
     """The approval of the plan in force, with its book and lists. `earlier` is a command that is being corrected."""
 
     unit = Choice[str](_l("Plan of"))
-    period = Text(_l("Plan period"), hint=_l("Years of the Buddhist era, such as 2566-2570."), limit=40)
+    period = Text(_l("Plan period"), hint=_l("For example 2566-2570 or 2023-2027."), limit=40)
     approved_on = Day(_l("Approval date"), within=UNTIL_TODAY)
     letter = Text(_l("Number of the approval letter"), limit=LONGEST_LETTER)
     scan = Upload(_l("Scan of the approval letter"))

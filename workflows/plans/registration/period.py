@@ -6,9 +6,10 @@ import re
 from dataclasses import dataclass
 from typing import Final
 
+from workflows.core.fiscal_years import from_either_era
 from workflows.plans.registration.errors import PeriodInvalid
 
-_WRITTEN: Final = re.compile(r"(?:พ\.?ศ\.?)?(\d{4})(?:[-\u2010-\u2015\u2212]|ถึง)(?:พ\.?ศ\.?)?(\d{4}|\d{2})")
+_WRITTEN: Final = re.compile(r"(?:[พค]\.?ศ\.?)?(\d{4})(?:[-\u2010-\u2015\u2212]|ถึง)(?:[พค]\.?ศ\.?)?(\d{4}|\d{2})")
 _FIRST_YEARS: Final = range(2540, 2700)
 _LENGTHS: Final = (4, 5)
 
@@ -26,12 +27,12 @@ class Period:
 
     @classmethod
     def parse(cls, text: str) -> Period:
-        """Read `2566-2570`, also with Thai digits, another dash or a short last year. Raises `PeriodInvalid`."""
+        """Read `2566-2570` in either era, with any digits or dash, or a short last year. Raises `PeriodInvalid`."""
         found = _WRITTEN.fullmatch("".join(text.split()))
         if found is None:
             raise PeriodInvalid(field="period")
         first, last = found.groups()
-        return cls(int(first), int(first[: -len(last)] + last))
+        return cls(from_either_era(int(first)), from_either_era(int(first[: -len(last)] + last)))
 
     @property
     def text(self) -> str:

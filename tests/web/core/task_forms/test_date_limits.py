@@ -106,10 +106,10 @@ def test_a_trial_takes_the_nearest_day_for_its_example() -> None:
 def test_a_year_by_itself_is_read_short_and_written_without_a_comma(validate: Mapping[str, int]) -> None:
     year = form({"type": "number", "key": "year", "label": "ปีงบประมาณ พ.ศ.", "validate": validate})
 
-    told = [error.message for text in ("2450", "2026", "x") for error in year.submit({}, typed(year=text)).errors]
+    told = [error.message for text in ("2450", "x") for error in year.submit({}, typed(year=text)).errors]
 
     assert year.submit({}, typed(year="๖๙")).values == {"year": 2569}
-    assert "2026 is 2569" in told[-2]
+    assert year.submit({}, typed(year="2026")).values == {"year": 2569}
     assert not [message for message in told if ",5" in message or ",2" in message]
 
 
@@ -130,7 +130,7 @@ def test_an_administrator_types_a_date_in_either_era(text: str) -> None:
 @pytest.mark.usefixtures("english")
 @pytest.mark.parametrize("text", ["25/11/1569", "25/11/3569"])
 def test_a_value_that_is_typed_by_name_is_no_day_of_another_millennium(text: str) -> None:
-    with pytest.raises(UnreadableValue, match="year of the Buddhist era"):
+    with pytest.raises(UnreadableValue, match="day, month and year"):
         read_value("date", text, str)
 
 

@@ -49,8 +49,8 @@ def test_what_is_not_such_a_number_is_refused_and_shown_again_as_typed(text: str
     assert bound.values == {}
 
 
-@pytest.mark.parametrize("year", ["2569", "69", "๖๙"])
-def test_a_date_is_day_month_and_buddhist_year(year: str) -> None:
+@pytest.mark.parametrize("year", ["2569", "69", "๖๙", "2026", "26", "๒๐๒๖"])
+def test_a_date_is_day_month_and_a_year_of_either_era(year: str) -> None:
     bound = form(DATE).submit({}, typed(**{"meeting:day": "๒๒", "meeting:month": "11", "meeting:year": year}))
 
     assert bound.values == {"meeting": dt.date(2026, 11, 22)}
@@ -59,7 +59,7 @@ def test_a_date_is_day_month_and_buddhist_year(year: str) -> None:
 @pytest.mark.parametrize(
     ("day", "month", "year", "says"),
     [
-        ("22", "11", "2026", "2026 is 2569"),
+        ("29", "2", "2027", "does not exist"),
         ("31", "2", "2569", "does not exist"),
         ("22", "", "2569", "still needs: month"),
         ("22", "11", "569", "four digits"),

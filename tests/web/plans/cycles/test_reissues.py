@@ -81,7 +81,7 @@ def test_one_unit_may_get_its_own_date(product: Product) -> None:
         ({"v:reason": ""}, "เหตุผล"),
         ({"v:order_ref": " "}, "คำสั่งหรือมติที่อ้างอิง"),
         ({"v:due:day": "31", "v:due:month": "2"}, "ไม่มี"),
-        ({"v:due:year": "2026"}, "2569"),
+        ({"v:due:year": "569"}, "2569"),
         ({"v:due:day": "9", "v:due:month": "3"}, "วันใหม่ตรงกับกำหนดปัจจุบัน"),
         ({"v:step": "party"}, "ขั้นตอน"),
         ({"v:unit": "TH-58"}, "ใช้กับ"),

@@ -189,7 +189,7 @@ def test_a_correction_supersedes_it_with_the_same_letter_and_another_period(both
         ("approved_on", "5/4/2570"),
         ("approved_on", "2/3/2569"),
         ("approved_on", "5/4/2555"),
-        ("period", "2023-2027"),
+        ("period", "2023-2037"),
         ("unit", "TH-50"),
         ("scan", ""),
         ("projects", (b"%PDF-1.7", "list.pdf")),

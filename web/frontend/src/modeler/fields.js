@@ -48,7 +48,7 @@ function Notes({ id, element, getValue }) {
   return jsx("div", { class: "bio-properties-panel-entry", "data-entry-id": id, children: jsx("ul", { class: "fixed-notes", children: items }) });
 }
 
-// A day as people write it here: day, month by its name, year of the Buddhist era; ISO in the diagram.
+// A day as people write it here: day, month by its name, year of either era; ISO in the diagram.
 function DateParts({ id, element, label, getValue, setValue, translate }) {
   const [year, month, day] = (getValue(element) || "--").split("-").map(Number);
   const name = `bio-properties-panel-${id}`;
@@ -57,7 +57,8 @@ function DateParts({ id, element, label, getValue, setValue, translate }) {
   const change = ({ target }) => {
     const texts = [...target.closest("fieldset").querySelectorAll("input, select")].map(({ value }) => value);
     const parts = texts.map((text) => Number(/^(?:พ\.? ?ศ\.? ?)?([0-9]{1,4})$/.exec(plainDigits(text))?.[1]));
-    if (parts[2] > 0 && parts[2] < 100) parts[2] += 2500; // 69 is 2569
+    if (parts[2] > 0 && parts[2] < 100) parts[2] += parts[2] < 40 ? 2000 : 2500; // 26 is 2026, and 69 is 2569
+    if (parts[2] < 2200) parts[2] += BUDDHIST_ERA;
     const moment = new Date(Date.UTC(parts[2] - BUDDHIST_ERA, parts[1] - 1, parts[0]));
     const isDay = parts[2] > 2400 && moment.getUTCDate() === parts[0];
     setWrong(isDay ? undefined : texts);
@@ -77,7 +78,7 @@ function DateParts({ id, element, label, getValue, setValue, translate }) {
         jsx("legend", { class: "bio-properties-panel-label", children: label }),
         part("day", "day", input("day", wrong?.[0] ?? (day || ""), 2)),
         part("month", "month", jsx("select", { id: `${name}-month`, class: "bio-properties-panel-input", value: wrong?.[1] ?? (month || 1), onChange: change, children: names })),
-        part("year", "year (B.E.)", input("year", wrong?.[2] ?? (year ? year + BUDDHIST_ERA : ""), 4)),
+        part("year", "year (B.E. or C.E.)", input("year", wrong?.[2] ?? (year ? year + BUDDHIST_ERA : ""), 4)),
         wrong && wrongAt(name, translate("This date does not exist. The previous one is used until you fix it.")),
       ],
     }),

@@ -22,8 +22,7 @@ from web.core.task_forms.values import plain_digits
 from web.core.text.translated_names import translated
 from web.processes.text.expressions.known_values import Known
 from web.processes.text.tables.ranges import bounds_in
-from workflows.core.fiscal_years import to_buddhist_year, to_common_year
-from workflows.core.thai import whole_year
+from workflows.core.fiscal_years import from_either_era, to_buddhist_year, to_common_year
 
 Words = Mapping[str, str]
 """What people read for the values that can be chosen, by value."""
@@ -202,7 +201,7 @@ def _truth(typed: str) -> str:
 def _written_day(found: re.Match[str]) -> str:
     """Return a day as FEEL writes it; one that there is not stays as it was typed, and the check says so."""
     day, month, year = (int(part) for part in found.groups())
-    year = whole_year(year)
+    year = from_either_era(year)
     try:
         date = dt.date(to_common_year(year) if year >= _EARLIEST_BUDDHIST else year, month, day)
     except ValueError:
