@@ -12,7 +12,7 @@ from flask_login import current_user
 from werkzeug.wrappers import Response
 
 from engine import Process, ProcessDefinition, TaskFilter, UnitOfWork
-from web.core.composition import Reading, reading, transact
+from web.core.composition import Reading, reading, reading_at_hand, transact
 from web.core.forms.page_forms import choice_field, choices, page_form, schema, text_field
 from web.core.http.double_submit import key_of
 from web.core.permissions.installation_scope import served_choices
@@ -22,6 +22,7 @@ from web.core.task_panels.registry import Subject
 from web.core.text.translated_names import translated
 from web.processes.blueprint import blueprint
 from web.processes.text.choices import MOST_CHOICES
+from workflows.core.process_ids import SHIPPED
 from workflows.organization.custom_cases import (
     LONGEST_SUBJECT,
     Matter,
@@ -107,6 +108,13 @@ def startable(read: Reading, definition: ProcessDefinition) -> Startable | None:
     return Startable(definition, process, named) if named else None
 
 
+@blueprint.app_template_global()
+def may_start_cases() -> bool:
+    """Tell whether the present person may start any process."""
+    with reading_at_hand() as read:
+        return bool(_all(read))
+
+
 def name_matters(_read: Reading, keys: Sequence[str], /, *, linked: bool) -> Mapping[str, Subject]:  # noqa: ARG001
     """Name matters by their subjects (web.panels.SubjectFinder)."""
     return {key: _subject(*found) for key in keys if (found := read_key(key))}
@@ -118,7 +126,8 @@ def _subject(title: str, unit: str) -> Subject:
 
 
 def _all(read: Reading) -> list[Startable]:
-    found = (startable(read, one) for one in read.deployments.find(latest_only=True, limit=MOST_CHOICES))
+    definitions = read.deployments.find(latest_only=True, limit=MOST_CHOICES)
+    found = (startable(read, definition) for definition in definitions if definition.key not in SHIPPED)
     return [one for one in found if one is not None]
 
 
