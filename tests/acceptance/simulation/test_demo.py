@@ -40,8 +40,8 @@ from workflows.plans.content.annual.ranked_list import ranked_list
 from workflows.plans.content.annual.requests import basis_of
 from workflows.plans.content.checks.blocking_rules import examined
 from workflows.plans.content.checks.cited_baselines import baseline_findings
-from workflows.plans.content.new_plan.copying import can_carry_over
 from workflows.plans.content.objects.kinds import Project
+from workflows.plans.content.offers.queries import offers_to
 from workflows.plans.content.public_editions import find_sealed
 from workflows.plans.content.queries import working_copy
 from workflows.plans.content.storage.cache import content_of
@@ -53,6 +53,7 @@ from workflows.plans.models import CycleDue, Document, Effect, Observation, Opin
 from workflows.plans.states import Disposition, Sector, StepState, Way
 from workflows.simulation.demo import action_plan
 from workflows.simulation.demo import build as demo
+from workflows.simulation.demo.nation import NEIGHBOURS
 from workflows.simulation.replay import fy2570
 from workflows.simulation.replay.people import PROVINCES, office_holder, people
 
@@ -99,7 +100,7 @@ def engine(url: str) -> Iterator[ProcessEngine]:
 def test_a_cycle_is_in_mid_air_with_one_late_province_and_last_year_stands_behind_it(engine: ProcessEngine) -> None:
     assert demo.is_demo(engine)
     assert open_tasks(engine) == {
-        ("NU1", "draft"),
+        ("NU1", "consolidate"),
         ("TH-50", "hold_meeting"),
         ("TH-50", "give_opinion"),
         ("TH-51", "committee_resolution"),
@@ -125,7 +126,12 @@ def test_each_province_has_content_of_its_own_with_gaps_overlaps_and_remarks_to_
         pinned = read.session.scalars(select(Observation).where(Observation.about.is_not(None))).all()
         remarks = {(one.unit, one.state, plans[one.unit][0].items[str(one.about)].body.kind) for one in pinned}
         assert set(read.session.scalars(select(Printing.state))) == {"ready"}
-        assert can_carry_over(read.session, get_document(read.session, f"{demo.CYCLE}/NU1"))
+        offers = offers_to(read.session, get_document(read.session, f"{demo.CYCLE}/NU1"))
+        assert Counter(offer.row.province for offer in offers if offer.state == "open") == {
+            "TH-50": 2,
+            "TH-51": 3,
+            "TH-52": 1,
+        }
 
     assert remarks == {("TH-52", "open", "project"), ("TH-58", "open", "issue")}
     assert {unit: {one.code for one in found} for unit, (_content, found) in plans.items()} == {
@@ -186,6 +192,7 @@ def test_no_two_open_tasks_of_a_list_read_alike(url: str, tmp_path: Path) -> Non
     product = Product(url, tmp_path, morning=TUESDAY.isoformat(), prepared=True)
     create_demo_accounts(product.engine)
     offices = {group for task in product.engine.tasks(limit=1_000) for group in task.candidate_groups}
+    offices -= {f"province_strategy@{unit}" for unit in NEIGHBOURS}  # Their planners have no accounts.
     browsers = {office: product.browser(product.holder(office).actor.id, office) for office in offices}
 
     assert {office: found for office, browser in browsers.items() if (found := alike(browser))} == {}
@@ -277,6 +284,16 @@ def test_lampang_ranks_more_projects_than_its_envelope_allows(engine: ProcessEng
     assert all(row.satang for row in ranking.rows)
     assert ranking.rows[-2].running < limits.most < ranking.total
     assert [row.satang for row in ranked_list(content, ministries=True).rows] == [180_000_000_00, 65_000_000_00]
+
+
+def test_the_national_office_can_tell_its_batches_apart(engine: ProcessEngine) -> None:
+    assert len({task.name for task in engine.tasks(element_id="close_intake")}) == 2
+
+
+def test_anybody_reads_an_approved_plan(url: str, tmp_path: Path) -> None:
+    with closing(Product(url, tmp_path, morning=TUESDAY.isoformat(), prepared=True)) as product:
+        page = product.app.test_client().get(f"/p/TH-52/{fy2570.CYCLE}/read")
+    assert "เซรามิกและการท่องเที่ยวเชิงสร้างสรรค์" in page.text
 
 
 def test_loading_again_does_nothing(url: str, tmp_path: Path) -> None:

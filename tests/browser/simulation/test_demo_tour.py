@@ -1,4 +1,4 @@
-"""The six uses of docs/simulation/demo.md, in English."""
+"""The tour of the README, in English."""
 
 from __future__ import annotations
 
@@ -7,6 +7,7 @@ from playwright.sync_api import expect
 
 from tests.support.pages.browser import flaws, look, served, submit_task
 from tests.support.simulation.demo import demo_app
+from workflows.organization.translations.catalogue import has_thai
 
 pytestmark = [pytest.mark.browser, pytest.mark.timeout(600)]  # it loads the demo data first
 
@@ -37,6 +38,47 @@ def work_an_inbox(page, engine):
     complete_first_task(page)
     expect(page.locator("#messages")).to_contain_text("the outcome “Sign” is recorded")
     assert engine.tasks(business_key="FY2571-NEW/TH-52", element_id="hold_meeting")
+
+
+def read_a_draft(page):
+    click(page, "Read a draft plan")
+    expect(page.locator("main")).to_contain_text("Ceramics and creative tourism")
+
+
+def send_answer(page, reason):
+    page.get_by_label("Reason (shown to the province)").fill(reason)
+    click(page, "Send the answer to the province")
+
+
+def open_consolidation(page):
+    page.goto(page.get_by_role("link", name="Consolidate the projects").first.evaluate("link => link.href"))
+
+
+def consolidate(page, engine):
+    click(page, "Consolidate a cluster's projects")
+    open_consolidation(page)
+    click(page, "Offers waiting for an answer: 6", "link")
+    click(page, "Railway tourism", "link")
+    page.get_by_label("Accept as a cluster project").check()
+    send_answer(page, "It links three provinces.")
+    click(page, "Community firebreaks", "link")
+    page.get_by_label("Merge it into a project of the cluster").check()
+    page.select_option("#into", page.locator("#into option", has_text="Wildfire prevention").get_attribute("value"))
+    send_answer(page, "One firebreak should cross the borders.")
+    expect(page.locator("[data-waiting]")).to_have_text("Offers waiting for an answer: 4")
+    assert not has_thai(page.locator("main").inner_text())
+    click(page, "My work", "link")
+    open_consolidation(page)
+    page.get_by_label("Note on the consolidation").fill("One offer was accepted and one was merged.")
+    submit_task(page, page.get_by_role("button", name="Finish consolidating"))
+    expect(page.locator("#messages .notice-done")).to_be_visible()
+    assert engine.tasks(business_key="FY2571-NEW/NU1", element_id="draft")
+
+
+def follow_the_process(page):
+    click(page, "Follow the process")
+    expect(page.locator("h1")).to_contain_text("provincial development plan")
+    expect(page.locator("main")).to_contain_text("Consultation")
 
 
 def change_a_diagram(page, engine):
@@ -97,16 +139,27 @@ def rank_projects(page):
 def monitor_the_budget(page):
     click(page, "Monitor the budget")
     expect(page.locator(".demo-toolbar [aria-current]")).to_have_text("Governor")
-    expect(page.locator("main")).to_contain_text("บ้านป่าเหมี้ยง")
+    expect(page.locator("main")).to_contain_text("Ban Pa Miang")
 
 
-def test_a_visitor_sees_the_six_uses_in_english(desk, tmp_path_factory):
+def see_the_country(page):
+    click(page, "See the whole country")
+    expect(page.get_by_role("row").filter(has_text="Songkhla").first).to_contain_text("%")
+
+
+def test_a_visitor_takes_the_tour_in_english(desk, tmp_path_factory):
     with demo_app(tmp_path_factory) as app, served(app) as address:
         engine = app.extensions["saanphaen"].engine
         desk.goto(address)
-        expect(desk.locator("main button:visible")).to_have_count(12)
+        expect(desk.locator("main button:visible")).to_have_count(20)
         assert flaws(desk) == []
+        read_a_draft(desk)
+        click(desk, "Demo start", "link")
         work_an_inbox(desk, engine)
+        click(desk, "Demo start", "link")
+        consolidate(desk, engine)
+        click(desk, "Demo start", "link")
+        follow_the_process(desk)
         click(desk, "Demo start", "link")
         change_a_diagram(desk, engine)
         click(desk, "Demo start", "link")
@@ -118,3 +171,5 @@ def test_a_visitor_sees_the_six_uses_in_english(desk, tmp_path_factory):
         rank_projects(desk)
         click(desk, "Demo start", "link")
         monitor_the_budget(desk)
+        click(desk, "Demo start", "link")
+        see_the_country(desk)

@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import datetime as dt
+import re
 from contextlib import closing
 from dataclasses import replace
+from pathlib import Path
 
 import lxml.html
 import pytest
@@ -56,6 +58,17 @@ def test_the_sample_import_asks_for_its_unit_of_money(app, parts):
     (question,) = lxml.html.fromstring(browser.get("/imports/1").text).find_class("sheet-question")
 
     assert "3 projects and 12,500,000 baht" in question.text_content()
+
+
+def test_the_readme_and_the_start_page_have_the_same_tour(visitor):
+    readme = (Path(__file__).parents[3] / "README.md").read_text("utf-8")
+    titles = lxml.html.fromstring(visitor.get("/sign-in").text).xpath("//button[@lang='en']//strong/text()")
+
+    assert titles == [" ".join(stop) for stop in re.findall(r"(?m)^(\d+\.) \*\*(.+?)\.\*\*", readme)]
+
+
+def test_the_inbox_offers_no_new_case_where_nothing_can_be_started(visitor):
+    assert "Start a new case" not in visitor.get("/tasks").text
 
 
 def set_demo_environment(monkeypatch, url, folder):

@@ -15,6 +15,8 @@ from workflows.simulation.replay.people import people
 
 PLANNER: Final = "demo-th52-planner"
 GOVERNOR: Final = "demo-th52-governor"
+CLUSTER_PLANNER: Final = "demo-nu1-office"
+MINISTRY: Final = "demo-th-nesdc"
 ADMINISTRATOR: Final = "demo-th-system-admin"
 TOUR_PEOPLE: Final = {
     PLANNER: _l("Planner"),

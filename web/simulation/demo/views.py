@@ -15,7 +15,6 @@ from pathlib import Path
 from typing import Final
 
 from flask import Blueprint, Flask, abort, flash, redirect, render_template, request, url_for
-from flask_babel import force_locale
 from flask_babel import gettext as _
 from sqlalchemy import select
 from werkzeug.wrappers import Response
@@ -30,15 +29,13 @@ from web.core.runtime.context_locals import present_app
 from web.core.text.formatting import bangkok_date
 from web.core.users.current_user import Capacity
 from web.organization.accounts.authentication.sign_in import is_demo_visitor
+from web.simulation.demo.english_pages import translate_response
 from web.simulation.demo.fast_forward import FastForward
-from web.simulation.demo.people import ADMINISTRATOR, GOVERNOR, PLANNER, TOUR_PEOPLE, set_language
+from web.simulation.demo.people import TOUR_PEOPLE, set_language
+from web.simulation.demo.tour import tour
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.models import Notification
 from workflows.organization.models import Person
-from workflows.plans.models import Document
-from workflows.simulation.demo import action_plan as demo_action_plan
-from workflows.simulation.demo import data_catalogue
-from workflows.simulation.demo.build import CYCLE
 
 _ANY_LOCAL_PORT: Final = r"http://(?:127\.0\.0\.1|localhost|\[::1\]):\d+"  # the port may differ after a restart
 _NOTIFICATION: Final = re.compile(r"/notifications/(\d{1,15})\b")
@@ -105,7 +102,8 @@ def _split_links(text: str) -> list[Span]:
 def install_demo(app: Flask) -> None:
     """Register the demo tools on an application whose engine runs on the demo clock."""
     app.register_blueprint(blueprint)
-    app.jinja_env.globals.update(demo_toolbar=_toolbar, demo_uses=_uses)
+    app.jinja_env.globals.update(demo_toolbar=_toolbar, demo_tour=tour)
+    app.after_request(translate_response)
 
 
 @blueprint.before_request
@@ -160,39 +158,3 @@ def _toolbar() -> dict[str, object] | None:
     if not is_demo_visitor():
         return None
     return {"people": TOUR_PEOPLE, "now": composition().engine.clock.now(), "emails": len(_mailbox().files())}
-
-
-def _uses() -> list[dict[str, object]]:
-    """Return the uses of the start page, each with its texts in every language."""
-    with reading() as read:
-        diagram = url_for("processes.version", definition_id=read.deployments.latest("consultation").id)
-        action_plan = read.session.scalar(select(Document.id).filter_by(plan_key=demo_action_plan.KEY))
-    indicator = url_for("writing.part", cycle=CYCLE, unit=data_catalogue.UNIT, uid=data_catalogue.TOUR_INDICATOR)
-    starts = [
-        (PLANNER, url_for("tasks.inbox")),
-        (ADMINISTRATOR, diagram),
-        (PLANNER, url_for("demo.mailbox")),
-        (PLANNER, indicator),
-    ]
-    if action_plan:  # demo data from an earlier release has neither an action plan nor a budget year
-        starts += [(PLANNER, url_for("ranking.show", document_id=action_plan)), (GOVERNOR, url_for("monitoring.index"))]
-    texts = {language: _use_texts(language) for language in LANGUAGES}
-    return [
-        {"person": person, "next": page, "texts": {code: each[index] for code, each in texts.items()}}
-        for index, (person, page) in enumerate(starts)
-    ]
-
-
-def _use_texts(language: str) -> list[tuple[str, str]]:
-    with force_locale(language):
-        return [
-            (_("Work an inbox"), _("Submit a meeting invitation as the planner, then sign it as the governor.")),
-            (_("Change a diagram"), _("Edit a process as one administrator, then approve it as the other.")),
-            (_("Watch a deadline escalate"), _("Advance the clock and read the email that a superior receives.")),
-            (
-                _("Trace a number to its source"),
-                _("Click a baseline in the plan, then update it to the revised value."),
-            ),
-            (_("Rank a year's projects"), _("Move a project up the list and see what still fits the envelope.")),
-            (_("Monitor the budget"), _("See spending, a late project and early warnings as the governor.")),
-        ]

@@ -22,6 +22,7 @@ from workflows.plans.content.storage.cache import content_of
 from workflows.plans.content.storage.working_copy import writing
 from workflows.plans.editions.lifecycle import get_document
 from workflows.simulation.demo.data_catalogue import UNIT
+from workflows.simulation.demo.nation import NEIGHBOURS
 from workflows.simulation.replay.fy2570 import NESDC
 from workflows.simulation.replay.people import office_holder
 from workflows.simulation.replay.sample_plans import Invented, Round, Said, invented_uid, said_in
@@ -31,10 +32,10 @@ KEY: Final = f"{action_cycle(_YEAR).code}/{UNIT}"
 
 
 def add_action_plan(engine: ProcessEngine, now: dt.datetime) -> None:
-    """Open the action plan, and let the planner enter its proposals."""
+    """Open the northern provinces' action plans, and let Lampang's planner enter its proposals."""
     data = said_in(f"{UNIT}-annual")
     with engine.unit_of_work(office_holder(engine, NESDC, now).actor) as uow:
-        units = units_for_cycle(uow.session, [UNIT], now)
+        units = units_for_cycle(uow.session, [UNIT, *NEIGHBOURS], now)
         open_action_plans(uow, _YEAR, units, envelopes={UNIT: data["envelope"] * MILLION_BAHT})
     with engine.unit_of_work(office_holder(engine, planner_of(UNIT), now).actor) as uow:
         propose(uow, KEY, data["proposals"])

@@ -26,6 +26,7 @@ from workflows.simulation.demo import plan_book
 from workflows.simulation.demo.action_plan import add_action_plan
 from workflows.simulation.demo.budget import add_budget_year
 from workflows.simulation.demo.history import last_year, with_claims
+from workflows.simulation.demo.nation import add_national_spending, add_neighbours
 from workflows.simulation.demo.paper_reply import record_reply
 from workflows.simulation.demo.registered_plan import register_plan
 from workflows.simulation.demo.visits import add_visits
@@ -40,7 +41,7 @@ from workflows.simulation.replay.participation.stakeholders import add_stakehold
 from workflows.simulation.replay.participation.surveys import add_survey
 from workflows.simulation.replay.people import LOCAL, NU1, PROVINCES, agency_of, district_of, office_holder, seed
 from workflows.simulation.replay.player import Player
-from workflows.simulation.replay.sample_plans import Round, invented_uid
+from workflows.simulation.replay.sample_plans import Round, invented_uid, said_in
 from workflows.simulation.replay.scenes import BESIDE_CONTENT, meeting
 from workflows.simulation.replay.script import Scene, Writing, at
 
@@ -147,7 +148,9 @@ def load(
             _tell(progress, done, total)
         player.pass_time(now)
         register_plan(engine, store, now)
+        add_neighbours(engine)
         add_action_plan(engine, now)
+        add_national_spending(engine, now)
         add_budget_year(engine, now)
         add_visits(engine, store, now)
         add_stakeholders(engine, "TH-52")
@@ -192,16 +195,10 @@ def _scenes(today: dt.date, store: FileStore) -> Iterator[Scene | Writing]:
     yield from _criteria(today)
     for unit in PROVINCES:
         yield from _until_survey(today, unit, store)
-    for unit, sent in (("TH-50", -17), ("TH-51", -16), ("TH-52", -27)):
-        yield _scene(
-            today, sent, unit, "cluster_input",
-            projects="เส้นทางท่องเที่ยวเชื่อมโยงสี่จังหวัด\nป้องกันไฟป่าแนวเขตต่อเนื่อง",
-            summary="ทุกโครงการมีพื้นที่ดำเนินการมากกว่าหนึ่งจังหวัด",
-        )  # fmt: skip
-    yield _scene(today, -11, NU1, "consolidate", note="รวมรายการตามประเด็นการพัฒนาแล้ว", duplicates="")
     for unit, drafted in (("TH-50", -9), ("TH-51", -10), ("TH-52", -2)):
         yield Scene(at=_moment(today, drafted), key=f"{CYCLE}/{unit}", element="draft", upload=BESIDE_CONTENT)
     yield from _content(today)
+    yield from _offers(today)
     yield from _catalogue(today)
     yield from _hearings(today)
     yield Writing(at=_moment(today, -3), key=f"{CYCLE}/TH-50", act=add_replies)
@@ -211,17 +208,24 @@ def _scenes(today: dt.date, store: FileStore) -> Iterator[Scene | Writing]:
 
 
 def _content(today: dt.date) -> Iterator[Writing]:
-    """The late province has only begun, and given a part away; a visitor begins the cluster, and answers offers."""
-    for unit, days in (("TH-50", -18), ("TH-51", -18), ("TH-52", -5), ("TH-58", -4)):
+    """The late province has only begun, and given a part away. The cluster starts from its last plan."""
+    for unit, days in (("TH-50", -18), ("TH-51", -18), ("TH-52", -18), (NU1, -11), ("TH-58", -4)):
         begin = partial(plan_content.begin, until=Round.NEXT, looks_at_all=unit != "TH-58")
         yield Writing(at=_moment(today, days), key=f"{CYCLE}/{unit}", act=begin)
-    for unit in ("TH-50", "TH-51"):
-        yield Writing(at=_moment(today, -18), key=f"{CYCLE}/{unit}", act=plan_content.offer_shared)
     give = partial(
         assign, uid=invented_uid("TH-58", "i2"), position=agency_of("TH-58"), due=_workday(today, 5),
         note="ขอให้ปรับข้อมูลฐานและค่าเป้าหมายรายปีของตัวชี้วัดด้านการเกษตรให้เป็นปัจจุบัน",
     )  # fmt: skip
     yield Writing(at=_moment(today, -3), key=f"{CYCLE}/TH-58", act=give)
+
+
+def _offers(today: dt.date) -> Iterator[Scene | Writing]:
+    """Three provinces offer projects in time. The visitor answers the offers and consolidates them."""
+    for unit, sent in (("TH-50", -17), ("TH-51", -16), ("TH-52", -18)):
+        plan = said_in(unit)
+        names = [plan[Round.DRAFT][project]["name"] for project in plan["offered"]["projects"]]
+        yield Writing(at=_moment(today, -18), key=f"{CYCLE}/{unit}", act=plan_content.offer_shared)
+        yield _scene(today, sent, unit, "cluster_input", projects="\n".join(names), summary=plan["offered"]["note"])
 
 
 def _catalogue(today: dt.date) -> Iterator[Writing]:

@@ -33,7 +33,6 @@ from workflows.participation.opinions.intake.moderation import let_in
 from workflows.participation.opinions.rounds import get_round
 from workflows.participation.partnerships import commands as agreements
 from workflows.plans.commands import open_cycle
-from workflows.plans.content.new_plan.copying import carry_over
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.models import Opinion
 from workflows.plans.rules.steps import usual_calendar
@@ -103,7 +102,7 @@ def every_task(run):
     run.do(MAE_HONG_SON, "draft")
     run.do(MAE_HONG_SON, "cluster_input", projects="ป้องกันไฟป่าแนวเขตต่อเนื่อง", summary=SUMMARY)
     run.do(CLUSTER, "settle_addendum", "accept", comment="นำเข้าฉบับนี้ได้ทันก่อนประชุม")
-    run.write(CLUSTER, carry_over)
+    run.do(CLUSTER, "consolidate", note="รวมรายการตามประเด็นการพัฒนาแล้ว", duplicates="")
     run.do(CLUSTER, "draft")
     for key in (LAMPANG, MAE_HONG_SON, CLUSTER):
         _invite(run, key)

@@ -1,0 +1,82 @@
+"""Shows the demo's invented texts in English by rewriting the finished staff pages.
+
+Only the text between tags changes. A form field keeps its Thai value and gets the English as a hint, so no form can
+submit a translation. A real installation does not register this hook.
+"""
+
+from __future__ import annotations
+
+import html
+import re
+from typing import Final
+
+from flask import Response, request
+
+from web.core.text.template_texts import language
+from workflows.organization.translations.catalogue import has_thai
+from workflows.simulation.demo.english import in_english
+
+_ATTRIBUTES: Final = r"""(?:[^>"']|"[^"]*"|'[^']*')*+"""
+_INLINE_TAG: Final = "</?(?:whole-word|mark|wbr)>"
+# Scripts copy the text of a record search into its field, and an option without a value submits its text.
+_VERBATIM: Final = r"script|style|textarea|record-search|option(?![^>]*\svalue=)"
+_TAG_AND_TEXT: Final = re.compile(
+    rf"(?P<tag><(?P<verbatim>{_VERBATIM})\b{_ATTRIBUTES}>(?P<content>.*?)</(?P=verbatim)>|<{_ATTRIBUTES}>)"
+    rf"(?P<text>(?:[^<]+|{_INLINE_TAG})*+)",
+    re.DOTALL,
+)
+_TEXT_INPUT: Final = re.compile(r'<input(?![^>]*\stype="(?!text"))[^>]*\svalue="([^"]*)"')
+_THAI_PAGES: Final = re.compile(r"^/(?:p|imports|help)(?:/|$)|/translations")
+_HINT_CLASS: Final = "demo-english"
+_SEPARATOR: Final = " · "
+
+
+def translate_response(response: Response) -> Response:
+    """Translate an English staff page, except for those that quote Thai on purpose."""
+    is_page = response.mimetype == "text/html" and "Content-Disposition" not in response.headers
+    if is_page and not response.is_streamed and not _THAI_PAGES.search(request.path) and language() == "en":
+        response.set_data(translate_page(response.get_data(as_text=True)))
+    return response
+
+
+def translate_page(page: str) -> str:
+    """Return HTML with the invented texts in English."""
+    if f'class="{_HINT_CLASS} ' in page:  # A refused form is stored, and passes here again after the redirect.
+        return page
+    return _TAG_AND_TEXT.sub(_translate_element, page)
+
+
+def _translate_element(element: re.Match[str]) -> str:
+    if not has_thai(element[0]):
+        return element[0]
+    tag = element["tag"]
+    text = element["text"]
+    plain = html.unescape(re.sub(_INLINE_TAG, "", text))
+    english = "\n".join(map(_translate_line, plain.split("\n")))
+    if english != plain:
+        text = html.escape(english, quote=False)
+        if not element["verbatim"] and not has_thai(english):
+            tag = tag.replace(' lang="th"', "")
+    return tag + _field_hint(element) + text
+
+
+def _translate_line(line: str) -> str:
+    if english := in_english(line):
+        return line.replace(line.strip(), english)
+    if _SEPARATOR in line:
+        return _SEPARATOR.join(map(_translate_line, line.split(_SEPARATOR)))
+    return line
+
+
+def _field_hint(element: re.Match[str]) -> str:
+    if element["verbatim"] == "textarea":
+        value = element["content"]
+    elif field := _TEXT_INPUT.match(element["tag"]):
+        value = field[1]
+    else:
+        return ""
+    lines = html.unescape(value).splitlines()
+    translations = [html.escape(english) for line in lines if (english := in_english(line)) and english != line]
+    if not translations:
+        return ""
+    return f'<span class="{_HINT_CLASS} d-block small muted" lang="en">{"<br>".join(translations)}</span>'

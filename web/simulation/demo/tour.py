@@ -1,0 +1,107 @@
+"""The stops of the tour on the demo's start page. The README lists the same stops in the same order."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from flask import url_for
+from flask_babel import force_locale
+from flask_babel import gettext as _
+from sqlalchemy import select
+
+from web.core.composition import Reading, reading
+from web.core.http.preferences import LANGUAGES
+from web.simulation.demo.people import ADMINISTRATOR, CLUSTER_PLANNER, GOVERNOR, MINISTRY, PLANNER
+from workflows.plans.models import Document
+from workflows.simulation.demo import action_plan
+from workflows.simulation.demo.build import CYCLE
+from workflows.simulation.demo.data_catalogue import TOUR_INDICATOR, UNIT
+
+
+class Stop(NamedTuple):
+    """A stop signs the visitor in as `person` and opens `url`."""
+
+    title: str
+    summary: str
+    person: str
+    url: str
+
+
+def tour() -> list[dict[str, Stop]]:
+    """Return each stop in every language."""
+    translations = []
+    with reading() as read:
+        for language in LANGUAGES:
+            with force_locale(language):
+                translations.append([*_planning_stops(read), *_budget_stops(read)])
+    return [dict(zip(LANGUAGES, stops, strict=True)) for stops in zip(*translations, strict=True)]
+
+
+def _planning_stops(read: Reading) -> Iterator[Stop]:
+    yield Stop(
+        _("Read a draft plan"),
+        _("See where Lampang's five-year plan stands and what it proposes."),
+        PLANNER,
+        url_for("plans.plan", cycle=CYCLE, unit=UNIT),
+    )
+    yield Stop(
+        _("Work an inbox"),
+        _("Submit a meeting invitation as the planner, then sign it as the governor."),
+        PLANNER,
+        url_for("tasks.inbox"),
+    )
+    yield Stop(
+        _("Consolidate a cluster's projects"),
+        _("Open the cluster's task, answer the offers of three provinces, then finish the task."),
+        CLUSTER_PLANNER,
+        url_for("tasks.inbox"),
+    )
+    yield Stop(
+        _("Follow the process"),
+        _("See every stage from the draft to the announcement, and which plans are late."),
+        ADMINISTRATOR,
+        url_for("processes.version", definition_id=read.deployments.latest("provincial-plan").id),
+    )
+    yield Stop(
+        _("Change a diagram"),
+        _("Edit a process as one administrator, then approve it as the other."),
+        ADMINISTRATOR,
+        url_for("processes.version", definition_id=read.deployments.latest("consultation").id),
+    )
+    yield Stop(
+        _("Watch a deadline escalate"),
+        _("Advance the clock and read the email that a superior receives."),
+        PLANNER,
+        url_for("demo.mailbox"),
+    )
+    yield Stop(
+        _("Trace a number to its source"),
+        _("Click a baseline in the plan, then update it to the revised value."),
+        PLANNER,
+        url_for("writing.part", cycle=CYCLE, unit=UNIT, uid=TOUR_INDICATOR),
+    )
+
+
+def _budget_stops(read: Reading) -> Iterator[Stop]:
+    document_id = read.session.scalar(select(Document.id).filter_by(plan_key=action_plan.KEY))
+    if document_id is None:  # Demo data from an earlier release has neither an action plan nor a budget year.
+        return
+    yield Stop(
+        _("Rank a year's projects"),
+        _("Move a project up the list and see what still fits the envelope."),
+        PLANNER,
+        url_for("ranking.show", document_id=document_id),
+    )
+    yield Stop(
+        _("Monitor the budget"),
+        _("See spending, a late project and early warnings as the governor."),
+        GOVERNOR,
+        url_for("monitoring.index"),
+    )
+    yield Stop(
+        _("See the whole country"),
+        _("Compare the spending of all provinces and clusters as the national planning office."),
+        MINISTRY,
+        url_for("monitoring.index"),
+    )

@@ -1,0 +1,85 @@
+"""Translates the demo's invented texts. `english.csv` has one row for each of them."""
+
+from __future__ import annotations
+
+import csv
+import re
+from functools import cache, lru_cache
+from pathlib import Path
+from typing import Final
+
+from workflows.organization.translations.catalogue import SHIPPED, has_thai, source_key
+from workflows.simulation.replay.people import PROVINCES
+
+_THAI_LETTER: Final = re.compile("[ก-๎]")
+_PHRASE_END: Final = re.compile(r"[ก-๎]+|[0-9A-Za-z]+|\S")
+_LETTER_NUMBER: Final = re.compile(r"[ก-ฮ]{2} [\d.]+/(?:ว )?\d+")
+_ELLIPSIS: Final = re.compile(r"\s*(?:…|\.\.\.)$")
+_LONGEST_PHRASE: Final = 300
+_SHORTEST_EXCERPT: Final = 15
+_PURPOSE: Final = "เพื่อ"
+
+
+@lru_cache(maxsize=8_192)
+def in_english(line: str) -> str | None:
+    """Translate a line whose Thai consists only of invented texts and known names. Return None for any other line."""
+    if not has_thai(line):
+        return None
+    translated = ""
+    rest = source_key(line)
+    while letter := _THAI_LETTER.search(rest):
+        translated += rest[: letter.start()]
+        rest = rest[letter.start() :]
+        phrase = _longest_phrase(rest)
+        if phrase is None:
+            return None
+        length, english = phrase
+        translated += english
+        rest = rest[length:]
+    return translated + rest
+
+
+def _longest_phrase(text: str) -> tuple[int, str] | None:
+    """Return the length and the translation of the longest known phrase with which a text begins."""
+    if number := _LETTER_NUMBER.match(text):
+        return number.end(), number[0]
+    ends = [word.end() for word in _PHRASE_END.finditer(text) if word.end() <= _LONGEST_PHRASE]
+    for end in reversed(ends):
+        if english := _find(text[:end]):
+            return end, english
+    return None
+
+
+def _find(phrase: str) -> str | None:
+    texts = _texts()
+    if english := texts.get(phrase) or SHIPPED.find(phrase):
+        return english
+    if guideline := texts.get(phrase.removeprefix(_PURPOSE)):  # A project's objective repeats its guideline.
+        return f"To {guideline[0].lower()}{guideline[1:]}"
+    excerpt = _ELLIPSIS.sub("", phrase)
+    if _SHORTEST_EXCERPT <= len(excerpt) < len(phrase):
+        matches = {english for thai, english in texts.items() if thai.startswith(excerpt)}
+        return matches.pop() if len(matches) == 1 else None
+    return None
+
+
+@cache
+def _texts() -> dict[str, str]:
+    with Path(__file__).with_suffix(".csv").open(encoding="utf-8", newline="") as file:
+        return _places() | {source_key(row["thai"]): row["english"] for row in csv.DictReader(file)}
+
+
+def _places() -> dict[str, str]:
+    from geothai import districts, subdistricts
+
+    places = {}
+    for province in PROVINCES:
+        for district in districts(province.removeprefix("TH-")):
+            places[district.name_th] = district.name_en
+            for prefix in ("อ.", "อำเภอ"):
+                places[prefix + district.name_th] = f"{district.name_en} District"
+            for subdistrict in subdistricts(district.code):
+                places[f"ต.{subdistrict.name_th}"] = f"{subdistrict.name_en} Subdistrict"
+                address = f"ต.{subdistrict.name_th} อ.{district.name_th}"
+                places[address] = f"{subdistrict.name_en}, {district.name_en} District"
+    return places
