@@ -280,7 +280,7 @@ def test_the_command_names_the_wrong_option(product, cli, option, value, message
     assert plan_keys(product) == []
 
 
-@pytest.mark.parametrize("text", ["พ.ศ. ๒๕๖๖ – ๒๕๗๐", "2566-70", "2566 ถึง 2570"])
+@pytest.mark.parametrize("text", ["พ.ศ. ๒๕๖๖ – ๒๕๗๐", "2566-70", "2566 ถึง 2570", "2023-2027", "ค.ศ. 2023-27"])
 def test_a_period_is_read_as_offices_write_it(text):
     assert Period.parse(text) == Period(2566, 2570)
 
