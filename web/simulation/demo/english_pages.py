@@ -16,13 +16,13 @@ from web.core.text.template_texts import language
 from workflows.organization.translations.catalogue import has_thai
 from workflows.simulation.demo.english import in_english
 
-_ATTRIBUTES: Final = r"""(?:[^>"']|"[^"]*"|'[^']*')*+"""
+_ATTRIBUTES: Final = r"""(?:[^>"']|"[^"]*"|'[^']*')*"""
 _INLINE_TAG: Final = "</?(?:whole-word|mark|wbr)>"
 # Scripts copy the text of a record search into its field, and an option without a value submits its text.
 _VERBATIM: Final = r"script|style|textarea|record-search|option(?![^>]*\svalue=)"
 _TAG_AND_TEXT: Final = re.compile(
     rf"(?P<tag><(?P<verbatim>{_VERBATIM})\b{_ATTRIBUTES}>(?P<content>.*?)</(?P=verbatim)>|<{_ATTRIBUTES}>)"
-    rf"(?P<text>(?:[^<]+|{_INLINE_TAG})*+)",
+    rf"(?P<text>(?:[^<]+|{_INLINE_TAG})*)",
     re.DOTALL,
 )
 _TEXT_INPUT: Final = re.compile(r'<input(?![^>]*\stype="(?!text"))[^>]*\svalue="([^"]*)"')

@@ -101,7 +101,7 @@ def _budget_stops(read: Reading) -> Iterator[Stop]:
     )
     yield Stop(
         _("See the whole country"),
-        _("Compare the spending of all provinces and clusters as the national planning office."),
+        _("Compare invented spending figures of all provinces and clusters as the national planning office."),
         MINISTRY,
         url_for("monitoring.index"),
     )
