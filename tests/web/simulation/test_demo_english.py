@@ -39,7 +39,7 @@ def test_every_text_of_the_invented_plans_has_a_translation():
     ("thai", "english"),
     [
         (f" 1. {PROJECT} &lt;b&gt; ", f" 1. {ENGLISH} &lt;b&gt; "),
-        (f"{PROJECT[:20]}…", ENGLISH),
+        (f"{PROJECT[:-1]}…", ENGLISH),
         ("<whole-word>ต.ก้อ</whole-word> อ.ลี้", "Ko, Li District"),
     ],
 )

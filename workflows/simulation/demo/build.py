@@ -209,7 +209,7 @@ def _scenes(today: dt.date, store: FileStore) -> Iterator[Scene | Writing]:
 
 def _content(today: dt.date) -> Iterator[Writing]:
     """The late province has only begun, and given a part away. The cluster starts from its last plan."""
-    for unit, days in (("TH-50", -18), ("TH-51", -18), ("TH-52", -18), (NU1, -11), ("TH-58", -4)):
+    for unit, days in (("TH-50", -18), ("TH-51", -18), ("TH-52", -27), (NU1, -11), ("TH-58", -4)):
         begin = partial(plan_content.begin, until=Round.NEXT, looks_at_all=unit != "TH-58")
         yield Writing(at=_moment(today, days), key=f"{CYCLE}/{unit}", act=begin)
     give = partial(
@@ -221,10 +221,10 @@ def _content(today: dt.date) -> Iterator[Writing]:
 
 def _offers(today: dt.date) -> Iterator[Scene | Writing]:
     """Three provinces offer projects in time. The visitor answers the offers and consolidates them."""
-    for unit, sent in (("TH-50", -17), ("TH-51", -16), ("TH-52", -18)):
+    for unit, sent in (("TH-50", -17), ("TH-51", -16), ("TH-52", -27)):
         plan = said_in(unit)
         names = [plan[Round.DRAFT][project]["name"] for project in plan["offered"]["projects"]]
-        yield Writing(at=_moment(today, -18), key=f"{CYCLE}/{unit}", act=plan_content.offer_shared)
+        yield Writing(at=_moment(today, sent), key=f"{CYCLE}/{unit}", act=plan_content.offer_shared)
         yield _scene(today, sent, unit, "cluster_input", projects="\n".join(names), summary=plan["offered"]["note"])
 
 

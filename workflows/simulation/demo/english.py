@@ -8,11 +8,11 @@ from functools import cache, lru_cache
 from pathlib import Path
 from typing import Final
 
+from workflows.core.thai import arabic
 from workflows.organization.translations.catalogue import SHIPPED, has_thai, source_key
 from workflows.simulation.replay.people import PROVINCES
 
 _THAI_LETTER: Final = re.compile("[ก-๎]")
-_THAI_DIGIT: Final = re.compile("[๐-๙]")
 _PHRASE_END: Final = re.compile(r"[ก-๎]+|[0-9A-Za-z]+|\S")
 _LETTER_NUMBER: Final = re.compile(r"[ก-ฮ]{2} [\d.]+/(?:ว )?\d+")
 _ELLIPSIS: Final = re.compile(r"\s*(?:…|\.\.\.)$")
@@ -27,7 +27,7 @@ def in_english(line: str) -> str | None:
     if not has_thai(line):
         return None
     translated = ""
-    rest = source_key(_THAI_DIGIT.sub(lambda digit: str(int(digit[0])), line))
+    rest = source_key(arabic(line))
     while letter := _THAI_LETTER.search(rest):
         translated += rest[: letter.start()]
         rest = rest[letter.start() :]
