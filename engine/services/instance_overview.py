@@ -92,7 +92,7 @@ class InstanceOverview:
             for row in rows
         ]
 
-    def _counts(self, waits: Subquery) -> Select[Any]:
+    def _counts(self, waits: Subquery) -> Select[int, int, int]:
         run = waits.c.run
         return select(
             func.count(distinct(run)),

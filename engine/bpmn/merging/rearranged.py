@@ -47,7 +47,7 @@ def adopt_layout(root: etree._Element, made: Mapping[str, etree._Element], layou
     added = {key: shapes.pop(key) for key in list(shapes) if key not in original.drawing.shapes}
     for lane in reversed(list(root.iter(v.LANE))):
         below = next((sibling.get("id", "") for sibling in lane.itersiblings(v.LANE)), "")
-        if below in shapes and added.pop(lane.get("id", ""), None):
+        if below in shapes and added.pop(lane.get("id", ""), None) is not None:
             add_lane(board, lane.get("id", ""), above=below)
     lanes = {
         (entry.text or "").strip(): lane.get("id", "")

@@ -6,8 +6,8 @@ from typing import Final
 
 from flask_babel import lazy_gettext as _l
 
-from web.core.permissions.access_terms import Route, under
-from web.plans.checks.access import WORKING_COPY_LINES, WRITE_LINES
+from web.core.permissions.access_terms import WORKING_COPY_LINES, Route, under
+from web.plans.checks.access import WRITE_LINES
 
 ROUTES: Final = under(
     "plans",

@@ -33,7 +33,7 @@ def next_meeting(session: Session, unit: str, task_id: str) -> Meeting | None:
     return session.scalar(wanted.order_by(Meeting.day, Meeting.id).limit(1))
 
 
-def guard_resolutions(session: Session, event: object, _now: dt.datetime) -> None:
+def guard_resolutions(session: Session, event: object, now: dt.datetime) -> None:  # noqa: ARG001
     """Let a task's own form, the API and paper records complete it only for a meeting held outside the application."""
     if not isinstance(event, engine.events.TaskCompleted):
         return
@@ -73,4 +73,5 @@ def meetings_on_plans(session: Session, document_ids: Collection[int]) -> list[C
             has_final_minutes=bool(meeting.sha256),
         )
         for meeting, shown, document_id, task_id in session.execute(wanted)
+        if document_id is not None
     ]
