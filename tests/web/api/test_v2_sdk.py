@@ -160,7 +160,7 @@ def test_the_example_in_the_manual_runs(
 ) -> None:
     manual = (Path(__file__).parents[3] / "docs/api/v2.md").read_text()
     (tmp_path / "example.py").write_text(re.findall(r"```python\n(.*?)```", manual, re.DOTALL)[0])
-    (tmp_path / "archive.bpmn").write_bytes(files()["archive.bpmn"])
+    (tmp_path / "archive.bpmn").write_text(re.findall(r"```xml\n(.*?)```", manual, re.DOTALL)[0])
     for name, value in configuration.items():
         monkeypatch.setenv(name, value)
     monkeypatch.chdir(tmp_path)
