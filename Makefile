@@ -121,6 +121,10 @@ scale: setup ## simulate a multi-server installation with nginx, workers, Postgr
 bench: setup system ## measure speed, storage and memory on SQLite and PostgreSQL (BENCH="--quick http" selects)
 	$(BIN)/saanphaen bench --scenarios $(BENCH)
 
+.PHONY: reference
+reference: $(VENV)/.ready ## regenerate the manual's reference tables from the code
+	$(BIN)/python -m web.release.reference
+
 .PHONY: docs
 docs: $(VENV)/.ready ## build the searchable manual into build/docs/html; a broken internal link fails the build
 	$(BIN)/sphinx-build --quiet --fail-on-warning --conf-dir docs --doctree-dir build/docs/cache . build/docs/html \

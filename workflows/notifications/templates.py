@@ -24,7 +24,10 @@ _MOST: Final = 200
 
 
 class WordingChanged(DomainError):
-    """Expected the newest version of a text, but somebody has saved another one meanwhile."""
+    """Expected the newest version of a text, but somebody has saved another one meanwhile.
+
+    Someone else saved a newer version of the text.
+    """
 
     code = "conflict"
 

@@ -66,7 +66,10 @@ class AbsenceRefused(DomainError):
 
 
 class AdministratorNeeded(DomainError):
-    """Expected an administrator to remain who can sign in, but this would end the last one."""
+    """Expected an administrator to remain who can sign in, but this would end the last one.
+
+    The change would leave no administrator who can sign in.
+    """
 
     code = "administrator_needed"
 

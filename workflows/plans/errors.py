@@ -6,7 +6,10 @@ from workflows.core.errors import DomainError
 
 
 class PlanNotFound(DomainError):
-    """Expected a plan, cycle, edition or file that exists, but there is none."""
+    """Expected a plan, cycle, edition or file that exists, but there is none.
+
+    The plan, cycle, edition or file does not exist.
+    """
 
     code = "plan_not_found"
 
@@ -54,7 +57,10 @@ class ReasonRequired(DomainError):
 
 
 class NotTheEndingBody(DomainError):
-    """Expected the body that may end a plan, but it is another; return the plan, or pass it on with an opinion."""
+    """Expected the body that may end a plan, but it is another; return the plan, or pass it on with an opinion.
+
+    This body may not end the plan. It can return the plan or pass it on with an opinion.
+    """
 
     code = "not_the_ending_body"
 
@@ -114,13 +120,19 @@ class IntakeOpen(DomainError):
 
 
 class AgendasChanged(DomainError):
-    """Expected open tasks of one body at one step, but one is over or is another's; look at the task again."""
+    """Expected open tasks of one body at one step, but one is over or is another's; look at the task again.
+
+    One of the selected tasks has ended, or belongs to another body or step.
+    """
 
     code = "agendas_changed"
 
 
 class NoticeTooShort(DomainError):
-    """Expected the meeting to be announced in time, but the notice is shorter than the setting asks."""
+    """Expected the meeting to be announced in time, but the notice is shorter than the setting asks.
+
+    The meeting's notice period is shorter than required.
+    """
 
     code = "notice_too_short"
 

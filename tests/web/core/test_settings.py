@@ -121,3 +121,11 @@ def test_web_push_needs_a_contact_that_push_services_accept(
     }
 
     assert Settings.from_env(environment).push_contact == contact
+
+
+def test_demo_mode_uses_the_database_in_the_data_folder_unless_one_is_named(tmp_path: Path) -> None:
+    environment = {"SAANPHAEN_DEMO": "1", "SAANPHAEN_DATA_DIR": str(tmp_path)}
+
+    assert Settings.from_env(environment).database_url == f"sqlite:///{tmp_path / 'demo.db'}"
+    for name in ("DATABASE_URL", "SAANPHAEN_DATABASE_URL"):
+        assert Settings.from_env({**environment, name: "sqlite:///other.db"}).database_url == "sqlite:///other.db"

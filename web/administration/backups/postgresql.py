@@ -143,7 +143,8 @@ class PostgresqlTarget:
         try:
             with database.connect() as connection:
                 if connection.execute(_OTHERS).scalar_one():
-                    raise TargetInUse(f"{TargetInUse.__doc__} A pool such as pgbouncer keeps connections open, too.")
+                    usual = (TargetInUse.__doc__ or "").partition("\n")[0]
+                    raise TargetInUse(f"{usual} A pool such as pgbouncer keeps connections open, too.")
         finally:
             database.dispose()
 

@@ -24,7 +24,10 @@ ERASED_ID: Final = re.compile(re.escape(ERASED) + r"[0-9A-F]{8}\]")
 
 
 class PersonUnknown(DomainError):
-    """Expected a person of the organisation, but there is none with this id."""
+    """Expected a person of the organisation, but there is none with this id.
+
+    The person is not in the staff register.
+    """
 
     code = "person_not_found"
 

@@ -32,84 +32,212 @@ class SettingsError(Exception):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Settings:
-    """What an installation may decide. Field names are the variables' names without the prefix, in lower case."""
+    """The settings of an installation. A field's name is its variable's name in lower case, without the prefix.
 
-    database_url: str = field(default="sqlite:///var/saanphaen.db", repr=False)  # also read from DATABASE_URL
-    database_server: str = ""  # HOST:PORT of PostgreSQL itself, where the url leads to a pool
-    database_patience: timedelta = timedelta(seconds=10)  # that PostgreSQL has for each answer to a page
-    data_dir: Path = Path("var")  # uploads, the demo's secret key
-    secret_key: str = field(default="", repr=False)  # signs cookies; at least 32 characters
-    demo: bool = False  # one-click sign-in, demo clock and mailbox; loopback and demo databases only
-    api: bool = False  # serve the HTTP API; the demo always does
-    api_rate_limit: int = 12_000  # requests a minute, per service account and server process
+    `make reference` copies each section's defaults and descriptions into the manual.
+    """
+
+    # --- Database and storage
+    database_url: str = field(default="sqlite:///var/saanphaen.db", repr=False)
+    """The SQLite or `postgresql://` URL of the database. If this is unset and `DATABASE_URL` is set, that is used."""
+    database_server: str = ""
+    """The `HOST:PORT` of PostgreSQL itself. Backups need it when the database URL points at
+    [pgbouncer](docs/administration/several-machines.md#pgbouncer)."""
+    database_patience: timedelta = timedelta(seconds=10)
+    """The [timeout](docs/administration/reliability.md#database-timeouts) in seconds for each PostgreSQL query in a web
+    request."""
+    data_dir: Path = Path("var")
+    """The folder for uploaded files. The demo also stores its secret key there."""
+    backup_dir: Path | None = None
+    """The folder for [nightly backups](docs/administration/backups.md)."""
+    backups_kept: int = 14
+    """The number of good nightly backups to keep, regardless of their age."""
+
+    # --- Web server
+    secret_key: str = field(default="", repr=False)
+    """The key that signs cookies, at least 32 characters long. The web server requires it except in demo mode.
+    `saanphaen secret` generates one."""
+    site_url: str = ""
+    """The site's public URL, used for links in notifications and QR codes on printed forms. Without it, notifications
+    have no links."""
     host: str = "127.0.0.1"
+    """The address on which the web server listens."""
     port: int = 8000
-    workers: int = 2  # processes of `saanphaen serve`
-    threads: int = 8  # of each of them
-    cookie_secure: bool = False  # set it wherever the site is served over HTTPS
-    trusted_proxies: int = 0  # how many reverse proxies add X-Forwarded-* headers
-    session_idle: timedelta = timedelta(minutes=90)  # outlasts the lunch hour of an office
-    session_absolute: timedelta = timedelta(hours=12)  # a day with overtime
-    sign_in_failures: int = 8  # of one account name, before the next attempt must wait
-    sign_in_failures_address: int = 60  # of one address within the window: a provincial office often shares one
-    sign_in_window: timedelta = timedelta(minutes=15)  # the longest wait
-    invitation_lasts: timedelta = timedelta(days=7)  # up to the end of that day, or of the next working day
-    password_link_lasts: timedelta = timedelta(days=1)  # the same, of links for a forgotten password
-    help_contact: str = ""  # whom to ask who cannot sign in, as the page shows it; else administrators by name
-    sign_in_providers: tuple[Provider, ...] = ()  # whose accounts open this site; the variable names their file
-    emergency_account: str = ""  # where it is set, nobody else signs in with a password
-    second_factor_roles: frozenset[str] = frozenset()  # roles or candidate groups that must have one; "*" is everybody
-    previous_key: str = field(default="", repr=False)  # the replaced factor or secret key, during a rotation
-    factor_key: str = field(default="", repr=False)  # encrypts the secrets of second factors; else the secret key does
-    single_administrator: bool = False  # who changes a process may put it in force without a second person
-    governor_reads_drafts: bool = True  # else who signs a plan reads it only once it is sent on
-    public_site: bool = True  # the pages under /p, which anybody reads
-    opinion_grace: timedelta = timedelta(minutes=30)  # after a round has closed, for who was typing
-    opinions_a_day: int = 30  # of one kind of browser in one network, in a round; more are held
-    opinions_alike: int = 10  # with the same words on the same thing in a day; more are held
-    release_days: int = 2  # working days in which a person reads what the public has sent
-    substance_kinds: tuple[str, ...] = ("target", "issue", "indicator", "project_set")  # any change of one is substance
-    least_window_days: int = 0  # a shorter time for the opinions of the public is asked about
-    substance_money: int = 10  # per cent of a plan's money that its projects may gain, or lose, before it is
-    substance_projects: int = 10  # per cent of its projects that may come or go
-    upload_limit: int = 50 * 1024 * 1024  # bytes of one request
-    file_limit: int = 50 * 1024 * 1024  # bytes of one file
-    upload_files: int = 20  # in one request
-    plan_quota: int = 1024 * 1024 * 1024  # bytes of all files of one plan
-    upload_types: tuple[str, ...] = USUAL  # kinds of files that are accepted
-    keep_notifications: timedelta = timedelta(days=730)
-    keep_drafts: timedelta = timedelta(days=365)  # that nobody has changed since
-    keep_sessions: timedelta = timedelta(days=90)  # after their end
-    keep_reads: timedelta = timedelta(days=730)  # who read which file
-    keep_contacts: timedelta = timedelta(days=30)  # of senders of opinions, after they were told
-    keep_outbox: timedelta = timedelta(days=30)
-    virus_scanner: str = ""  # ClamAV's socket: unix:///path or tcp://host:port; none, unless given
-    virus_scanner_limit: int = 25 * 1024 * 1024  # bytes of a file that it looks through: clamd's MaxFileSize
-    smtp_url: str = field(default="", repr=False)  # smtp://[user:password@]host[:port], smtps://…, or none: no mail
-    smtp_oauth_token_url: str = ""  # with it, the mail server gets an access token (XOAUTH2) instead of a password
+    """The port on which the web server listens."""
+    workers: int = 2
+    """The number of web processes. It does not affect background workers."""
+    threads: int = 8
+    """The maximum number of threads per web process."""
+    cookie_secure: bool = False
+    """With `1`, the session cookie is always marked `Secure`. With `0`, it is marked only for HTTPS requests. Set it
+    wherever the site uses HTTPS."""
+    trusted_proxies: int = 0
+    """The number of [reverse proxies](docs/administration/deployment.md#nginx) that add `X-Forwarded-*` headers."""
+    api: bool = False
+    """`1` serves the [HTTP API](docs/api/README.md). The demo always serves it."""
+    api_rate_limit: int = 12_000
+    """The maximum number of API requests a minute, per service account and web process."""
+    demo: bool = False
+    """`1` enables demo mode, which lists the demo users on the sign-in page. It works only on a loopback address. It
+    also makes `demo.db` in the data folder the default database, and refuses a database that the demo did not
+    create."""
+
+    # --- Sign-in and permissions
+    session_idle: timedelta = timedelta(minutes=90)
+    """The minutes of inactivity after which a session ends. The default outlasts a lunch break."""
+    session_absolute: timedelta = timedelta(hours=12)
+    """The maximum length of a session in minutes, even if it is active. The default covers a working day with
+    overtime."""
+    sign_in_failures: int = 8
+    """The failed sign-ins allowed per account name before further attempts are delayed. `0` disables the limit."""
+    sign_in_failures_address: int = 60
+    """The failed sign-ins allowed per IP address before further attempts are delayed. `0` disables the limit. A
+    provincial office often shares one address."""
+    sign_in_window: timedelta = timedelta(minutes=15)
+    """The longest sign-in delay in minutes. It is also the period over which an IP address's attempts are counted."""
+    invitation_lasts: timedelta = timedelta(days=7)
+    """The days for which an invitation link is valid. For future staff, the period starts on their first day. The link
+    expires at the end of the last day, or of the next working day if that is a day off."""
+    password_link_lasts: timedelta = timedelta(days=1)
+    """The days for which a password reset link is valid. Like an invitation, it expires at the end of a working day."""
+    help_contact: str = ""
+    """The contact for users who cannot sign in, shown in account emails and on the password reset page. If it is unset,
+    that page names up to three administrators."""
+    sign_in_providers: tuple[Provider, ...] = ()
+    """The file that defines OpenID Connect providers for single sign-on. It requires `SAANPHAEN_SITE_URL`."""
+    emergency_account: str = ""
+    """If set, only this account may sign in with a password. Everyone else must use single sign-on."""
+    second_factor_roles: frozenset[str] = frozenset()
+    """Who must use two-factor authentication: a list of roles (`system_admin`) or roles in one area (`governor@TH-52`),
+    or `*` for everyone."""
+    previous_key: str = field(default="", repr=False)
+    """The replaced factor key or secret key, while you [move ThaID links to a new
+    key](docs/organization/single-sign-on.md#citizen-numbers)."""
+    factor_key: str = field(default="", repr=False)
+    """The key that encrypts two-factor secrets, at least 32 characters long. If it is unset, the secret key is used.
+    Before you change the secret key, set this to the old one."""
+    single_administrator: bool = False
+    """With `1`, an administrator can make changes without [two-person
+    approval](docs/organization/two-person-approval.md), even when other administrators exist."""
+    governor_reads_drafts: bool = True
+    """With `0`, governors, their deputies and heads of province clusters cannot read a plan's draft until its authors
+    submit it."""
+
+    # --- Public consultation
+    public_site: bool = True
+    """`0` disables the public site. All its URLs then return 404."""
+    opinion_grace: timedelta = timedelta(minutes=30)
+    """The minutes after a consultation closes during which an opinion form that was already open can still be
+    submitted."""
+    opinions_a_day: int = 30
+    """The opinions accepted from one sender per day. Further ones are held for moderation. `0` holds all. A sender is
+    one kind of browser in one network."""
+    opinions_alike: int = 10
+    """The opinions with the same text accepted per day. Further ones are held for moderation. `0` holds all."""
+    release_days: int = 2
+    """The working days within which staff should review an opinion from the public."""
+    least_window_days: int = 0
+    """A planner who schedules a public comment period shorter than this many days must confirm it."""
+
+    # --- Substantial changes to a plan
+    substance_kinds: tuple[str, ...] = ("target", "issue", "indicator", "project_set")
+    """The kinds of plan content in which any change is substantial."""
+    substance_money: int = 10
+    """A change is substantial if projects gain or lose more than this percentage of the plan's budget."""
+    substance_projects: int = 10
+    """A change is substantial if more than this percentage of the projects is added or removed."""
+
+    # --- Uploads
+    upload_limit: int = 50 * 1024 * 1024
+    """The maximum size in bytes of a request with files. Task forms are limited to 32 MB, and other requests to 4
+    MB."""
+    file_limit: int = 50 * 1024 * 1024
+    """The maximum size in bytes of one file."""
+    upload_files: int = 20
+    """The maximum number of files in one request."""
+    plan_quota: int = 1024 * 1024 * 1024
+    """The maximum total size in bytes of one plan's files."""
+    upload_types: tuple[str, ...] = USUAL
+    """The accepted file types. You can add `pptx`, `odt`, `ods`, `png` and `jpg`. Attachments, files sent with data,
+    attendance sheets and opinion forms may always be `png` or `jpg`."""
+    virus_scanner: str = ""
+    """The socket of the [ClamAV virus scanner](docs/administration/uploads.md), as `unix:///path` or
+    `tcp://host:3310`."""
+    virus_scanner_limit: int = 25 * 1024 * 1024
+    """The largest file in bytes that ClamAV scans (`MaxFileSize` in `clamd.conf`). If a scanner is set, larger uploads
+    are refused."""
+
+    # --- Notifications
+    smtp_url: str = field(default="", repr=False)
+    """The mail server, as `smtp://host`, `smtp+starttls://user:password@host` or `smtps://user:password@host`."""
+    smtp_oauth_token_url: str = ""
+    """The token endpoint for [signing in to the mail server with OAuth](docs/notifications/email-oauth.md) instead of a
+    password. It requires the client ID and the client secret."""
     smtp_oauth_client_id: str = ""
+    """The OAuth client ID for the mail server."""
     smtp_oauth_client_secret: str = field(default="", repr=False)
-    smtp_oauth_refresh_token: str = field(default="", repr=False)  # without it, the client credentials grant is used
-    smtp_oauth_scope: str = ""  # for client credentials, Microsoft 365's by default
-    mail_from: str = ""  # address of the sender; needed with smtp_url
-    site_url: str = ""  # https://plans.example.go.th: where messages that leave lead to
-    webhook_hosts: frozenset[str] = frozenset()  # to which people may have messages sent; "*" is every public one
-    line_token: str = field(default="", repr=False)  # channel access token of a LINE official account
-    line_secret: str = field(default="", repr=False)  # its channel secret
-    line_account: str = ""  # its LINE ID (@123abcde), by which people find it
+    """The OAuth client secret for the mail server."""
+    smtp_oauth_refresh_token: str = field(default="", repr=False)
+    """The refresh token, which Google needs. Without it, Saanphaen uses the client credentials grant."""
+    smtp_oauth_scope: str = ""
+    """The scope to request. If it is empty, client credentials use `https://outlook.office365.com/.default`."""
+    mail_from: str = ""
+    """The sender address for email. It is required if a mail server is set."""
+    webhook_hosts: frozenset[str] = frozenset()
+    """The hosts to which users may direct webhooks. You may list internal hosts. `*` allows every public host."""
+    line_token: str = field(default="", repr=False)
+    """The channel access token of an official account on the LINE messaging service."""
+    line_secret: str = field(default="", repr=False)
+    """The channel secret of the LINE account. Set both the token and the secret, or neither."""
+    line_account: str = ""
+    """The ID of the LINE official account, shown to users as a link and a QR code."""
     line_api: str = "https://api.line.me"
-    push_key: Path | None = None  # the file of the key (VAPID) that signs web push; needs the extra "push"
-    push_hosts: frozenset[str] = frozenset({"*"})  # of push services
-    ckan_hosts: frozenset[str] = frozenset({"*"})  # of subscribed catalogues and their files
-    audit_key: Path | None = None  # the file of the key that signs the anchors of the audit trail
-    audit_interval: timedelta = timedelta(hours=1)  # between two anchors
-    audit_export_dir: Path | None = None  # anchors are also written there, best on another machine
-    metrics_token: str = field(default="", repr=False)  # who has it reads /metrics; without one, this machine alone
-    audit_mail_to: tuple[str, ...] = ()  # anchors are also sent there
-    backup_dir: Path | None = None  # where the nightly backups are kept
-    backups_kept: int = 14  # good ones, whatever their age
+    """The base URL of LINE's Messaging API."""
+    push_key: Path | None = None
+    """The file with the VAPID key that signs browser push notifications. It requires the `push` extra."""
+    push_hosts: frozenset[str] = frozenset({"*"})
+    """The push service hosts that Saanphaen may contact."""
+
+    # --- Data subscriptions
+    ckan_hosts: frozenset[str] = frozenset({"*"})
+    """The hosts from which [subscriptions](docs/data/subscriptions.md) may download. `*` allows every public host over
+    HTTPS. You may list internal hosts. An empty value allows none."""
+
+    # --- Data retention
+    keep_notifications: timedelta = timedelta(days=730)
+    """The days for which notifications are kept."""
+    keep_drafts: timedelta = timedelta(days=365)
+    """The days for which unsubmitted form drafts and test runs of processes are kept after their last change."""
+    keep_sessions: timedelta = timedelta(days=90)
+    """The days for which sessions, invitations and password reset links are kept after they end. The minimum is 90."""
+    keep_reads: timedelta = timedelta(days=730)
+    """The days for which records of who read which file are kept. The minimum is 90."""
+    keep_outbox: timedelta = timedelta(days=30)
+    """The days for which events queued for other programs are kept."""
+    keep_contacts: timedelta = timedelta(days=30)
+    """The days for which a citizen's contact details are kept after they were notified of the answer to their opinion.
+    For an accepted opinion, they stay at least until the plan ends. The period also applies to
+    [invitees](docs/participation/invitations.md)."""
+
+    # --- Audit log
+    audit_key: Path | None = None
+    """The file with the private key that signs audit anchors. Without it, no anchors are made."""
+    audit_interval: timedelta = timedelta(hours=1)
+    """The minutes between audit anchors."""
+    audit_export_dir: Path | None = None
+    """A folder to which the worker copies every audit anchor. It should be on another machine."""
+    audit_mail_to: tuple[str, ...] = ()
+    """The addresses to which the worker emails every audit anchor."""
+
+    # --- Logging and metrics
     log_level: str = "INFO"
-    log_format: str = "json"  # or "text"
+    """The lowest level that is logged: `DEBUG`, `INFO`, `WARNING` or `ERROR`."""
+    log_format: str = "json"
+    """The [log format](docs/reference/log-events.md): `json` or `text`."""
+    metrics_token: str = field(default="", repr=False)
+    """The bearer token for [`/metrics`](docs/administration/monitoring.md#prometheus-metrics), at least 32 characters
+    long. Without it, only this machine can read the metrics."""
+
     settings: Path | None = field(default=None, compare=False)  # the file that they were read from
 
     @classmethod
@@ -124,7 +252,10 @@ class Settings:
             SettingsError: A variable is unknown or has an unusable value, or a needed one is missing.
         """
         values = read_variables(environment, places)
-        return cls(**values).checked(signs=signs)  # type: ignore[arg-type]  # each value comes from its field's reader
+        settings = cls(**values)  # type: ignore[arg-type]  # each value comes from its field's reader
+        if settings.demo and "database_url" not in values:
+            settings = replace(settings, database_url=settings.demo_database_url)
+        return settings.checked(signs=signs)
 
     def checked(self, *, signs: bool = True) -> Settings:
         """Return these settings, completed with the demo's own key.
@@ -192,6 +323,11 @@ class Settings:
             return self
         mailbox = f"demo:{quote(str(self.demo_dir.absolute()))}"
         return replace(self, smtp_url=mailbox, mail_from="saanphaen@demo.example", site_url=self.site_on_paper)
+
+    @property
+    def demo_database_url(self) -> str:
+        """The database that the demo uses unless another one is named."""
+        return f"sqlite:///{self.data_dir / 'demo.db'}"
 
     @property
     def demo_dir(self) -> Path:

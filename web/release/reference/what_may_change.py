@@ -1,12 +1,11 @@
-"""Writes the manual's page on what may be changed in each process: `python -m web.release.what_may_change`."""
+"""Lists what is fixed in each shipped process, and why."""
 
 from __future__ import annotations
 
 from collections.abc import Iterator
-from typing import TYPE_CHECKING, Final
+from typing import TYPE_CHECKING
 
 from web.processes.text.fixed_steps import requirement_words
-from web.release.parts import ROOT
 from workflows.core.process_ids import PROCESSES_BY_AREA
 from workflows.install import CONTRACTS
 from workflows.organization.translations.catalogue import SHIPPED
@@ -16,30 +15,11 @@ from workflows.processes.definitions import required_by
 if TYPE_CHECKING:
     from engine import Element, Process
 
-PAGE: Final = ROOT / "docs" / "reference" / "what-may-change.md"
-_INTRODUCTION: Final = """\
-# What may be changed in each process
 
-<!-- `python -m web.release.what_may_change` generates this page. Do not edit it. -->
-
-This page lists what is fixed in each shipped process, and why. You may change everything else: remove a step, insert an
-approval, add a condition, reorder steps, or change a role, a form or a due date. The draft must still pass the general
-[checks before approval](../processes/process-checks.md).
-[Changing a process](../processes/README.md) explains how.
-
-- The editor puts a badge on each fixed step. It refuses a draft that breaks a requirement, and gives the reason.
-- To remove, bypass or reassign a step that is *required by law*, the proposal must cite the change in the law.
-- A step's *action* is what it does to its record, such as issuing a meeting's notice. A requirement follows the action,
-  so you may rename the step or give its action to another task. A step that you add has no action.
-
-The tables list every task for a person, and each other step that has an action or a requirement.
-"""
-
-
-def page() -> str:
-    """Return the text of the page."""
+def markdown() -> str:
+    """Return a section for each process."""
     sections = (_section(process_id) for process_ids in PROCESSES_BY_AREA.values() for process_id in process_ids)
-    return "\n".join([_INTRODUCTION, *sections])
+    return "\n".join(sections)
 
 
 def _section(process_id: str) -> str:
@@ -73,7 +53,3 @@ def _name(step: Element) -> str:
 def _english(text: str) -> str:
     line = " ".join(text.split())
     return SHIPPED.find(line) or line
-
-
-if __name__ == "__main__":
-    PAGE.write_text(page(), "utf-8")

@@ -12,7 +12,10 @@ class PeriodTooLong(DomainError):
 
 
 class HolidayNotFound(DomainError):
-    """Expected a holiday that is in force, but there is none with this number."""
+    """Expected a holiday that is in force, but there is none with this number.
+
+    The holiday does not exist or is no longer in force.
+    """
 
     code = "holiday_not_found"
 

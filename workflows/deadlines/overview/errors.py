@@ -6,7 +6,10 @@ from workflows.core.errors import DomainError
 
 
 class DeadlineNotFound(DomainError):
-    """Expected a due date that runs and that one may see, but there is none."""
+    """Expected a due date that runs and that one may see, but there is none.
+
+    The deadline is not running, or the user may not see it.
+    """
 
     code = "deadline_not_found"
 

@@ -35,7 +35,10 @@ _OF_SETTINGS: Final = (
 
 
 class DeliveryNotFound(DomainError):
-    """Expected a delivery, but there is none with this number."""
+    """Expected a delivery, but there is none with this number.
+
+    The notification delivery does not exist.
+    """
 
     code = "delivery_not_found"
 

@@ -33,7 +33,10 @@ R = TypeVar("R", bound=Request)
 
 
 class RequestNotFound(DomainError):
-    """Expected a request, but there is none with this number."""
+    """Expected a request, but there is none with this number.
+
+    The request for approval does not exist.
+    """
 
     code = "request_not_found"
 

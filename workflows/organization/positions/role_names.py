@@ -23,7 +23,10 @@ UNIT: Final = "{unit}"
 
 
 class RoleRenamed(DomainError):
-    """Expected the name that was looked at, but somebody has renamed the role meanwhile."""
+    """Expected the name that was looked at, but somebody has renamed the role meanwhile.
+
+    Someone else renamed the role after the page was opened.
+    """
 
     code = "role_renamed"
 

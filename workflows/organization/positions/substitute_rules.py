@@ -61,7 +61,10 @@ _AROUND: Final[Mapping[UnitKind, frozenset[UnitKind]]] = {
 
 
 class SubstitutesChanged(DomainError):
-    """Expected the rule that was looked at, but somebody has changed it meanwhile."""
+    """Expected the rule that was looked at, but somebody has changed it meanwhile.
+
+    Someone else changed the rule on substitutes after the page was opened.
+    """
 
     code = "substitutes_changed"
 

@@ -12,7 +12,10 @@ ChangedBy: TypeAlias = Callable[[str], str | None]
 
 
 class ChangedMeanwhile(DomainError):
-    """Expected what the form has shown, but somebody else has changed the same since."""
+    """Expected what the form has shown, but somebody else has changed the same since.
+
+    Someone else changed the same record after the form was opened.
+    """
 
     code: ClassVar[str] = "changed_meanwhile"
 

@@ -23,7 +23,10 @@ _SERVED: Final = Prepared(
 
 
 class UnknownScope(DomainError):
-    """Expected the code of a province (TH-55), a cluster (NU2) or the nation (TH)."""
+    """Expected the code of a province (TH-55), a cluster (NU2) or the nation (TH).
+
+    The scope is not the code of a province, a cluster or the nation.
+    """
 
     code = "unknown_scope"
 

@@ -8,7 +8,10 @@ from workflows.core.errors import DomainError
 
 
 class SurveyNotFound(DomainError):
-    """Expected a survey, question or result that exists and that the user may see."""
+    """Expected a survey, question or result that exists and that the user may see.
+
+    The survey, question or result does not exist, or the user may not see it.
+    """
 
     code = "survey_not_found"
 

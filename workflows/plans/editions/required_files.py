@@ -100,7 +100,10 @@ class Rule:
 
 
 class RuleChanged(DomainError):
-    """Expected the rule that was looked at, but somebody has changed it meanwhile."""
+    """Expected the rule that was looked at, but somebody has changed it meanwhile.
+
+    Someone else changed the rule on required files after the page was opened.
+    """
 
     code = "enclosure_rule_changed"
 

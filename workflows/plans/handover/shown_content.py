@@ -63,7 +63,10 @@ class Difference:
 
 
 class ShownChanged(DomainError):
-    """Expected the files that the page showed, but others stand there now; look at them and send again."""
+    """Expected the files that the page showed, but others stand there now; look at them and send again.
+
+    The files or drafts changed after the page was opened. Review them and submit again.
+    """
 
     code = "shown_changed"
 

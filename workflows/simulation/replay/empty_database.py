@@ -22,7 +22,10 @@ if TYPE_CHECKING:
 
 
 class NotFresh(DomainError):
-    """Expected a fresh database, but this one holds work already; name another one."""
+    """Expected a fresh database, but this one holds work already; name another one.
+
+    A replay needs a database that contains no work.
+    """
 
     code = "not_fresh"
 

@@ -48,7 +48,10 @@ _FILE_NAMES = {
 
 
 class SceneImpossible(DomainError):
-    """Expected the script to fit the process, but no such task is open."""
+    """Expected the script to fit the process, but no such task is open.
+
+    The replay's script needs a task that is not open.
+    """
 
     code = "scene_impossible"
 

@@ -56,7 +56,10 @@ class NewerDraft:
 
 
 class NewerDraftUntold(DomainError):
-    """Expected a page that has told of the newest draft, but that was begun since; read of it and decide again."""
+    """Expected a page that has told of the newest draft, but that was begun since; read of it and decide again.
+
+    The files or drafts changed after the page was opened. Review them and submit again.
+    """
 
     code = "shown_changed"
 

@@ -1,0 +1,1 @@
+"""Generates the manual's reference tables from the code. The running product never imports this package."""

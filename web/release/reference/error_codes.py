@@ -1,0 +1,33 @@
+"""Lists the error codes, each with its message for users or else the last paragraph of its class's docstring."""
+
+from __future__ import annotations
+
+import ast
+import re
+from collections.abc import Iterator
+from typing import Final
+
+from web import load_error_messages
+from web.core.error_pages.error_messages import ERROR_MESSAGES
+from web.release.reference.sources import meanings, source_texts
+from web.release.reference.tables import code, table
+
+_CLASS_CODE: Final = re.compile(r"""\n    code(?:: ClassVar\[str\])? = ["'](\w+)""")
+_API_CODE: Final = re.compile(r'ApiProblem\(\s*[\w.]+,\s*"(\w+)"')
+
+
+def markdown() -> str:
+    """Return the table of error codes."""
+    load_error_messages()
+    errors = dict(_error_classes())
+    errors |= {name: re.sub(r"%\((\w+)\)s", r"*\1*", str(message)) for name, message in ERROR_MESSAGES.items()}
+    api_codes = {name for text in source_texts() for name in _API_CODE.findall(text)}
+    errors |= meanings("api_errors", api_codes - set(errors))
+    return table(("Code", "Message or meaning"), ((code(name), text) for name, text in sorted(errors.items())))
+
+
+def _error_classes() -> Iterator[tuple[str, str]]:
+    for text in filter(_CLASS_CODE.search, source_texts()):
+        for node in ast.parse(text).body:
+            if isinstance(node, ast.ClassDef) and (declared := _CLASS_CODE.search(ast.unparse(node))):
+                yield declared[1], (ast.get_docstring(node) or "").rpartition("\n\n")[2]

@@ -1,0 +1,44 @@
+"""Lists the routes of the access table, with their paths."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from flask import Flask
+from werkzeug.routing import Map
+
+from web import installed_areas
+from web.administration.access_table.labels import HEADINGS
+from web.core.declarations.web_area import declared_routes
+from web.core.http import preferences
+from web.core.permissions.access_terms import ANONYMOUS, Answer, Route
+from web.release.reference.tables import code, table
+
+
+def markdown() -> str:
+    """Return a table for each heading of the access table."""
+    urls = _url_map()
+    routes = declared_routes(installed_areas())
+    parts = []
+    for heading, title in HEADINGS.items():
+        rows = sorted(row for route in routes if route.heading == heading for row in _rows(route, urls))
+        parts += [f"## {title}", table(("Path", "Method", "Page or action", "Needs sign-in"), rows)]
+    return "\n\n".join(parts)
+
+
+def _rows(route: Route, urls: Map) -> Iterator[tuple[str, ...]]:
+    needs_sign_in = all(line.answer(ANONYMOUS) is Answer.SIGN_IN for line in route.lines)
+    for rule in urls.iter_rules(route.endpoint):
+        if route.method in (rule.methods or ()):
+            path = re.sub(r"<(?:[^>]*:)?(\w+)>", r"{\1}", rule.rule)
+            yield code(path), route.method, str(route.does), "Yes" if needs_sign_in else "No"
+
+
+def _url_map() -> Map:
+    app = Flask("web")
+    app.register_blueprint(preferences.blueprint)  # No area lists this blueprint; a set-up function adds it.
+    for area in installed_areas():
+        for blueprint in area.blueprints:
+            app.register_blueprint(blueprint)
+    return app.url_map
