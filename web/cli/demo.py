@@ -54,7 +54,7 @@ def _settings(port: int | None) -> Settings:
     given = read_environment()
     url = given.database_url
     if "SAANPHAEN_DATABASE_URL" not in os.environ and not os.environ.get("DATABASE_URL"):
-        url = f"sqlite:///{given.data_dir / 'demo.db'}"
+        url = given.demo_database_url
     wanted = dataclasses.replace(given, demo=True, database_url=url, port=given.port if port is None else port)
     return wanted.checked()
 

@@ -83,7 +83,10 @@ def sum_up(session: Session, terms: Sequence[Term], ids: Mapping[int, str], now:
 
 
 class ListChanged(DomainError):
-    """Expected the register as it was when the list was looked at, but it has changed; nothing was taken."""
+    """Expected the register as it was when the list was looked at, but it has changed; nothing was taken.
+
+    The staff register changed after the preview, so nothing was imported.
+    """
 
     code = "list_changed"
 
