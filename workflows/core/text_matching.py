@@ -12,7 +12,7 @@ from typing import Final
 from engine import fold
 
 _PROPOSED: Final = 3
-_MIN_SIMILARITY: Final = 0.1  # cosine; docs/participation/answering-opinions.md gives the measurements
+_MIN_SIMILARITY: Final = 0.1  # cosine; docs/participation/opinions.md gives the measurements
 _OF_A_TEXT: Final = 1000
 
 

@@ -144,7 +144,7 @@ def test_from_an_empty_machine_to_the_first_tasks_and_to_october(
 
 def _lose_the_machine_and_begin_anew(site: Installation, backup: Path) -> Path:
     """Play the commands for a new machine, the first of which puts the settings back; returns where the backup is."""
-    text = (ROOT / "docs" / "administration" / "recovery.md").read_text("utf-8")
+    text = (ROOT / "docs" / "administration" / "backups.md").read_text("utf-8")
     (block,) = re.findall(r"^## Replace a lost machine\n.*?```console\n(.*?)```", text, re.MULTILINE | re.DOTALL)
     copy, restore, begin, start, first_backup = block.splitlines()
     media = site.folder.with_name("media")

@@ -1,4 +1,4 @@
-"""Check each row of the table in docs/plans/plan-visibility.md for each group of users."""
+"""Check each row of the table in docs/organization/access-control.md for each group of users."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ from workflows.plans.editions.lifecycle import get_edition, seal
 from workflows.plans.models import DataReturn, Document, PlanFile, Withholding
 from workflows.plans.states import NAMING_PEOPLE, EditionState, FileRole, Sector
 
-MANUAL: Final = Path(__file__).parents[3] / "docs/plans/plan-visibility.md"
+MANUAL: Final = Path(__file__).parents[3] / "docs/organization/access-control.md"
 CLUSTER: Final = f"{CYCLE}/NU1"
 _ABOVE: Final = {
     "Reviewers": ("central_team", "regional_subcommittee"),

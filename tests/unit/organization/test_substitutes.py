@@ -8,7 +8,7 @@ from pathlib import Path
 from workflows.organization.positions.substitute_rules import SUBSTITUTES, Substitutes
 from workflows.organization.roles import ROLES
 
-MANUAL = Path(__file__).parents[3] / "docs/organization/acting.md"
+MANUAL = Path(__file__).parents[3] / "docs/organization/README.md"
 
 
 def test_the_manual_has_the_table_of_those_who_may_act_for_others() -> None:

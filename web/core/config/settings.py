@@ -42,9 +42,9 @@ class Settings:
     """The SQLite or `postgresql://` URL of the database. If this is unset and `DATABASE_URL` is set, that is used."""
     database_server: str = ""
     """The `HOST:PORT` of PostgreSQL itself. Backups need it when the database URL points at
-    [pgbouncer](docs/administration/several-machines.md#pgbouncer)."""
+    [pgbouncer](docs/administration/installation.md#pgbouncer)."""
     database_patience: timedelta = timedelta(seconds=10)
-    """The [timeout](docs/administration/reliability.md#database-timeouts) in seconds for each PostgreSQL query in a web
+    """The [timeout](docs/administration/README.md#database-timeouts) in seconds for each PostgreSQL query in a web
     request."""
     data_dir: Path = Path("var")
     """The folder for uploaded files. The demo also stores its secret key there."""
@@ -72,7 +72,7 @@ class Settings:
     """With `1`, the session cookie is always marked `Secure`. With `0`, it is marked only for HTTPS requests. Set it
     wherever the site uses HTTPS."""
     trusted_proxies: int = 0
-    """The number of [reverse proxies](docs/administration/deployment.md#nginx) that add `X-Forwarded-*` headers."""
+    """The number of [reverse proxies](docs/administration/installation.md#nginx) that add `X-Forwarded-*` headers."""
     api: bool = False
     """`1` serves the [HTTP API](docs/api/README.md). The demo always serves it."""
     api_rate_limit: int = 12_000
@@ -112,13 +112,13 @@ class Settings:
     or `*` for everyone."""
     previous_key: str = field(default="", repr=False)
     """The replaced factor key or secret key, while you [move ThaID links to a new
-    key](docs/organization/single-sign-on.md#citizen-numbers)."""
+    key](docs/organization/sign-in.md#citizen-numbers)."""
     factor_key: str = field(default="", repr=False)
     """The key that encrypts two-factor secrets, at least 32 characters long. If it is unset, the secret key is used.
     Before you change the secret key, set this to the old one."""
     single_administrator: bool = False
     """With `1`, an administrator can make changes without [two-person
-    approval](docs/organization/two-person-approval.md), even when other administrators exist."""
+    approval](docs/organization/access-control.md), even when other administrators exist."""
     governor_reads_drafts: bool = True
     """With `0`, governors, their deputies and heads of province clusters cannot read a plan's draft until its authors
     submit it."""
@@ -161,7 +161,7 @@ class Settings:
     """The accepted file types. You can add `pptx`, `odt`, `ods`, `png` and `jpg`. Attachments, files sent with data,
     attendance sheets and opinion forms may always be `png` or `jpg`."""
     virus_scanner: str = ""
-    """The socket of the [ClamAV virus scanner](docs/administration/uploads.md), as `unix:///path` or
+    """The socket of the [ClamAV virus scanner](docs/administration/privacy.md), as `unix:///path` or
     `tcp://host:3310`."""
     virus_scanner_limit: int = 25 * 1024 * 1024
     """The largest file in bytes that ClamAV scans (`MaxFileSize` in `clamd.conf`). If a scanner is set, larger uploads
@@ -171,7 +171,7 @@ class Settings:
     smtp_url: str = field(default="", repr=False)
     """The mail server, as `smtp://host`, `smtp+starttls://user:password@host` or `smtps://user:password@host`."""
     smtp_oauth_token_url: str = ""
-    """The token endpoint for [signing in to the mail server with OAuth](docs/notifications/email-oauth.md) instead of a
+    """The token endpoint for [signing in to the mail server with OAuth](docs/notifications/README.md) instead of a
     password. It requires the client ID and the client secret."""
     smtp_oauth_client_id: str = ""
     """The OAuth client ID for the mail server."""
@@ -200,7 +200,7 @@ class Settings:
 
     # --- Data subscriptions
     ckan_hosts: frozenset[str] = frozenset({"*"})
-    """The hosts from which [subscriptions](docs/data/subscriptions.md) may download. `*` allows every public host over
+    """The hosts from which [subscriptions](docs/data/open-data.md) may download. `*` allows every public host over
     HTTPS. You may list internal hosts. An empty value allows none."""
 
     # --- Data retention
@@ -217,7 +217,7 @@ class Settings:
     keep_contacts: timedelta = timedelta(days=30)
     """The days for which a citizen's contact details are kept after they were notified of the answer to their opinion.
     For an accepted opinion, they stay at least until the plan ends. The period also applies to
-    [invitees](docs/participation/invitations.md)."""
+    [invitees](docs/participation/README.md)."""
 
     # --- Audit log
     audit_key: Path | None = None
@@ -235,7 +235,7 @@ class Settings:
     log_format: str = "json"
     """The [log format](docs/reference/log-events.md): `json` or `text`."""
     metrics_token: str = field(default="", repr=False)
-    """The bearer token for [`/metrics`](docs/administration/monitoring.md#prometheus-metrics), at least 32 characters
+    """The bearer token for [`/metrics`](docs/administration/README.md#prometheus-metrics), at least 32 characters
     long. Without it, only this machine can read the metrics."""
 
     settings: Path | None = field(default=None, compare=False)  # the file that they were read from

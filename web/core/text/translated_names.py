@@ -1,4 +1,4 @@
-"""Shows names that are stored in Thai in the reader's language. See docs/organization/translations.md."""
+"""Shows names that are stored in Thai in the reader's language. See docs/organization/README.md."""
 
 from __future__ import annotations
 

@@ -1,1 +1,1 @@
-"""Subscriptions to the datasets of CKAN catalogues. See docs/data/subscriptions.md."""
+"""Subscriptions to the datasets of CKAN catalogues. See docs/data/open-data.md."""

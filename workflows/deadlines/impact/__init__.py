@@ -1,4 +1,4 @@
 """Calculates the deadline impact of drafts and the latest safe dates of plans.
 
-See docs/deadlines/deadline-impact.md.
+See docs/deadlines/analytics.md.
 """

@@ -1,4 +1,4 @@
-"""Who may read which edition of a plan at each stage (docs/plans/plan-visibility.md)."""
+"""Who may read which edition of a plan at each stage (docs/organization/access-control.md)."""
 
 from __future__ import annotations
 

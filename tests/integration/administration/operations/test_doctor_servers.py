@@ -108,7 +108,7 @@ def test_the_documented_limits_count_in_a_file_that_has_others(tmp_path: Path) -
     """clamd.conf as Debian writes it; of an option that stands twice, clamd takes the first."""
     conf = tmp_path / "clamd.conf"
     conf.write_text("LocalSocket /run/clamav/clamd.ctl\nStreamMaxLength 25M\nMaxScanSize 100M\nMaxFileSize 25M\n")
-    guide = (Path(__file__).parents[4] / "docs" / "administration" / "uploads.md").read_text("utf-8")
+    guide = (Path(__file__).parents[4] / "docs" / "administration" / "privacy.md").read_text("utf-8")
     (commands,) = re.findall(r"^for limit in .*?^done$", guide, re.DOTALL | re.MULTILINE)
 
     for _twice in range(2):

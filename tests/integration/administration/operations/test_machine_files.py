@@ -156,7 +156,7 @@ def test_logrotate_copies_the_log_that_services_keep_open(tmp_path: Path) -> Non
 
 
 def test_a_new_machine_gives_the_database_the_password_of_the_settings(tmp_path: Path) -> None:
-    """The lines of docs/administration/recovery.md, as a shell reads them."""
+    """The lines of docs/administration/backups.md, as a shell reads them."""
     lines = (DOCS / "administration" / "recovery.md").read_text("utf-8").splitlines()
     (at,) = [at for at, line in enumerate(lines) if line == ". /etc/saanphaen/environment"]
     wishes = Wishes(
