@@ -2,7 +2,7 @@
 
 A list of links that follows the comment `<!-- contents -->` or `<!-- contents: Caption -->` becomes a `toctree`.
 A link to a folder stands for all pages in that folder that the list has not already named.
-The README of a subfolder becomes the parent of the other pages in that folder.
+The README of the decision records becomes their parent.
 """
 
 from __future__ import annotations
@@ -28,7 +28,7 @@ def _toctree(found: re.Match[str]) -> str:
 
 def _replace_lists(_app: Sphinx, page: str, source: list[str]) -> None:
     source[0] = _CONTENTS.sub(_toctree, source[0])
-    if page.endswith("/README"):
+    if page.endswith("adr/README"):
         source[0] += "\n```{toctree}\n:glob:\n:hidden:\n\n*\n```\n"
 
 
