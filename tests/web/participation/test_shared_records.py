@@ -8,6 +8,8 @@ from lxml import html
 
 from tests.support.budget.progress import ReportOffice
 from tests.support.imports.list_files import workbook
+from tests.support.participation import partnerships
+from tests.support.participation.committees import SIX_SEATS
 from tests.support.participation.opinions import ISSUE, open_hearing, said
 from tests.support.participation.surveys import submit
 from tests.support.plans.drafting import LAMPANG
@@ -20,9 +22,15 @@ from workflows.data.models import Measure
 from workflows.organization.models import Person
 from workflows.organization.staff_import.applying import look_up
 from workflows.organization.structure.office_names import key_of
+from workflows.participation.committees.models import Seat
+from workflows.participation.committees.quorum_and_votes import Rules
+from workflows.participation.committees.seats import save_committee
 from workflows.participation.office_merging import merge_offices
+from workflows.participation.partnerships.models import Commitment
 from workflows.participation.stakeholders.commands import find_or_add
 from workflows.participation.stakeholders.queries import invitation_addresses, stakeholders
+from workflows.participation.surveys.invitees import invite
+from workflows.participation.surveys.models import Invitee
 from workflows.plans.content.objects.kinds import Need, Project
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Party
@@ -173,3 +181,42 @@ def test_survey_options_and_issues_are_the_first_topics(sqlite_url, tmp_path):
         with product.engine.reading() as read:
             topic = read.session.get(OpinionGroup, read.session.get(Opinion, opinion).group_id).topic
         assert topic == "น้ำท่วม ภัยแล้ง และภัยพิบัติ"
+
+
+def test_a_confirmed_name_is_remembered_until_its_import_is_undone(office, planner):
+    def preview(email):
+        file = workbook(["หน่วยงาน", "อีเมล"], [HEAD, email])
+        return planner.post(f"{REGISTER}/import", {"file": (BytesIO(file), "list.xlsx")}).location
+
+    code = register(office, TOURISM)
+    first = preview("first@example.org")
+    submit(planner, first, "//form[.//*[@data-near-match]]", sector="regional", **{"same-0": code})
+
+    assert found(planner, preview("second@example.org"), "//form//@data-status") == ["changed"]
+
+    assert submit(planner, f"{first}/undo", "//form[contains(@action, '/undo')]").status_code == 303
+    assert found(planner, preview("third@example.org"), "//*[@data-near-match]")
+
+
+def test_seats_commitments_and_survey_links_follow_a_merge(office):
+    duplicate = register(office, HEAD)
+    earlier = add_survey(office.engine, office.unit, 1)
+    with office.engine.unit_of_work(office.actor("planner")) as uow:
+        invite(uow, earlier, ["regional"])
+        (commitment,) = partnerships.recorded(uow, office.unit).commitments
+        commitment.partner_code = commitment.owner_code = duplicate
+    kept = register(office, TOURISM)
+    later = add_survey(office.engine, office.unit, 1)
+    with office.engine.unit_of_work(office.actor("secretary")) as uow:
+        invite(uow, later, ["regional"])
+        save_committee(uow, office.unit, [*SIX_SEATS, (HEAD, "")], Rules())
+    (seat,) = office.rows(Seat, Seat.reference == duplicate)
+    links = {invitee.survey_id: invitee.link_id for invitee in office.rows(Invitee, Invitee.unit == duplicate)}
+
+    with office.engine.unit_of_work(office.actor("planner")) as uow:
+        merge_offices(uow, office.unit, duplicate, kept)
+
+    assert office.rows(Seat, Seat.id == seat.id)[0].reference == kept
+    assert [(row.partner_code, row.owner_code) for row in office.rows(Commitment)] == [(kept, kept)]
+    holders = {invitee.link_id: invitee.unit for invitee in office.rows(Invitee)}
+    assert (holders[links[earlier]], holders[links[later]]) == (kept, duplicate)

@@ -6,7 +6,7 @@ import hashlib
 import re
 from collections import Counter, defaultdict
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from typing import Final
 
 from workflows.imports.readers.findings import Code, Finding, Place
@@ -40,7 +40,7 @@ class Review:
 
     def __init__(self, register: Register, lines: Sequence[StakeholderLine]) -> None:
         self._register, self._province = register, register.province
-        self._lines = lines
+        self._aliases = register.aliases()
         self.findings: list[Finding] = []
         self._seen: set[str] = set()
         named = [(line, self._name(line.name), self._values(line)) for line in lines]
@@ -66,22 +66,21 @@ class Review:
             if (codes := similar_offices(row.name, offices, self._province))
         }
 
-    def confirmed(self, same_as: Mapping[int, str]) -> Review:
-        """Return the review in which some rows, and their repetitions, mean the near match that a person chose."""
-        names = {
-            key_of(self.rows[index].name, self._province): offices[same_as[index]]
+    def confirmed_aliases(self, same_as: Mapping[int, str]) -> list[tuple[str, str]]:
+        """Return the office's code and the name's key for each near match that a person chose."""
+        return [
+            (same_as[index], key_of(self.rows[index].name, self._province))
             for index, offices in self.near_matches().items()
             if same_as.get(index) in offices
-        }
-        lines = [
-            replace(line, name=names.get(key_of(row.name, self._province), line.name))
-            for line, row in zip(self._lines, self.rows, strict=True)
         ]
-        return Review(self._register, lines)
 
     def _name(self, typed: str) -> str:
         name = typed[:301]
-        return name if self._register.matches(name) else without_head_title(name)
+        if self._register.matches(name):
+            return name
+        name = without_head_title(name)
+        office = self._aliases.get(key_of(name, self._province))
+        return office.name_th if office and not self._register.matches(name) else name
 
     def _values(self, line: StakeholderLine) -> dict[str, str]:
         district = classification.district_named(line.district, self._province)

@@ -49,6 +49,7 @@ class ListRecord:
     """What an import has written."""
 
     entries: Sequence[WrittenEntry]
+    aliases: Sequence[tuple[str, str]] = ()  # an office's code, and the key of its other name
 
 
 class ListReader(TableReader):
@@ -91,8 +92,11 @@ def apply_list(
     review = Review(register, file.lines)
     if review.fingerprint != shown:
         raise PreviewOutdated(target=True)
-    if same_as:
-        review = review.confirmed(same_as)
+    aliases = review.confirmed_aliases(same_as) if same_as else []
+    for code, key in aliases:
+        register.set_alias(uow.session, code, key, is_confirmed=True)
+    if aliases:
+        review = Review(register, file.lines)
     if review.counts["no_sector"]:
         validate({"sector": default_sector}, stored.scope)
     written = []
@@ -111,5 +115,5 @@ def apply_list(
         rejected=dump(ListFile(rejected, [*file.findings, *review.findings])),
         item_keys=[*(one.code for one in written), *(row.entry.code for row in review.rows if row.entry)],
     )  # fmt: skip
-    stored.undo = dump(ListRecord(written))
+    stored.undo = dump(ListRecord(written, aliases))
     announce_offices(uow, stored.scope)

@@ -21,6 +21,7 @@ class Profile(Base):
     contact: Mapped[Txt] = mapped_column(default="")
     phone: Mapped[Txt] = mapped_column(default="")
     email: Mapped[Txt] = mapped_column(default="")
+    aliases: Mapped[Txt | None]  # the keys of the names that a person confirmed in an import, one on each line
 
 
 class Quota(Base):

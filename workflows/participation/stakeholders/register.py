@@ -108,6 +108,21 @@ class Register:
         if values.get("sector", office.sector) != office.sector:
             correct(uow.session, office, {"sector": values["sector"]}, reason=reason, actor=uow.actor, now=uow.now)
 
+    def aliases(self) -> dict[str, Unit]:
+        """Return the offices by the keys of their confirmed other names."""
+        return {
+            key: self.offices[code]
+            for code, profile in self._profiles.items()
+            if profile and profile.aliases
+            for key in profile.aliases.splitlines()
+        }
+
+    def set_alias(self, session: Session, code: str, key: str, *, is_confirmed: bool) -> None:
+        """Remember or forget another name of an office."""
+        profile = self._profile(session, self.offices[code])
+        keys = set((profile.aliases or "").splitlines())
+        profile.aliases = "\n".join(sorted(keys | {key} if is_confirmed else keys - {key}))
+
     def with_district(self, name: str, district: str) -> str:
         """Return the name that tells an organisation from its namesakes in other districts."""
         return f"{name} อำเภอ{district_names(self.province)[district]}"

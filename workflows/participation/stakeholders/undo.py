@@ -70,6 +70,8 @@ class UndoStakeholderImport(UndoImport):
     @override
     def reverse(self, uow: UnitOfWork, stored: StoredImport, /) -> None:
         register, written = locked_register(uow, stored.scope), record_of(stored, ListRecord).entries
+        for code, key in record_of(stored, ListRecord).aliases:
+            register.set_alias(uow.session, code, key, is_confirmed=False)
         for one in written:
             office = register.offices[one.code]
             if one.before:

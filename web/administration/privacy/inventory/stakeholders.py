@@ -12,7 +12,7 @@ TABLES: Final = (
     table(
         "stakeholder_profile",
         Way.REPLACED,
-        "plain:unit,added_for,kind,district name:contact text:phone,email",
+        "plain:unit,added_for,kind,district,aliases name:contact text:phone,email",
         ("contacting stakeholders", DUTY, "the planners and the committee secretary", "while it is in the register"),
     ),
 )
