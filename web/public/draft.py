@@ -15,6 +15,7 @@ from web.public.paging import paged
 from web.public.topics import chosen_topic
 from workflows.participation.opinions import public_queries as seen
 from workflows.participation.opinions.process.unanswered_check import tally
+from workflows.plans.content.objects.issue_numbers import label_of
 
 
 @blueprint.get(f"{ROUND}/draft")
@@ -51,12 +52,10 @@ def opinions(unit: str, cycle: str, number: int) -> Response:
     with reading() as read:
         heard = seen.public_round(read.session, unit, cycle, number, now=read.now)
         content, about = seen.find_draft(read.session, heard), request.args.get("about")
-        objects = content.items if content else {}
-        if about and about not in objects:
+        names = {uid: label_of(content, item) for uid, item in content.items.items()} if content else {}
+        if about and about not in names:
             abort(404)
         lengths = seen.released_lengths(read.session, heard, about=about)
         page = paged(list(lengths), lambda one: lengths[one])
         told = {"totals": tally(read.session, heard), "texts": seen.released(read.session, page.rows)}
-        return shared(
-            render_template("public/opinions.html", heard=heard, page=page, objects=objects, about=about, **told)
-        )
+        return shared(render_template("public/opinions.html", heard=heard, page=page, names=names, about=about, **told))

@@ -20,7 +20,6 @@ from workflows.budget.monitoring.releases.plan_progress import released_progress
 from workflows.imports.readers.values.areas import PROVINCE, full_name
 from workflows.participation.opinions import public_queries as seen
 from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.public_editions import find_sealed
 from workflows.plans.states import Level
 
 _NO_DISTRICT: Final = "none"
@@ -42,7 +41,7 @@ def projects(unit: str, cycle: str) -> Response:
     with reading() as read:
         whose = seen.public_unit(read.session, unit)
         plan = seen.find_plan(read.session, whose, cycle, now=read.now) or abort(404)
-        content = find_sealed(read.session, plan.document, plan.approved)
+        content = seen.public_content(read.session, plan.document, plan.approved)
         page = render_template(
             "public/projects.html",
             unit=whose,

@@ -5,10 +5,14 @@ from dataclasses import replace
 from tests.support.data.catalogue import record_values
 from workflows.core.richtext.blocks import Block, BlockKind
 from workflows.core.richtext.walk import cell_text
-from workflows.data.models import Measure
+from workflows.data.models import Measure, Value
 from workflows.data.releases.commands import release
 from workflows.data.releases.preview import default_terms
+from workflows.plans.content.baselines.catalogue import current_values
 from workflows.plans.content.live.building import live_of
+from workflows.plans.content.objects.citations import baseline_from
+from workflows.plans.content.objects.kinds import Indicator
+from workflows.plans.content.objects.values import MeasureLink
 
 
 def live(query="trend", view="table", **parameters):
@@ -28,3 +32,12 @@ def recorded(engine, values, *, released=True, **fields):
 def rows_of(block):
     """Return the texts of a table below its header."""
     return [[cell_text(cell) for cell in row.cells] for row in block.table.rows[block.table.header_rows :]]
+
+
+def cited_indicator(engine, values, period, *, name="ผู้ป่วย", released=False):
+    """Record {period: number} for Lampang, and return an indicator whose baseline cites one period."""
+    measure = recorded(engine, values, released=released, name=name, catalogue="TH-52")
+    with engine.reading() as read:
+        (value,) = current_values(read.session, Measure.id == measure, Value.period == period)
+        link = MeasureLink(catalogue="TH-52", id=measure, series=value.series.id, name=name)
+        return Indicator(name=name, baseline=baseline_from(value.citation), measure=link)

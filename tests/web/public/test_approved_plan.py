@@ -1,12 +1,16 @@
 """Citizens read the approved edition and its generated book, without personal data or unreleased figures."""
 
+import datetime as dt
+import runpy
 from contextlib import closing
 from decimal import Decimal
+from pathlib import Path
 
 import pytest
 from lxml import html
 from sqlalchemy import select
 
+from migrations import versions
 from tests.support.files.pdf_text import bare, bare_text_of
 from tests.support.plans.live_blocks import live, recorded
 from tests.support.plans.paper_records import LoneOffice, ago, decided
@@ -14,12 +18,15 @@ from workflows.core.richtext.blocks import Block, Run
 from workflows.data.models import Series
 from workflows.data.releases.commands import withdraw
 from workflows.participation.documents.public_books import PublicBookPrinter
+from workflows.participation.surveys.models import Reply
+from workflows.participation.surveys.queries import open_surveys
 from workflows.plans.content.objects.citations import baseline_from
 from workflows.plans.content.objects.kinds import Indicator, Issue, Section, Target
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Citation, MeasureLink
 from workflows.plans.content.storage.working_copy import new_uid, writing
 from workflows.plans.documents.models import BookPrinting
+from workflows.plans.documents.public_book_recall import recall_public_books
 from workflows.plans.documents.render_job import Press
 from workflows.simulation.replay.participation.surveys import add_survey
 
@@ -89,6 +96,12 @@ def test_the_plan_and_its_book_show_only_what_is_public(office):
         assert read.session.scalars(select(BookPrinting)).one().is_coming
 
     with office.engine.unit_of_work() as uow:
+        recall_public_books(uow.session)
+    assert citizen.get(f"{PLAN}/book.pdf").status_code == 404
+    assert printer.print_due() == 1
+    assert citizen.get(f"{PLAN}/book.pdf").status_code == 200
+
+    with office.engine.unit_of_work() as uow:
         withdraw(uow, visitors.measure.id, "ตัวเลขผิด")
     assert citizen.get(f"{PLAN}/book.pdf").status_code == 404
     assert printer.print_due() == 1
@@ -111,3 +124,19 @@ def test_the_announcement_offers_the_address_and_closes_the_survey(office):
     assert survey not in citizen.get(HOME).text
     assert "<form" not in citizen.get(survey).text
     assert "https://www.nan.go.th/plan" in citizen.get(HOME).text
+
+
+def test_the_upgrade_closes_only_the_surveys_of_announced_plans(office):
+    (path,) = Path(versions.__file__).parent.glob("*_old_surveys.py")
+    office.upload("plan.pdf")
+    submit(office)
+    approve(office)
+    office.announce()
+    earlier, later = (add_survey(office.engine, office.unit, 1) for _ in range(2))
+
+    with office.engine.unit_of_work() as uow:
+        for survey, days in ((earlier, -60), (later, 1)):
+            uow.session.query(Reply).filter_by(survey_id=survey).update({"recorded_at": uow.now + dt.timedelta(days)})
+        runpy.run_path(str(path))["close_surveys"](uow.session.connection(), uow.now)
+
+        assert [survey.id for survey in open_surveys(uow.session, office.unit, uow.now)] == [later]

@@ -25,6 +25,7 @@ from workflows.organization.positions.capacities import capacities_of
 from workflows.organization.positions.corrections import ERASED
 from workflows.organization.staffing.undo_record import erase_records
 from workflows.plans.content.storage.change_log import lines_read_with, note_erasure
+from workflows.plans.documents.public_book_recall import recall_public_books
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -155,6 +156,7 @@ def anonymise(uow: UnitOfWork, subject: Subject, *, reason: str, progress: Progr
         elif kept.way is Way.DELETED:
             _delete(uow.session, kept, subject, reference)
     erase_from_requests(uow, subject, reference)
+    recall_public_books(uow.session)
     for name in subject.names:
         note_erasure(uow.session, name, reference, now=uow.now)
     if subject.id:

@@ -15,6 +15,7 @@ from workflows.participation.opinions.public_queries import passages_of, places_
 from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Issue, Need, Project
 from workflows.plans.content.objects.tree import Content
 
+BASELINE: Final = "ค่าฐาน"
 _PARAGRAPH: Final = "ข้อความ"
 _SIMILAR: Final = 0.8  # A new line that is this similar to a removed one counts as its return.
 
@@ -117,7 +118,7 @@ def _facts(body: Body) -> Iterator[tuple[str, str]]:
         yield "ลำดับความเร่งด่วน", str(body.urgency or "")
     elif isinstance(body, Indicator):
         yield from (("หน่วยวัด", body.unit), ("วิธีคำนวณ", body.formula), ("แหล่งข้อมูล", body.source))
-        yield "ค่าฐาน", format_trimmed(body.baseline.value) if body.baseline else ""
+        yield BASELINE, format_trimmed(body.baseline.value) if body.baseline else ""
         for one in body.values:
             if one.target is not None:
                 yield f"ค่าเป้าหมายปี {to_buddhist_year(one.year)}", format_trimmed(one.target)

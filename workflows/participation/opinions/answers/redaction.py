@@ -17,6 +17,7 @@ from workflows.participation.opinions.answers.lost_effects import losses_in
 from workflows.participation.opinions.answers.report import STRUCK, kept_proof, written
 from workflows.participation.opinions.models import LossReason
 from workflows.participation.opinions.rounds import Round, check_drafter, lock, note
+from workflows.plans.documents.public_book_recall import recall_public_books
 from workflows.plans.models import Observation, Opinion, OpinionGroup
 
 if TYPE_CHECKING:
@@ -62,6 +63,7 @@ def strike(uow: UnitOfWork, round_: Round, group_id: int, words: str) -> None:
     if not found:
         raise NothingStruck(field="words")
     group.revision += 1
+    recall_public_books(uow.session, round_.document.id)
     note(uow, round_, "struck", count=0, text=sought, group_id=group.id)
 
 

@@ -18,6 +18,7 @@ from workflows.core.personal_data.masking import PUBLIC, PUBLIC_ANSWER
 from workflows.participation.opinions.answers.changed_lines import Line
 from workflows.participation.opinions.answers.effect_status import EffectCheck, EffectStatus
 from workflows.participation.opinions.answers.effects import Drafts, Proof, effects_of
+from workflows.participation.opinions.answers.unreleased_baselines import UnreleasedBaselines
 from workflows.participation.opinions.models import OpinionAct
 from workflows.participation.opinions.rounds import Round
 from workflows.plans.access.partner_masking import veil_of
@@ -71,15 +72,19 @@ def rows_of(session: Session, round_: Round, *which: ColumnElement[bool], editio
     check, redactor = cache(lambda: EffectCheck(session, round_, edition)), cache(lambda: _redactor(session, round_))
     drafts = None if round_.consultation.published_at else Drafts(session, round_)
     effects, typed = defaultdict(list), cache(lambda text: PUBLIC_ANSWER.mask(over(text)) if text else text)
+    unreleased = UnreleasedBaselines(session, round_, edition)
     for effect in effects_of(session, round_, OpinionGroup.disposition.in_(TAKEN), *which):
         if proof := drafts.proof_of(effect) if drafts else kept_proof(effect):
             status = None if drafts else check().status_of(effect)
             if status and status.loss:
                 status = replace(
-                    status, lines=_masked(_masked(status.lines, redactor()), over), reason=typed(status.reason)
+                    status,
+                    lines=_masked(_masked(unreleased.hide_in(status.lines), redactor()), over),
+                    reason=typed(status.reason),
                 )
             name = over(proof.name) if effect.uid else typed(proof.name)
-            effects[effect.group_id].append((replace(proof, name=name, lines=_masked(proof.lines, over)), status))
+            lines = _masked(unreleased.hide_in(proof.lines), over)
+            effects[effect.group_id].append((replace(proof, name=name, lines=lines), status))
     skipped = bool(finished_with_skips(session, [round_.document]))
     members = select(func.count()).where(Opinion.group_id == OpinionGroup.id).scalar_subquery()
     rows = (

@@ -16,7 +16,7 @@ from workflows.core.richtext.blocks import Block
 from workflows.core.richtext.walk import has_content
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.content.objects.codec import read
-from workflows.plans.content.objects.issue_numbers import label_of
+from workflows.plans.content.objects.issue_numbers import label_of, numbered_issues
 from workflows.plans.content.objects.kinds import Activity, Body, Project, ProjectSet
 from workflows.plans.content.objects.rows import from_file
 from workflows.plans.content.objects.tree import Content, Item
@@ -128,7 +128,9 @@ def money_by_issues(content: Content, typed: Callable[[str], str]) -> list[tuple
     for project in content.every(Project):
         names = {typed(one) if isinstance(one, str) else label_of(content, one) for one in issues_of(content, project)}
         sums[" + ".join(sorted(names - {""}))] += sum(content.money(project.uid).values())
-    return [(name or None, sums[name]) for name in sorted(sums, key=lambda name: not name)]
+    positions = {issue.label: position for position, issue in enumerate(numbered_issues(content).values())}
+    ordered = sorted(sums, key=lambda name: (not name, positions.get(name, len(positions))))
+    return [(name or None, sums[name]) for name in ordered]
 
 
 def money_by_source(content: Content) -> list[tuple[str | None, int]]:

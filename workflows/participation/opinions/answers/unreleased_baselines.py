@@ -1,0 +1,59 @@
+"""Hides unreleased baselines in the changes that a round's public report quotes."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from functools import cached_property
+from typing import Final
+
+from sqlalchemy.orm import Session
+
+from workflows.core.numbers import format_trimmed
+from workflows.participation.opinions.answers.changed_lines import BASELINE, Line
+from workflows.participation.opinions.answers.effect_status import current_edition
+from workflows.participation.opinions.answers.effects import Drafts
+from workflows.participation.opinions.rounds import Round
+from workflows.plans.content.baselines.public import without_unreleased_baselines
+from workflows.plans.content.errors import SealBroken
+from workflows.plans.content.objects.kinds import Indicator
+
+UNRELEASED: Final = "[ยังไม่เผยแพร่]"
+_IN_PROJECT: Final = re.compile(rf"(?<= · {BASELINE} )\S+")
+
+
+class UnreleasedBaselines:
+    """The unreleased baselines of the editions that a report compares. These are read only if a line has a baseline."""
+
+    def __init__(self, session: Session, round_: Round, edition: int | None) -> None:
+        self._session = session
+        self._round = round_
+        self._edition = edition
+
+    def hide_in(self, lines: Sequence[Line]) -> list[Line]:
+        """Return the lines with a mark in place of each such number."""
+        return [Line(label, self._text(label, was), self._text(label, now)) for label, was, now in lines]
+
+    def _text(self, label: str, text: str) -> str:
+        return self._number(text) if label == BASELINE else _IN_PROJECT.sub(lambda match: self._number(match[0]), text)
+
+    def _number(self, text: str) -> str:
+        return UNRELEASED if text and (self._numbers is None or text in self._numbers) else text
+
+    @cached_property
+    def _numbers(self) -> set[str] | None:
+        """The numbers to hide, or None to hide all because an edition is damaged."""
+        session = self._session
+        published = Drafts(session, self._round)
+        checked = Drafts(session, self._round, self._edition or current_edition(session, self._round.document))
+        try:
+            contents = (published.old, published.new, checked.new)
+        except SealBroken:
+            return None
+        numbers = set()
+        for content in filter(None, contents):
+            public = without_unreleased_baselines(session, content)
+            for item in content.every(Indicator):
+                if item.body.baseline and public.items[item.uid].body != item.body:
+                    numbers.add(format_trimmed(item.body.baseline.value))
+        return numbers
