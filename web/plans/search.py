@@ -27,6 +27,7 @@ from workflows.core.search.queries import Hit, load_entries
 from workflows.core.search.terms import Rank, Terms
 from workflows.organization.directory.search_scope import unit_keywords
 from workflows.plans.access.edition_access import Reader
+from workflows.plans.content.objects.issue_numbers import label_of
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.queries import copy_of
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
@@ -99,7 +100,7 @@ def _describe_content(icon: str, search: Search, hits: Sequence[Hit]) -> Iterato
         plan = plans[entry.record]
         is_draft = entry.source == DRAFTS.name
         yield Result(
-            title=entry.title or str(KINDS[entry.kind]),
+            title=_title(search, entry) or str(KINDS[entry.kind]),
             url=_draft_url(search, plan, entry) if is_draft else _edition_url(plan, entry),
             icon=icon,
             context=[KINDS[entry.kind], translated(plan.title)],
@@ -107,6 +108,15 @@ def _describe_content(icon: str, search: Search, hits: Sequence[Hit]) -> Iterato
             tone="" if is_draft else _TONES.get(plan.state, ""),
             text=entry.text,
         )
+
+
+def _title(search: Search, entry: SearchEntry) -> str:
+    """Give a draft's issue its number, which the index cannot hold because it depends on the other issues."""
+    if entry.source != DRAFTS.name or entry.kind != Kind.ISSUE:
+        return entry.title
+    session = search.read.session
+    content = _working_copy(session, shared_row(session, Document, entry.record))
+    return label_of(content, content.items.get(entry.part, entry.title))
 
 
 def _edition_url(plan: VisiblePlan, entry: SearchEntry) -> str:

@@ -121,3 +121,14 @@ def test_seats_follow_the_registers_and_a_past_meeting_keeps_its_names(office):
 
     assert holders(meeting_id) == {1: "นายใหม่ ใจดี", 2: "นางเกษตร", 3: "นายปลัด"}
     assert holders(past.id)[1] == "นายวิชัย คำปัน"
+
+
+def test_the_plans_page_says_that_the_committee_meets_today_until_it_has_resolved(office):
+    def links():
+        return found(office.browser("planner"), f"/plans/{office.key}", "//*[@data-meeting-today]/@href")
+
+    assert links() == []
+    sitting = Sitting(office)
+    assert links() == [f"/meetings/{sitting.id}"]
+    sitting.resolve("แผนพัฒนา")
+    assert links() == []

@@ -11,10 +11,13 @@ from sqlalchemy import event
 from werkzeug.datastructures import MultiDict
 
 from tests.support.plans.drafting import LAMPANG
+from tests.support.plans.live_blocks import cited_indicator
 from tests.web.plans.decisions.test_signing import plan_meeting
 from tests.web.plans.test_plan_pages import upload
 from workflows.deadlines.impact.diagrams import shipped
+from workflows.install import search_indexer
 from workflows.plans.content import commands
+from workflows.plans.content.baselines.trends import trends_of
 from workflows.plans.content.objects.kinds import Activity, Indicator, Issue, Project, Target
 from workflows.plans.content.objects.values import Baseline, Kind, Link, Money, YearValue
 from workflows.plans.editions.lifecycle import get_document
@@ -77,6 +80,7 @@ def test_the_overview_shows_the_plan_only_to_those_who_may_read_its_edition(draf
     assert texts(page, "//*[@data-issue-money]/tbody//th")[:2] == ["1. น้ำ", "2. ป่า"]
     assert texts(page, "//*[@data-issue-money]//td[1]") == ["3.00", "0.00", "4.00", "8.00", "15.00"]
     assert texts(page, "//*[@data-issue-money]//td[2]") == ["2", "0", "1", "1", "4"]
+    assert page.xpath("//*[@data-main-indicators]//svg/@aria-label") == ["ฝาย (2568: 40; 2575: 90)"]
     figures = [cell.split() for cell in texts(page, "//*[@data-main-indicators]//td")]
     assert [(words[0], words[-1]) for words in figures] == [("40", "2568"), ("90", "2575")]
     for tab in ("", "chapters", "projects", "documents", "proof"):
@@ -191,3 +195,43 @@ def test_the_diagram_decides_which_tasks_are_side_tasks():
     assert side_tasks(shipped("cluster-plan")) == {"record_member_input", "settle_addendum"}
     assert side_tasks(shipped("consultation")) == {"give_opinion"}
     assert side_tasks(shipped("action-plan")) == set()
+
+
+def test_the_meetings_page_asks_for_the_invitations_number(drafting):
+    planner = drafting.browser(PLANNER)
+    upload(planner)
+    drafting.act(LAMPANG, "draft", {"edition": 1})
+    plan_meeting(drafting, LAMPANG, 8)
+    drafting.act(LAMPANG, "sign_invitation", {}, "sign")
+    drafting.clock.advance(days=8)
+    planner = drafting.browser(PLANNER)
+    (url,) = plan_page(drafting).xpath("//*[@data-meeting-today]/@href")
+    page = html.fromstring(planner.get(url).text)
+    assert "ยังไม่มีเลขที่หนังสือ" in page.xpath("string(//a[contains(@href, 'letters.pdf')])")
+    (form,) = page.xpath("//*[@data-letter-number]//form")
+
+    assert planner.post(form.action, {**form.fields, "number": "ลป 0017.2/812"}).location == url
+
+    assert "ยังไม่มีเลขที่หนังสือ" not in planner.get(url).text
+
+
+def test_the_search_shows_an_issue_with_the_number_that_the_plan_gives_it(drafting):
+    write_plan(drafting)
+    search_indexer(drafting.engine).run_due()
+
+    page = html.fromstring(drafting.browser(PLANNER).get("/search?q=น้ำ&group=plans").text)
+
+    assert texts(page, "//*[@class='search-title']") == ["1. น้ำ"]
+
+
+def test_a_trend_has_earlier_years_only_for_readers_of_the_catalogue(drafting):
+    indicator = cited_indicator(drafting.engine, {"2019": 1, "2023": 2, "2024": 3, "2025": 4}, "2024")
+    indicator = replace(indicator, values=(YearValue(year=2032, target=Decimal(9)),))
+    month = replace(indicator.citation, period="2024-11", period_kind="month")
+    monthly = replace(indicator, baseline=replace(indicator.baseline, citation=month))
+
+    with drafting.engine.reading() as read:
+        for catalogue, values in (("TH-52", [2, 3, 9]), ("TH-50", [3, 9])):
+            trend, of_month = trends_of(read.session, [indicator, monthly], [catalogue])
+            assert [point.value for point in (*trend.points, *trend.targets)] == values
+            assert of_month is None

@@ -7,10 +7,13 @@ from typing import Final
 
 from engine import Task
 from web.core.composition import Reading, present_user
+from web.plans.documents.letter_number_form import LetterNumberForm
 from web.plans.documents.letter_page import Row, readable_letters
+from web.plans.plan_page.page import may_draft
 from workflows.core.form_values import text
 from workflows.core.personal_data.masking import STAFF
 from workflows.participation.opinions.rounds import Round
+from workflows.plans.documents.official_letters.context import Occasion
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
 from workflows.processes.claiming import can_work_on
 
@@ -24,6 +27,8 @@ class MeetingDocuments:
     notice: list[Row]
     minutes: Row | None
     task: Task | None
+    unnumbered: Occasion | None  # the signed invitation, until it has its number
+    number_form: LetterNumberForm | None
 
     def recorded(self, key: str) -> str:
         """Return one text of the final minutes."""
@@ -37,7 +42,10 @@ def documents_of(read: Reading, round_: Round) -> MeetingDocuments:
     rows = {letter.kind: Row(letter, None) for letter in letters if letter.task.instance_id == instance_id}
     minutes = rows.get(LetterKind.MINUTES)
     task = minutes.letter.task if minutes and minutes.letter.is_draft else None
+    unnumbered = next((row.letter for row in rows.values() if row.letter.takes_number and not row.letter.number), None)
     return MeetingDocuments(
+        unnumbered=unnumbered,
+        number_form=LetterNumberForm(unnumbered) if unnumbered and may_draft(present_user(), round_.document) else None,
         notice=[rows[kind] for kind in _NOTICE if kind in rows],
         minutes=minutes,
         task=task if task and can_work_on(read, task, present_user().actor) else None,

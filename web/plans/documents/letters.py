@@ -13,6 +13,7 @@ from werkzeug.wrappers import Response
 
 from engine import NotAuthorized
 from web.core.composition import Reading, composition, reading, transact
+from web.core.pagination import int_cursor
 from web.core.permissions.route_guards import signed_in
 from web.core.stored_files import not_as_hashed
 from web.core.task_forms import FormSchemaError
@@ -112,6 +113,8 @@ def save_number(cycle: str, unit: str) -> Response:
         form = LetterNumberForm(signed)
     if form.submit(lambda uow: number_letter(uow, signed, form.number, previous=form.previous or "")):
         flash(_("The letter now has its number."), "done")
+        if round_id := int_cursor("round"):
+            return redirect(url_for("invitations.show", unit=unit, round_id=round_id), code=303)
         return redirect(url_for("papers.letters", cycle=cycle, unit=unit), code=303)
     with reading() as read:
         return make_response(letters_page(read, document, refused_number=form), form.status)

@@ -2,18 +2,25 @@
 
 from __future__ import annotations
 
+import datetime as dt
 from collections.abc import Iterator
 
 from flask import url_for
 from sqlalchemy.orm import Session
 
+from web.core.composition import current_access
+from workflows.data.permissions import DataAccess
 from workflows.organization.bodies import Outcome
+from workflows.plans.content.baselines.catalogue import catalogues_for
+from workflows.plans.content.baselines.trends import trends_of
 from workflows.plans.content.overview import find_overview
 from workflows.plans.documents.annual_editions import AnnualPaper
 from workflows.plans.documents.forms import BookFormat
+from workflows.plans.editions.generated_minutes import CommitteeMeeting, committee_meetings
 from workflows.plans.editions.required_files import INVITING, SIGNINGS
 from workflows.plans.handover.seal_on_send import sent_last
 from workflows.plans.models import Document
+from workflows.plans.paper_records.wet_signatures import secretary_of
 from workflows.plans.queries import PlanPage, StepView
 from workflows.plans.queries.registers import EditionView, FileView
 from workflows.plans.states import EditionState, FileRole, StepState
@@ -30,15 +37,29 @@ def find_file(edition: EditionView | None, role: FileRole) -> FileView | None:
     return next((file for file in edition.files if file.role == role), None) if edition else None
 
 
-def edition_values(session: Session, document: Document, edition: EditionView | None) -> dict[str, object]:
+def edition_values(
+    session: Session, document: Document, edition: EditionView | None, *, with_trends: bool
+) -> dict[str, object]:
     """Return the template values for the edition that the page shows."""
     content = find_file(edition, FileRole.CONTENT)
+    overview = find_overview(session, content.id, content.sha256) if content else None
+    indicators = [indicator for indicator, _target in overview.indicators] if overview and with_trends else []
+    readable = filter(current_access(DataAccess).may_read, catalogues_for(document.unit))
     return {
         "shown_edition": edition,
         "content_file": content,
-        "overview": find_overview(session, content.id, content.sha256) if content else None,
+        "overview": overview,
+        "trends": trends_of(session, indicators, list(readable)),
         "book_url": _book_url(document, edition) if edition else "",
     }
+
+
+def committee_meeting_on(session: Session, document: Document, page: PlanPage, day: dt.date) -> CommitteeMeeting | None:
+    """Return the meeting that has been called for a day and has an open task of the plan on its agenda."""
+    task_ids = {step.task_id for step in page.waiting if secretary_of(document) in step.groups}
+    meetings = committee_meetings(session, [document.id]) if task_ids else ()
+    called = (meeting for meeting in meetings if meeting.is_called and meeting.day == day)
+    return next((meeting for meeting in called if meeting.task_id in task_ids), None)
 
 
 def unnumbered_letters(page: PlanPage) -> Iterator[StepView]:

@@ -27,7 +27,7 @@ from web.plans.plan_page.forecast import outlook_values
 from web.plans.plan_page.history import history_of
 from web.plans.plan_page.incidents import stuck_notice
 from web.plans.plan_page.instance_history import told_by_runs
-from web.plans.plan_page.overview import edition_values, shown_edition, unnumbered_letters
+from web.plans.plan_page.overview import committee_meeting_on, edition_values, shown_edition, unnumbered_letters
 from web.plans.plan_page.process_instances import chosen_run, repair_url, runs_of
 from web.plans.plan_page.rejections import open_objection, said_in_steps
 from web.plans.plan_page.status import (
@@ -345,7 +345,7 @@ def render_page(
 ) -> str:
     """Return the page with none, one or all of its parts; what was refused is shown with what is wrong."""
     edition = shown_edition(read.session, document, view.page, is_sent=view.is_out_of_hand)
-    of_edition = edition_values(read.session, document, edition)
+    of_edition = edition_values(read.session, document, edition, with_trends=document.is_registered or tab in {"", ALL})
     if document.is_registered:
         return render_template("registration/plan.html", document=document, view=view, problems=problems, **of_edition)
     sections = {part.code: part.section for part in view.parts} | {code: code for code in CONTENT_TABS}
@@ -385,6 +385,9 @@ def render_page(
         plan=view.page.summary,
         open_tab=tab,
         section=sections.get(tab, "overview"),
+        committee_today=committee_meeting_on(read.session, document, view.page, day_of(read.now))
+        if view.is_own
+        else None,
         unnumbered=list(unnumbered_letters(view.page)) if view.may_draft else [],
         shown=shown,
         happenings=happenings,

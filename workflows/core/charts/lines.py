@@ -118,18 +118,27 @@ def line_figure(chart: LineChart, words: Words) -> Figure:
 
 def sparkline_figure(chart: Sparkline) -> Figure:
     """Return a sparkline whose accessible name gives its first and last value."""
-    line, width, height = Line(chart.title, chart.points), 96, 28
-    series, drawings = _Series(line, _runs(line, ()), 0), []
-    if known := series.known:
-        days, values = [point.at for point in chart.points], [value for _point, value in known]
-        scale = _Scale((min(days), max(days)), (min(values), max(values)), (5, width - 5), (height - 5, 5))
-        marked = [*(run[0] for run in series.runs[:-1] if len(run) == 1), known[-1]]
-        markers = [series.marker(scale.x(p.at), scale.y(value), provisional=p.provisional) for p, value in marked]
-        ends = dict.fromkeys(f"{point.label}: {format_trimmed(value)}" for point, value in (known[0], known[-1]))
-        name = f"{chart.title} ({'; '.join(ends)})"
-        svg = canvas(width, height, series.stroke(scale.path(series)), *markers, role="img", aria_label=name)
-        drawings.append(Drawing(svg, width, height))
-    return Figure("sparkline", [], [], drawings)
+    width, height = 96, 28
+    line = Line(chart.title, chart.points)
+    series = _Series(line, _runs(line, ()), 0)
+    targets = [(point, point.value) for point in chart.targets if point.value is not None]
+    known = [*series.known, *targets]
+    if not known:
+        return Figure("sparkline", [], [], [])
+    days = [point.at for point in (*chart.points, *chart.targets)]
+    values = [value for _point, value in known]
+    scale = _Scale((min(days), max(days)), (min(values), max(values)), (6, width - 6), (height - 6, 6))
+    parts = []
+    if targets:
+        ahead = _Series(Line(chart.title, chart.targets, target=True), [[*series.known[-1:], *targets]], 0)
+        last, target = targets[-1]
+        parts += [ahead.stroke(scale.path(ahead)), ahead.marker(scale.x(last.at), scale.y(target))]
+    parts.append(series.stroke(scale.path(series)))
+    marked = [*(run[0] for run in series.runs[:-1] if len(run) == 1), *series.known[-1:]]
+    parts += [series.marker(scale.x(p.at), scale.y(value), provisional=p.provisional) for p, value in marked]
+    ends = dict.fromkeys(f"{point.label}: {format_trimmed(value)}" for point, value in (known[0], known[-1]))
+    svg = canvas(width, height, *parts, role="img", aria_label=f"{chart.title} ({'; '.join(ends)})")
+    return Figure("sparkline", [], [], [Drawing(svg, width, height)])
 
 
 def _runs(line: Line, breaks: Sequence[Break]) -> list[list[_Known]]:

@@ -57,10 +57,11 @@ class LineChart:
 
 @dataclass(frozen=True, slots=True)
 class Sparkline:
-    """A trend without axes that fits in a table row."""
+    """A trend without axes that fits in a table row. A dashed line leads on to later `targets`."""
 
     title: str
     points: tuple[Point, ...]
+    targets: tuple[Point, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)

@@ -81,6 +81,11 @@ def row_of(source: str, entry: Entry) -> Row:
     }
 
 
+def queue_record(session: Session, source: str, record: int) -> None:
+    """Queue a record after a change that no trigger sees."""
+    session.add(SearchChange(source=source, record=record, part=""))
+
+
 def remove_name(session: Session, name: str) -> None:
     """Delete the entries that contain a name, and queue their records to be indexed as they now are."""
     has_name = SearchEntry.words.contains(normalised(name), autoescape=True)

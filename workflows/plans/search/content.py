@@ -18,6 +18,7 @@ from workflows.imports.readers.values.areas import full_name
 from workflows.organization.directory.search_scope import unit_keywords
 from workflows.plans.access.edition_access import Reader
 from workflows.plans.content.models import ContentObject
+from workflows.plans.content.objects.issue_numbers import label_of
 from workflows.plans.content.objects.kinds import Activity, AnnualBasis, Body, Issue, Project, ProjectSet, Section
 from workflows.plans.content.objects.rows import item_of, read_file
 from workflows.plans.content.ownership.assigned_parts import assigned_parts
@@ -90,7 +91,7 @@ def _edition_entries(read: UnitOfWork, changes: Changes) -> Iterator[Entry]:
             content = read_file(sealed_bytes(session, session.get_one(PlanFile, file_id).sha256))
             for item in content.items.values():
                 if entry := _entry(document, item.uid, item.body):
-                    title = _without(entry.title, erased)
+                    title = _without(label_of(content, item), erased)
                     yield replace(entry, scope=file_id, title=title, text=_without(entry.text, erased))
 
 

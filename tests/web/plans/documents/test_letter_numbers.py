@@ -7,6 +7,7 @@ from lxml import html
 
 from tests.support.files.letters import said_in
 from tests.web.plans.decisions.test_signing import product, to_the_signature
+from workflows.install import search_indexer
 from workflows.plans.documents import forms
 
 __all__ = ["product"]
@@ -41,6 +42,7 @@ def test_the_number_reaches_the_letter_the_plan_and_the_audit_report(product, pl
     assert "data-unnumbered" in planner.get(plan).text
     (report,) = html.fromstring(auditor.get(plan).text).xpath("//main//a[contains(@href, 'audit')]/@href")
     alarms = auditor.get(report).text.count("notice-late")
+    search_indexer(product.engine).run_due()
 
     assert number_form(planner, plan, kind)("ลพ 0017.2/4321").status_code == 303
 
@@ -50,6 +52,8 @@ def test_the_number_reaches_the_letter_the_plan_and_the_audit_report(product, pl
     audited = auditor.get(report).text
     assert "ลพ 0017.2/4321" in audited
     assert audited.count("notice-late") == alarms
+    search_indexer(product.engine).run_due()
+    assert f"{plan}/letters" in planner.get("/search?q=4321&group=letters").text
 
 
 def test_an_older_page_does_not_replace_a_letters_number(product, plan):

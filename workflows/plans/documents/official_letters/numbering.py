@@ -5,6 +5,7 @@ from __future__ import annotations
 from sqlalchemy import select, update
 
 from engine import UnitOfWork, find_task_by
+from workflows.core.search.indexing import queue_record
 from workflows.organization.bodies import Outcome
 from workflows.plans.content.storage.working_copy import POLICY
 from workflows.plans.documents.errors import LetterNumberChanged, LetterNumberRefused
@@ -39,6 +40,7 @@ def number_letter(uow: UnitOfWork, letter: Occasion, number: str, *, previous: s
     details = {"plan": document.plan_key, "of_task": task.id, "number": number}
     uow.history.attest(task.instance_id, LETTER_NUMBERED, details, element_id=None)
     find_task_by(session, task.id, number)
+    queue_record(session, "letter", document.id)
     if letter.kind is LetterKind.INVITATION:
         of_round = Consultation.process_instance_id == int(task.instance_id)
         session.execute(update(Consultation).where(of_round).values(letter_number=number))

@@ -1,0 +1,64 @@
+"""Builds the small charts that lead from an indicator's past values to its targets."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Collection, Iterable, Mapping, Sequence
+from decimal import Decimal
+from typing import Final
+
+from sqlalchemy.orm import Session
+
+from workflows.core.charts import Point, Sparkline
+from workflows.core.fiscal_years import to_buddhist_year
+from workflows.data.models import Series
+from workflows.data.periods import YEARLY, first_day, last_day
+from workflows.data.series_breaks import breaks_of
+from workflows.plans.content.baselines.catalogue import CatalogueValue, calculated_values, current_values, formula_of
+from workflows.plans.content.objects.kinds import Indicator
+from workflows.plans.content.objects.values import Citation
+
+_EARLIER_YEARS: Final = 4
+
+
+def trends_of(session: Session, indicators: Sequence[Indicator], catalogues: Collection[str]) -> list[Sparkline | None]:
+    """Return a chart for each indicator that has values for two years. Only `catalogues` supply earlier years."""
+    citations = [indicator.citation for indicator in indicators if indicator.citation] if catalogues else []
+    yearly = [citation for citation in citations if citation.period_kind in YEARLY]
+    published = {citation.series for citation in yearly if not citation.calculation}
+    values = current_values(session, Series.id.in_(published)) if published else []
+    for calculated in calculated_values(session, set(filter(None, map(formula_of, yearly)))).values():
+        values += calculated
+    readable = [value for value in values if value.measure.catalogue in catalogues]
+    return [_trend(indicator, readable) for indicator in indicators]
+
+
+def _trend(indicator: Indicator, values: Iterable[CatalogueValue]) -> Sparkline | None:
+    citation = indicator.citation
+    measured = {value.year: value.actual for value in indicator.values if value.actual is not None}
+    if citation and citation.period_kind in YEARLY:  # A month or quarter cannot be compared with yearly targets.
+        earlier = (value.citation for value in values if _precedes(value, citation))
+        measured |= {int(value.period): value.value for value in (*earlier, citation)}
+    elif not citation and indicator.baseline and indicator.baseline.year:
+        measured[indicator.baseline.year] = indicator.baseline.value
+    latest = max(measured, default=0)
+    targets = {value.year: value.target for value in indicator.values if value.target is not None}
+    targets = {year: target for year, target in targets.items() if year > latest}
+    if len(measured) + len(targets) <= 1:
+        return None
+    return Sparkline(indicator.called, _points(measured), _points(targets))
+
+
+def _precedes(value: CatalogueValue, baseline: Citation) -> bool:
+    """Tell whether a value is of the years just before a baseline, with no change of method or boundary since."""
+    earlier = value.citation
+    if (earlier.series, earlier.calculation) != (baseline.series, baseline.calculation):
+        return False
+    start = first_day(earlier.period, earlier.period_kind)
+    end = last_day(baseline.period, baseline.period_kind)
+    has_break = any(start < change.on <= end for change in breaks_of(value.measure, value.series))
+    return 0 < int(baseline.period) - int(earlier.period) <= _EARLIER_YEARS and not has_break
+
+
+def _points(values: Mapping[int, Decimal]) -> tuple[Point, ...]:
+    return tuple(Point(dt.date(year, 1, 1), str(to_buddhist_year(year)), values[year]) for year in sorted(values))
