@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from engine.bpmn.model import ElementKind, Process
+from engine import ElementKind, Process
 from workflows.processes.stages.division import Stage
 
 

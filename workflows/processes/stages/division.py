@@ -12,7 +12,7 @@ from dataclasses import dataclass
 from itertools import takewhile
 from typing import Final
 
-from engine.bpmn.model import Element, ElementKind, Process
+from engine import Element, ElementKind, Process
 from workflows.processes.stages.marks import marks_of
 from workflows.processes.stages.reading_order import reading_order
 

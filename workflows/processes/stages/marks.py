@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from typing import Final
 
-from engine.bpmn.model import Process
+from engine import Process
 from workflows.processes import definitions
 
 _MARK: Final = "saanphaen:stage"
