@@ -51,9 +51,8 @@ def test_an_administrator_edits_the_plan_without_scrolling_the_page(desk: Page, 
     desk.locator("[data-entry-id=due-kind] select").select_option("working-days")
     expect(days).to_be_in_viewport(ratio=1)
     assert desk.locator(".bio-properties-panel-scroll-container").evaluate("panel => panel.scrollTop") == 0
-    for control in (".djs-context-pad.open", ".djs-minimap"):
-        box = desk.locator(control).bounding_box()
-        assert box["y"] + box["height"] <= desk.locator(".bjs-container").bounding_box()["y"]
+    box = desk.locator(".djs-context-pad.open").bounding_box()
+    assert box["y"] + box["height"] <= desk.locator(".bjs-container").bounding_box()["y"]
     look(desk, "editor-stage")
 
     desk.evaluate(DELETE, "draft_to_must_consult")

@@ -21,7 +21,7 @@ NOT_RUN = {
 # Only scripts read and change these; they stay in the page, and the browser need not style ten thousand elements.
 UNDRAWN = """() => {
   const sheet = new CSSStyleSheet();
-  sheet.replaceSync(".editor-findings, .djs-container > svg, .djs-minimap, .djs-overlay-container { display: none !important; }");
+  sheet.replaceSync(".editor-findings, .djs-container > svg, .djs-overlay-container { display: none !important; }");
   document.adoptedStyleSheets.push(sheet);
 }"""
 LATIN = """(place) => {

@@ -2,7 +2,6 @@
 import Modeler from "bpmn-js/lib/Modeler";
 import { BpmnPropertiesPanelModule, BpmnPropertiesProviderModule, ZeebePropertiesProviderModule } from "bpmn-js-properties-panel";
 import ZeebeBehaviors from "camunda-bpmn-js-behaviors/lib/camunda-cloud";
-import minimap from "diagram-js-minimap";
 import zeebe from "zeebe-bpmn-moddle/resources/zeebe.json";
 import { addTranslations } from "../viewer/names.js";
 import { startStages } from "../viewer/stages.js";
@@ -42,7 +41,6 @@ async function start() {
       BpmnPropertiesProviderModule,
       ZeebePropertiesProviderModule,
       ZeebeBehaviors,
-      minimap,
       thaiLabels,
       thaiKeys,
       paletteModule,
@@ -58,7 +56,7 @@ async function start() {
   const { warnings } = await modeler.importXML(settings.xml);
   if (warnings.length) console.warn("the diagram was read with remarks", warnings);
   // These controls would cover shapes if they stayed on the canvas.
-  place.querySelector("[data-dock]").append(...place.querySelectorAll(".djs-context-pad-parent, .djs-minimap"));
+  place.querySelector("[data-dock]").append(place.querySelector(".djs-context-pad-parent"));
   const showStages = startStageButtons(modeler);
   showStages(settings.stages);
   openView(modeler);
