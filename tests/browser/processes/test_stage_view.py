@@ -28,6 +28,9 @@ def test_a_stage_opens_as_bpmn_and_prints_on_one_page(sqlite_url, tmp_path, desk
                 page.evaluate("scrollTo({top: 0, behavior: 'instant'})")
                 look(page, f"stage-{stage}")
 
+        desk.set_viewport_size({"width": 1280, "height": 800})
+        desk.locator("#worker-watch").evaluate("notice => notice.remove()")
+        expect(desk.locator("[data-diagram]")).to_be_in_viewport(ratio=1)
         desk.locator("#show-report").click()
         expect(desk.locator(".is-outside[data-element-id=plan_meeting]")).to_be_attached()
         assert len(re.findall(rb"/Type /Page\b", desk.pdf(prefer_css_page_size=True))) == 1

@@ -8,6 +8,7 @@ import re
 from html import unescape
 
 import pytest
+from lxml import html
 from sqlalchemy import event
 
 from tests.support.web import Browser, Office
@@ -53,6 +54,17 @@ def test_each_number_leads_to_those_plans(office: Office, admin: Browser) -> Non
     assert runs_in(admin.get(f"{address}&only=late").text) == [late]
     assert runs_in(admin.get(f"{address}&only=stuck").text) == []
     assert "สำนักงานจังหวัดลำปาง" in everyone or "ยุทธศาสตร์" in everyone  # with whom it is
+
+
+def test_a_stuck_case_comes_first_and_leads_to_its_repair(office: Office, admin: Browser) -> None:
+    late = office.start(due="2020-01-01")
+    stuck = office.engine.start("plan", {"due": "no date", "who": late.candidate_groups[0]}, "plan:TH-50")
+
+    page = admin.get(f"/processes/{newest(office)}").text
+
+    assert runs_in(page) == [stuck.id, late.instance_id]
+    (repair,) = html.fromstring(page).xpath("//li[@class='is-stuck']/div/a/@href")
+    assert admin.get(repair).status_code == 200
 
 
 def test_the_plans_at_a_step_come_in_pages(office: Office, admin: Browser) -> None:
