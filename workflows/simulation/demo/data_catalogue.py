@@ -23,8 +23,9 @@ from workflows.data.releases.commands import release
 from workflows.data.releases.preview import default_terms
 from workflows.data.states import Channel, Direction, Status
 from workflows.organization.geography import NATION, provinces
-from workflows.plans.content.baselines.choices import first_choices
-from workflows.plans.content.baselines.commands import take_baseline
+from workflows.plans.content.baselines.choices import first_choices, fitted
+from workflows.plans.content.baselines.commands import add_indicator, take_baseline
+from workflows.plans.content.objects.kinds import Indicator
 from workflows.simulation.replay.sample_plans import invented_uid
 
 if TYPE_CHECKING:
@@ -65,10 +66,14 @@ def prepare_request(uow: UnitOfWork, _plan_key: str, *, today: dt.date, asked: d
 
 def link_indicators(uow: UnitOfWork, plan_key: str) -> None:
     """Take the baselines of Lampang's indicators from the catalogue."""
-    for spec in _specs().values():
+    for key, spec in _specs().items():
         if "indicator" in spec:
             (value,) = first_choices(uow.session, [_measure(uow.session, spec).id], UNIT)
             take_baseline(uow, plan_key, invented_uid(UNIT, spec["indicator"]), value.key)
+        elif spec.get("in_library"):
+            (latest,) = first_choices(uow.session, [_measure(uow.session, spec).id], UNIT)
+            (yearly,) = fitted(uow.session, [(Indicator(name=spec["name"]), latest)])
+            add_indicator(uow, plan_key, invented_uid(UNIT, key), yearly.key)
 
 
 def revise(uow: UnitOfWork, _plan_key: str, *, today: dt.date) -> None:
