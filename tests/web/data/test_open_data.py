@@ -282,3 +282,30 @@ def test_a_public_sum_uses_only_released_numbers(product):
             cited = [value.citation for value in calculated_values(read.session, [formula])[formula]]
             assert [citation.value for citation in released_calculations(read.session, cited)] == public
         release(product)
+
+
+@pytest.mark.parametrize(("result", "number"), [("value", 240), ("growth", 100), ("per_head", 4)])
+def test_a_cited_calculation_stays_public_after_a_revision_but_not_after_a_withdrawal(product, result, number):
+    visitors = months(2021, 10) | months(2022, 10) | months(2023, 10) | {"2023-05": 130}
+    with product.engine.unit_of_work() as uow:
+        series = record_values(uow.session, visitors, now=uow.now)
+        people = record_values(uow.session, {"2022": 60, "2023": 60}, now=uow.now, name="ประชากร")
+        formula = Formula(series.id, "fiscal_year", "sum", result, people.id if result == "per_head" else 0)
+        citation = calculated_values(uow.session, [formula])[formula][0].citation
+        measure_id, population_id = series.measure_id, people.measure_id
+
+    def public():
+        with product.engine.reading() as read:
+            return [cited.value for cited in released_calculations(read.session, [citation])]
+
+    release(product, measure_id)
+    assert public() == ([] if formula.population_id else [number])
+    release(product, population_id)
+    release(product, record(product, {"2023-01": 50}))
+    release(product, record(product, {"2022": 70, "2023": 70}, name="ประชากร"))
+    assert public() == [number]
+
+    with product.engine.unit_of_work() as uow:
+        commands.withdraw(uow, measure_id, reason="ตัวเลขผิด")
+    release(product, measure_id)
+    assert public() == []

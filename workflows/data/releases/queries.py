@@ -43,6 +43,12 @@ def public_releases(session: Session, measure_ids: Collection[int]) -> Sequence[
     return session.scalars(query.order_by(Release.id.desc())).all()
 
 
+def unwithdrawn_releases(session: Session, measure_ids: Collection[int]) -> Sequence[int]:
+    """Return the ids of the current and earlier releases of some measures that no withdrawal has followed."""
+    withdrawn = exists().where(_LATER.measure_id == Release.measure_id, _LATER.id >= Release.id, _LATER.withdrawn)
+    return session.scalars(select(Release.id).where(Release.measure_id.in_(measure_ids), ~withdrawn)).all()
+
+
 def count_releases(session: Session, catalogue: str = "", words: str = "") -> int:
     """Count the public measures, optionally of one catalogue and with all these words in their title."""
     return session.execute(select(func.count(Release.id)).where(*_listed(catalogue, words))).scalar_one()

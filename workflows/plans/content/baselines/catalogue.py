@@ -12,6 +12,7 @@ from workflows.data.calculations.aggregation import aggregation_of
 from workflows.data.calculations.arithmetic import YearFigure
 from workflows.data.calculations.formulas import Formula
 from workflows.data.calculations.queries import figures_of
+from workflows.data.calculations.release_history import figures_ever_released
 from workflows.data.models import Batch, Measure, Series, Value, is_current
 from workflows.data.periods import YEARLY
 from workflows.data.states import Aggregation, Status
@@ -113,10 +114,24 @@ def calculated_values(session: Session, formulas: Collection[Formula]) -> dict[F
     }
 
 
+def part_year_citations(session: Session, citations: Iterable[Citation]) -> set[Citation]:
+    """Return the citations that cannot be compared with yearly targets, even if their values have changed since."""
+    shorter = {citation for citation in citations if citation.period_kind not in YEARLY}
+    if not shorter:
+        return set()
+    query = select(Measure, Series).join_from(Series, Measure)
+    return {
+        citation
+        for measure, series in session.execute(query.where(Series.id.in_({cited.series for cited in shorter})))
+        for citation in shorter
+        if citation.series == series.id and CatalogueValue(measure, series, citation).is_part_year
+    }
+
+
 def released_calculations(session: Session, citations: Iterable[Citation]) -> set[Citation]:
-    """Return the calculated citations whose number also results from the values that are public now."""
+    """Return the calculated citations whose number results from values that were released and not withdrawn."""
     formulas = {citation: formula for citation in citations if (formula := formula_of(citation))}
-    figures = figures_of(session, set(formulas.values()), released=True)
+    figures = figures_ever_released(session, set(formulas.values()), {int(citation.period) for citation in formulas})
     return {
         citation
         for citation, formula in formulas.items()
