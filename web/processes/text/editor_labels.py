@@ -77,7 +77,7 @@ DRAWING: Final = (
 )  # fmt: skip
 """Of bpmn-js: palette, menus beside a shape, tooltips."""
 PANEL: Final = (
-    "Open minimap", "Close minimap", "General", "Documentation", "Compensation", "Error", "Link", "Message",
+    "General", "Documentation", "Compensation", "Error", "Link", "Message",
     "Multi-instance", "Completion", "Signal", "Escalation", "Timer", "Implementation", "Called decision", "Script",
     "Output collection", "Task definition", "Job priority", "Assignment", "Active elements", "Condition",
     "Called element", "Business ID", "Input propagation", "Input mapping", "Output propagation", "Output mapping",

@@ -3,6 +3,7 @@ import { zoomTo } from "./highlight.js";
 
 const SMALLEST_FIT = 0.6; // A stage that needs less than this is shown in part, at a readable size.
 const ROLE_OVERHANG = 40;
+const TITLE_HEIGHT = 42; // A task this close to the top of a sub-process has its role below it.
 const dataOf = (control) => JSON.parse(control.dataset.stage);
 
 /** Connect the stage controls in `holder` to a diagram. `left` returns the width that a palette covers. */
@@ -52,10 +53,10 @@ export function startStages(viewer, holder, { fades = true, left = () => 0 } = {
       current = undefined;
       mark();
     },
-    /** Write each task's role above it, because the names of the lanes are out of sight. */
+    /** Write each task's role next to it, because the names of the lanes are out of sight. */
     writeRoles() {
       for (const [id, role] of controls().flatMap((control) => Object.entries(dataOf(control).roles))) {
-        if (registry.get(id)) writeRole(registry.getGraphics(id), registry.get(id).width, role);
+        if (registry.get(id)) writeRole(registry.getGraphics(id), registry.get(id), role);
       }
     },
   };
@@ -70,9 +71,10 @@ function shapesOf(registry, ids) {
 }
 
 // A second line would run into other labels, so a long role is cut at a word.
-function writeRole(graphics, width, role) {
+function writeRole(graphics, { y, width, height, parent }, role) {
+  const meetsTitle = parent.type === "bpmn:SubProcess" && y - parent.y < TITLE_HEIGHT;
   const line = graphics.appendChild(document.createElementNS(graphics.namespaceURI, "text"));
-  for (const [name, value] of Object.entries({ class: "task-role", x: width / 2, y: -6, "font-size": 12 })) line.setAttribute(name, value);
+  for (const [name, value] of Object.entries({ class: "task-role", x: width / 2, y: meetsTitle ? height + 25 : -6, "font-size": 12 })) line.setAttribute(name, value);
   const words = Intl.Segmenter ? Array.from(new Intl.Segmenter("th", { granularity: "word" }).segment(role), ({ segment }) => segment) : [...role];
   line.textContent = role;
   while (words.length > 1 && line.getComputedTextLength() > width + ROLE_OVERHANG) {
