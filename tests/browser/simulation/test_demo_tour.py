@@ -122,6 +122,8 @@ def trace_a_number(page):
     page.go_back()
     click(page, "Update the baseline")
     expect(page.locator("#baseline")).to_have_value("3,215")
+    page.goto(f"{page.url.rpartition('/')[0]}?list=indicator")
+    expect(page.locator("[data-indicators] [data-baseline][href*='year.sum.value']")).to_have_count(1)
 
 
 def rank_projects(page):

@@ -302,7 +302,7 @@ def test_a_cited_calculation_stays_public_after_a_revision_but_not_after_a_withd
     assert public() == ([] if formula.population_id else [number])
     release(product, population_id)
     release(product, record(product, {"2023-01": 50}))
-    release(product, record(product, {"2022": 70, "2023": 70}, name="ประชากร"))
+    release(product, record(product, {"2022": 80, "2023": 80}, name="ประชากร"))
     assert public() == [number]
 
     with product.engine.unit_of_work() as uow:
