@@ -44,6 +44,7 @@ from web.plans.working_copy import place_of
 from workflows.core.database.read_cache import once_per_reading
 from workflows.organization.bodies import Outcome
 from workflows.plans.content.checks.blocking_rules import blocking, comments_block, examined, rules_at
+from workflows.plans.content.checks.cited_baselines import part_year_indicators
 from workflows.plans.content.checks.findings import OF_THE_PLAN, Finding
 from workflows.plans.content.checks.signer_concerns import concerns_signer
 from workflows.plans.content.editing.comments import open_comments
@@ -223,6 +224,7 @@ def _found(read: Reading, task: Task, document: Document, file: PlanFile, number
         "overview": overview_of(content) if is_signature and not document.is_action_plan else None,
         "for_planner": cause_lines(for_planner),
         "holds": (len(content.every(Project)), sum(content.money().values()), unread_amounts(content)),
+        "part_year": [item.body for item in part_year_indicators(read.session, content) if not document.is_action_plan],
         "untouched": len(left_untouched(document, number)),
         "on_total": cause_lines(one for one in to_weigh if one.bears_on_total),
         "causes": cause_lines(one for one in to_weigh if not one.bears_on_total),

@@ -6,9 +6,13 @@ import pytest
 
 from tests.support.data.catalogue import months
 from tests.support.pages.edit_forms import OpenForm
+from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.writing import DESK, WRITERS, added, content_of
-from tests.web.plans.checks.test_findings import FINDINGS, at
+from tests.web.plans.checks.test_findings import FINDINGS, at, taken
+from tests.web.plans.test_plan_files import send
 from tests.web.plans.writing.test_baselines import LINK, OFFERED, PICK, TARGETS, browser_of, record
+from workflows.plans.content.checks import finding_responses
+from workflows.plans.content.checks.cited_baselines import baseline_findings
 from workflows.plans.content.objects.kinds import Indicator, Issue
 
 REVENUE = {"name": "รายได้จากผู้เยี่ยมเยือน", "unit": "ล้านบาท"}
@@ -75,3 +79,21 @@ def test_an_incomplete_year_and_another_provinces_population_are_refused(draftin
     keys = {"2026:1:year.sum.value.0": 409, f"2025:1:year.sum.per_head.{foreign.id}": 404, "2025:1:x": 404}
     for key, status in keys.items():
         assert planner.post(PICK, {"uid": uid, "value": f"{series.id}:{key}"}).status_code == status
+
+
+def test_the_governor_is_told_of_a_month_that_the_planner_kept(drafting, planner, series):
+    uid = indicator(drafting, "รายได้")
+    planner.post(PICK, {"uid": uid, "value": f"{series.id}:2026-01:1"})
+    content = content_of(drafting)
+    with drafting.engine.unit_of_work() as uow:
+        for finding in baseline_findings(uow.session, content):
+            finding_responses.answer(uow, LAMPANG, finding.key, reason="ข้อมูลล่าสุด")
+    send(planner, address=f"/plans/{LAMPANG}")
+    drafting.act(LAMPANG, "draft", {"edition": 1})
+    meeting = {"meeting_date": drafting.day(10), "place": "หอประชุม", "channel": "onsite", "edition": 1}
+    drafting.act(LAMPANG, "plan_meeting", meeting | {"invitations": [{"sector": "local", "name": "เทศบาล"}]})
+
+    governor = taken(drafting, LAMPANG, "sign_invitation")[0]
+
+    (concern,) = at(governor, f"/tasks/{drafting.task(LAMPANG, 'sign_invitation').id}", "//*[@data-part-year]")
+    assert "“รายได้” (มกราคม 2569)" in concern

@@ -18,12 +18,13 @@ from workflows.plans.content.baselines.catalogue import (
     cited_values,
     formula_of,
     latest_values,
+    part_year_citations,
 )
 from workflows.plans.content.baselines.choices import fitted
 from workflows.plans.content.checks.finding_types import Finding, Gap
 from workflows.plans.content.objects.citations import FIELD
 from workflows.plans.content.objects.kinds import Indicator
-from workflows.plans.content.objects.tree import Content
+from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Citation
 
 Updates = dict[Finding, CatalogueValue | None]
@@ -45,6 +46,17 @@ def baseline_findings(session: Session, content: Content, *, sealed: bool = Fals
     ]
 
 
+def part_year_indicators(session: Session, content: Content) -> list[Item[Indicator]]:
+    """Return the indicators whose yearly targets start from a month, quarter or day."""
+    planned = [
+        item
+        for item in content.every(Indicator)
+        if item.parent or any(year.target is not None for year in item.body.values)
+    ]
+    citations = part_year_citations(session, [item.body.citation for item in planned if item.body.citation])
+    return [item for item in planned if item.body.citation in citations]
+
+
 def baseline_updates(session: Session, content: Content) -> Updates:
     """Check a working copy. A citation copied from a catalogue that the unit cannot read is not checked."""
     readable = catalogues_for(content.frame.unit)
@@ -60,11 +72,8 @@ def baseline_updates(session: Session, content: Content) -> Updates:
     calculated = calculated_values(session, set(filter(None, map(formula_of, cited.values()))))
     part_years = {
         item.uid: (item.body, value)
-        for item in content.every(Indicator)
-        if item.uid in cited
-        and (item.parent or any(year.target is not None for year in item.body.values))
-        and (value := current.get((cited[item.uid].series, cited[item.uid].period)))
-        and value.is_part_year
+        for item in part_year_indicators(session, content)
+        if item.uid in cited and (value := current.get((cited[item.uid].series, cited[item.uid].period)))
     }
     today = day_of(session.info["now"])
     updates = Updates()
