@@ -11,13 +11,20 @@ import pytest
 from tests.support.environment.manual import PAGES, ROOT, blocks, is_python, python_examples
 
 TESTED_SEPARATELY = {
-    "docs/engine/embedding.md": (2, "tests/integration/engine/embedding/test_documented.py"),
     "docs/api/v2.md": (1, "tests/web/api/test_v2_sdk.py"),
     "docs/audit.md": (1, "tests/integration/administration/operations/test_anchor_delivery.py"),
     "docs/recipes/add-a-form.md": (1, "tests/web/core/test_documented_form.py"),
 }
 """Pages whose examples need special set-up: the number of examples and the test module that runs them."""
 DIAGRAMS = {"approval.bpmn": "docs/engine/tutorial.md", "order.bpmn": "docs/engine/embedding.md"}
+SHOP_FILES = dict(
+    re.findall(
+        r"^### `(.+?)`\n.*?^```\w+\n(.*?)^```",
+        (ROOT / "docs/engine/embedding.md").read_text("utf-8"),
+        re.MULTILINE | re.DOTALL,
+    )
+)
+"""The files of the complete example, which run as a program of their own."""
 
 
 @pytest.mark.parametrize("page", [page for page in PAGES if python_examples(page) and page not in TESTED_SEPARATELY])
@@ -30,7 +37,7 @@ def test_the_examples_of_a_page_print_what_it_shows(page, tmp_path, monkeypatch,
 
     try:
         for block, following in pairwise([*blocks(page), None]):
-            if is_python(block):
+            if is_python(block) and block.content not in SHOP_FILES.values():
                 exec(compile("\n" * (block.map[0] + 1) + block.content, ROOT / page, "exec"), names)
                 expected = following.content if following and following.info == "text" else ""
                 assert capsys.readouterr().out == expected
@@ -56,8 +63,8 @@ def test_every_code_block_names_its_language():
 
 
 def test_the_whole_program_passes_its_own_tests(tmp_path):
-    page = (ROOT / "docs/engine/embedding.md").read_text("utf-8")
-    for name, content in re.findall(r"^## `(.+?)`\n.*?^```\w+\n(.*?)^```", page, re.MULTILINE | re.DOTALL):
+    assert list(SHOP_FILES) == ["order.bpmn", "shop.py", "test_shop.py"]
+    for name, content in SHOP_FILES.items():
         (tmp_path / name).write_text(content, "utf-8")
     for name in ("engine", "workflows", "web", "migrations"):
         (tmp_path / f"{name}.py").write_text("raise SystemExit('these are of the host')")
