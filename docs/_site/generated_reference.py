@@ -32,7 +32,7 @@ _MODULES_OF_PAGE = {
 
 def _commands(command: click.Command, name: str, parent: click.Context | None = None) -> Iterator[str]:
     context = click.Context(command, parent, name, terminal_width=84, **command.context_settings)
-    level = "###" if parent and parent.parent else "##"
+    level = "####" if parent and parent.parent else "###"
     yield f"{level} {context.command_path}\n\n```text\n{command.get_help(context)}\n```\n"
     if isinstance(command, click.Group):
         for child_name in command.list_commands(context):

@@ -22,13 +22,14 @@ ROOT = Path(__file__).resolve().parents[3]
 PROGRAMS = Path(sys.executable).parent
 PASSWORD = "ดอกฝ้าย ลำปาง 2569"
 _BLOCK = re.compile(r"^ *```console\n(.*?)^ *```", re.MULTILINE | re.DOTALL)
+_STEP = re.compile(r"^## \d+\. .*?(?=^## |\Z)", re.MULTILINE | re.DOTALL)
 _SLIP = re.compile(r'slip-name">([^<]+)<.*?slip-code"[^>]*>([^<]+)<.*?slip-code"[^>]*>([^<]+)<', re.DOTALL)
 
 
 def commands_of(page: str) -> Iterator[str]:
-    """Yield the commands of a page of the documents as they stand there."""
+    """Yield the commands in the numbered sections of a manual page, leaving out its alternative set-ups."""
     text = (ROOT / "docs" / page).read_text("utf-8")
-    for block in _BLOCK.findall(text):
+    for block in _BLOCK.findall("".join(_STEP.findall(text))):
         yield from (line.strip() for line in block.splitlines() if line.strip())
 
 

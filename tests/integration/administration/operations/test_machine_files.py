@@ -157,7 +157,7 @@ def test_logrotate_copies_the_log_that_services_keep_open(tmp_path: Path) -> Non
 
 def test_a_new_machine_gives_the_database_the_password_of_the_settings(tmp_path: Path) -> None:
     """The lines of docs/administration/backups.md, as a shell reads them."""
-    lines = (DOCS / "administration" / "recovery.md").read_text("utf-8").splitlines()
+    lines = (DOCS / "administration" / "backups.md").read_text("utf-8").splitlines()
     (at,) = [at for at, line in enumerate(lines) if line == ". /etc/saanphaen/environment"]
     wishes = Wishes(
         database_url="postgresql://saanphaen:se-cr_et@localhost/saanphaen", data_dir=tmp_path / "ข้อมูล แผน",
@@ -176,7 +176,7 @@ def test_nginx_serves_by_its_file_and_says_in_thai_that_no_page_answers(tmp_path
     program("openssl")
     asked = [
         line
-        for line in (DOCS / "administration" / "deployment.md").read_text("utf-8").splitlines()
+        for line in (DOCS / "administration" / "installation.md").read_text("utf-8").splitlines()
         if line.startswith("openssl ")
     ]
     script = "\n".join(["name=localhost", *asked]).replace("-out saanphaen.csr", f"-out {tmp_path}/request.pem")
