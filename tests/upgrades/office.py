@@ -117,7 +117,7 @@ def revise_partnership(office, partnership_id):
 
 
 def decide_partnership(office, partnership_id, outcome="approve"):
-    resolution = {"document_number": "3/2569", "document_date": office.today, "comment": COMMENT}
+    resolution = {"document_number": "21/2569", "document_date": office.today, "comment": COMMENT}
     office.complete_task(office.record(Partnership, partnership_id).instance_id, outcome, **resolution)
 
 

@@ -14,7 +14,7 @@ from workflows.budget.project_changes.values import Step
 from workflows.core.calendar import day_of
 
 CUT = Edit("road", budgets={"paving": 5 * MILLION})
-ANSWERS = {"document_number": "3/2569", "document_date": ADOPTED, "comment": "ตามที่เสนอ"}
+ANSWERS = {"document_number": "21/2569", "document_date": ADOPTED, "comment": "ตามที่เสนอ"}
 
 
 def change_at_committee(uow, year_id):
