@@ -41,7 +41,7 @@ def approved_plan(session: Session, plan: PublicPlan | None) -> ApprovedPlan | N
     if plan is None or not plan.approved:
         return None
     content = public_queries.public_content(session, plan.document, plan.approved)
-    outline = outline_of(content) if content else None
+    outline = outline_of(session, content) if content else None
     return ApprovedPlan(
         plan, outline, public_book(session, plan.document), public_queries.approved_books(session, plan)
     )
@@ -55,7 +55,7 @@ def read_plan(unit: str, cycle: str) -> Response:
         plan = _plan(read, unit, cycle)
         content = public_queries.public_content(read.session, plan.document, plan.approved) or abort(404)
         frame = {"unit": public_queries.public_unit(read.session, unit), "document": plan.document, "plan": plan}
-        topic = chosen_topic(content, is_draft=False)
+        topic = chosen_topic(read.session, content, is_draft=False)
         if topic is None:
             return shared(render_template("public/contents.html", approved=approved_plan(read.session, plan), **frame))
         page = paged(topic.entries, lambda entry: len(entry.said))

@@ -25,9 +25,9 @@ def draft(unit: str, cycle: str, number: int) -> Response:
     with reading() as read:
         heard = seen.public_round(read.session, unit, cycle, number, now=read.now)
         content = seen.find_draft(read.session, heard)
-        topic = chosen_topic(content) if content else None
+        topic = chosen_topic(read.session, content) if content else None
         if topic is None:
-            books, outline = seen.draft_books(read.session, heard), content and outline_of(content)
+            books, outline = seen.draft_books(read.session, heard), content and outline_of(read.session, content)
             return shared(render_template("public/draft.html", heard=heard, outline=outline, books=books))
         page = paged(topic.entries, lambda one: len(one.said))
         said = seen.spoken_of(read.session, heard, {one.uid for one in page.rows})

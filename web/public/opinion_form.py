@@ -112,7 +112,7 @@ def find_entry(session: Session, round_: Round, about: str | None, passage: int 
     content = seen.find_draft(session, round_) if about else None
     if content is None or about is None or about not in content.items:
         return "", None
-    whole, *passages = outline_of(content).entries([content.items[about]])
+    whole, *passages = outline_of(session, content).entries([content.items[about]])
     entry = next((one for one in passages if one.passage == passage), whole)
     is_figure = entry.view is not None and entry.view.block.kind not in TEXT_KINDS
     # Pages shorten these texts, and the gate would not recognise the first part of a number.

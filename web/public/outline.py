@@ -5,7 +5,6 @@ Only the fields named here come out: never who writes a part, what is still to b
 
 from __future__ import annotations
 
-import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field
@@ -13,12 +12,13 @@ from typing import Final
 from weakref import WeakKeyDictionary
 
 from flask_babel import gettext as _
+from sqlalchemy.orm import Session
 
-from engine import fold, sought_words
 from web.core.display.richtext import BlockView, block_name, block_views, book_numbers
 from web.core.text.formatting import number
 from web.plans.editions.baselines import baseline_period
 from web.public.labels import money_words
+from web.public.search_words import searchable, spellings, without_tones
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.personal_data.masking import PUBLIC_OUTPUT
 from workflows.core.richtext.blocks import TEXT_KINDS
@@ -26,6 +26,7 @@ from workflows.core.richtext.walk import run_text
 from workflows.core.thai import shortened
 from workflows.imports.readers.values.areas import DISTRICT
 from workflows.participation.opinions.public_queries import places_in_words
+from workflows.plans.content.checks.alignment import trees_of
 from workflows.plans.content.diff.block_text import block_lines
 from workflows.plans.content.diff.word_diff import words_of
 from workflows.plans.content.objects.issue_numbers import label_of
@@ -40,14 +41,17 @@ from workflows.plans.content.objects.kinds import (
     Section,
     Target,
 )
+from workflows.plans.content.objects.linked_goals import linked_items
 from workflows.plans.content.objects.name_matching import is_of_the_plan
 from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Horizon, Kind
 from workflows.plans.content.projects.project_issues import issue_ids_of
+from workflows.plans.documents.plan_book.contents import is_host
+from workflows.plans.documents.rendering import layout
+from workflows.plans.documents.rendering.style import shipped_layout
+from workflows.plans.references.names import ReferenceNames
 
 Facts = tuple[tuple[str, str], ...]
-_KIND_OF_PLACE: Final = re.compile(r"ตำบล|อำเภอ|จังหวัด|หมู่(?=บ้าน)|(?<![ก-๎])[ตอจ]\.")  # each writes them otherwise
-_NO_TONES: Final = dict.fromkeys(range(0x0E48, 0x0E4C))
 _LONGEST_CUT: Final = 100
 
 
@@ -86,7 +90,7 @@ class Topic:
 class Outline:
     """The entries of a plan by object and by topic."""
 
-    def __init__(self, content: Content) -> None:
+    def __init__(self, content: Content, references: ReferenceNames) -> None:
         self._of = {uid: list(_entries(content, item)) for uid, item in content.items.items()}
         self.numbers = book_numbers(content)
         self._folded: list[tuple[str, Entry]] = []
@@ -99,6 +103,8 @@ class Outline:
         indicators = (item for item in content.every(Indicator) if is_of_the_plan(content, item))
         targets = sorted(content.every(Target), key=lambda target: target.body.horizon is not Horizon.FIVE_YEARS)
         self.vision = targets[0].body.name if targets else ""
+        self._links = [_links(content, item, references) for item in linked_items(content)]
+        self._generated = self._generated_parts(content)
         others = (
             Topic("projects", _("All projects"), self.entries(listed), _sum_words(self.projects)),
             Topic(
@@ -108,33 +114,59 @@ class Outline:
             ),
             Topic("indicators", _("How success is measured"), self.entries(indicators)),
             Topic("needs", _("Problems and needs of the people"), self.entries(content.every(Need))),
+            Topic("links", _("Links to national and regional plans"), self._links),
         )
         self.topics = [*self.issues, *(one for one in others if one.entries)]
-        chapters = ((one, self.entries(content.within(one.uid))) for one in content.parts(None, Section))
+        chapters = ((one, self.within(content, one.uid)) for one in content.parts(None, Section))
         self.chapters = [Topic(one.uid, within[0].text, within) for one, within in chapters]
 
     def entries(self, items: Iterable[Item[Body]]) -> list[Entry]:
         """Return the entries of some objects."""
         return [entry for item in items for entry in self._of[item.uid]]
 
+    def within(self, content: Content, uid: str) -> list[Entry]:
+        """Return the entries of an object and its parts. A chapter ends with what the book generates for it."""
+        if not isinstance(content.items[uid].body, Section):
+            return self.entries(content.within(uid))
+        parts = (entry for part in content.parts(uid, Body) for entry in self.within(content, part.uid))
+        return [*self._of[uid], *parts, *self._generated.get(uid, ())]
+
     def found(self, text: str) -> list[Entry]:
         """Return the entries that have all words of a search, else most of its Thai words; projects first."""
         if not self._folded:
             projects = {(one.text, one.satang) for one in self.projects}
             others = (one for own in self._of.values() for one in own if (one.text, one.satang) not in projects)
-            # A search that found a masked number would confirm a guess.
-            self._folded = [
-                (fold(PUBLIC_OUTPUT.mask(one.said)).translate(_NO_TONES), one) for one in (*self.projects, *others)
-            ]
-        typed = sought_words(_KIND_OF_PLACE.sub(" ", text)) or sought_words(text)
-        words = {one.translate(_NO_TONES) for one in typed}
-        exact = [entry for said, entry in self._folded if all(word in said for word in words)]
+            # An item's name finds the item itself, so its links are searched without the name.
+            links = [(searchable(" ".join(map(" ".join, entry.brief))), entry) for entry in self._links]
+            self._folded = [(searchable(entry.said), entry) for entry in (*self.projects, *others)] + links
+        searches = spellings(text)
+        wanted = [set(map(without_tones, search)) for search in searches]
+        exact = [
+            entry for folded, entry in self._folded if any(all(word in folded for word in search) for search in wanted)
+        ]
         if exact or len(text) > _LONGEST_CUT:
             return exact
-        words = {word.translate(_NO_TONES) for one in typed for word in words_of(one)}
+        words = {without_tones(word) for one in searches[0] for word in words_of(one)}
         shares = [sum(len(word) for word in words if word in said) for said, _entry in self._folded]
         least = max([*shares, sum(map(len, words)) / 2])
         return [entry for (_said, entry), share in zip(self._folded, shares, strict=True) if share >= least]
+
+    def _generated_parts(self, content: Content) -> dict[str, list[Entry]]:
+        """Return what the shipped layout of the book adds to written chapters, by the chapter's uid."""
+        sources: dict[str, Sequence[Item[Body]]] = {
+            layout.BOOK_INDICATORS: content.parts(None, Indicator),
+            layout.BOOK_NEEDS: content.every(Need),
+            layout.BOOK_TARGETS: content.every(Target),
+            layout.BOOK_ISSUES: content.every(Issue),
+            layout.BOOK_PROJECTS: content.every(Project),
+        }
+        generated: dict[str, list[Entry]] = {}
+        for part, _title, start in layout.layout_of(shipped_layout())[layout.BOOK][layout.PART]:
+            if host := next((chapter for chapter in content.every(Section) if is_host(chapter.body.name, start)), None):
+                items = (item for source in sources.get(part, ()) for item in content.within(source.uid))
+                entries = self._links if part == layout.BOOK_LINKS else self.entries(items)
+                generated.setdefault(host.uid, []).extend(entries)
+        return generated
 
     def _issues(self, content: Content) -> Iterator[Topic]:
         serving: defaultdict[str, list[Item[Project]]] = defaultdict(list)
@@ -144,16 +176,17 @@ class Outline:
         for issue in content.every(Issue):
             own, projects = self.entries(content.within(issue.uid)), self.entries(serving[issue.uid])
             hint = _sum_words(projects) or shortened(PUBLIC_OUTPUT.mask(issue.body.objectives), 100)
-            yield Topic(issue.uid, own[0].text, [*own, *projects], hint)
+            yield Topic(issue.uid, own[0].text, [own[0], *projects, *own[1:]], hint)
 
 
 _outlines: WeakKeyDictionary[Content, Outline] = WeakKeyDictionary()
 
 
-def outline_of(content: Content) -> Outline:
+def outline_of(session: Session, content: Content) -> Outline:
     """Return the outline of sealed content; it is made once, and kept as long as that is."""
     if content not in _outlines:
-        _outlines[content] = Outline(content)
+        references = ReferenceNames.of(trees_of(session, content)) if linked_items(content) else ReferenceNames()
+        _outlines[content] = Outline(content, references)
     return _outlines[content]
 
 
@@ -172,6 +205,14 @@ def _entries(content: Content, item: Item[Body]) -> Iterator[Entry]:
         block, lines = view.block, " ".join(block_lines(view.block))
         text = (run_text(block).strip() or lines) if block.kind in TEXT_KINDS else view.title or block_name(block)
         yield Entry(item.uid, body.kind, text, view.position, view=view, full_text=f"{view.title} {lines}".strip())
+
+
+def _links(content: Content, item: Item[Body], references: ReferenceNames) -> Entry:
+    facts = []
+    for link in item.body.alignments:
+        goal = f"{link.node} {link.name or references.name(link.tree, link.node)}"
+        facts.append((references.title(link.tree), "\n".join(filter(None, (goal, link.judgement, link.reason)))))
+    return Entry(item.uid, item.body.kind, label_of(content, item), brief=tuple(facts))
 
 
 def _work(content: Content, uid: str, body: Project | Activity, name: str) -> Entry:

@@ -90,7 +90,7 @@ def _parts(read: Reading, plan: seen.PublicPlan, *, in_full: bool) -> list[Part]
     if in_full:
         approved = find_sealed(read.session, plan.document, plan.approved)
         content = approved if plan.approved or heard is None else seen.find_draft(read.session, heard)
-        topics = [one for one in outline_of(content).topics if one.hint] if content else []
+        topics = [one for one in outline_of(read.session, content).topics if one.hint] if content else []
         rows = [(shortened(masked(one.name), 120), one.hint) for one in topics[:_MOST_TOPICS]]
         rows += [(_("Read the other topics on the site"), "")] if topics[_MOST_TOPICS:] else []
         stages = (

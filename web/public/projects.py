@@ -8,6 +8,7 @@ from typing import Final, NamedTuple
 
 from flask import Response, abort, render_template, request
 from flask_babel import gettext as _
+from sqlalchemy.orm import Session
 
 from web.core.composition import reading
 from web.core.permissions.route_guards import public
@@ -51,13 +52,17 @@ def projects(unit: str, cycle: str) -> Response:
             money=money_words,
             supported=supported(read.session, whose.code),
             progress=released_progress(read.session, plan.document, content) if content else {},
-            **(_listed(content) if content else {}),
+            **(_listed(read.session, content) if content else {}),
         )
         return shared(page)
 
 
-def _listed(content: Content) -> dict[str, object]:
-    outline, code, sought = outline_of(content), request.args.get("district"), request.args.get("q", "").strip()
+def _listed(session: Session, content: Content) -> dict[str, object]:
+    outline, code, sought = (
+        outline_of(session, content),
+        request.args.get("district"),
+        request.args.get("q", "").strip(),
+    )
     districts = _districts(outline.projects, with_province=content.frame.level == Level.CLUSTER)
     chosen = (next((one for one in districts if one.code == code), None) or abort(404)) if code else None
     rows = chosen.projects if chosen else outline.projects

@@ -94,7 +94,7 @@ def _standing(code: str, cycle: str | None) -> Response:
             document=plan and plan.document,
             heard=heard,
             registered=plan and plan.document.is_registered and find_registered(session, plan.document.plan_key),
-            outline=draft and outline_of(draft),
+            outline=draft and outline_of(read.session, draft),
             totals=heard and tally(session, heard),
             forum=heard and seen.find_forum(read, heard),
             in_force=in_force,

@@ -75,6 +75,7 @@ def test_only_what_the_owner_previewed_is_public_until_it_is_withdrawn(product):
     owner = product.browser(PLANNER)
     shown = previewed(owner)
     assert html.fromstring(shown.text).xpath("//*[@data-value]/text()") == ["0", "ไม่มีข้อมูล", "1,200"]
+    assert EMAIL in html.fromstring(shown.text).xpath("string(//main//dl)")
     assert {fetch(product, url).status_code for url in FORMATS} == {404}
 
     assert [owner.post(FORM, fields_of(shown)).status_code for _click in range(2)] == [303, 303]

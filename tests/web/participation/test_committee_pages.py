@@ -88,7 +88,7 @@ def test_a_refused_vote_keeps_its_input_and_the_minutes_record_the_corrected_one
     sitting.sign()
     word = zipfile.ZipFile(io.BytesIO(browser.get(f"/meetings/{sitting.id}/minutes?format=docx").data))
     text = bare(html.fromstring(word.read("word/document.xml")).text_content())
-    for expected in ("ไม่เห็นชอบ ด้วยคะแนน 3 ต่อ 1", "ควรรอ <b>", "มาลี", sitting.meeting.sha256[:20]):
+    for expected in ("ไม่เห็นชอบ ด้วยคะแนน ๓ ต่อ ๑", "ควรรอ <b>", "มาลี", sitting.meeting.sha256[:20]):
         assert bare(expected) in text
 
 
@@ -174,7 +174,7 @@ def test_returned_minutes_are_corrected_while_the_resolution_holds(office):
     assert browser.post(url, fields(browser.get(url)) | {"recused": "4"}).status_code == 303
     assert sitting.item("คำขอ").resolution.quorum.voters == (1, 2, 3)
     text = bare(said_in(browser.get(f"{meeting}/minutes?format=docx").data))
-    for expected in ("2 ต่อ 1", "เลิกประชุมเวลา 12.30", "4 เรื่องเพื่อพิจารณา", "เป็น 5,000,000 บาท", "ตามที่เสนอ"):
+    for expected in ("๒ ต่อ ๑", "เลิกประชุมเวลา ๑๒.๓๐", "๔ เรื่องเพื่อพิจารณา", "เป็น ๕,๐๐๐,๐๐๐ บาท", "ตามที่เสนอ"):
         assert bare(expected) in text
 
 

@@ -25,7 +25,7 @@ from tests.support.participation.invitations import (
     planner,
 )
 from tests.support.participation.opinions import at_work
-from tests.support.participation.senders import post, rows
+from tests.support.participation.senders import post, rows, sent
 from tests.support.plans.drafting import LAMPANG
 from tests.support.plans.writing import WRITERS
 from tests.support.servers.post_office import post_office
@@ -229,6 +229,14 @@ def test_the_minutes_name_the_representatives_who_came_even_after_contacts_are_d
     minutes = bare_text_of(pdf)
     assert bare("นางสมมติ มาแทน แทน องค์การบริหารส่วนตำบลสมมติ") in minutes
     assert (bare("(ผู้แทน)") in minutes, bare("ติดธุระ") in minutes) == (True, False)
+
+
+def test_the_minutes_count_web_opinions_without_quoting_them(product):
+    sent(product, "อยากให้มีรถโดยสาร")
+    product.clock.advance(days=10)
+    minutes = bare_text_of(planner(product).get(f"/plans/{LAMPANG}/letters/minutes.pdf").data)
+    assert bare("ความเห็นทางเว็บไซต์และช่องทางอื่น ๑ ข้อ") in minutes
+    assert bare("รถโดยสาร") not in minutes
 
 
 def test_the_minutes_close_the_meeting_and_personal_data_is_deleted_later(product):

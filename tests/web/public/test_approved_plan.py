@@ -14,6 +14,8 @@ from migrations import versions
 from tests.support.files.pdf_text import bare, bare_text_of
 from tests.support.plans.live_blocks import live, recorded
 from tests.support.plans.paper_records import LoneOffice, ago, decided
+from tests.unit.plans.content.plans import FRAME
+from web.public.outline import Outline
 from workflows.core.richtext.blocks import Block, Run
 from workflows.data.models import Series
 from workflows.data.releases.commands import withdraw
@@ -21,13 +23,15 @@ from workflows.participation.documents.public_books import PublicBookPrinter
 from workflows.participation.surveys.models import Reply
 from workflows.participation.surveys.queries import open_surveys
 from workflows.plans.content.objects.citations import baseline_from
-from workflows.plans.content.objects.kinds import Indicator, Issue, Section, Target
-from workflows.plans.content.objects.tree import Item
-from workflows.plans.content.objects.values import Citation, MeasureLink
+from workflows.plans.content.objects.kinds import Guideline, Indicator, Issue, Need, Project, Section, Target
+from workflows.plans.content.objects.tree import Content, Item
+from workflows.plans.content.objects.values import Alignment, Citation, Kind, Link, MeasureLink
 from workflows.plans.content.storage.working_copy import new_uid, writing
 from workflows.plans.documents.models import BookPrinting
 from workflows.plans.documents.public_book_recall import recall_public_books
 from workflows.plans.documents.render_job import Press
+from workflows.plans.references.names import ReferenceNames
+from workflows.plans.references.shipped import shipped_trees
 from workflows.simulation.replay.participation.surveys import add_survey
 
 HOME = "/p/TH-55"
@@ -109,6 +113,27 @@ def test_the_plan_and_its_book_show_only_what_is_public(office):
     assert "73,519" not in citizen.get(f"{PLAN}/read?topic=indicators").text
 
 
+def test_generated_chapters_can_be_read_and_searched(office):
+    tree, shipped = next(iter(shipped_trees().items()))
+    link = Alignment(tree=tree, node=next(iter(shipped.nodes)), reason="ลดหมอกควัน โทร 080-000-0123")
+    chapters = {"บทที่ 4 ความเชื่อมโยง": "ลดหมอกควัน", "ปัญหาและความต้องการ": "ถนน", "ประเด็นการพัฒนา": "ป่าต้นน้ำ"}
+    needs = ["ถนน อบต.แสนทอง", "ฝาย องค์การบริหารส่วนตำบลแสนทอง", "ตลาด อบจ.น่าน"]
+    sections = [Section(name=name) for name in chapters]
+    office.upload("plan.pdf")
+    submit(office, *sections, *(Need(name=name) for name in needs), Issue(name="ป่าต้นน้ำ", alignments=(link,)))
+    approve(office)
+    citizen = office.app.test_client()
+    contents = html.fromstring(citizen.get(f"{PLAN}/read").text)
+    for name, expected in chapters.items():
+        page = citizen.get(contents.xpath("//a[strong=$name]/@href", name=name)[-1]).text
+        assert expected in page
+        assert "000-0123" not in page
+    assert "ลดหมอกควัน" in citizen.get(f"{PLAN}/read?q={shipped.version.title}").text
+    for search in ("อบต.", "อบต แสนทอง", "อบต.แสนทอง", "องค์การบริหารส่วนตำบลแสนทอง"):
+        page = citizen.get(f"{PLAN}/read?q={search}").text
+        assert [name for name in needs if name in page] == needs[:2]
+
+
 def test_the_announcement_offers_the_address_and_closes_the_survey(office):
     citizen = office.app.test_client()
     survey = f"/p/survey/{add_survey(office.engine, office.unit, 8)}"
@@ -140,3 +165,11 @@ def test_the_upgrade_closes_only_the_surveys_of_announced_plans(office):
         runpy.run_path(str(path))["close_surveys"](uow.session.connection(), uow.now)
 
         assert [survey.id for survey in open_surveys(uow.session, office.unit, uow.now)] == [later]
+
+
+def test_an_issue_lists_its_projects_before_its_other_parts():
+    issue = Item(uid="issue", body=Issue(name="น้ำ"))
+    guideline = Item(uid="guideline", parent=issue.uid, body=Guideline(name="เก็บน้ำ"))
+    project = Item(uid="project", body=Project(name="ฝาย", links=(Link(kind=Kind.ISSUE, uid=issue.uid),)))
+    (topic,) = Outline(Content(FRAME, [issue, guideline, project]), ReferenceNames()).issues
+    assert [entry.uid for entry in topic.entries] == ["issue", "project", "guideline"]

@@ -40,7 +40,8 @@ def minutes(meeting_id: int) -> Response:
     with reading() as read:
         meeting = readable_meeting(read.session, meeting_id, current_access(ParticipationAccess))
         report = documents.minutes(read.session, meeting, day_of(read.now))
-    return download_report(report)
+        style = documents.meeting_style(read.session, meeting)
+    return download_report(report, style)
 
 
 @signed_in

@@ -24,7 +24,7 @@ from workflows.participation.committees.agenda import PackJob, PackOrder
 from workflows.participation.committees.errors import ItemChanged
 from workflows.participation.committees.models import Item, Meeting, Pack
 from workflows.participation.committees.pending_items import Matter, matters_of, version_of
-from workflows.participation.documents.meetings.minutes import introduction
+from workflows.participation.documents.meetings.minutes import introduction, meeting_style
 from workflows.participation.documents.meetings.notice import notice_of
 from workflows.participation.documents.meetings.pack import Enclosure, Section, edition_documents, join
 from workflows.plans.documents.reports.model import Report
@@ -56,11 +56,12 @@ class PackMaker(PackJob):
 
     def _sections(self, read: Reading, meeting: Meeting) -> Iterator[Section]:
         today, matters = day_of(read.now), matters_of(read, meeting)
+        style = meeting_style(read.session, meeting)
         for item in meeting.items:
             matter, title = matters.get(item.id), f"ระเบียบวาระที่ {meeting.number_of(item)}"
             blocks = [*introduction(read.session, item)] if matter else ["เรื่องนี้มีมติหรือถูกถอนแล้ว"]
             cover = Report(title=title, subtitle=item.title, day=today, blocks=blocks)
-            yield Section(f"{title} {item.title}", cover, self._documents(read, item, matter) if matter else ())
+            yield Section(f"{title} {item.title}", cover, self._documents(read, item, matter) if matter else (), style)
 
     def _documents(self, read: Reading, item: Item, matter: Matter) -> list[Enclosure]:
         if version_of(read, matter) != item.shown:

@@ -59,6 +59,10 @@ class Formula(NamedTuple):
         """The steps of the calculation."""
         return " ".join(_THAI[step] for step in (self.aggregation, self.result) if step in _THAI)
 
+    def name_from(self, name: str) -> str:
+        """Return the name of the result. A yearly figure keeps the measure's name, but a rate is another quantity."""
+        return name if self.result == Result.VALUE else f"{name} · {_THAI[self.result]}"
+
     def unit_from(self, unit: str) -> str:
         """Return the unit of the result for a measure with this unit."""
         return "ร้อยละ" if self.result == Result.GROWTH else unit + _THAI.get(self.result, "")

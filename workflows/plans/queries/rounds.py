@@ -11,6 +11,7 @@ from typing import Final
 from sqlalchemy import bindparam, func, select
 from sqlalchemy.orm import Session
 
+from workflows.core.calendar import day_of
 from workflows.core.personal_data.masking import STAFF
 from workflows.organization.name_order import name_order
 from workflows.plans.consultation.consultations import offices_among
@@ -71,6 +72,7 @@ class ConsultationView:
     amended: int | None
     meeting_date: dt.date | None
     held_on: dt.date | None
+    opinions_until: dt.date | None  # the end that the public site shows
     place: str
     channel: str
     letter_number: str
@@ -117,6 +119,7 @@ def _consultation(
         amended=row.amended_number,
         meeting_date=row.meeting_date,
         held_on=row.held_on,
+        opinions_until=day_of(row.window_closes_at) if row.window_closes_at else row.held_on,
         place=row.place,
         channel=row.channel,
         letter_number=row.letter_number,

@@ -72,3 +72,17 @@ def test_the_editor_counts_the_findings_as_their_page_does(drafting) -> None:
     planner = drafting.browser(PLANNER)
 
     assert at(planner, DESK, "//*[@data-findings-count]") == [str(len(at(planner, FINDINGS, "//*[@data-cause]")))]
+
+
+def test_merged_names_lose_the_suffixes_in_which_they_differ(drafting) -> None:
+    for suffix in ("การเกษตร", "การค้า", "การท่องเที่ยว"):
+        added(drafting, Project(name=suffix, links=(Link(kind=Kind.ISSUE, typed=f"ประเด็นที่ 1 เศรษฐกิจ ({suffix})"),)))
+    planner = drafting.browser(PLANNER)
+    url = f"{LAMPANG}/names"
+
+    question = planner.post(url, {"add_rest": at(planner, url, "//*[@name='add_rest']/@value")})
+    radios = html.fromstring(question.text).xpath("//main//input[@type='radio']")
+    planner.post(url, form_in(question, url) | {radio.name: radio.get("value") for radio in radios})
+
+    content = content_of(drafting)
+    assert {label_of(content, issues_of(content, project)[0]) for project in content.every(Project)} == {"1. เศรษฐกิจ"}

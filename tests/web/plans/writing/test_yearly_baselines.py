@@ -97,3 +97,10 @@ def test_the_governor_is_told_of_a_month_that_the_planner_kept(drafting, planner
 
     (concern,) = at(governor, f"/tasks/{drafting.task(LAMPANG, 'sign_invitation').id}", "//*[@data-part-year]")
     assert "“รายได้” (มกราคม 2569)" in concern
+
+
+def test_a_yearly_sum_keeps_the_name_of_its_measure(drafting, planner, series):
+    uid = indicator(drafting, "")
+    planner.post(PICK, {"uid": uid, "value": at(planner, f"{PICK}?uid={uid}&measure={series.measure_id}", OFFERED)[0]})
+    body = content_of(drafting).items[uid].body
+    assert (body.name, body.baseline.value) == (REVENUE["name"], 3300)

@@ -9,11 +9,13 @@ from typing import Final
 from sqlalchemy.orm import Session
 
 from workflows.core.calendar import day_of
+from workflows.core.fiscal_years import fiscal_year
 from workflows.organization.positions.capacities import names_of
 from workflows.organization.units import get_unit
 from workflows.participation.committees.models import AgendaSection, Item, Meeting, Member
 from workflows.participation.committees.quorum_and_votes import Presence, Quorum, Votes
 from workflows.participation.committees.seats import committee_name
+from workflows.plans.documents.form_versions import style_in_force
 from workflows.plans.documents.official_letters.facts import code_on_letters
 from workflows.plans.documents.print_orders import CODE
 from workflows.plans.documents.rendering.style import Digits, Style
@@ -44,6 +46,11 @@ def minutes(session: Session, meeting: Meeting, today: dt.date) -> Report:
     when = f"วันที่ {_day(meeting.day)} เวลา {meeting.starts:%H.%M} น."
     subtitle = f"{get_unit(session, meeting.unit).name_th}\n{when}\nณ {meeting.place}"
     return Report(title=title, subtitle=subtitle, day=today, blocks=blocks, draft=not meeting.sha256, provisional=True)
+
+
+def meeting_style(session: Session, meeting: Meeting) -> Style:
+    """Return the shipped style with the digits of the meeting's notice."""
+    return Style(digits=style_in_force(session, meeting.unit, fiscal_year(meeting.day)).digits)
 
 
 def introduction(session: Session, item: Item) -> Iterator[str]:

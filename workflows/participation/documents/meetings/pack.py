@@ -5,7 +5,7 @@ from __future__ import annotations
 import datetime as dt
 import io
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import partial
 from typing import TYPE_CHECKING, Final
 
@@ -19,6 +19,8 @@ from workflows.participation.committees.models import Item
 from workflows.plans.documents.book_jobs import book_manuscript, kept_book
 from workflows.plans.documents.forms import BookFormat, Format
 from workflows.plans.documents.queries import paper_or_manuscript
+from workflows.plans.documents.rendering.style import Style
+from workflows.plans.documents.reports.digits import report_in_digits
 from workflows.plans.documents.reports.model import Report
 from workflows.plans.documents.reports.printing import print_report
 from workflows.plans.editions.lifecycle import files_of, get_document, get_edition
@@ -50,6 +52,7 @@ class Section:
     bookmark: str
     cover: Report
     enclosures: Sequence[Enclosure] = ()
+    style: Style = field(default_factory=Style)
 
 
 def edition_documents(
@@ -88,7 +91,8 @@ def join(notice: bytes, sections: Sequence[Section], progress: Progress) -> tupl
             else:
                 omitted.append(enclosure.name)
                 lines.append(f"เอกสารที่ส่งแยกต่างหาก: {enclosure.name}")
-        cover = print_report(replace(section.cover, blocks=[*section.cover.blocks, *lines], numbered=False), "pdf")
+        report = replace(section.cover, blocks=[*section.cover.blocks, *lines], numbered=False)
+        cover = print_report(report_in_digits(report, section.style), "pdf", section.style)
         writer.merge(start, io.BytesIO(cover), import_outline=False)
         writer.add_outline_item(title=section.bookmark, page_number=start)
     number_pages(writer)

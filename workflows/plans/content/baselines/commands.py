@@ -155,7 +155,7 @@ def _citing(session: Session, unit: str, body: Indicator, value: CatalogueValue)
     details = series.dimensions.values() if parts_named(series.dimensions) else ()
     name = " · ".join(filter(None, (measure.name, *details, _area_name(series) if is_elsewhere and not area else "")))
     if value.formula:
-        name = f"{name} · {value.formula.thai_name}"
+        name = value.formula.name_from(name)
     link = MeasureLink(
         catalogue=measure.catalogue,
         id=measure.id,

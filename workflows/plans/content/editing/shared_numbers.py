@@ -2,19 +2,30 @@
 
 from __future__ import annotations
 
+import re
 from collections import defaultdict
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
+from typing import Final
 
 from engine import UnitOfWork
 from workflows.plans.content.editing.name_resolution import NEW, match
 from workflows.plans.content.editing.office_registration import register_and_match
-from workflows.plans.content.objects.issue_numbers import at_position, numbered_issues, stored_name, typed_number
+from workflows.plans.content.objects.issue_numbers import (
+    at_position,
+    numbered_issues,
+    stored_name,
+    title_key,
+    typed_number,
+)
 from workflows.plans.content.objects.kinds import Issue
 from workflows.plans.content.objects.tree import Content
-from workflows.plans.content.objects.unmatched_names import TypedName, as_named, issue_number
+from workflows.plans.content.objects.unmatched_names import TypedName, as_named, is_only_issue_number, issue_number
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.queries import working_copy
+from workflows.plans.content.storage.working_copy import writing
+
+_SUFFIX: Final = re.compile(r"\s*\([^()]*\)\s*$")
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,7 +72,18 @@ def match_with_answers(
         other = merged.get(name.key)
         uids[name.key] = uids.get(other, other) if other else by_name.get(stored_name(name.text), name.key)
     also_done, also_gone = match(uow, plan_key, {key: uid for key, uid in uids.items() if key in merged})
+    for uid in (uid for key, uid in uids.items() if key not in merged):
+        _drop_suffix(uow, plan_key, uid, [name.text for name in additions if uids[name.key] == uid])
     return done + also_done, gone + also_gone
+
+
+def _drop_suffix(uow: UnitOfWork, plan_key: str, uid: str, names: list[str]) -> None:
+    """Give a new issue the common part of its merged names, if they differ only in their closing brackets."""
+    first, *others = (_SUFFIX.sub("", name) for name in names)
+    if title_key(first) in map(title_key, others) and not is_only_issue_number(first):
+        with writing(uow, plan_key) as copy:
+            if issue := copy.find(uid):
+                copy.change(uid, replace(issue.body, name=stored_name(first)))
 
 
 def _additions(content: Content, chosen: Mapping[str, str]) -> list[TypedName]:

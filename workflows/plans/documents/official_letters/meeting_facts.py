@@ -2,15 +2,18 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+import datetime as dt
+from collections.abc import Iterator, Mapping
 from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import func, select
 
+from workflows.core.calendar import moment_of
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.form_values import day, number, rows, text, time_of_day, unless_dash
 from workflows.core.personal_data.masking import STAFF
 from workflows.plans.consultation import consultations
+from workflows.plans.documents.form_versions import styles_for
 from workflows.plans.documents.official_letters.context import (
     BLANK,
     WORDS,
@@ -22,7 +25,7 @@ from workflows.plans.documents.official_letters.context import (
 )
 from workflows.plans.documents.rendering.letter_kinds import Said
 from workflows.plans.editions.required_files import MEETING
-from workflows.plans.models import IS_IN, Consultation, Opinion, OpinionGroup
+from workflows.plans.models import IS_COUNTED, IS_IN, Consultation, Opinion, OpinionGroup
 from workflows.plans.queries.consultation_opinions import FROM_TASKS
 from workflows.plans.queries.letters import called_in
 from workflows.plans.states import Presence, Sector
@@ -100,13 +103,27 @@ def of_minutes(read: UnitOfWork, it: Occasion) -> Found:
         "ผู้มาประชุม": tuple(name for name, how in came if how in {Presence.ATTENDED, Presence.REPRESENTED}),
         "ผู้ไม่มาประชุม": tuple(name for name, how in came if how == Presence.ABSENT),
         "ผู้เข้าร่วมประชุม": tuple(filter(None, (text(row, "name") for row in rows(it.given.get("uninvited"))))),
-        "ความเห็นก่อนประชุม": tuple(_opinion(_who(one.speaker, one.sector), one.on_what, one.text) for one in written),
+        "ความเห็นก่อนประชุม": (
+            *(_opinion(_who(one.speaker, one.sector), one.on_what, one.text) for one in written),
+            *_registered_before(read, it, held),
+        ),
         "ความเห็นในที่ประชุม": tuple(_opinion(*one) for one in spoken if one[-1]),
         "สรุปผล": STAFF.mask(text(it.given, "summary")) or BLANK * 3,
         "ประธาน": text(it.given, "chair") or BLANK * 3,
         "มติ": STAFF.mask(text(it.given, "resolution")) or BLANK * 3,
         "เวลาเลิกประชุม": time_words(time_of_day(it.given, "ended_at")),
     }, ()
+
+
+def _registered_before(read: UnitOfWork, occasion: Occasion, consultation: Consultation) -> Iterator[str]:
+    """Count the other opinions that came before the meeting. A file never quotes them, as senders may withdraw them."""
+    counted = select(func.count()).where(Opinion.consultation_id == consultation.id, IS_COUNTED, ~FROM_TASKS)
+    if held_on := day(occasion.given, "held_on") or consultation.held_on or consultation.meeting_date:
+        began_at = moment_of(held_on, time_of_day(occasion.given, "began_at") or dt.time.max)
+        counted = counted.where(Opinion.given_at <= began_at)
+    if count := read.session.scalar(counted):
+        style = styles_for(read.session, occasion.document)[0]
+        yield style.number(f"ความเห็นทางเว็บไซต์และช่องทางอื่น {count:,} ข้อ รายละเอียดตามทะเบียนความเห็น")
 
 
 def _attendee(name: str, row: Mapping[str, object]) -> str:

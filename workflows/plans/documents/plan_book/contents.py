@@ -56,7 +56,7 @@ def book_of(words: Wording, layout: Layout, forms: Forms) -> Book:
         made = _PARTS[part](words, layout)
         if made.passages or made.parts:
             made.name, start = worded(name, plan), worded(within, plan)
-            host = next((one for one in written if start and one.name.strip().startswith(start)), None)
+            host = next((one for one in written if is_host(one.name, start)), None)
             (host.parts if host else chapters).append(made)
     if words.style.sets_rich_books or not words.style.sets_books:  # an older template cannot list captions
         numbers = count(1)
@@ -80,6 +80,11 @@ def book_of(words: Wording, layout: Layout, forms: Forms) -> Book:
             for letter, (title, some) in zip(_LETTERS, appendices, strict=False)
         ],
     )
+
+
+def is_host(chapter_name: str, start: str) -> bool:
+    """Tell whether a written chapter takes a generated part, which the layout places by the start of a name."""
+    return bool(start) and _TYPED_NUMBER.sub("", chapter_name).strip().startswith(start)
 
 
 def with_annex(book: Book, answers: Sequence[Sheet]) -> Book:
