@@ -88,6 +88,8 @@ def test_a_refused_vote_keeps_its_input_and_the_minutes_record_the_corrected_one
     sitting.sign()
     word = zipfile.ZipFile(io.BytesIO(browser.get(f"/meetings/{sitting.id}/minutes?format=docx").data))
     text = bare(html.fromstring(word.read("word/document.xml")).text_content())
+    assert "๔.๑" in word.read("word/document.xml").decode()
+    assert sitting.meeting.sha256[:20] in word.read("word/document.xml").decode()
     for expected in ("ไม่เห็นชอบ ด้วยคะแนน ๓ ต่อ ๑", "ควรรอ <b>", "มาลี", sitting.meeting.sha256[:20]):
         assert bare(expected) in text
 

@@ -13,6 +13,7 @@ from pypdf import PdfReader
 
 from engine import NotAuthorized
 from tests.support.environment.captured_logs import capture_logs
+from tests.support.files.letters import said_in
 from tests.support.files.pdf_text import bare, bare_text_of
 from tests.support.pages.edit_forms import OpenForm, assert_keeps_a_colleagues_value
 from tests.support.participation.invitations import (
@@ -234,7 +235,7 @@ def test_the_minutes_name_the_representatives_who_came_even_after_contacts_are_d
 def test_the_minutes_count_web_opinions_without_quoting_them(product):
     sent(product, "อยากให้มีรถโดยสาร")
     product.clock.advance(days=10)
-    minutes = bare_text_of(planner(product).get(f"/plans/{LAMPANG}/letters/minutes.pdf").data)
+    minutes = bare(said_in(planner(product).get(f"/plans/{LAMPANG}/letters/minutes.docx").data))
     assert bare("ความเห็นทางเว็บไซต์และช่องทางอื่น ๑ ข้อ") in minutes
     assert bare("รถโดยสาร") not in minutes
 
