@@ -22,7 +22,7 @@ def test_each_language_has_its_own_words_and_variables_are_escaped(office: Offic
 
     assert first == again
     assert first[1] == "Search everything|done &lt;b&gt;|/tasks"
-    assert first[0].startswith("ค้นหา")
+    assert first[0].startswith("ค้นทั้งระบบ")
     assert "&lt;b&gt;" in first[0]
 
 

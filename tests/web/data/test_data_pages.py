@@ -44,7 +44,7 @@ class Site:
             return series.id
 
     def open(self, url=""):
-        answer = self.browser.get(url if url.startswith(("/data", "/tasks")) else self.url + url)
+        answer = self.browser.get(url if url.startswith(("/data", "/search")) else self.url + url)
         assert answer.status_code == 200
         self.page = html.fromstring(answer.text)
         return self
