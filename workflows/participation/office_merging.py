@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import datetime as dt
+from collections import Counter
 
-from sqlalchemy import exists, select, update
+from sqlalchemy import exists, func, select, update
 from sqlalchemy.orm import Session
 
 from engine import UnitOfWork
@@ -23,6 +24,9 @@ from workflows.participation.stakeholders.models import Profile
 from workflows.participation.stakeholders.queries import provinces_of
 from workflows.participation.stakeholders.register import CONTACT_FIELDS, PROFILE_FIELDS
 from workflows.participation.surveys.models import Invitee
+from workflows.plans.content.linking.merged_offices import merged_items
+from workflows.plans.content.linking.offices import drafts_of
+from workflows.plans.content.storage.cache import content_of
 
 
 def possible_duplicates(session: Session, unit: str, now: dt.datetime) -> dict[str, str]:
@@ -43,6 +47,28 @@ def possible_duplicates(session: Session, unit: str, now: dt.datetime) -> dict[s
     return {row.code: row.name_th for row in session.execute(offices)}
 
 
+def can_merge(session: Session, duplicate: Unit, kept: Unit) -> bool:
+    """Tell whether another office of the same province can take over what a duplicate owns."""
+    is_neighbour = duplicate.code != kept.code and duplicate.parent == kept.parent
+    return is_neighbour and (kept.kind in OWNER_ROLES or not _is_owner(session, duplicate.code))
+
+
+def merge_counts(session: Session, duplicate: Unit, kept: Unit) -> dict[str, int]:
+    """Count what a merge would move: the items of draft plans by kind, measures, commitments, seats and links."""
+    contents = (content_of(session, plan) for plan in drafts_of(session, duplicate.parent or ""))
+    counts = Counter(str(item.body.kind) for content in contents for item in merged_items(content, duplicate, kept))
+    invited = session.scalars(select(Invitee.survey_id).filter_by(unit=kept.code)).all()
+    conditions = {
+        "measure": Measure.owner == duplicate.code,
+        "commitment": (Commitment.partner_code == duplicate.code) | (Commitment.owner_code == duplicate.code),
+        "seat": Seat.reference == duplicate.code,
+        "survey_link": (Invitee.unit == duplicate.code) & Invitee.survey_id.not_in(invited),
+    }
+    for kind, condition in conditions.items():
+        counts[kind] = session.scalar(select(func.count()).where(condition)) or 0
+    return counts
+
+
 def merge_offices(uow: UnitOfWork, unit: str, duplicate_code: str, kept_code: str) -> None:
     """Close a duplicate. The office that stays takes over its references, and the details that it lacks itself."""
     session = uow.session
@@ -52,7 +78,7 @@ def merge_offices(uow: UnitOfWork, unit: str, duplicate_code: str, kept_code: st
     if kept.closed_at or duplicate_code not in possible_duplicates(session, unit, uow.now):
         raise StakeholderChanged(field="duplicate")
     duplicate = register.offices.get(duplicate_code)
-    if duplicate is None or duplicate is kept or (kept.kind not in OWNER_ROLES and _is_owner(session, duplicate_code)):
+    if duplicate is None or not can_merge(session, duplicate, kept):
         raise MergeRefused(field="kept")
     entries = register.entry(kept), register.entry(duplicate)
     details = {field: getattr(entries[0], field) or getattr(entries[1], field) for field in ("sector", *PROFILE_FIELDS)}

@@ -31,7 +31,7 @@ from workflows.participation.stakeholders.commands import find_or_add
 from workflows.participation.stakeholders.queries import invitation_addresses, stakeholders
 from workflows.participation.surveys.invitees import invite
 from workflows.participation.surveys.models import Invitee
-from workflows.plans.content.objects.kinds import Need, Project
+from workflows.plans.content.objects.kinds import Indicator, Need, Project
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Party
 from workflows.plans.content.queries import working_copy
@@ -115,13 +115,32 @@ def test_references_follow_a_merge(office, planner):
     assert submit(planner, url, form, kept=duplicate).status_code == 422
     assert submit(planner, url, form, duplicate=entries(office)[AGRICULTURE].code).status_code == 422
 
-    assert submit(planner, url, form).status_code == 303
+    preview = html.fromstring(submit(planner, url, form).text)
+    assert "โครงการในร่างแผน: 1" in preview.text_content()
+    assert HEAD in entries(office)
+    (confirmation,) = preview.xpath("//form[.//*[@name='sure']]")
+    assert planner.post(url, dict(confirmation.form_values())).status_code == 303
 
+    assert bodies(office, Project)[0].parties[0].name == TOURISM
     assert set(entries(office)) == {AGRICULTURE, TOURISM}
     assert (entries(office)[TOURISM].phone, entries(office)[TOURISM].email) == ("054710000", "tour@example.org")
     assert bodies(office, Project)[0].parties[0].unit == office.rows(Measure)[0].owner == register(office, HEAD) == kept
     with office.engine.reading() as read:
         assert look_up(read.session, office.unit, [], read.now).by_key[key_of(HEAD, office.unit)] == [kept]
+
+
+def test_an_indicators_owner_follows_a_merge(office):
+    duplicate = register(office, HEAD)
+    kept = register(office, TOURISM)
+    with office.engine.unit_of_work(office.actor("planner")) as uow:
+        with writing(uow, office.key) as copy:
+            copy.add(Item(uid=new_uid(), body=Indicator(name="รายได้", owner=Party(name=HEAD))))
+        merge_offices(uow, office.unit, duplicate, kept)
+    assert bodies(office, Indicator)[0].owner == Party(name=TOURISM, unit=kept)
+
+
+def test_a_refused_duplicate_names_the_registered_office(planner):
+    assert f"“{AGRICULTURE}”" in planner.post(f"{REGISTER}/new", {"name": "สนง.เกษตร จ.น่าน", "sector": "regional"}).text
 
 
 def test_a_budget_project_follows_a_merge(database_url, tmp_path):
@@ -152,6 +171,7 @@ def test_an_agencys_need_is_adopted_once_with_its_source(office, planner):
         uow.session.get(DataReturn, reply.id).needs = "1. ขาดน้ำ โทร 0812345678\n\n- ถนนชำรุด"
     url = f"/plans/{office.key}/needs"
     assert url in planner.get(found(planner, url, "//main//header//a/@href")[0]).text
+    assert url in planner.get(f"/plans/{office.key}?tab=data").text
     first, second = found(planner, url, "//button[@name='need']/@value")
     for uid in (first, first, "unknown"):
         assert planner.post(url, {"need": uid}).status_code == 303

@@ -12,10 +12,14 @@ from engine import UnitOfWork
 from web.core.composition import Reading
 from web.core.record_forms import Choice, EditForm, Form, LegacyVersion, Text, WholeNumber
 from web.core.text.labels import SECTORS
-from web.participation.stakeholders.labels import FIELDS, GROUPS, KINDS, options
+from web.participation.stakeholders.labels import FIELDS, GROUPS, KINDS, MERGED_RECORDS, options
+from workflows.budget.ledger.owners import count_owned_projects
+from workflows.core.errors import DomainError
+from workflows.organization.models import Unit
 from workflows.organization.structure.similar_offices import similar_offices
-from workflows.participation.office_merging import possible_duplicates
+from workflows.participation.office_merging import can_merge, merge_counts, possible_duplicates
 from workflows.participation.stakeholders.commands import lock_entry, may_rename
+from workflows.participation.stakeholders.errors import StakeholderExists
 from workflows.participation.stakeholders.queries import Stakeholder, stakeholders
 from workflows.participation.stakeholders.quotas import MAX_QUOTA, lock_quotas
 from workflows.participation.stakeholders.register import MAX_LENGTH
@@ -36,6 +40,17 @@ class OrganisationFields(Form):
     )
     phone = Text(FIELDS["phone"], limit=MAX_LENGTH, required=False, attributes={"inputmode": "tel"})
     email = Text(FIELDS["email"], limit=MAX_LENGTH, required=False, attributes={"inputmode": "email"})
+
+    @override
+    def show_refusal(self, error: DomainError) -> None:
+        if isinstance(error, StakeholderExists):
+            message = _(
+                "This organisation is already registered as “%(name)s”. For a namesake, add its district to the name.",
+                name=error.facts["name"],
+            )
+            self.add_error("name", message)
+        else:
+            super().show_refusal(error)
 
 
 class NewOrganisationForm(OrganisationFields):
@@ -89,6 +104,23 @@ class MergeForm(Form):
         super().__init__(initial)
         self.change("duplicate", choices=duplicates)
         self.change("kept", choices=names)
+
+    @override
+    def questions(self, read: Reading, /) -> list[str]:
+        """Preview the merge, unless the command is going to refuse it."""
+        duplicate = read.session.get_one(Unit, self.duplicate)
+        kept = read.session.get_one(Unit, self.kept)
+        if not can_merge(read.session, duplicate, kept):
+            return []
+        counts = merge_counts(read.session, duplicate, kept)
+        counts["budget_project"] = count_owned_projects(read.session, duplicate.code)
+        moved = [f"{label}: {counts[kind]:,}" for kind, label in MERGED_RECORDS.items() if counts.get(kind)]
+        summary = _(
+            "“%(duplicate)s” will be closed, and “%(kept)s” will replace it. You cannot undo this.",
+            duplicate=duplicate.name_th,
+            kept=kept.name_th,
+        )
+        return [summary, *(moved or [_("No projects or other records will move.")])]
 
 
 class QuotasForm(EditForm[Mapping[str, int]]):

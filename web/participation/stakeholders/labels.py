@@ -49,6 +49,16 @@ STATUSES: Final = {
     "repeated": _l("Skipped: repeats an earlier row"),
     "same": _l("Already in the register"),
 }
+MERGED_RECORDS: Final = {
+    "project": _l("Projects in draft plans"),
+    "activity": _l("Activities in draft plans"),
+    "indicator": _l("Indicators in draft plans"),
+    "budget_project": _l("Projects in fiscal years"),
+    "measure": _l("Measures in the catalogue"),
+    "commitment": _l("Commitments in partnerships"),
+    "seat": _l("Seats on committees"),
+    "survey_link": _l("Links to surveys"),
+}
 
 
 def value_label(field: str, value: str) -> str:

@@ -5,8 +5,8 @@ from __future__ import annotations
 from collections.abc import Collection, Sequence
 from contextlib import suppress
 
-from sqlalchemy import select
-from sqlalchemy.orm import aliased
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session, aliased
 
 from workflows.budget.ledger.command_support import lock_year, log
 from workflows.budget.ledger.models import BudgetYear, YearProject
@@ -35,6 +35,11 @@ def is_own_office(name: str, unit: str) -> bool:
     if words.kind is UnitKind.CLUSTER:
         return words.key == unit
     return bool(name) and words.kind is UnitKind.PROVINCE and not words.elsewhere and unit in provinces_around(unit)
+
+
+def count_owned_projects(session: Session, office: str) -> int:
+    """Count an office's projects in all budget years."""
+    return session.scalar(select(func.count()).where(YearProject.owner == office)) or 0
 
 
 def link_years(uow: Context, units: Collection[str], superseded_years: Collection[int]) -> None:

@@ -50,7 +50,7 @@ def add(uow: UnitOfWork, unit: str, values: Mapping[str, str]) -> Stakeholder:
     if office and office.closed_at:
         raise OfficeManaged(field="name")
     if office and (office.sector or not register.entry(office).is_kept_by(unit)):
-        raise StakeholderExists(field="name")
+        raise StakeholderExists(field="name", name=office.name_th)
     office = office or register.add(uow, values["name"], values["sector"], added_for=unit)
     register.write(uow, office, {field: value for field, value in values.items() if value})
     uow.session.flush()
@@ -83,8 +83,8 @@ def edit(uow: UnitOfWork, unit: str, code: str, values: Mapping[str, str], *, sh
     if (name := values.get("name", entry.name)) != entry.name:
         if not may_rename(uow.session, entry):
             raise OfficeManaged(field="name")
-        if any(other is not office for other in register.matches(name)):
-            raise StakeholderExists(field="name")
+        if namesakes := [other for other in register.matches(name) if other is not office]:
+            raise StakeholderExists(field="name", name=namesakes[0].name_th)
         correct_office(
             uow.session, code, name_th=name, name_en="" if office.name_en == office.name_th else office.name_en,
             sector=office.sector, owes_data=office.owes_data, actor=uow.actor, now=uow.now,

@@ -12,7 +12,7 @@ class InvalidStakeholder(DomainError):
 
 
 class StakeholderExists(DomainError):
-    """The register already has an organisation with this name."""
+    """The register already has an organisation with this name. The fact `name` is its registered spelling."""
 
     code = "stakeholder_exists"
 

@@ -12,6 +12,7 @@ from sqlalchemy.orm import Session
 from workflows.core.database.command_context import Context
 from workflows.core.hooks import Hook
 from workflows.organization.geography import cluster_of
+from workflows.plans.content.linking.merged_offices import with_merged_offices
 from workflows.plans.content.linking.office_codes import changed_codes
 from workflows.plans.content.objects.kinds import Activity, Body, Project
 from workflows.plans.content.objects.tree import Content, Item
@@ -37,15 +38,23 @@ def with_offices(session: Session, content: Content) -> Content:
 def link_offices(uow: UnitOfWork, province: str) -> None:
     """Link the drafts and budget years of a province and its cluster to the province's offices."""
     session = uow.session
-    units = [unit for unit in (province, cluster_of(province)) if unit]
-    plans = select(Document).where(Document.unit.in_(units), Document.state.not_in(FINAL_STATES))
     with uow.as_system():
-        for document in session.scalars(plans.order_by(Document.id)).all():
-            if _is_draft(session, document) and _linked_items(session, content_of(session, document)):
+        for document in drafts_of(session, province):
+            if _draft_changes(session, content_of(session, document)):
                 session.flush()
                 session.refresh(document, with_for_update=True)
                 _link_draft(uow, document)
-        LEDGER_LINKER.get()(uow, units, ())
+        LEDGER_LINKER.get()(uow, _units(province), ())
+
+
+def drafts_of(session: Session, province: str) -> list[Document]:
+    """Return the plans of a province and its cluster whose latest edition is a draft."""
+    plans = select(Document).where(Document.unit.in_(_units(province)), Document.state.not_in(FINAL_STATES))
+    return [plan for plan in session.scalars(plans.order_by(Document.id)).all() if _is_draft(session, plan)]
+
+
+def _units(province: str) -> list[str]:
+    return [unit for unit in (province, cluster_of(province)) if unit]
 
 
 def _is_draft(session: Session, document: Document) -> bool:
@@ -59,9 +68,14 @@ def _link_draft(uow: UnitOfWork, document: Document) -> None:
     if _is_draft(uow.session, document):
         copy = WorkingCopy(uow, document)
         copy.by_list = True  # A later import must not take the link for a writer's edit.
-        for item in _linked_items(uow.session, copy.content()).values():
+        for item in _draft_changes(uow.session, copy.content()):
             copy.change(item.uid, item.body, seen=not item.unseen)
         copy.save()
+
+
+def _draft_changes(session: Session, content: Content) -> list[Item[Body]]:
+    linked = with_offices(session, with_merged_offices(session, content))
+    return [item for uid, item in linked.items.items() if item != content.items[uid]]
 
 
 def _linked_items(session: Session, content: Content) -> dict[str, Item[Body]]:

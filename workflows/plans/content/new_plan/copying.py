@@ -14,6 +14,7 @@ from workflows.core.richtext.walk import images
 from workflows.plans.content.baselines.commands import with_latest_baselines
 from workflows.plans.content.errors import ContentBegun
 from workflows.plans.content.linking.issues import with_issues
+from workflows.plans.content.linking.merged_offices import with_merged_offices
 from workflows.plans.content.linking.offices import with_offices
 from workflows.plans.content.models import ContentObject
 from workflows.plans.content.new_plan.default_chapters import add_chapters
@@ -57,7 +58,7 @@ def previous_content(read: UnitOfWork, document: Document) -> Content:
     """Return the plan that the unit announced last, with its offices and issues linked, or raise `PlanNotFound`."""
     previous, number = _previous_edition(read.session, document)
     content = edition_content(read, previous.plan_key, number).content
-    return with_offices(read.session, with_issues(content))
+    return with_offices(read.session, with_merged_offices(read.session, with_issues(content)))
 
 
 def carry_over(uow: UnitOfWork, plan_key: str) -> int:

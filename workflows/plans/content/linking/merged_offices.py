@@ -1,0 +1,44 @@
+"""Replaces a merged duplicate with the office that stays, in content that is not sealed."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from sqlalchemy import select
+from sqlalchemy.orm import Session, aliased
+
+from workflows.organization.geography import provinces_around
+from workflows.organization.models import Unit
+from workflows.plans.content.objects.kinds import Activity, Body, Indicator, Project
+from workflows.plans.content.objects.tree import Content, Item
+from workflows.plans.content.objects.values import Party
+
+
+def with_merged_offices(session: Session, content: Content) -> Content:
+    """Return the content with the name and code of the remaining office wherever it names a duplicate."""
+    remaining = aliased(Unit)
+    merges = select(Unit, remaining).join(remaining, remaining.code == Unit.merged_into)
+    merges = merges.where(Unit.parent.in_(provinces_around(content.frame.unit))).order_by(Unit.code)
+    for duplicate, kept in session.execute(merges):
+        if changed := {item.uid: item for item in merged_items(content, duplicate, kept)}:
+            content = content.saying(changed)
+    return content
+
+
+def merged_items(content: Content, duplicate: Unit, kept: Unit) -> Iterator[Item[Body]]:
+    """Yield the projects, activities and indicators that name a duplicate, as they are after the merge."""
+
+    def is_duplicate(party: Party) -> bool:
+        return party.unit == duplicate.code or (party.name == duplicate.name_th and party.unit in {None, kept.code})
+
+    def merged(party: Party) -> Party:
+        return replace(party, name=kept.name_th, unit=kept.code) if is_duplicate(party) else party
+
+    for item in content.items.values():
+        body = item.body
+        if isinstance(body, Indicator) and body.owner and is_duplicate(body.owner):
+            yield replace(item, body=replace(body, owner=merged(body.owner)))
+        elif isinstance(body, Activity | Project) and any(map(is_duplicate, body.parties)):
+            parties = {(party.unit or party.name, party.part): party for party in map(merged, body.parties)}
+            yield replace(item, body=replace(body, parties=tuple(parties.values())))
