@@ -11,6 +11,7 @@ from flask_babel import lazy_gettext as _l
 
 from web.core.display.richtext import block_name
 from workflows.core.richtext.blocks import TEXT_KINDS, Block
+from workflows.core.richtext.plain_text import describe
 from workflows.core.thai import shortened
 from workflows.plans.content.diff.block_text import SHORT_HASH
 from workflows.plans.content.diff.blocks import Axis, Difference, block_changes
@@ -22,7 +23,32 @@ LIVE_VIEWS: Final[Mapping[str, LazyString]] = {
     View.MAP: _l("Map"),
     View.TABLE: _l("Table"),
 }
+LIVE_QUERIES: Final[Mapping[str, LazyString]] = {
+    "trend": _l("Over time"),
+    "groups": _l("By category"),
+    "districts": _l("District by district"),
+    "nearby": _l("Compared with nearby provinces and the country"),
+    "provinces": _l("All provinces"),
+    "money_by_issue": _l("Budget by development issue"),
+    "money_by_year": _l("Budget by year"),
+    "money_by_office": _l("Budget by office"),
+    "money_by_district": _l("Budget by district"),
+    "projects": _l("List of projects"),
+}
 _LONGEST_NAME: Final = 40
+
+
+def readable_lines(block: Block) -> list[str]:
+    """Return a block as lines of text, with words for a chart, image or section break."""
+    if block.kind in TEXT_KINDS or block.table:
+        return describe(block)
+    if live := block.live:
+        name = f"{LIVE_VIEWS.get(live.view, live.view)}: {LIVE_QUERIES.get(live.query, live.query)}"
+    elif image := block.image:
+        name = f"{_aspect_name('image')} {image.sha256[:SHORT_HASH]} ({image.width}%) {image.alt}".strip()
+    else:
+        name = _("The following pages are landscape.") if block.landscape else _("The following pages are portrait.")
+    return [line for line in (block.caption, name, block.source) if line]
 
 
 def place_name(block: Block, row: Axis | None = None, column: Axis | None = None) -> str:

@@ -20,8 +20,8 @@ from web.core.text.formatting import number, short_date
 from web.core.text.imports.spreadsheets import year_words
 from web.core.text.plan_content import KINDS, SCHEMES, field_title
 from web.plans.editions.baselines import baseline_period
+from web.plans.editions.block_labels import readable_lines
 from workflows.core.money import format_baht, to_baht
-from workflows.core.richtext.plain_text import describe
 from workflows.imports.readers.values.areas import full_name
 from workflows.plans.content.annual.requests import request_of
 from workflows.plans.content.objects.annual_values import Evidence
@@ -160,7 +160,10 @@ def said_by(content: Content, body: Body) -> list[str]:
         facts.append((_("Sort key in the ranking"), str(order)))
     facts += [(_("dismissed"), one.reason or "✓") for one in body.answers]
     blocks = body.blocks if isinstance(body, Section) else ()
-    return [*(f"{title}: {text}" for title, text in facts if text), *(line for b in blocks for line in describe(b))]
+    return [
+        *(f"{title}: {text}" for title, text in facts if text),
+        *(line for block in blocks for line in readable_lines(block)),
+    ]
 
 
 def _own(body: Body) -> Iterator[_Fact]:

@@ -82,6 +82,17 @@ def test_a_draft_follows_releases_and_a_sealed_edition_does_not(plan):
     assert (plan.file(1), rows_of(plan.blocks(2)[0])[0][-1]) == (seen, "1,300")
 
 
+def test_yearly_totals_and_growth_use_only_complete_years(plan):
+    months = {f"{year}-{month:02}": number for year, number in ((2022, 100), (2023, 110)) for month in range(1, 13)}
+    measure = plan.data(months | {"2024-01": 500})
+    for code in ("year.sum.value.0", "year.sum.growth.0", "unknown"):
+        plan.write(live(measure=measure, calculation=code), name=code)
+    totals, growth, _unknown = plan.blocks()
+    assert rows_of(totals) == [["จังหวัดลำปาง", "1,200", "1,320"]]
+    assert rows_of(growth) == [["จังหวัดลำปาง", "10"]]
+    assert [finding.code for finding in plan.findings()] == ["live_broken"]
+
+
 def test_unreleased_numbers_block_the_edition_and_never_enter_it(plan):
     measure = plan.data({"2023": 4321}, released=False)
     plan.write(live(measure=measure))

@@ -69,4 +69,4 @@ def test_another_area_ends_the_link():
 def test_the_book_prints_the_period_and_the_source(period, kind, printed):
     book = repr(laid_out(as_file(linked(period=period, period_kind=kind)), SEALED, Style(digits=Digits.ARABIC)))
     assert printed in book
-    assert "ที่มาของค่าฐาน “ผลผลิตข้าวอินทรีย์เพิ่มขึ้นร้อยละ 6”: สศก." in book
+    assert "ที่มาของค่าฐาน “ผลผลิตข้าวอินทรีย์เพิ่มขึ้นร้อยละ 6”: ผลผลิต จาก สศก." in book

@@ -11,9 +11,7 @@ from dataclasses import dataclass, replace
 from typing import Final, NamedTuple
 
 from flask import flash, jsonify, redirect, render_template, request, url_for
-from flask_babel import LazyString
 from flask_babel import gettext as _
-from flask_babel import lazy_gettext as _l
 from sqlalchemy.orm import Session
 from werkzeug.wrappers import Response
 
@@ -21,9 +19,10 @@ from web.core.composition import current_access, reading, reading_at_hand, trans
 from web.core.permissions.route_guards import signed_in
 from web.core.text.periods import period_label
 from web.core.text.plan_content import GAPS
+from web.data.labels import formula_label
 from web.plans.checks.unreleased_data import NEEDS_RELEASE
 from web.plans.editions.baselines import usable_catalogues
-from web.plans.editions.block_labels import LIVE_VIEWS
+from web.plans.editions.block_labels import LIVE_QUERIES, LIVE_VIEWS
 from web.plans.working_copy import Workspace, place_of, workspace
 from web.plans.writing.views import blueprint, plan_of
 from workflows.core.richtext.blocks import Block, BlockKind, Live
@@ -39,6 +38,7 @@ from workflows.plans.content.live.plan_blocks import PLAN_QUERIES, plan_views
 from workflows.plans.content.live.resolving import filled, measure_of, resolve
 from workflows.plans.content.live.series import compared, offered, own_first
 from workflows.plans.content.live.task_answers import waiting_answers
+from workflows.plans.content.live.yearly_figures import calculated, yearly_formulas
 from workflows.plans.content.objects.codec import plain
 from workflows.plans.content.objects.issue_numbers import label_of
 from workflows.plans.content.objects.kinds import Issue, Section
@@ -48,21 +48,7 @@ _SEARCH_FROM: Final = 20
 _FIRST_PREVIEWS: Final = 3
 _MAX_WORDS: Final = 8
 _PLAN: Final = "plan"
-_LABELS: Final[Mapping[str, LazyString]] = {
-    "trend": _l("Over time"),
-    "groups": _l("By category"),
-    "districts": _l("District by district"),
-    "nearby": _l("Compared with nearby provinces and the country"),
-    "provinces": _l("All provinces"),
-    "money_by_issue": _l("Budget by development issue"),
-    "money_by_year": _l("Budget by year"),
-    "money_by_office": _l("Budget by office"),
-    "money_by_district": _l("Budget by district"),
-    "projects": _l("List of projects"),
-    **LIVE_VIEWS,
-}
-
-_PARAMETERS: Final = ("measure", "series", "period", "issue")
+_PARAMETERS: Final = ("measure", "series", "calculation", "period", "issue")
 
 
 @dataclass(frozen=True, slots=True)
@@ -136,22 +122,28 @@ class Picker:
         return live_of(query, view, issue=self._choose("issue", _("Development issue"), issues))
 
     def _of_measure(self, measure_id: int) -> Live | None:
-        dataset = current_dataset(self._session, cited_measures(self._session, self._unit, [measure_id])[measure_id])
+        cited = cited_measures(self._session, self._unit, [measure_id])[measure_id]
+        dataset = current_dataset(self._session, cited)
         if dataset is None:
             return None
         every = {str(one.series_id): one for one in own_first(dataset, self._unit)}
         listed = [*list(every)[:_MAX_OPTIONS], *every.keys() & {self._asked.get("series", "")}]
         main = every[self._choose("series", _("Area and category"), {key: every[key].label for key in listed})]
+        formulas = {formula.code: formula_label(formula) for formula in yearly_formulas(dataset, cited.measure, main)}
+        calculation = self._choose("calculation", _("Calculation"), {"": _("None (the recorded values)"), **formulas})
+        if calculation:
+            dataset = calculated(dataset, main, calculation)
+            main = next(series for series in dataset.series if series.series_id == main.series_id)
         query, view = self._query_and_view(offered(dataset, self._unit, main))
         values = dataset.values(compared(dataset, self._unit, main, query)[:_MAX_OPTIONS])
         periods = sorted({one.period for one in values}, reverse=True)[:_MAX_OPTIONS]
         options = {"": _("Always the latest")} | {one: period_label(one, main.period_kind) for one in periods}
         period = self._choose("period", _("Last period shown"), options)
-        return live_of(query, view, measure=measure_id, series=main.series_id, period=period)
+        return live_of(query, view, measure=measure_id, series=main.series_id, calculation=calculation, period=period)
 
     def _query_and_view(self, views: Mapping[str, Sequence[View]]) -> tuple[str, str]:
-        query = self._choose("query", _("What to show"), {one: str(_LABELS[one]) for one in views})
-        return query, self._choose("view", _("Show as"), {one.value: str(_LABELS[one]) for one in views[query]})
+        query = self._choose("query", _("What to show"), {one: str(LIVE_QUERIES[one]) for one in views})
+        return query, self._choose("view", _("Show as"), {one.value: str(LIVE_VIEWS[one]) for one in views[query]})
 
     def _choose(self, name: str, label: str, options: Mapping[str, str]) -> str:
         value = self._asked.get(name, "")

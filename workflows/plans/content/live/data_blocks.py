@@ -31,6 +31,7 @@ from workflows.plans.content.live.building import (
 )
 from workflows.plans.content.live.datasets import Dataset
 from workflows.plans.content.live.series import compared, main_series, views_for
+from workflows.plans.content.live.yearly_figures import calculated
 
 _PERIODS: Final[Mapping[str, int]] = {View.LINE: 36, View.TABLE: 5}
 _SCOPES: Final = {"districts": "รายอำเภอ", "nearby": "เปรียบเทียบกับพื้นที่อื่น", "provinces": "รายจังหวัด"}
@@ -48,6 +49,10 @@ _BREAKS: Final = {"method": "เปลี่ยนวิธีวัด", "area"
 def data_result(dataset: Dataset, unit: str, live: Live) -> Result:
     """Run a query up to its `period`, or else the latest one. A chart with too many series becomes a table."""
     main = main_series(dataset, unit, id_parameter(live, "series"))
+    calculation = parameter(live, "calculation")
+    if main and calculation:
+        dataset = calculated(dataset, main, calculation)
+        main = main_series(dataset, unit, main.series_id)
     if main is None or not (every := compared(dataset, unit, main, live.query)):
         return UNAVAILABLE
     view = live.view if live.view in views_for(live.query, unit, len(every)) else View.TABLE
@@ -60,7 +65,10 @@ def data_result(dataset: Dataset, unit: str, live: Live) -> Result:
     shown = {(one.series, one.period): one for one in values if one.period in periods}
     selection = _Selection(live.query, unit, dataset.description.unit, main, series, periods, shown)
     caption = f"{dataset.description.title} {selection.scope()} {span_text(periods, main.period_kind)}"
-    notes = [", ".join(dict.fromkeys(one.source.name for one in shown.values())), *selection.notes()]
+    sources = [value.source.name for value in shown.values()]
+    if calculation:  # Each figure lists the sources of all its inputs.
+        sources = "; ".join(sources).split("; ")
+    notes = [", ".join(dict.fromkeys(sources)), *selection.notes()]
     if len(every) > len(series):
         notes.append(f"แสดง {len(series)} จาก {len(every):,} รายการ")
     if view == View.TABLE:

@@ -247,8 +247,10 @@ def _measured(words: Wording, layout: Layout, items: Sequence[Item[Body]]) -> It
 
 
 def _baseline_source(body: Body) -> str:
-    cited = body.citation if isinstance(body, Indicator) else None
-    return f"ที่มาของค่าฐาน “{body.called}”: {cited.source}" if cited and cited.source else ""
+    if not isinstance(body, Indicator) or not body.citation or not body.citation.source:
+        return ""
+    measure = f"{body.measure.name} จาก " if body.measure and body.measure.name else ""
+    return f"ที่มาของค่าฐาน “{body.called}”: {measure}{body.citation.source}"
 
 
 def _has_measured_baseline(body: Indicator) -> bool:

@@ -1,0 +1,81 @@
+"""Calculates yearly values or growth for a live block. It uses only public numbers, and only complete years."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from workflows.data.calculations.arithmetic import Input, InputSeries, calculate
+from workflows.data.calculations.formulas import Formula
+from workflows.data.calculations.queries import formulas_for
+from workflows.data.errors import MeasureNotFound
+from workflows.data.models import Measure, Series
+from workflows.data.periods import YEARLY
+from workflows.data.releases.models import ReleasedSeries
+from workflows.data.releases.queries import PublicValue
+from workflows.data.states import Status
+from workflows.plans.content.live.datasets import Dataset
+
+
+def yearly_formulas(dataset: Dataset, measure: Measure, main: ReleasedSeries) -> list[Formula]:
+    """Return the formulas that suit a series and give at least one figure."""
+    values = list(dataset.values([main]))
+    formulas = formulas_for(measure, Series(id=main.series_id, period_kind=main.period_kind), 0)
+    return [formula for formula in formulas if any(_figures(formula, main, values))]
+
+
+def calculated(dataset: Dataset, main: ReleasedSeries, code: str) -> Dataset:
+    """Return the figures of a formula as a dataset. It has no series if the formula does not suit `main`."""
+    try:
+        formula = Formula.parse(main.series_id, code)
+    except MeasureNotFound:
+        return dataset._replace(series=[])
+    suits = formula.year_kind == main.period_kind if main.period_kind in YEARLY else bool(formula.aggregation)
+    originals = {
+        _yearly_series(series, formula.year_kind): series
+        for series in dataset.series
+        if suits and series.period_kind == main.period_kind
+    }
+
+    def values(wanted: Sequence[ReleasedSeries]) -> Iterator[PublicValue]:
+        inputs = defaultdict(list)
+        for value in dataset.values([originals[series] for series in wanted]):
+            inputs[value.series.series_id].append(value)
+        for series in wanted:
+            for figure in _figures(formula, originals[series], inputs[series.series_id]):
+                yield figure._replace(series=series)
+
+    name = f"{dataset.description.name} ({formula.thai_name})"
+    description = replace(dataset.description, name=name, unit=formula.unit_from(dataset.description.unit))
+    return Dataset(description, list(originals), values)
+
+
+def _yearly_series(series: ReleasedSeries, year_kind: str) -> ReleasedSeries:
+    fields = {column.name: getattr(series, column.name) for column in ReleasedSeries.__table__.columns}
+    return ReleasedSeries(**fields | {"period_kind": year_kind})
+
+
+def _figures(formula: Formula, series: ReleasedSeries, values: Sequence[PublicValue]) -> Iterator[PublicValue]:
+    """Yield a value for each year from the first complete one to the last. An incomplete year has no number."""
+    inputs = sorted(
+        Input(value.period, value.number, value.source.name, value.status != Status.FINAL)
+        for value in values
+        if value.number is not None
+    )
+    # The break comes from the release, so that a later edit of the measure does not change a block.
+    method_days = (dt.date.fromisoformat(day) for day, cause in series.breaks.items() if cause == "method")
+    measure = Measure(method_since=next(method_days, None))
+    numbers = InputSeries(measure, Series(area=series.area, period_kind=series.period_kind), inputs)
+    figures = {int(figure.year): figure for figure in calculate(formula, numbers) if figure.is_complete}
+    if not figures:
+        return
+    source = values[0].source
+    for year in range(min(figures), max(figures) + 1):
+        if figure := figures.get(year):
+            source = replace(source, name=figure.source)
+            status = Status.PROVISIONAL if figure.provisional else Status.FINAL
+            yield PublicValue(series, figure.year, figure.number, status, source)
+        else:
+            yield PublicValue(series, str(year), None, "", source)
