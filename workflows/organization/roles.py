@@ -80,8 +80,8 @@ _TABLE: Final = (
         "เลขานุการ ก.บ.ก. {unit}", "Secretary of the committee of {unit}",
     ),
     Role(
-        "cluster_office", UnitKind.CLUSTER, "กลุ่มงานบริหารยุทธศาสตร์กลุ่มจังหวัด (OSM)", "Cluster strategy office (OSM)",
-        "cluster_head", "กลุ่มงานบริหารยุทธศาสตร์{unit}", "Strategy office of {unit}",
+        "cluster_office", UnitKind.CLUSTER, "กลุ่มงานบริหารยุทธศาสตร์กลุ่มจังหวัด (OSM)", "Cluster strategy group (OSM)",
+        "cluster_head", "กลุ่มงานบริหารยุทธศาสตร์{unit}", "Strategy group of {unit}",
     ),
     # the province
     Role(

@@ -122,7 +122,7 @@ def test_a_slip_an_unsigned_edition_and_a_late_file_are_told_and_hashed(story: B
     others = html.fromstring(auditor.get(f"/audit?v:person={FIRST}&v:act=edition_sent").text)
     assert f"/audit/accounts?v%3Aperson={FIRST}#lists" in others.xpath("//*[@id='elsewhere']/a/@href")
     auditor.post("/preferences/language", {"language": "en"})
-    assert "Central integration team Agree" in words(auditor.get(f"/audit/plans/{story.key(LAMPANG)}"), LAST)
+    assert "Central Integration Team Agree" in words(auditor.get(f"/audit/plans/{story.key(LAMPANG)}"), LAST)
 
 
 def test_of_two_administrators_both_are_named_and_after_a_month_nothing_is_marked(story: Bodies) -> None:

@@ -53,7 +53,7 @@ STAGE_LABELS: Final[Mapping[str, LazyString]] = {
 _COMPUTED_ROLES: Final[Mapping[str, LazyString]] = {
     "agency.role": _l("Each agency"),
     "participant.role": _l("Each invited office"),
-    "secretariat": _l("Secretariat"),
+    "secretariat": _l("Strategy group"),
     "convener": _l("Governor or cluster head"),
     "committee_position": _l("Committee"),
     "committee_secretary": _l("Committee"),

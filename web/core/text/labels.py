@@ -207,7 +207,7 @@ BODIES: dict[str, LazyString] = {
     "cluster_committee": _l("Cluster committee (ก.บ.ก.)"),
     "governor": _l("Governor"),
     "cluster_head": _l("Head of the cluster"),
-    "central_team": _l("Central integration team"),
+    "central_team": _l("Central Integration Team"),
     "regional_subcommittee": _l("Regional sub-committee (อ.ก.น.บ.)"),
     "policy_committee": _l("Policy committee (ก.น.บ.)"),
     "cabinet": _l("Cabinet"),

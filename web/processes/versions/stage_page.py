@@ -14,6 +14,7 @@ from web.core.composition import Reading
 from web.core.display.instance_labels import element_names
 from web.core.display.stages import LabelledStage, labelled_stages
 from web.core.pagination import offset_page
+from web.core.text.translated_names import translated
 from web.processes.text.instance_rows import RUNS_OF_PAGE
 from web.processes.versions.case_rows import case_rows
 from workflows.processes.stages.calls import called_processes, sole_call
@@ -40,6 +41,16 @@ class Diagram:
         """Return the steps that explain a stage. Automatic steps count only if it has no others."""
         elements = [self.process.elements[key] for key in stage.stage.elements]
         return [step for step in elements if step.kind in _EXPLAINED] or [step for step in elements if step.name]
+
+    def condition(self, step: Element) -> str:
+        """Return the gateway's question and answer for a step that only one conditional branch leads to."""
+        if len(step.incoming) != 1:
+            return ""
+        flow = self.process.flows[step.incoming[0]]
+        if flow.condition is None or not flow.name:
+            return ""
+        names = (self.process.elements[flow.source].name, flow.name)
+        return " → ".join(translated(name) for name in names if name)
 
 
 class StagePage:

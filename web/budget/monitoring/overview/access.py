@@ -11,8 +11,8 @@ from web.core.permissions.access_terms import Route, page_lines, under
 
 ROUTES: Final = under(
     "monitoring",
-    Route("GET", "monitoring.index", _l("Monitoring"), page_lines(READER_ROLES)),
-    Route("GET", "monitoring.export", _l("Monitoring"), page_lines(READERS)),
+    Route("GET", "monitoring.index", _l("Fiscal year"), page_lines(READER_ROLES)),
+    Route("GET", "monitoring.export", _l("Fiscal year"), page_lines(READERS)),
     Route("GET", "monitoring.summary", _l("Summary"), READ_LINES),
     Route("GET", "monitoring.unit", _l("Summary"), READ_LINES),
     Route("GET", "monitoring.sheet", _l("Print one sheet"), READ_LINES),

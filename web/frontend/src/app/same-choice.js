@@ -1,5 +1,6 @@
 // One choice for many questions that have the same answers: it sets them all, and each can still be answered otherwise.
 // The questions are `[data-question]` with radio buttons; the list is hidden where no script runs.
+// A list with `data-checks` belongs to the radio button with that id, and choosing from it selects the button.
 
 export function startSameChoice() {
   const show = () => {
@@ -10,6 +11,7 @@ export function startSameChoice() {
     }
   };
   document.addEventListener("change", ({ target }) => {
+    if (target.dataset.checks && target.value) document.getElementById(target.dataset.checks).checked = true;
     if (target.matches("[data-same-choice]") && target.value) {
       for (const question of questions(target)) question.querySelector(`[value="${target.value}"]`).checked = true;
     } else if (target.closest("[data-question]")) show();

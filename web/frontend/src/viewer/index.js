@@ -1,7 +1,7 @@
 // The diagram with its tokens: bpmn-js for looking only, Thai labels broken at words, the bpmn.io mark left as it is.
 import NavigatedViewer from "bpmn-js/lib/NavigatedViewer";
 import { highlighter } from "./highlight.js";
-import { startStages } from "./stages.js";
+import { badgePosition, startStages } from "./stages.js";
 import { thaiLabels, unbroken } from "./thai-labels.js";
 
 export { unbroken };
@@ -50,7 +50,7 @@ export async function showDiagram(element) {
     tokens = JSON.parse(element.dataset.tokens ?? "[]").filter((token) => shapes.get(token.element));
     for (const token of tokens) {
       board.addMarker(token.element, markerOf(token));
-      overlays.add(token.element, "token", { position: stages ? { bottom: 10, left: -12 } : { top: -12, left: -12 }, scale: stages ? { min: 1 } : true, html: badge(token) });
+      overlays.add(token.element, "token", { position: stages ? badgePosition(shapes.get(token.element)) : { top: -12, left: -12 }, scale: stages ? { min: 1 } : true, html: badge(token) });
     }
   };
   place();

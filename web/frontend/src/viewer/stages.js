@@ -70,11 +70,16 @@ function shapesOf(registry, ids) {
   return ids.map((id) => registry.get(id)).filter((shape) => shape?.parent && !isRemote(shape)).flatMap((shape) => [shape, ...shape.labels]);
 }
 
+const hasRoleBelow = ({ y, parent }) => parent?.type === "bpmn:SubProcess" && y - parent.y < TITLE_HEIGHT;
+
+/** Return the place of a step's badges, which is on the side where its role is not. */
+export const badgePosition = (shape) => (hasRoleBelow(shape) ? { top: -12, left: -12 } : { bottom: 10, left: -12 });
+
 // A second line would run into other labels, so a long role is cut at a word.
-function writeRole(graphics, { y, width, height, parent }, role) {
-  const meetsTitle = parent.type === "bpmn:SubProcess" && y - parent.y < TITLE_HEIGHT;
+function writeRole(graphics, shape, role) {
+  const { width, height } = shape;
   const line = graphics.appendChild(document.createElementNS(graphics.namespaceURI, "text"));
-  for (const [name, value] of Object.entries({ class: "task-role", x: width / 2, y: meetsTitle ? height + 25 : -6, "font-size": 12 })) line.setAttribute(name, value);
+  for (const [name, value] of Object.entries({ class: "task-role", x: width / 2, y: hasRoleBelow(shape) ? height + 25 : -6, "font-size": 12 })) line.setAttribute(name, value);
   const words = Intl.Segmenter ? Array.from(new Intl.Segmenter("th", { granularity: "word" }).segment(role), ({ segment }) => segment) : [...role];
   line.textContent = role;
   while (words.length > 1 && line.getComputedTextLength() > width + ROLE_OVERHANG) {
