@@ -16,6 +16,7 @@ from web.participation.invitations import blueprint as invitations_blueprint
 from web.participation.invitations import install_panels as install_invitations_panels
 from web.participation.invitations.access import ROUTES as INVITATIONS_ACCESS
 from web.participation.invitations.error_messages import MESSAGES as INVITATIONS_MESSAGES
+from web.participation.next_action import meeting_action
 from web.participation.opinions import install_panels as install_opinions_panels
 from web.participation.opinions.access import ROUTES as OPINIONS_ACCESS
 from web.participation.opinions.blueprint import blueprint as opinions_blueprint
@@ -33,6 +34,7 @@ from web.participation.surveys import install_panels as install_surveys_panels
 from web.participation.surveys.access import ROUTES as SURVEYS_ACCESS
 from web.participation.surveys.blueprint import blueprint as surveys_blueprint
 from web.participation.surveys.error_messages import MESSAGES as SURVEYS_MESSAGES
+from web.plans.plan_page.next_action import MEETING_ACTION
 from workflows.core.ordering import Ordered
 
 AREA: Final = WebArea(
@@ -90,4 +92,5 @@ AREA: Final = WebArea(
         SURVEYS_MESSAGES,
     ),
     search=SEARCH_SOURCES,
+    provides=(MEETING_ACTION.provided_by(meeting_action),),
 )

@@ -28,6 +28,7 @@ from workflows.plans.content.storage.sealing import LIVE_BLOCK_RESOLVER
 from workflows.plans.data_requests.expiry_tasks import ExpiryTasks
 from workflows.plans.data_requests.process import PLAN_REQUESTS, UPDATE_REQUEST
 from workflows.plans.declarations import HandlerTable, PlanningArea
+from workflows.plans.documents.decision_books import order_book_for_decision
 from workflows.plans.documents.form_commands import AddFormVersion
 from workflows.plans.documents.print_orders import Orders
 from workflows.plans.editions.generated_files import FILE_REFRESHERS, FILE_WRITERS
@@ -73,6 +74,7 @@ def _planning_listeners(working_days: WorkingDays) -> list[Ordered[EventListener
         Ordered(10, check_submission),
         Ordered(30, keep_answers),
         Ordered(40, keep_letter_number),
+        Ordered(45, order_book_for_decision),
         Ordered(50, wind_up_stopped),
         Ordered(60, leave_parts_of_stopped),
         Ordered(90, Progress(working_days=working_days, stage_of=stage_of)),

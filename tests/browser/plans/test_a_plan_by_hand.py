@@ -251,12 +251,11 @@ def _decide(product: Product, desk: Desk) -> None:
 
 
 def _submit(desk: Desk, key: str) -> None:
-    form = desk.sit_down(GOVERNOR).take("ลงนามส่งแผน")
+    desk.sit_down(GOVERNOR).take("ลงนามส่งแผน")
     expect(desk.page.locator("[data-facts]")).to_contain_text("ฉบับที่พิจารณาในงานนี้: ฉบับที่ 3")
-    expect(desk.page.locator("[data-concerns]")).to_contain_text("ยังขาด: รายงานผลการสำรวจ")
+    expect(desk.page.locator("[data-missing]")).to_have_count(0)
     desk.page.goto(f"{desk._address}/tasks/{desk.page.get_attribute('[data-task]', 'data-task')}?detail=all")
     assert flaws(desk.page) == []
-    form.get_by_label("เหตุผลหรือความเห็น").fill("รายงานอยู่ในภาคผนวกของเล่มแผน")
     desk.send("ลงนาม")
     desk.sit_down(PLANNER).page.goto(f"{desk._address}/plans/{key}/letters")
     letter = desk.page.locator("[data-letter-kind=submission]")

@@ -16,7 +16,9 @@ from web.core.task_panels.slots import Contribution
 from web.participation.invitations.page import Meeting
 from web.participation.stakeholders.layout import unit_frame
 from web.processes.tasks.form_drafts.store import Typed
+from workflows.core.calendar import day_of
 from workflows.core.fiscal_years import to_buddhist_year
+from workflows.core.form_values import mapping, time_of_day
 from workflows.core.thai import shortened
 from workflows.participation.invitations.queries import Invitee, check_in_day, headcount, invitees, name_key, walk_ins
 from workflows.participation.opinions.rounds import Round, find_round_of_run
@@ -27,6 +29,7 @@ from workflows.plans.editions.required_files import MINUTES
 from workflows.plans.states import Presence
 
 _ROWS = "v:uninvited:row"
+_START = "v:began_at:time"
 
 
 def install_panels(panels: Panels) -> None:
@@ -99,6 +102,10 @@ def _checked_in(read: Reading, task: Task, typed: Typed) -> Typed:
     if not any(typed.get("v:held_on:day", ())) and (day := check_in_day(invited)):
         parts = {"day": day.day, "month": day.month, "year": to_buddhist_year(day.year)}
         inputs |= {f"v:held_on:{part}": [str(number)] for part, number in parts.items()}
+    is_as_planned = (check_in_day(invited) or day_of(read.now)) == round_.consultation.meeting_date
+    start = time_of_day(mapping(task.variables.get("meeting")), "time")
+    if start and is_as_planned and not any(typed.get(_START, ())):
+        inputs[_START] = [f"{start:%H:%M}"]
     listed = _uninvited(typed)
     rows = [row for row in typed.get(_ROWS, ()) if any(typed.get(_cell(row, "name"), ()))]
     free = (f"n{number}" for number in count() if f"n{number}" not in rows)

@@ -16,14 +16,17 @@ from web.core.composition import Reading, composition, current_access, reading, 
 from web.core.runtime.cpu_slots import computing
 from web.core.task_panels.registry import Panels
 from web.core.task_panels.slots import Contribution
+from web.processes.tasks.form_drafts.unsent_answers import FINISHED_STEPS
 from workflows.core.calendar import day_of
 from workflows.core.errors import DomainError
-from workflows.participation.documents.surveys import results_report
+from workflows.core.form_values import mapping, number, text
+from workflows.participation.documents.surveys import results_report, summary_report
 from workflows.participation.stakeholders.permissions import ParticipationAccess
 from workflows.participation.surveys.models import Survey
 from workflows.participation.surveys.plan_input import answered_results, task_answers
 from workflows.participation.surveys.queries import current_surveys, held_batches
 from workflows.plans.commands import attach_file
+from workflows.plans.documents.reports.model import Report
 from workflows.plans.documents.reports.printing import print_report
 from workflows.plans.editions.lifecycle import find_document, get_document
 from workflows.plans.editions.submission_package import kept_with
@@ -69,16 +72,27 @@ def _answers(read: Reading, task: Task) -> Mapping[str, object]:
     return task_answers(read.session, surveys) if surveys else {}
 
 
+def _report(read: Reading, task: Task, plan_title: str) -> Report | None:
+    """Return the report of the unit's surveys, or else of the task's answers. Without respondents there is none."""
+    if surveys := _surveys(read, task):
+        return results_report(plan_title, answered_results(read.session, surveys), day_of(read.now))
+    completions = read.history.latest(task.instance_id, limit=FINISHED_STEPS, kinds=("task_completed",))
+    recorded = (entry.details.get("variables") for entry in completions if entry.element_id == task.element_id)
+    answers = mapping(next(recorded, None))
+    if not (respondents := number(answers, "respondents")):
+        return None
+    return summary_report(plan_title, respondents, text(answers, "summary"), day_of(read.now))
+
+
 def _attach_report(task: Task) -> None:
     """Attach the results to the plan, unless the office has attached its own report."""
     key = task.business_key or ""
     with reading() as read:
-        if not (surveys := _surveys(read, task)):
-            return
         plan = get_document(read.session, key)
         if any(one.role == FileRole.SURVEY and one.name != _REPORT for one in kept_with(read.session, plan)):
             return
-        report = results_report(plan.title, answered_results(read.session, surveys), day_of(read.now))
+        if (report := _report(read, task, plan.title)) is None:
+            return
     try:
         with computing():
             pdf = print_report(report, "pdf")

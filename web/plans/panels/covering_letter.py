@@ -5,6 +5,7 @@ from __future__ import annotations
 from engine import Task
 from web.core.composition import Reading
 from web.core.task_panels.slots import Contribution
+from web.core.text.dispatch import dispatch_words
 from workflows.organization.geography import NATION
 from workflows.organization.structure.installation_scope import served
 from workflows.plans.editions.lifecycle import find_document
@@ -17,4 +18,5 @@ def covering_letter_slots(read: Reading, task: Task) -> Contribution | None:
     document = find_document(read.session, task.business_key or "") if is_asked else None
     if document is None:
         return None
-    return Contribution("plans/slots/covering.html", {"is_on_paper": served(read.session) != NATION})
+    dispatch = dispatch_words(task.due_at) if served(read.session) != NATION else ""
+    return Contribution("plans/slots/covering.html", {"dispatch": dispatch})

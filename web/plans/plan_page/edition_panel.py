@@ -11,7 +11,7 @@ from engine import Task
 from workflows.organization.bodies import SIGNERS, Body, Outcome
 from workflows.plans.consultation.consultations import TAKEN
 from workflows.plans.consultation.unamended_drafts import with_the_draft_of
-from workflows.plans.editions.required_files import DECIDING, SIGNING
+from workflows.plans.editions.required_files import COMMITTEE, DECIDING, SIGNING
 from workflows.plans.queries import PlanPage
 from workflows.plans.queries.notice_period import MeetingNotice
 from workflows.plans.queries.registers import DecisionView, EditionView, SendingView, last_word
@@ -56,6 +56,8 @@ def decided_in(page: PlanPage, task: Task, number: int) -> Decided:
     passed_over = _skipped_last(decisions, number) if leaves_the_unit else None
     resolution = last if last and (last.edition != number or (passed_over and not last.consents)) else None
     explained = [one for one in _last_way(sendings) if one.missing or (one.reason and resolution is not None)]
+    if edition is not None and not edition.missing and task.element_id == SIGNING and ended is None:
+        explained = [sending for sending in explained if sending.element_id != COMMITTEE]
     signed = last_word([one for one in decisions if one.edition == number], SIGNERS)
     is_unsigned = signed is not None and signed.outcome == Outcome.SKIPPED and task.element_id != SIGNING
     return Decided(
@@ -150,6 +152,7 @@ def _unchanged(page: PlanPage, task: Task) -> SendingView | None:
     same = (one for one in page.steps if (one.process_id, one.element_id) == (task.process_id, task.element_id))
     before = [one.done_at for one in same if one.task_id != task.id and one.done_at and one.done_at <= task.created_at]
     sent = [one for one in page.sendings if one.element_id != SIGNING and one.at <= task.created_at]
+    sent = _by_writers(sent)
     if not before or not sent[1:] or sent[-1].at < before[-1]:
         return None
     return sent[-1] if sent[-1].hash == sent[-2].hash else None
@@ -166,5 +169,15 @@ def _unamended(page: PlanPage, task: Task, number: int) -> int:
 
 def _last_way(sendings: list[SendingView]) -> list[SendingView]:
     """Return those of the last way that an edition went: from its writers to the signature."""
-    by_writers = [place for place, one in enumerate(sendings) if one.element_id != SIGNING]
-    return sendings[by_writers[-1] if by_writers else 0 :]
+    by_writers = _by_writers(sendings)
+    start = next((place for place, sending in enumerate(sendings) if by_writers and sending is by_writers[-1]), 0)
+    way = sendings[start:]
+    if way[1:] and way[-1].missing and (way[-1].missing, way[-1].reason) == (way[-2].missing, way[-2].reason):
+        return way[:-1]  # The signature only repeats the reason, so name the person who gave it.
+    return way
+
+
+def _by_writers(sendings: list[SendingView]) -> list[SendingView]:
+    """Leave out signatures and the secretary's explanations. An action plan is sent on only by its committee."""
+    unsigned = [sending for sending in sendings if sending.element_id != SIGNING]
+    return [sending for sending in unsigned if sending.element_id != COMMITTEE] or unsigned

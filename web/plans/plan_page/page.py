@@ -27,6 +27,7 @@ from web.plans.plan_page.forecast import outlook_values
 from web.plans.plan_page.history import history_of
 from web.plans.plan_page.incidents import stuck_notice
 from web.plans.plan_page.instance_history import told_by_runs
+from web.plans.plan_page.next_action import next_action
 from web.plans.plan_page.overview import committee_meeting_on, edition_values, shown_edition, unnumbered_letters
 from web.plans.plan_page.process_instances import chosen_run, repair_url, runs_of
 from web.plans.plan_page.rejections import open_objection, said_in_steps
@@ -302,6 +303,7 @@ def build_view(read: Reading, user: SignedIn, document: Document) -> PlanView:
     examples = [*tasks, *(read.tasks.named(unlisted).values() if unlisted else ())]
     side_ids = side_task_ids(read, examples)
     side_steps = {(task.process_id, task.element_id) for task in examples if task.id in side_ids}
+    side_steps |= _early_closings(page, read.now)
     onlooker = Onlooker(read.now, asked, days, _holders(read, named), doable, side_steps)
     dates = as_read(read, document, calendar_of(session, document.cycle_id, document.unit))
     waits = pressing_first([*waits_of(page.waiting, onlooker), *owed_waits(page, onlooker)], onlooker.now)
@@ -388,6 +390,7 @@ def render_page(
         committee_today=committee_meeting_on(read.session, document, view.page, day_of(read.now))
         if view.is_own
         else None,
+        next_action=next_action(read, document, view.page, view.next_step) if view.is_own and view.next_step else None,
         unnumbered=list(unnumbered_letters(view.page)) if view.may_draft else [],
         shown=shown,
         happenings=happenings,
@@ -409,6 +412,12 @@ def render_page(
         **of_edition,
         **outlook_values(read, document, is_kept=view.page.is_kept, with_pace="dates" in codes),
     )
+
+
+def _early_closings(page: PlanPage, now: dt.datetime) -> set[tuple[str, str]]:
+    """Return the step that closes the data collection, which is optional while an agency still has time to reply."""
+    replies = (step for step in page.waiting if step.element_id == "return_data")
+    return {(step.process_id, "close_collection") for step in replies if step.due is None or step.due > now}
 
 
 def _has_model(read: Reading, document: Document, page: PlanPage) -> bool:

@@ -36,6 +36,7 @@ from web.processes.tasks.form_drafts.store import Draft, find_draft
 from web.processes.tasks.form_drafts.unsent_answers import given_in, is_unsent, not_recorded
 from web.processes.tasks.page_sections.answers import Answers, answers_of
 from web.processes.tasks.page_sections.case_numbers import matter_numbers
+from web.processes.tasks.page_sections.handover_forms import for_handover
 from web.processes.tasks.page_sections.history_and_diagram import own_slots
 from web.processes.tasks.page_sections.newer_drafts import NewerDraft, newer_beside, with_new_editions
 from web.processes.tasks.page_sections.older_forms import schema_of
@@ -147,6 +148,7 @@ def read_form(read: Reading, task: Task, *, for_page: bool = True) -> TaskForm |
     if not task.form_id:
         return None
     schema = translated_form(schema_of(task.form_id, read.deployments.form(task.definition_id, task.form_id)))
+    schema = for_handover(read, task, schema)
     panels = composition().panels
     return TaskForm(
         with_substance_question(schema) if for_page else schema,

@@ -52,6 +52,13 @@ def results_report(plan_title: str, sections: Sequence[tuple[str, Results]], day
     return Report(title="รายงานผลการสำรวจความคิดเห็นประชาชน", subtitle=plan_title, day=day, blocks=blocks)
 
 
+def summary_report(plan_title: str, respondents: int, summary: str, day: dt.date) -> Report:
+    """Return the report of a survey that was run elsewhere, from the results that the planner recorded."""
+    paragraphs = [line for line in summary.splitlines() if line.strip()]
+    blocks: list[Block] = [f"จำนวนผู้ตอบ {respondents:,} คน", Heading("ผลการสำรวจ"), *paragraphs]
+    return Report(title="รายงานผลการสำรวจความคิดเห็นประชาชน", subtitle=plan_title, day=day, blocks=blocks)
+
+
 def _printed(survey: Survey, day: dt.date, **content: object) -> bytes:
     source = Path(__file__).with_suffix(".typ").read_text("utf-8")
     return as_own_page(source, {"title": marked(survey.title), "unit": survey.owner.name_th, **content}, "pdf", day)

@@ -51,6 +51,9 @@ class Overview:
     issues: tuple[IssueMoney, ...]
     unread: int  # amounts that are in no sum
     indicators: tuple[tuple[Indicator, YearValue | None], ...]  # each with its last target
+    indicator_count: int
+    without_baseline: int
+    without_target: int
 
     @property
     def satang(self) -> int:
@@ -94,6 +97,9 @@ def overview_of(content: Content) -> Overview:
         issues=_money_by_issue(content),
         unread=unread_amounts(content),
         indicators=tuple(indicators[:MAX_INDICATORS]),
+        indicator_count=len(indicators),
+        without_baseline=sum(indicator.baseline is None for indicator, _target in indicators),
+        without_target=sum(target is None for _indicator, target in indicators),
     )
 
 

@@ -46,15 +46,19 @@ def book_beside(session: Session, file: PlanFile) -> BookPrinting | None:
 
 
 def ask_for_book(uow: UnitOfWork, file: PlanFile) -> None:
-    """Order it, unless it is on its way or is that of a sealed edition; the caller knows that the actor reads it."""
-    session = uow.session
+    """Order a book for an actor. The caller has checked that the actor may read it."""
+    order_book(uow.session, file, uow.now)
+
+
+def order_book(session: Session, file: PlanFile, now: dt.datetime) -> None:
+    """Order a book, unless it is being printed or its sealed edition already has one."""
     if (file_now := session.get(PlanFile, file.id, with_for_update=True)) is None:  # two who ask at once take turns
         return
     known = book_beside(session, file_now)
     if known is not None and (known.is_coming or (known.state == PrintState.READY and not known.of_draft)):
         return
     book = session.get(BookPrinting, file.id) or BookPrinting(file_id=file.id, turn=0)
-    book.state, book.due_at, book.changed_at, book.attempts, book.made = PrintState.WAITING, uow.now, uow.now, 0, 0
+    book.state, book.due_at, book.changed_at, book.attempts, book.made = PrintState.WAITING, now, now, 0, 0
     book.version, book.troubles, book.of_draft = "", "[]", _is_draft(session, file_now)
     book.content_sha256, book.pdf_sha256, book.docx_sha256, book.pdf, book.docx = "", "", "", b"", b""
     session.add(book)

@@ -29,6 +29,7 @@ from workflows.plans.editions.required_files import (
 )
 from workflows.plans.errors import NothingSent, ReasonRequired
 from workflows.plans.handover.custom_steps import is_sent_back
+from workflows.plans.handover.omitted_files import OMISSION_REASON, carried_reason, files_to_explain
 from workflows.plans.models import STANDS, Decision, Document, Edition, Observation, PlanFile, Sending, Step
 from workflows.plans.signing.document_evidence import SENT, papers_of
 from workflows.plans.states import DocumentState, EditionState, FileRole, StepState, Subject
@@ -68,8 +69,21 @@ def send_on(
     reason, step = _reason(event), SendingStep(event.process_id, event.element_id)
     for refused in hindrances(session, step, document, edition, reason=reason):
         raise refused
-    missing = missing_at(session, step, document, edition)
+    missing = list(missing_at(session, step, document, edition))
+    if explanation := text(event.variables, OMISSION_REASON):
+        missing += [role for role in files_to_explain(session, document, edition) if role not in missing]
+        reason = f"{reason}\n{explanation}".strip()
     _keep(session, document, edition, event, reason=reason, now=now, step=event.element_id, missing=missing)
+
+
+def keep_omission_reason(
+    session: Session, document: Document, event: engine.events.TaskCompleted, now: dt.datetime
+) -> None:
+    """Record why the committee's secretary hands an edition to its signer without some files."""
+    reason = text(event.variables, OMISSION_REASON)
+    edition = find_edition(session, document, sent_last(session, document) or 0) if reason else None
+    if edition is not None and (missing := files_to_explain(session, document, edition)):
+        _keep(session, document, edition, event, reason=reason, now=now, step=event.element_id, missing=missing)
 
 
 def hindrances(
@@ -84,7 +98,7 @@ def hindrances(
     if is_written and (names := named_twice(session, edition)):
         yield NamedTwice(names)
     missing = missing_at(session, step, document, edition)
-    if missing and (not reason or Demand.REQUIRED in missing.values()):
+    if missing and ((is_written and not reason) or Demand.REQUIRED in missing.values()):
         yield EnclosuresMissing(missing, document.level)
     if is_written and not reason and (asked := reason_asked(session, document, edition)) is not None:
         yield asked
@@ -131,12 +145,12 @@ def stays_in_consultation(session: Session, step: SendingStep, document: Documen
 def hand_in(
     session: Session, document: Document, edition: Edition, event: engine.events.TaskCompleted, now: dt.datetime
 ) -> None:
-    """Let a signed edition leave the unit, with everything that is asked for or with a reason.
+    """Let a signed edition leave the unit, and record what it lacks with the reason from the hand-over.
 
     Raises:
         EnclosuresMissing: It lacks what the step asks for.
     """
-    reason = _reason(event)
+    reason = "\n".join(filter(None, (carried_reason(session, document, edition), _reason(event))))
     step = SendingStep(event.process_id, event.element_id)
     for refused in hindrances(session, step, document, edition, reason=reason):
         raise refused

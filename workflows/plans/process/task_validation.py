@@ -36,8 +36,16 @@ from workflows.plans.editions.required_files import (
     SendingStep,
 )
 from workflows.plans.errors import CalendarRefused, InputTooLate, LetterRequired, NoticeTooShort
+from workflows.plans.handover.omitted_files import BEFORE_SIGNATURE
 from workflows.plans.handover.ranked_list_sealing import check_list
-from workflows.plans.handover.seal_on_send import ensure_sent, hand_in, send_on, sent_last, stays_in_consultation
+from workflows.plans.handover.seal_on_send import (
+    ensure_sent,
+    hand_in,
+    keep_omission_reason,
+    send_on,
+    sent_last,
+    stays_in_consultation,
+)
 from workflows.plans.models import Cycle, Document, Edition, PaperKind, Step
 from workflows.plans.review.decisions import About, ensure_complete, ensure_may_end, record
 from workflows.plans.review.national_review import screened_edition
@@ -81,6 +89,8 @@ def check_submission(session: Session, event: object, now: dt.datetime) -> None:
     if event.element_id in DECIDING and outcome != Outcome.RETURN and (document := _document(session, event)):
         ensure_sent(session, document)
         _ensure_passes(session, event, document)
+        if outcome in CONSENTING and (event.process_id, event.element_id) in BEFORE_SIGNATURE:
+            keep_omission_reason(session, document, event, now)
     _ensure_intact(session, event, outcome)
     if event.element_id == SIGNING:
         _signed(session, event, now, outcome=outcome)

@@ -26,6 +26,7 @@ from workflows.plans.editions.required_files import (
     MEETING,
     RESOLVING,
     SENDING_STEPS,
+    SIGNING,
     Demand,
     SendingStep,
     missing_ahead,
@@ -33,6 +34,7 @@ from workflows.plans.editions.required_files import (
 )
 from workflows.plans.editions.submission_package import ALSO_OF_THE_PLAN
 from workflows.plans.editions.task_edition import editions_before
+from workflows.plans.handover.omitted_files import carried_reason
 from workflows.plans.handover.seal_on_send import reason_asked, stays_in_consultation
 from workflows.plans.models import Document, Edition
 from workflows.plans.states import EditionState, FileRole
@@ -164,6 +166,14 @@ def _lacks(read: Reading, task: Task, chosen: str, form: BoundForm) -> tuple[lis
         read.session, step, document, last_edition(read.session, document) if is_to_choose else edition
     )
     found, asked = [], None
+    if step.element_id == SIGNING and Demand.REQUIRED not in missing.values():
+        # The edition's own concerns quote a reason that was given.
+        if missing and not (edition and carried_reason(read.session, document, edition)):
+            names = labels.file_roles(missing, document.level)
+            words = _("Still missing: %(names)s. No reason was given. You can sign or return the plan.", names=names)
+            advice = minutes_advice(missing, document.plan_key, edition.number) if edition else ""
+            found.append(Concern(Severity.WARNING, f"{words} {advice}", code="missing"))
+        missing = {}
     if missing:
         severity = Severity.BLOCKING if Demand.REQUIRED in missing.values() else Severity.WARNING
         advice = minutes_advice(missing, document.plan_key, edition.number) if edition else ""

@@ -1,0 +1,149 @@
+"""The office prepares what the signer needs, and the plan's page names the work that comes next."""
+
+import datetime as dt
+from contextlib import closing
+
+import pytest
+from lxml import html
+
+from tests.support.pages.edit_forms import OpenForm
+from tests.support.participation.committees import SIX_SEATS, TODAY, Sitting, text_of
+from tests.support.plans.paper_records import ADOPTED, LoneOffice, decided
+from workflows.participation.committees import meetings
+from workflows.participation.committees.quorum_and_votes import Rules
+from workflows.participation.committees.seats import save_committee
+from workflows.plans.content import commands
+from workflows.plans.content.objects import kinds
+from workflows.plans.documents.models import BookPrinting
+from workflows.plans.documents.render_job import Press
+from workflows.plans.editions.generated_minutes import GeneratedMinutes
+from workflows.plans.models import Consultation, PlanFile, Sending
+
+REASON = "v:missing_files_reason"
+
+
+@pytest.fixture
+def office(database_url, tmp_path):
+    with closing(LoneOffice(database_url, tmp_path)) as opened:
+        opened.upload("plan.pdf")
+        yield opened
+
+
+def task_url(office, element):
+    return f"/tasks/{office.task(element).id}"
+
+
+def text_at(office, person, url, path):
+    return html.fromstring(office.browser(person).get(url).text).xpath(f"normalize-space({path})")
+
+
+def to_committee(office):
+    office.start_after("consultation")
+    office.do("planner", "amend_draft", edition=1)
+
+
+def next_step(office):
+    return text_at(office, "planner", f"/plans/{office.key}", "//*[@class='next-step-head']")
+
+
+def test_recorded_survey_results_become_the_report(office):
+    office.do("planner", "work_plan", note="Start", questions="Needs")
+    assert "ส่งข้อมูลให้จังหวัด" in next_step(office)
+    assert "ปิดรับข้อมูล" not in next_step(office)
+    office.do("planner", "close_collection", comment="Enough")
+    office.do("planner", "analysis", summary="Hills")
+    planner = office.browser("planner")
+
+    planner.post(f"{task_url(office, 'survey')}/complete", {"v:respondents": "412", "v:summary": "Irrigation"})
+
+    (report,) = office.rows(PlanFile, PlanFile.role == "survey")
+    with planner.get(f"/plans/{office.key}/files/{report.id}") as download:
+        assert "Irrigation" in text_of(download.data)
+    assert text_at(office, "planner", task_url(office, "draft"), "//*[@hidden]//@name[.='v:substance_changed']")
+
+
+def test_a_consultation_leads_from_invitations_to_answers_and_its_minutes_keep_counting(office):
+    office.start_after("survey")
+    office.do("planner", "draft", edition=1)
+    day = ADOPTED + dt.timedelta(days=14)
+    meeting = {"meeting_date": day, "meeting_time": "09:30", "last_day": day + dt.timedelta(days=7), "place": "Hall"}
+    office.do("planner", "plan_meeting", channel="onsite", invitations=[{"sector": "civil", "name": "Club"}], **meeting)
+    office.do("governor", "sign_invitation", "sign")
+    assert "ส่งหนังสือเชิญ" in next_step(office)
+    office.clock.advance(days=14)
+    start = text_at(office, "planner", task_url(office, "hold_meeting"), "//*[@name='v:began_at:time']/@value")
+    assert start == "09:30"
+    office.do("planner", "hold_meeting", held_on=day, summary="Agreed", opinions=[{"sector": "civil", "text": "Roads"}])
+    assert "รอคำตอบ 1 ข้อ" in next_step(office)
+
+    (held,) = office.rows(Consultation)
+    columns = {name: value for name, value in vars(held).items() if not name.startswith("_") and "instance" not in name}
+    with office.engine.unit_of_work() as uow:
+        uow.session.add(Consultation(**columns | {"id": None, "round": 2, "held_on": None}))
+        uow.session.flush()
+        assert GeneratedMinutes(uow.session, [held.document_id]).are_final(held.document_id, 1)
+
+
+def test_a_scheduled_committee_meeting_needs_its_notice_first(office):
+    to_committee(office)
+    source = f"task:{office.task('committee_resolution').id}"
+    with office.engine.unit_of_work(office.actor("secretary")) as uow:
+        save_committee(uow, office.unit, SIX_SEATS, Rules())
+        meeting_id = meetings.plan_meeting(uow, office.unit, "1/2569", TODAY).id
+    OpenForm(office.browser("secretary"), f"/meetings/{meeting_id}?matter={source}", "matter").send({"act": "add"})
+
+    assert "ออกหนังสือนัดประชุม" in next_step(office)
+
+
+def test_the_secretary_explains_missing_files_and_the_office_sends_the_signed_plan(office):
+    to_committee(office)
+    sitting = Sitting(office)
+    form = OpenForm(office.browser("secretary"), f"/meetings/{sitting.id}/items/{sitting.item('ร่าง').id}", REASON)
+
+    assert form.send({"v:outcome": "approve"}).status_code == 422
+    assert form.send({"v:outcome": "approve", REASON: "Sent separately"}).status_code == 303
+
+    signing = task_url(office, "sign_submission")
+    assert "Sent separately" in text_at(office, "governor", signing, "//*[@data-concerns]")
+    assert "กำหนดส่งภายใน" in text_at(office, "governor", signing, "//*[@data-on-paper]")
+    assert "ลงนามและส่งแผนให้" not in office.browser("governor").get(signing).text
+    office.do("governor", "sign_submission", "sign")
+    assert office.rows(Sending, Sending.element_id == "sign_submission")[0].reason == "Sent separately"
+    assert "จัดส่งแผนที่ลงนามแล้ว" in next_step(office)
+    office.submit(office.decisions(decided("central_team", "approve")))
+    assert "ยืนยันหนังสือที่บันทึกไว้" in next_step(office)
+
+
+def test_a_return_needs_no_reason_for_missing_files(office):
+    to_committee(office)
+    sitting = Sitting(office)
+    form = OpenForm(office.browser("secretary"), f"/meetings/{sitting.id}/items/{sitting.item('ร่าง').id}", REASON)
+
+    assert form.send({"v:outcome": "return", "v:comment": "Add the forms"}).status_code == 303
+
+
+def test_a_planner_explains_missing_files_when_a_correction_goes_straight_to_the_signer(office):
+    office.start_after("committee")
+    office.do("governor", "sign_submission", "sign")
+    office.receive(decided("central_team", "return", reason="Fix the totals"))
+    office.upload("corrected.pdf")
+    assert text_at(office, "planner", task_url(office, "correct"), f"//*[@required]/@name[.='{REASON}']")
+
+    office.do("planner", "correct", edition=2, substance_changed=False, missing_files_reason="In the annex")
+
+    assert "In the annex" in text_at(office, "governor", task_url(office, "sign_submission"), "//*[@data-concerns]")
+
+
+def test_the_book_is_ordered_early_and_the_signer_learns_of_incomplete_indicators(office):
+    to_committee(office)
+    with office.engine.unit_of_work(office.actor("planner")) as uow:
+        issue = commands.add(uow, office.key, kinds.Issue(name="Water")).item.uid
+        commands.add(uow, office.key, kinds.Indicator(name="Weirs"), parent=issue)
+    office.do("secretary", "committee_resolution", "return", meeting_no="1/2569", meeting_date=ADOPTED, comment="More")
+    office.do("planner", "amend", edition=2, substance_changed=False)
+    assert len(office.rows(BookPrinting)) == 1
+    Press(office.engine, site="").print_due()
+    office.do("secretary", "committee_resolution", "approve", meeting_no="2/2569", meeting_date=ADOPTED)
+
+    gaps = text_at(office, "governor", task_url(office, "sign_submission"), "//*[@data-indicator-gaps]")
+    assert gaps == "ตัวชี้วัด 1 ตัว ยังไม่มีค่าฐาน 1 ตัว และยังไม่มีค่าเป้าหมาย 1 ตัว"

@@ -1,0 +1,80 @@
+"""Tells a plan's page what its consultation or committee meeting needs next."""
+
+from __future__ import annotations
+
+from flask import url_for
+from flask_babel import gettext as _
+
+from web.core.composition import Reading, current_access
+from web.core.text.formatting import long_date
+from web.core.text.translated_names import translated
+from web.participation.opinions.task_panels import register_of
+from web.plans.plan_page.next_action import NextAction
+from workflows.core.calendar import day_of
+from workflows.participation.committees.models import Meeting
+from workflows.participation.committees.process import HOLD, MEETING
+from workflows.participation.committees.task_items import open_item
+from workflows.participation.invitations.queries import invitees
+from workflows.participation.opinions.process.unanswered_check import tally
+from workflows.participation.stakeholders.permissions import ParticipationAccess
+from workflows.plans.editions.required_files import MINUTES
+from workflows.plans.models import Document
+from workflows.plans.paper_records.wet_signatures import secretary_of
+from workflows.plans.queries import PlanPage, StepView
+from workflows.plans.queries.rounds import ConsultationView
+from workflows.plans.tracking.plan_status import WINDOW
+from workflows.processes.bindings.waiting import waiting_of
+
+
+def meeting_action(read: Reading, document: Document, page: PlanPage, step: StepView | None) -> NextAction | None:
+    """Return the work that comes before a task, or that can be done while the public may still comment."""
+    if step is None:
+        is_window_open = any(pending.step == WINDOW for pending in page.pending)
+        return _answers(read, document, page.consultations[-1]) if is_window_open else None
+    if (step.process_id, step.element_id) == MINUTES and page.consultations:
+        return _invitations(read, document, page.consultations[-1])
+    return _committee(read, document, step) if secretary_of(document) in step.groups else None
+
+
+def _invitations(read: Reading, document: Document, round_: ConsultationView) -> NextAction | None:
+    if round_.meeting_date is None or round_.meeting_date <= day_of(read.now):
+        return None
+    unreached = sum(
+        not (invitee.participation.reply or (invitee.contact and invitee.contact.sent_at))
+        for invitee in invitees(read.session, round_.id)
+    )
+    url = url_for("invitations.show", unit=document.unit, round_id=round_.id)
+    date = _("The meeting is on %(date)s.", date=long_date(round_.meeting_date))
+    if not unreached:
+        return _at_meeting(document, _("Prepare for the meeting"), date, url)
+    count = _("Invitees who have neither been emailed nor replied: %(count)s.", count=unreached)
+    return _at_meeting(document, _("Send the invitations and collect the replies"), f"{date} {count}", url)
+
+
+def _answers(read: Reading, document: Document, round_: ConsultationView) -> NextAction | None:
+    if (register := register_of(document.plan_key, round_.round)) is None:
+        return None
+    opinions = tally(read.session, register.round)
+    if not (count := opinions.held + opinions.unanswered):
+        return None
+    text = _("Opinions without an answer: %(count)s. You can answer them while more arrive.", count=count)
+    url = register.url("desk") if register.may_work else ""
+    return NextAction(_("Answer the opinions received"), text, url, _("Open the register"))
+
+
+def _committee(read: Reading, document: Document, step: StepView) -> NextAction | None:
+    if (item := open_item(read.session, step.task_id)) is None:
+        return None
+    meeting = read.session.get_one(Meeting, item.meeting_id)
+    url = url_for("committees.show", meeting_id=meeting.id)
+    date = _("The meeting is on %(date)s.", date=long_date(meeting.day))
+    for waiting in waiting_of(read, MEETING, [meeting])[0].steps:
+        if waiting.action != HOLD:
+            due = _("This step is due on %(date)s.", date=long_date(waiting.due_at)) if waiting.due_at else ""
+            return _at_meeting(document, translated(waiting.name), f"{due} {date}".strip(), url)
+    return _at_meeting(document, _("Prepare for the meeting"), date, url) if meeting.day > day_of(read.now) else None
+
+
+def _at_meeting(document: Document, title: str, text: str, url: str) -> NextAction:
+    may_act = current_access(ParticipationAccess).may_write(document.unit)
+    return NextAction(title, text, url if may_act else "", _("Open the meeting"))

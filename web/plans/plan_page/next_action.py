@@ -1,0 +1,75 @@
+"""Finds work that comes before a plan's open task, which the plan's page then names as the next step."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import Final
+
+from flask import url_for
+from flask_babel import gettext as _
+
+from web.core.composition import Reading
+from web.core.text.dispatch import dispatch_words
+from web.plans.plan_page.status import Wait
+from workflows.core.hooks import Hook
+from workflows.organization.approvals.models import RequestState
+from workflows.organization.approvals.queries import latest_about
+from workflows.plans.editions.required_files import SIGNINGS
+from workflows.plans.models import Document
+from workflows.plans.paper_records.options import LETTER_TASKS
+from workflows.plans.paper_records.recording import subject_of
+from workflows.plans.queries import PlanPage, StepView
+from workflows.plans.rules.paper_source import RECORD_LETTER
+
+_LEAST_REMINDER: Final = dt.timedelta(days=7)
+
+
+@dataclass(frozen=True, slots=True)
+class NextAction:
+    """The heading and sentence of the next step, and its button if the reader can act."""
+
+    title: str
+    text: str
+    url: str = ""
+    button: str = ""
+
+
+MEETING_ACTION: Final = Hook[Callable[[Reading, Document, PlanPage, StepView | None], NextAction | None]](
+    "meeting action"
+)
+"""Gets the plan's next task, or None if it waits for no task, and returns what a meeting needs first."""
+
+
+def next_action(read: Reading, document: Document, page: PlanPage, wait: Wait) -> NextAction | None:
+    """Return what the plan's own office has to do before the step for which the plan waits."""
+    step = next((step for step in page.waiting if step.task_id == wait.clock_of), None)
+    if step is None or step.element_id not in LETTER_TASKS:
+        return MEETING_ACTION.get()(read, document, page, step)
+    record = latest_about(read.session, subject_of(step.task_id))
+    if record is not None and record.state == RequestState.WAITING:
+        text = _("The letter is recorded. The plan goes on once a second person has confirmed the record.")
+        return NextAction(_("Confirm the recorded letter"), text)
+    if record is None and (step.process_id, step.element_id) == RECORD_LETTER:
+        return _dispatch(document, page, read.now)
+    return None
+
+
+def _dispatch(document: Document, page: PlanPage, now: dt.datetime) -> NextAction | None:
+    """Nobody records the dispatch, so remind until the deadline has passed or a reply is recorded."""
+    done = [step for step in page.steps if step.done_at and step.element_id in {*SIGNINGS, RECORD_LETTER[1]}]
+    if not done or done[-1].element_id not in SIGNINGS:
+        return None
+    signature = done[-1]
+    is_recent = signature.finished_at is not None and now <= signature.finished_at + _LEAST_REMINDER
+    if not is_recent and (signature.due is None or signature.due < now):
+        return None
+    cycle, unit = document.plan_key.split("/", 1)
+    afterwards = _("If it has been sent, wait for the reply and record it.")
+    return NextAction(
+        _("Send the signed plan"),
+        f"{dispatch_words(signature.due)} {afterwards}",
+        url_for("papers.letters", cycle=cycle, unit=unit),
+        _("Open the letters"),
+    )

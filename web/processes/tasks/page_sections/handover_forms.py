@@ -1,0 +1,76 @@
+"""Adapts the forms on a plan's way to its signature. Running cases keep their stored forms, so this happens here."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from flask import has_request_context, request
+from flask_babel import gettext as _
+
+from engine import Task
+from web.core.composition import Reading
+from web.core.task_forms.schema import Field, FieldType, FormSchema
+from web.core.text import labels
+from web.core.text.dispatch import dispatch_words
+from web.processes.tasks.page_sections.missing_minutes import minutes_advice
+from web.processes.tasks.page_sections.substance_question import SUBSTANCE
+from workflows.organization.bodies import Outcome
+from workflows.organization.geography import NATION
+from workflows.organization.structure.installation_scope import served
+from workflows.plans.editions.lifecycle import find_document, find_edition, last_edition
+from workflows.plans.editions.required_files import AMENDING, COMMITTEE, SIGNINGS
+from workflows.plans.handover.omitted_files import BEFORE_SIGNATURE, OMISSION_REASON, files_to_explain
+from workflows.plans.handover.seal_on_send import sent_last
+
+
+def for_handover(read: Reading, task: Task, schema: FormSchema) -> FormSchema:
+    """Return an open task's form with the words and fields that its plan needs."""
+    step = (task.process_id, task.element_id)
+    if task.ended_at is not None:
+        return schema
+    if step in BEFORE_SIGNATURE:
+        return _with_omission_reason(read, task, schema)
+    if task.element_id in SIGNINGS and served(read.session) != NATION:
+        return _with_dispatch(schema, dispatch_words(task.due_at))
+    if step == AMENDING:
+        hint = _("The committee can read the changes and your answers to the opinions. You need not repeat them here.")
+        fields = (
+            replace(field, hint=field.hint or hint) if field.key == "comment" else field for field in schema.fields
+        )
+        return replace(schema, fields=tuple(fields))
+    return schema
+
+
+def _with_dispatch(schema: FormSchema, words: str) -> FormSchema:
+    if (outcome := schema.outcome) is None:
+        return replace(schema, confirm=words)
+    options = (replace(option, explain=words) if option.value == Outcome.SIGN else option for option in outcome.options)
+    reworded = replace(outcome, options=tuple(options))
+    return replace(schema, fields=tuple(reworded if field is outcome else field for field in schema.fields))
+
+
+def _with_omission_reason(read: Reading, task: Task, schema: FormSchema) -> FormSchema:
+    document = find_document(read.session, task.business_key or "")
+    if document is None:
+        return schema
+    if task.element_id == COMMITTEE:
+        edition = find_edition(read.session, document, sent_last(read.session, document) or 0)
+        avoids_signer = f'outcome = "{Outcome.RETURN}" or outcome = "{Outcome.DEFER}"'
+    else:
+        edition = last_edition(read.session, document)
+        avoids_signer = f"{SUBSTANCE} = true"
+    if edition is None or not (missing := files_to_explain(read.session, document, edition)):
+        return schema
+    hint = _("The signer reads this reason. It is not needed once a planner has attached the files.")
+    reason = Field(
+        index=max((part.index for field in schema.walk() for part in (field, *field.children)), default=0) + 1,
+        type=FieldType.TEXTAREA,
+        key=OMISSION_REASON,
+        label=_("Reason for submitting without: %(names)s", names=labels.file_roles(missing, document.level)),
+        hint=f"{hint} {minutes_advice(missing, document.plan_key, edition.number)}".strip(),
+        max_length=1000,
+        height=2,
+        hide=f"={avoids_signer}",
+    )
+    is_older_client = has_request_context() and request.method == "POST" and reason.name not in request.form
+    return replace(schema, fields=(*schema.fields, replace(reason, required=not is_older_client)))
