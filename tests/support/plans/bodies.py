@@ -102,7 +102,9 @@ class Bodies(Story):
         return self.browser(task.candidate_groups[0]).get(f"/tasks/{task.id}{below}")
 
     def post(self, task: Task, below: str, sent: Mapping[str, str]) -> TestResponse:
-        """Send a form of a task as its body."""
+        """Send a form of a task as its body, explaining missing files if the page asks for that."""
+        if sent.get("v:missing_files_reason") == "":
+            sent = {**sent, "v:missing_files_reason": "จะส่งเอกสารตามไป"}
         return self.browser(task.candidate_groups[0]).post(f"/tasks/{task.id}{below}", dict(sent))
 
     def send(self, task: Task, typed: Mapping[str, str]) -> TestResponse:

@@ -125,7 +125,12 @@ def test_an_uploaded_plan_is_in_the_pack_and_is_agreed_in_one_request(sqlite_url
         make_packs(office)
         assert "Vision2575" in text_of(browser.get(f"/meetings/{sitting.id}/pack").data)
         url = f"/meetings/{sitting.id}/items/{sitting.item('ร่าง').id}"
-        assert browser.post(url, fields(browser.get(url)) | {"v:outcome": "approve"}).status_code == 303
+        assert (
+            browser.post(
+                url, fields(browser.get(url)) | {"v:outcome": "approve", "v:missing_files_reason": "อยู่ในเล่ม"}
+            ).status_code
+            == 303
+        )
         assert office.task("sign_submission")
 
 

@@ -5,6 +5,7 @@ from contextlib import closing
 
 import pytest
 from lxml import html
+from sqlalchemy import select
 
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.participation.committees import SIX_SEATS, TODAY, Sitting, text_of
@@ -127,7 +128,9 @@ def test_a_planner_explains_missing_files_when_a_correction_goes_straight_to_the
     office.do("governor", "sign_submission", "sign")
     office.receive(decided("central_team", "return", reason="Fix the totals"))
     office.upload("corrected.pdf")
-    assert text_at(office, "planner", task_url(office, "correct"), f"//*[@required]/@name[.='{REASON}']")
+    form = OpenForm(office.browser("planner"), task_url(office, "correct"), REASON)
+    refused = html.fromstring(form.send({"v:edition": "2", "v:substance_changed": "false"}).text)
+    assert refused.xpath("//*[@aria-invalid='true']/@name") == [REASON]
 
     office.do("planner", "correct", edition=2, substance_changed=False, missing_files_reason="In the annex")
 
@@ -141,7 +144,8 @@ def test_the_book_is_ordered_early_and_the_signer_learns_of_incomplete_indicator
         commands.add(uow, office.key, kinds.Indicator(name="Weirs"), parent=issue)
     office.do("secretary", "committee_resolution", "return", meeting_no="1/2569", meeting_date=ADOPTED, comment="More")
     office.do("planner", "amend", edition=2, substance_changed=False)
-    assert len(office.rows(BookPrinting)) == 1
+    with office.engine.reading() as read:
+        assert read.session.scalars(select(BookPrinting)).one().is_coming
     Press(office.engine, site="").print_due()
     office.do("secretary", "committee_resolution", "approve", meeting_no="2/2569", meeting_date=ADOPTED)
 

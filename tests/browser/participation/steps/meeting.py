@@ -52,14 +52,21 @@ def break_the_quorum(page, word):
     press(page, "[data-to-meeting]")
 
 
-def agree_to_next_item(page):
+def open_next_item(page):
+    """Open the item and, if it is a plan that lacks files, explain why."""
     press(page)
+    for reason in page.locator("[name='v:missing_files_reason']").all():
+        reason.fill("แบบ จ.1 อยู่ในเล่ม")
+
+
+def agree_to_next_item(page):
+    open_next_item(page)
     inspect(page, "meeting-item")
     press(page)
 
 
 def vote_on_next_item(page):
-    press(page)
+    open_next_item(page)
     page.click("[data-vote] summary")
     page.fill("[name=in_favour]", "2")
     page.fill("[name=against]", "1")

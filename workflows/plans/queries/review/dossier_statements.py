@@ -6,7 +6,7 @@ from typing import Final
 
 from sqlalchemy import Integer, bindparam, exists, func, select
 
-from workflows.plans.editions.required_files import INVITING
+from workflows.plans.editions.required_files import COMMITTEE, INVITING
 from workflows.plans.models import (
     IS_COUNTED,
     Attendance,
@@ -48,7 +48,11 @@ DECISIONS: Final = (
     .limit(_LIMIT)
 )
 SENDINGS: Final = (
-    select(Sending).where(Sending.document_id.in_(_PLANS), Sending.reason != "").order_by(Sending.id).limit(_LIMIT)
+    select(Sending)
+    .where(Sending.document_id.in_(_PLANS), Sending.reason != "")
+    .where((Sending.element_id != COMMITTEE) | (Sending.missing == ""))  # That reason is shown with the missing files.
+    .order_by(Sending.id)
+    .limit(_LIMIT)
 )
 ROUNDS: Final = (
     select(Consultation).where(Consultation.document_id.in_(_PLANS)).order_by(Consultation.round).limit(_LIMIT)
