@@ -31,6 +31,7 @@ from workflows.plans.errors import NothingSent, ReasonRequired
 from workflows.plans.handover.custom_steps import is_sent_back
 from workflows.plans.handover.omitted_files import OMISSION_REASON, carried_reason, files_to_explain
 from workflows.plans.models import STANDS, Decision, Document, Edition, Observation, PlanFile, Sending, Step
+from workflows.plans.rules.paper_source import is_from_paper
 from workflows.plans.signing.document_evidence import SENT, papers_of
 from workflows.plans.states import DocumentState, EditionState, FileRole, StepState, Subject
 
@@ -155,6 +156,8 @@ def hand_in(
     for refused in hindrances(session, step, document, edition, reason=reason):
         raise refused
     missing = missing_at(session, step, document, edition)
+    if missing and not reason and is_from_paper(session, event.task_id):  # The office records it, so it can explain.
+        raise EnclosuresMissing(missing, document.level)
     if document.submitted_at == now:  # without the plan itself it went back to its writers
         _keep(session, document, edition, event, reason=reason, now=now, step=event.element_id, missing=missing)
 

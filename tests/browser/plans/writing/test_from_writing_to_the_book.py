@@ -64,7 +64,7 @@ def test_from_writing_to_the_book(sqlite_url: str, tmp_path: Path, desk: Page, p
         _the_cluster_joins(stage)
         _the_committee_compares(stage)
         stage.opens(desk, WRITERS, page_of(product, 2).replace("content/compare", "papers"))
-        assert _book_lacks(stage, *WRITTEN, *AGENCYS, FIRE, "150,000", "1,500,000") == []
+        assert _book_lacks(stage, *WRITTEN, *AGENCYS, FIRE, "150,000", "1,500,000", is_ordered=True) == []
         stage.opens(desk, "cluster_office@NU1", f"/plans/{CLUSTER}?tab=documents")
         desk.locator("a[href$='/papers#book']").first.click()
         assert _book_lacks(stage, FIRE, "ลำพูน", "ลำปาง", "3,000,000", ROAD) == [("pdf", ROAD), ("docx", ROAD)]
@@ -161,9 +161,10 @@ def _the_committee_compares(stage: Stage) -> None:
     look(desk, "comparison")
 
 
-def _book_lacks(stage: Stage, *texts: str) -> list[tuple[str, str]]:
+def _book_lacks(stage: Stage, *texts: str, is_ordered: bool = False) -> list[tuple[str, str]]:
     desk, files = stage.desk, {}
-    desk.get_by_role("button", name="จัดพิมพ์เล่มแผน").click()
+    if not is_ordered:
+        desk.get_by_role("button", name="จัดพิมพ์เล่มแผน").click()
     expect(desk.locator("[data-book=waiting] progress")).to_be_visible()
     Bindery(stage.product.engine, site="").print_due()
     for suffix in ("pdf", "docx"):

@@ -39,7 +39,8 @@ def test_the_pages_say_what_a_round_waits_for(sqlite_url: str, tmp_path) -> None
         product.act(key, "hold_meeting", {"held_on": product.day(), "summary": "สรุป"})
 
         page = planner.get(f"/plans/{key}").text
-        assert "ครบกำหนดรับความเห็นจากประชาชน" in words(page, "//p[contains(@class, 'answer')]")[0]
+        assert "ครบกำหนดรับความเห็นจากประชาชน" in words(page, "//*[@data-side-tasks]")[0]
+        assert "รอคำตอบ 1 ข้อ" in words(page, "//p[contains(@class, 'answer')]")[0]
         assert html.fromstring(page).xpath("//li[@aria-current='step']/@id") == ["stage-consultation"]
 
         product.clock.advance(days=15)
