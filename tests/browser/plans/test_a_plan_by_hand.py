@@ -268,7 +268,9 @@ def _screen(desk: Desk) -> None:
     """What was handed in is what the screener gets."""
     desk.sit_down(SCREENER).take("กลั่นกรองแผน")
     before = open_detail(desk.page, "documents").locator("[data-decided] a[download]")
-    expect(before).to_have_text(["ร่างแผนพัฒนาจังหวัดลำพูน.pdf", "แบบ จ.1.pdf", "ร่างหลังมติ.pdf"])
+    expect(before).to_have_text(
+        ["ร่างแผนพัฒนาจังหวัดลำพูน.pdf", "แบบ จ.1.pdf", "ร่างหลังมติ.pdf", "รายงานผลการสำรวจจากระบบ.pdf"]
+    )
 
 
 def _check_records(product: Product, key: str) -> None:
