@@ -37,3 +37,8 @@ def download_sheet(sheet: Sheet, file_format: str) -> Response:
     if file_format == "csv":
         return download(as_csv(sheet), f"{sheet.name}.csv", "text/csv")
     return download(as_workbook([sheet]), f"{sheet.name}.xlsx", XLSX)
+
+
+def is_download(response: Response) -> bool:
+    """Tell whether a response delivers a file rather than a page."""
+    return "Content-Disposition" in response.headers

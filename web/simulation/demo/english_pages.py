@@ -12,6 +12,7 @@ from typing import Final
 
 from flask import Response, request
 
+from web.core.http.downloads import is_download
 from web.core.text.template_texts import language
 from workflows.organization.translations.catalogue import has_thai
 from workflows.simulation.demo.english import in_english
@@ -33,7 +34,7 @@ _SEPARATOR: Final = " · "
 
 def translate_response(response: Response) -> Response:
     """Translate an English staff page, except for those that quote Thai on purpose."""
-    is_page = response.mimetype == "text/html" and "Content-Disposition" not in response.headers
+    is_page = response.mimetype == "text/html" and not is_download(response)
     if is_page and not response.is_streamed and not _THAI_PAGES.search(request.path) and language() == "en":
         response.set_data(translate_page(response.get_data(as_text=True)))
     return response
