@@ -11,6 +11,7 @@ ESCAPE: Final = "\\"
 
 # Thai digits are read as the others; two SARA E typed for one SARA AE look exactly like it.
 _SAME: Final = str.maketrans({chr(0x0E50 + digit): str(digit) for digit in range(10)})
+_THAI_DIGIT: Final = re.compile("[๐-๙]")
 _CONTROLS: Final = re.compile("[\\x00-\\x08\\x0e-\\x1f\\x7f]")
 _HALF: Final = re.compile("[\ud800-\udfff]")
 _SPLIT_AM: Final = re.compile("\u0e4d([\u0e48-\u0e4b]?)\u0e32")
@@ -46,7 +47,11 @@ def fold(text: str) -> str:
 
     This applies `mended`, NFKC and case folding, converts Thai digits to ASCII digits, and collapses whitespace.
     """
-    plain = unicodedata.normalize("NFKC", mended(_CONTROLS.sub("", text))).casefold().translate(_SAME)
+    # NFKC splits sara am too, but it is much faster on a text in which it has nothing to change.
+    plain = mended(_CONTROLS.sub("", text)).replace("\u0e33", "\u0e4d\u0e32")
+    plain = unicodedata.normalize("NFKC", plain).casefold()
+    if _THAI_DIGIT.search(plain):
+        plain = plain.translate(_SAME)
     return " ".join(_TONE_AFTER_NIKHAHIT.sub("\\1\u0e4d", plain).split())
 
 

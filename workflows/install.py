@@ -32,6 +32,7 @@ from workflows.core.calendar import BANGKOK, DueDates, UnitCalendar, WorkingDays
 from workflows.core.ordering import Ordered, in_order
 from workflows.core.process_ids import SHIPPED
 from workflows.core.search.indexing import Indexer
+from workflows.core.search.terms import Translate
 from workflows.data.area import AREA as DATA
 from workflows.deadlines.area import AREA as DEADLINES
 from workflows.deadlines.area import calendar_recount
@@ -299,6 +300,6 @@ def recounting() -> Recounting:
     return calendar_recount()
 
 
-def search_indexer(engine: ProcessEngine) -> Indexer:
+def search_indexer(engine: ProcessEngine, translate: Translate | None = None) -> Indexer:
     """Return the job that indexes the records of all areas for the search."""
-    return Indexer(engine, (source for area in AREAS for source in area.search_index))
+    return Indexer(engine, (source for area in AREAS for source in area.search_index), translate)

@@ -33,8 +33,8 @@ _RECORDS = (
     _Watch("letter", "plan_document", "submitted_at"),
     _Watch("budget", "budget_project", "name, code, owner_name, district"),
     _Watch("measure", "data_measure", "name, meaning, unit"),
-    _Watch("meeting", "committee_meeting", "number, place"),
-    _Watch("consultation", "plan_consultation", "meeting_date, place, paper_id"),
+    _Watch("meeting", "committee_meeting", "number, place, day"),
+    _Watch("consultation", "plan_consultation", "meeting_date, held_on, place, paper_id"),
     _Watch("agreement", "partnership", "title, purpose, reference, kind"),
 )
 _WATCHES = (

@@ -22,6 +22,7 @@ from web.administration.privacy.error_messages import MESSAGES as PRIVACY_MESSAG
 from web.administration.service_accounts.access import ROUTES as SERVICE_ACCOUNTS_ACCESS
 from web.administration.service_accounts.error_messages import MESSAGES as SERVICE_ACCOUNTS_MESSAGES
 from web.administration.service_accounts.views import blueprint as service_accounts_blueprint
+from web.administration.subpages import SUBPAGES
 from web.core.declarations.web_area import WebArea
 from web.core.navigation import AUDIT, INCIDENTS, PEOPLE, SETUP, Place
 from workflows.core.ordering import Ordered
@@ -45,6 +46,7 @@ AREA: Final = WebArea(
         Ordered(590, ACCESS_TABLE_ACCESS),
         Ordered(620, SERVICE_ACCOUNTS_ACCESS),
     ),
+    search=SUBPAGES,
     navigation=(
         Place(
             endpoint="audit.index",

@@ -66,6 +66,7 @@ from web.budget.project_changes.error_messages import MESSAGES as PROJECT_CHANGE
 from web.budget.search import SOURCES as SEARCH_SOURCES
 from web.budget.statements.access import ROUTES as STATEMENTS_ACCESS
 from web.budget.statements.views import blueprint as statements_blueprint
+from web.budget.subpages import SUBPAGES
 from web.core.declarations.web_area import WebArea
 from web.core.navigation import FISCAL_YEAR, Place
 from workflows.core.ordering import Ordered
@@ -163,5 +164,5 @@ AREA: Final = WebArea(
         PROJECT_CHANGES_MESSAGES,
     ),
     set_up=(lambda _app: describe_submissions(),),
-    search=SEARCH_SOURCES,
+    search=(*SEARCH_SOURCES, *SUBPAGES),
 )

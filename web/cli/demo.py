@@ -93,6 +93,7 @@ def _load(settings: Settings, url: str) -> None:
     from workflows.core.files.store import DirectoryStore
     from workflows.install import open_engine, search_indexer
     from workflows.simulation.demo import build
+    from workflows.simulation.demo.english import translate_text
 
     store = DirectoryStore(settings.data_dir / "files")
     gc.freeze()  # the collector need not scan the imported modules again, here or in a forked process
@@ -107,7 +108,7 @@ def _load(settings: Settings, url: str) -> None:
         if is_new:
             add_sample_import(engine)
             add_sample_proposal(engine)
-        search_indexer(engine).run_due()
+        search_indexer(engine, translate_text).run_due()
     finally:
         engine.close()
 

@@ -112,6 +112,16 @@ def _maintenance(engine: ProcessEngine, settings: Settings) -> list[_Polled]:
     ]
 
 
+def _search_indexer(engine: ProcessEngine, settings: Settings) -> Runner:
+    from workflows.install import search_indexer
+
+    if not settings.demo:
+        return search_indexer(engine)
+    from workflows.simulation.demo.english import translate_text
+
+    return search_indexer(engine, translate_text)
+
+
 def _runners(engine: ProcessEngine, settings: Settings, app: Callable[[], Flask]) -> list[Runner]:
     from web.administration.audit.anchors.delivery import Deliveries
     from web.administration.audit.verification import Verifier
@@ -120,14 +130,13 @@ def _runners(engine: ProcessEngine, settings: Settings, app: Callable[[], Flask]
     from web.participation.committees.worker import PackMaker
     from workflows.data.imports.jobs import ImportRunner
     from workflows.data.subscriptions.job import SubscriptionRefresher
-    from workflows.install import search_indexer
     from workflows.participation.documents.public_books import PublicBookPrinter
     from workflows.participation.opinions.classification.comparison_job import Comparer
     from workflows.plans.content.similarity.duplicate_search import Seeker
     from workflows.plans.documents.book_jobs import presses_of
 
     return [
-        search_indexer(engine),
+        _search_indexer(engine, settings),
         Deliveries(engine, settings),
         *presses_of(engine, site=settings.site_on_paper, files=file_store(settings)),
         PublicBookPrinter(engine, site=settings.site_on_paper, files=file_store(settings)),

@@ -19,6 +19,7 @@ from web.data.releases.access import ROUTES as RELEASES_ACCESS
 from web.data.releases.bulk import blueprint as bulk_releases_blueprint
 from web.data.releases.views import blueprint as releases_blueprint
 from web.data.search import SOURCES as SEARCH_SOURCES
+from web.data.subpages import SUBPAGES
 from web.data.subscriptions.access import ROUTES as SUBSCRIPTIONS_ACCESS
 from web.data.subscriptions.views import blueprint as subscriptions_blueprint
 from workflows.core.ordering import Ordered
@@ -59,5 +60,5 @@ AREA: Final = WebArea(
         ),
     ),
     error_messages=(DATA_MESSAGES,),
-    search=SEARCH_SOURCES,
+    search=(*SEARCH_SOURCES, *SUBPAGES),
 )

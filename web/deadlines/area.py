@@ -19,6 +19,7 @@ from web.deadlines.holidays import blueprint as holidays_blueprint
 from web.deadlines.holidays.access import ROUTES as HOLIDAYS_ACCESS
 from web.deadlines.overview import blueprint as deadlines_blueprint
 from web.deadlines.overview.access import ROUTES as DEADLINES_ACCESS
+from web.deadlines.subpages import SUBPAGES
 from workflows.core.ordering import Ordered
 
 AREA: Final = WebArea(
@@ -36,6 +37,7 @@ AREA: Final = WebArea(
         Ordered(540, ESCALATION_ACCESS),
         Ordered(630, ANALYTICS_ACCESS),
     ),
+    search=SUBPAGES,
     navigation=(
         Place(
             endpoint="deadlines.index",

@@ -14,6 +14,7 @@ from web.notifications.channel_settings import blueprint as addresses_blueprint
 from web.notifications.delivery_log import blueprint as deliveries_blueprint
 from web.notifications.error_messages import MESSAGES as NOTIFICATIONS_MESSAGES
 from web.notifications.preferences import blueprint as settings_blueprint
+from web.notifications.subpages import SUBPAGES
 from web.notifications.template_editor import blueprint as message_texts_blueprint
 from web.notifications.views import blueprint as notifications_blueprint
 from workflows.core.ordering import Ordered
@@ -28,6 +29,7 @@ AREA: Final = WebArea(
         message_texts_blueprint,
     ),
     access=(Ordered(550, NOTIFICATIONS_ACCESS),),
+    search=SUBPAGES,
     navigation=(
         Place(
             endpoint="deliveries.index",

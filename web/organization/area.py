@@ -18,6 +18,7 @@ from web.organization.error_messages import MESSAGES as ORGANIZATION_MESSAGES
 from web.organization.search import SOURCES as SEARCH_SOURCES
 from web.organization.staffing import blueprint as staffing_blueprint
 from web.organization.staffing.access import ROUTES as STAFFING_ACCESS
+from web.organization.subpages import SUBPAGES
 from web.organization.substitutes import blueprint as substitutes_blueprint
 from web.organization.substitutes.access import ROUTES as SUBSTITUTES_ACCESS
 from workflows.core.ordering import Ordered
@@ -63,5 +64,5 @@ AREA: Final = WebArea(
     ),
     error_messages=(APPROVALS_MESSAGES, ORGANIZATION_MESSAGES),
     set_up=(install_accounts,),
-    search=SEARCH_SOURCES,
+    search=(*SEARCH_SOURCES, *SUBPAGES),
 )

@@ -7,6 +7,7 @@ from typing import Final
 
 from flask import url_for
 from flask_babel import gettext as _
+from sqlalchemy import select
 
 from web.core.composition import current_access, directory
 from web.core.search.sources import Result, Search, Source
@@ -15,7 +16,7 @@ from web.core.text.labels import UNIT_KINDS, label
 from web.core.text.template_texts import language
 from workflows.core.search.terms import Rank
 from workflows.organization.directory.search_scope import DirectoryAccess, find_units
-from workflows.organization.models import Unit
+from workflows.organization.models import Person, Unit
 from workflows.organization.people_search import Candidate, find_people
 from workflows.organization.positions.titles import unit_name
 
@@ -44,10 +45,26 @@ def _describe_units(_search: Search, units: Sequence[Unit]) -> list[Result]:
 def _find_people(search: Search) -> list[tuple[Rank, Candidate]]:
     read = search.read
     among = current_access(DirectoryAccess).people
-    found = find_people(
-        read.session, search.terms.text, among, read.now, limit=search.limit, candidates=search.limit * 3
-    )
-    return [(min(search.terms.rank(person.name), Rank.PART_IN_TITLE), person) for person in found.people]
+    names = _translated_names(search)
+    people = {
+        person.person: person
+        for text in (*names, search.terms.text)
+        for person in find_people(
+            read.session, text, among, read.now, limit=search.limit, candidates=search.limit * 3
+        ).people
+    }
+    return [
+        (min(search.terms.rank(names.get(person.name, person.name)), Rank.PART_IN_TITLE), person)
+        for person in people.values()
+    ]
+
+
+def _translated_names(search: Search) -> dict[str, str]:
+    """Return the demo's Thai names whose English spelling matches, each with that spelling."""
+    if search.translate is None or not search.terms.text.isascii() or not search.terms.long_words:
+        return {}
+    spellings = {name: search.translate(name) for name in search.read.session.scalars(select(Person.name))}
+    return {name: english for name, english in spellings.items() if search.terms.match(english)}
 
 
 def _describe_people(search: Search, people: Sequence[Candidate]) -> Iterator[Result]:

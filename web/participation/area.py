@@ -30,6 +30,7 @@ from web.participation.stakeholders.access import ROUTES as STAKEHOLDERS_ACCESS
 from web.participation.stakeholders.error_messages import MESSAGES as STAKEHOLDERS_MESSAGES
 from web.participation.stakeholders.invitees import install_panels as install_stakeholders_panels
 from web.participation.stakeholders.views import blueprint as stakeholders_blueprint
+from web.participation.subpages import SUBPAGES
 from web.participation.surveys import install_panels as install_surveys_panels
 from web.participation.surveys.access import ROUTES as SURVEYS_ACCESS
 from web.participation.surveys.blueprint import blueprint as surveys_blueprint
@@ -91,6 +92,6 @@ AREA: Final = WebArea(
         STAKEHOLDERS_MESSAGES,
         SURVEYS_MESSAGES,
     ),
-    search=SEARCH_SOURCES,
+    search=(*SEARCH_SOURCES, *SUBPAGES),
     provides=(MEETING_ACTION.provided_by(meeting_action),),
 )

@@ -40,7 +40,9 @@ from workflows.plans.states import OpinionState
 
 def _find_opinions(search: Search) -> list[tuple[Rank, FoundOpinion]]:
     plans = searched_plans(search).values()
-    found = find_opinions(search.read.session, search.terms, plans, present_user().actor, limit=search.limit)
+    found = find_opinions(
+        search.read.session, search.terms, plans, present_user().actor, limit=search.limit, translate=search.translate
+    )
     return [(Rank.PART_IN_TITLE, opinion) for opinion in found]
 
 

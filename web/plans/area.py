@@ -57,6 +57,7 @@ from web.plans.required_files import blueprint as required_files_blueprint
 from web.plans.required_files.access import ROUTES as REQUIRED_FILES_ACCESS
 from web.plans.routes import blueprint as plans_blueprint
 from web.plans.search import SOURCES as SEARCH_SOURCES
+from web.plans.subpages import SUBPAGES
 from web.plans.writing import blueprint as writing_blueprint
 from web.plans.writing import install_panels as install_writing_panels
 from web.plans.writing.access import ROUTES as WRITING_ACCESS
@@ -201,5 +202,5 @@ AREA: Final = WebArea(
         DOCUMENTS_MESSAGES,
     ),
     provides=(MEASURE_USES.provided_by(measure_uses), CITING_USES.provided_by(citing_uses)),
-    search=SEARCH_SOURCES,
+    search=(*SEARCH_SOURCES, *SUBPAGES),
 )

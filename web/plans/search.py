@@ -4,27 +4,30 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Iterator, Sequence
-from functools import partial
+from functools import cache, lru_cache, partial
 from typing import Final
 
 import orjson
 from flask import url_for
+from flask_babel import force_locale
 from flask_babel import gettext as _
 from sqlalchemy import select
 
 from web.core.composition import present_user
 from web.core.permissions.visibility import sight
-from web.core.search.sources import Result, Search, Source, ranked
+from web.core.search.sources import LANGUAGES, Result, Search, Source, ranked
 from web.core.text.formatting import short_date
-from web.core.text.labels import CYCLE_STATES, PLAN_STATES, label
+from web.core.text.labels import CYCLE_STATES, label
 from web.core.text.plan_content import KINDS
 from web.core.text.translated_names import in_both_languages, translated
 from web.plans.documents.letter_page import NAMES
+from web.plans.plan_page.status import standing_words
 from web.plans.working_copy import content_address, place_of, reads_working_copy
 from workflows.core.database.read_cache import once_per_reading, shared_row
+from workflows.core.search.keywords import common_era_years
 from workflows.core.search.models import SearchEntry
 from workflows.core.search.queries import Hit, load_entries
-from workflows.core.search.terms import Rank, Terms
+from workflows.core.search.terms import Rank, Terms, normalised
 from workflows.organization.directory.search_scope import unit_keywords
 from workflows.plans.access.edition_access import Reader
 from workflows.plans.content.objects.issue_numbers import label_of
@@ -32,9 +35,12 @@ from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.queries import copy_of
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
 from workflows.plans.models import Cycle, Document
+from workflows.plans.rules.steps import STAGE_NAMES
 from workflows.plans.search.content import DRAFTS, PASSAGE, PROJECT, ReadableContent
 from workflows.plans.search.letters import find_letters
 from workflows.plans.search.scope import VisiblePlan, visible_plans
+from workflows.plans.states import DocumentState
+from workflows.plans.tracking.plan_status import pending_of, standings_of
 
 _working_copy: Final = once_per_reading(copy_of)
 _TONES: Final = {"announced": "done", "approved": "done", "submitted": "brand", "returned": "due", "rejected": "late"}
@@ -47,18 +53,44 @@ def searched_plans(search: Search) -> dict[int, VisiblePlan]:
 
 def _find_plans(search: Search) -> Iterator[tuple[Rank, VisiblePlan]]:
     for plan in searched_plans(search).values():
-        titles = in_both_languages(plan.title)
-        if search.terms.match(*titles, plan.key, unit_keywords(plan.unit)):
-            yield search.terms.rank(*titles), plan
+        if search.terms.are_in(_plan_words(plan.title, plan.key, plan.unit)):
+            yield search.terms.rank(*in_both_languages(plan.title)), plan
 
 
-def _describe_plans(_search: Search, plans: Sequence[VisiblePlan]) -> Iterator[Result]:
+@lru_cache(maxsize=4_096)
+def _plan_words(title: str, key: str, unit: str) -> str:
+    return normalised(
+        " ".join((*in_both_languages(title), key, common_era_years(f"{title} {key}"), unit_keywords(unit)))
+    )
+
+
+def _known_statuses(_search: Search) -> dict[int, str]:
+    return {}
+
+
+def _statuses(search: Search, plan_ids: set[int]) -> dict[int, str]:
+    """Return the statuses that the plans' own pages show. A request works out each of them once."""
+    statuses = search.shared(_known_statuses)
+    if missing := plan_ids - statuses.keys():
+        session = search.read.session
+        documents = session.scalars(select(Document).where(Document.id.in_(missing))).all()
+        drafts = [document for document in documents if document.state == DocumentState.DRAFTING]
+        pending = pending_of(session, drafts, search.read.now) if drafts else {}
+        for plan_id, standing in standings_of(session, documents).items():
+            open_stages = {step.stage for step in pending.get(plan_id, ())}
+            stage = next((stage for stage in reversed(list(STAGE_NAMES)) if stage in open_stages), "")
+            statuses[plan_id] = standing_words(standing, stage)
+    return statuses
+
+
+def _describe_plans(search: Search, plans: Sequence[VisiblePlan]) -> Iterator[Result]:
+    statuses = _statuses(search, {plan.id for plan in plans})
     for plan in plans:
         yield Result(
             title=translated(plan.title),
             url=url_for("plans.plan", **place_of(plan.key)),
             icon="journal-text",
-            status=label(PLAN_STATES, plan.state),
+            status=statuses[plan.id],
             tone=_TONES.get(plan.state, ""),
         )
 
@@ -96,7 +128,9 @@ def _find_content(category: str, search: Search) -> list[tuple[Rank, Hit]]:
 
 def _describe_content(icon: str, search: Search, hits: Sequence[Hit]) -> Iterator[Result]:
     plans = searched_plans(search)
-    for entry in load_entries(search.read.session, hits):
+    entries = load_entries(search.read.session, hits)
+    statuses = _statuses(search, {entry.record for entry in entries if entry.source != DRAFTS.name})
+    for entry in entries:
         plan = plans[entry.record]
         is_draft = entry.source == DRAFTS.name
         yield Result(
@@ -104,7 +138,7 @@ def _describe_content(icon: str, search: Search, hits: Sequence[Hit]) -> Iterato
             url=_draft_url(search, plan, entry) if is_draft else _edition_url(plan, entry),
             icon=icon,
             context=[KINDS[entry.kind], translated(plan.title)],
-            status=_("Working copy") if is_draft else label(PLAN_STATES, plan.state),
+            status=_("Working copy") if is_draft else statuses[plan.id],
             tone="" if is_draft else _TONES.get(plan.state, ""),
             text=entry.text,
         )
@@ -136,9 +170,17 @@ def _find_letters(search: Search) -> list[tuple[Rank, Hit]]:
     plans = searched_plans(search).values()
     hits = find_letters(session, search.terms, plans, limit=search.limit)
     # The index has the printed name of a letter, which may differ from its name on the pages.
-    if not hits and (kinds := [kind for kind, name in NAMES.items() if search.terms.match(str(name))]):
-        hits = find_letters(session, Terms(("letter",)), plans, SearchEntry.kind.in_(kinds), limit=search.limit)
+    if kinds := [kind for kind in NAMES if search.terms.match(*(_letter_name(kind, code) for code in LANGUAGES))]:
+        is_other = SearchEntry.kind.in_(kinds) & SearchEntry.id.not_in([hit.id for hit in hits])
+        if len(hits) < search.limit:
+            hits += find_letters(session, Terms(("letter",)), plans, is_other, limit=search.limit)
     return [(min(hit.rank, Rank.PART_IN_TITLE), hit) for hit in hits]
+
+
+@cache
+def _letter_name(kind: LetterKind, language: str) -> str:
+    with force_locale(language):
+        return str(NAMES[kind])
 
 
 def _describe_letters(search: Search, hits: Sequence[Hit]) -> Iterator[Result]:

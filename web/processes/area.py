@@ -17,6 +17,7 @@ from web.processes.instances.earlier_answers import earlier_slots
 from web.processes.routes import blueprint as processes_blueprint
 from web.processes.search import SOURCES as SEARCH_SOURCES
 from web.processes.start import name_matters
+from web.processes.subpages import SUBPAGES
 from web.processes.tasks import blueprint as tasks_blueprint
 from web.processes.tasks.access import ROUTES as TASKS_ACCESS
 from web.processes.tasks.completion.error_display import mark_refusal
@@ -65,5 +66,5 @@ AREA: Final = WebArea(
     task_panels=(Ordered(240, _install_processes_panels),),
     error_messages=(PROCESSES_MESSAGES,),
     provides=(MARK_REFUSAL.provided_by(mark_refusal),),
-    search=SEARCH_SOURCES,
+    search=(*SEARCH_SOURCES, *SUBPAGES),
 )

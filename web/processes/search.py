@@ -86,7 +86,7 @@ def _tasks(search: Search) -> list[Task]:
 
 
 def _find_tasks(search: Search) -> Iterator[tuple[Rank, Task]]:
-    for task in search.shared(_tasks):
+    for task in search.shared_matches(_tasks):
         rank = search.terms.rank(*in_both_languages(task.name or ""))
         yield (Rank.TEXT if task.ended_at else rank), task
 
@@ -115,7 +115,7 @@ def _describe_tasks(search: Search, tasks: Sequence[Task]) -> Iterator[Result]:
 def _case_urls(search: Search) -> dict[int, str]:
     """Administrators and auditors open every case. Others reach a custom case through one of its tasks."""
     if not opens("processes.instance"):
-        tasks = (task for task in search.shared(_tasks) if is_matter(task.process_id, task.business_key))
+        tasks = (task for task in search.shared_matches(_tasks) if is_matter(task.process_id, task.business_key))
         first_tasks = {task.business_key: task for task in reversed(list(tasks))}.values()
         return {int(task.instance_id): url_for("tasks.show", task_id=task.id) for task in first_tasks}
     session = search.read.session

@@ -10,6 +10,7 @@ from sqlalchemy.orm import Session
 
 from workflows.budget.ledger.models import BudgetYear, YearProject
 from workflows.budget.ledger.permissions import BudgetAccess
+from workflows.core.search.keywords import common_era_years
 from workflows.core.search.models import SearchEntry
 from workflows.core.search.queries import Hit, find_entries
 from workflows.core.search.sources import Changes, Entry, IndexSource
@@ -41,7 +42,7 @@ def _entries(read: UnitOfWork, changes: Changes) -> Iterator[Entry]:
             scope=year.id,
             title=project.name,
             text=" · ".join(filter(None, (project.code, project.owner_name, full_name(project.district)))),
-            keywords=f"{year.fiscal_year} {unit_keywords(year.unit)}",
+            keywords=f"{year.fiscal_year} {common_era_years(str(year.fiscal_year))} {unit_keywords(year.unit)}",
         )
 
 

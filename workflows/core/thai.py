@@ -21,6 +21,7 @@ MONTHS: Final = (
     "พฤศจิกายน",
     "ธันวาคม",
 )
+SHORT_MONTHS: Final = ("ม.ค.", "ก.พ.", "มี.ค.", "เม.ย.", "พ.ค.", "มิ.ย.", "ก.ค.", "ส.ค.", "ก.ย.", "ต.ค.", "พ.ย.", "ธ.ค.")
 _CENTURIES: Final = 2500
 _DIGITS: Final = str.maketrans("๐๑๒๓๔๕๖๗๘๙", "0123456789")
 _HAS_DIGITS: Final = re.compile("[๐-๙]")

@@ -59,10 +59,12 @@ def test_the_scan_and_the_index_find_the_same(engine, database_url, has_index):
         '"๒๕๖๙"',
         'WA"TER',
         "5%0",
+        "MOU",
+        "lamp",
         "25\x0069",
         "lampang wa",
     ]
-    missing = ["2%9", "2_69", "2569 OR x", "2569 zz", "NEAR(a", "a\\b", "chiang"]
+    missing = ["2%9", "2_69", "2569 OR x", "2569 zz", "NEAR(a", "a\\b", "chiang", "pang"]
 
     for scopes in (NEAR, DISTANT):
         counts = {query: count(engine, query, scopes) for query in found + missing}

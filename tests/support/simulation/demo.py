@@ -22,6 +22,7 @@ from workflows.core.files.store import DirectoryStore
 from workflows.install import open_engine, search_indexer
 from workflows.plans.documents import print_data
 from workflows.simulation.demo import build
+from workflows.simulation.demo.english import translate_text
 
 START = dt.datetime.fromisoformat("2026-10-03T22:00+07:00")  # last year's cycle has not ended, so it is not loaded
 
@@ -41,7 +42,7 @@ def _load(folder):
         create_demo_accounts(engine)
         add_sample_import(engine)
         add_sample_proposal(engine)
-        search_indexer(engine).run_due()
+        search_indexer(engine, translate_text).run_due()
 
 
 @contextmanager

@@ -1,5 +1,6 @@
 """The search finds in the demo what each role may read, and nothing else."""
 
+import datetime as dt
 from functools import cache
 from urllib.parse import urlencode
 
@@ -14,10 +15,13 @@ from web.administration.privacy.anonymisation import anonymise
 from web.administration.privacy.person import named_subject
 from web.core.search.sources import GROUPS
 from workflows.core.search.models import SearchEntry
+from workflows.core.search.terms import Terms
 from workflows.install import search_indexer
 from workflows.organization.models import Holding
 from workflows.organization.roles import ROLES
+from workflows.participation.committees.models import Meeting
 from workflows.plans.models import Consultation, Document, Opinion
+from workflows.simulation.demo.english import translate_text
 from workflows.simulation.replay.people import agency_of
 
 PLANNER = "province_strategy@TH-52"
@@ -75,7 +79,7 @@ class Site:
             round_id = uow.session.scalar(select(Consultation.id).join(Document).where(Document.unit == "TH-52"))
             values = {"sector": "civil", "speaker": "", "on_what": "", "reason": "", "channel": "meeting"} | columns
             uow.session.add(Opinion(consultation_id=round_id, text=text, given_at=uow.now, **values))
-        search_indexer(self.engine).run_due()
+        search_indexer(self.engine, translate_text).run_due()
 
     def is_indexed(self, word):
         with self.engine.reading() as read:
@@ -176,7 +180,7 @@ def test_withdrawal_and_anonymisation_remove_entries_at_once(site):
         anonymise(uow, named_subject("Somsak Invented"), reason="on request")
 
     assert (site.is_indexed("หอดูดาว"), site.is_indexed("somsak")) == (False, False)
-    search_indexer(site.engine).run_due()
+    search_indexer(site.engine, translate_text).run_due()
     assert [site.is_indexed(word) for word in ("หอดูดาว", "somsak", "zipline")] == [False, False, True]
 
 
@@ -209,3 +213,80 @@ def test_a_page_is_found_in_either_language_and_keyboard_layout(site, query):
 )
 def test_an_odd_search_gets_a_message(site, query, message):
     assert message in site.page(ADMIN, query).xpath("string(//*[@data-summary])")
+
+
+@pytest.mark.parametrize(
+    ("position", "query", "endpoint"),
+    [
+        (ADMIN, "backup status", "operations.health"),
+        (ADMIN, "add a user", "staffing.new_member"),
+        (ADMIN, "SMTP", "deliveries.index"),
+        (ADMIN, "Kongphop", "staffing.person"),
+        (PLANNER, "หัวหนังสือ", "papers.letters"),
+        (PLANNER, "merge offices", "stakeholders.merge"),
+        (PLANNER, "chapter editor", "writing.index"),
+        (PLANNER, "out of office", "staffing.away"),
+        (PLANNER, "late projects", "budget.projects"),
+        (PLANNER, "Population", "data.measure"),
+        (PLANNER, "GPP", "data.measure"),
+        (PLANNER, "MOU", "partnerships.show"),
+        (PLANNER, "2028 plan", "plans.plan"),
+        (NEIGHBOUR, "ประชุมรับฟัง", "invitations.show"),
+        ("nesdc@TH", "policy criteria", "action_rules.tables"),
+    ],
+)
+def test_everyday_words_lead_to_their_page(site, position, query, endpoint):
+    routes = site.app.url_map.bind("")
+    paths = (link.partition("?")[0].partition("#")[0] for link in site.links(position, query))
+
+    assert endpoint in {routes.match(path)[0] for path in paths}
+
+
+@pytest.mark.parametrize("role", ["province_strategy", "governor", "cluster_office", "cluster_head", "system_admin"])
+def test_every_offered_page_opens(site, role, monkeypatch):
+    position = site.position_of(role)
+    with monkeypatch.context() as patch:
+        patch.setattr(Terms, "match", lambda *_: True)
+        patch.setattr("web.core.search.views._PAGE_SIZE", 200)
+        links = site.links(position, "everything", "pages")
+
+    assert len(links) > 30
+    assert [link for link in links if not site.opens(position, link)] == []
+
+
+def test_english_finds_the_same_opinions_as_thai(site):
+    for columns in ({}, {"state": "held"}, {"channel": "site"}):
+        site.add_opinion("สร้างแนวกันไฟป่าชุมชน", **columns)
+
+    for position, count in ((PLANNER, 3), (agency_of("TH-52"), 1), (NEIGHBOUR, 0)):
+        english = site.links(position, "lampang build community firebreaks", "opinions")
+        assert english == site.links(position, "ลำปาง สร้างแนวกันไฟป่าชุมชน", "opinions")
+        assert len(english) == count
+
+
+def test_thai_without_spaces_finds_its_parts(site):
+    site.add_opinion("ขอฝายที่อำเภอสันติสุข")
+
+    assert len(site.links(PLANNER, "ฝายสันติสุข", "opinions")) == 1
+
+
+def test_a_letter_is_found_by_the_name_on_its_page(site):
+    assert "รายงานการประชุมปรึกษาหารือ" in site.page(NEIGHBOUR, "ประชุมปรึกษาหารือ", "letters").text_content()
+
+
+def test_a_postponed_meeting_is_found_by_its_new_date(site):
+    with site.engine.unit_of_work() as uow:
+        uow.session.scalars(select(Meeting)).first().day = dt.date(2031, 6, 16)
+    search_indexer(site.engine, translate_text).run_due()
+
+    for query in ("16 มิถุนายน 2574", "16 มิ.ย. 74", "16 June 2031", "16/6/2574", "2031-06-16"):
+        assert len(site.links(ADMIN, query, "meetings")) == 1, query
+
+
+def test_a_plan_has_the_status_of_its_page(site):
+    results = site.page(ADMIN, "FY2571-NEW", "plans").xpath("//a[@data-result][starts-with(@href, '/plans/')]")
+
+    assert results
+    for result in results:
+        page = html.fromstring(site.browser(ADMIN).get(result.get("href")).text)
+        assert result.find_class("chip")[0].text == page.xpath("normalize-space(//*[@data-plan-standing])")

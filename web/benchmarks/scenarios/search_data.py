@@ -19,8 +19,8 @@ from engine import Base, UnitOfWork
 from tests.support.product import Product
 from web.benchmarks.scenarios import monitoring_data
 from web.core.help import guide
-from workflows.core.search.indexing import row_of
-from workflows.core.search.models import SearchChange, SearchEntry
+from workflows.core.search.indexing import insert_entries, row_of
+from workflows.core.search.models import SearchChange
 from workflows.core.search.sources import Entry
 from workflows.install import search_indexer
 from workflows.organization.directory.search_scope import unit_keywords
@@ -56,7 +56,7 @@ def build(product: Product, units: Sequence[str]) -> None:
             content = list(_content(plan, _submit(uow, plan), texts))
             rows = [row_of("edition", entry) for entry in content]
             rows += [row_of("letter", entry) for entry in _letters(plan)]
-            uow.session.connection().execute(insert(SearchEntry), rows)
+            insert_entries(uow.session, rows)
             if plan.unit == "TH-52":
                 _insert(uow, "content_object", map(_draft, content), document_id=plan.id)
         uow.session.execute(delete(SearchChange).where(SearchChange.source.in_(("edition", "letter"))))

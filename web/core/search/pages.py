@@ -14,21 +14,23 @@ from web.core.help import guide
 from web.core.navigation import Place, places
 from web.core.permissions.installation_scope import own_unit
 from web.core.permissions.route_guards import opens
-from web.core.search.sources import Result, Search, Source
+from web.core.search.sources import LANGUAGES, Result, Search, Source
 from web.core.text.template_texts import language
 from workflows.core.search.terms import Rank
 
-_LANGUAGES: Final = ("th", "en")
 _plain: Final = lru_cache(maxsize=512)(Markup.striptags)
 
 
-def _find_pages(search: Search) -> Iterator[tuple[Rank, Place]]:
+def matching_places(search: Search) -> list[tuple[Rank, Place]]:
+    """Return the matching pages of the navigation that the user may open."""
+    found = []
     for place in places():
         if place.national_only and own_unit():
             continue
-        thai, english = (_texts(place, code) for code in _LANGUAGES)
+        thai, english = (_texts(place, code) for code in LANGUAGES)
         if search.terms.match(*thai, *english) and opens(place.endpoint):
-            yield search.terms.rank(thai[0], english[0]), place
+            found.append((search.terms.rank(thai[0], english[0]), place))
+    return found
 
 
 @lru_cache(maxsize=512)
@@ -45,7 +47,7 @@ def _describe_pages(_search: Search, found: Sequence[Place]) -> Iterator[Result]
 
 
 def _find_help(search: Search) -> Iterator[tuple[Rank, guide.Page]]:
-    guides = [guide.pages(code) for code in _LANGUAGES]
+    guides = [guide.pages(code) for code in LANGUAGES]
     for slug, page in guide.pages(language()).items():
         versions = [pages[slug] for pages in guides if slug in pages]
         if any(search.terms.are_in(version.search_text) for version in versions):
@@ -58,4 +60,4 @@ def _describe_help(_search: Search, found: Sequence[guide.Page]) -> Iterator[Res
         yield Result(title=page.title, url=url, icon="question-circle", text=f"{page.summary} {_plain(page.body)}")
 
 
-SOURCES: Final = (Source("pages", _find_pages, _describe_pages), Source("help", _find_help, _describe_help))
+SOURCES: Final = (Source("pages", matching_places, _describe_pages), Source("help", _find_help, _describe_help))

@@ -3,18 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from operator import itemgetter
 from typing import Any, Final, NamedTuple
 
 from flask import Flask, current_app
 
 from web.core.composition import Reading
+from web.core.search.rewriting import alternatives
 from web.core.search.sources import GROUPS, Result, Search, Source
-from workflows.core.search.terms import MAX_LENGTH, Rank, Terms, in_other_layout
-from workflows.organization.structure.abbreviations import in_full
+from web.core.text.template_texts import language
+from workflows.core.search.terms import MAX_LENGTH, Rank, Terms, Translate
 
 _SOURCES: Final = "saanphaen.search"
+_TRANSLATE: Final = "saanphaen.search_translation"
 
 
 class Match(NamedTuple):
@@ -40,18 +42,33 @@ def install_search(app: Flask, sources: Iterable[Source[Any]]) -> None:
     app.extensions[_SOURCES] = tuple(sources)
 
 
+def install_search_translation(app: Flask, translate: Translate) -> None:
+    """Let the search match and show stored texts in English. The indexer needs the same function."""
+    app.extensions[_TRANSLATE] = translate
+
+
 def find_groups(read: Reading, typed: str, *, only: str, limit: int) -> tuple[Search, list[Group]]:
-    """Search for a text. If that finds nothing, expand its abbreviations, and then try the other keyboard layout."""
+    """Search for a text. If that finds nothing, or only help pages, try other readings of it."""
     typed = typed[:MAX_LENGTH]
-    as_typed = Terms.parse(typed)
-    alternatives = [Terms.parse(in_full(typed))]
-    if any(map(str.isalpha, typed)):
-        alternatives.append(Terms.parse(in_other_layout(typed)))
-    for terms in dict.fromkeys((as_typed, *(terms for terms in alternatives if terms.long_words))):
-        search = Search(read, terms, limit + 1)
-        if terms.is_searchable and (groups := _groups(search, [only] if only else GROUPS, limit)):
-            return search, groups
-    return Search(read, as_typed, limit), []
+    keys = [only] if only else list(GROUPS)
+    search = Search(read, Terms.parse(typed), limit + 1, current_app.extensions.get(_TRANSLATE))
+    groups = _groups(search, keys, limit) if search.terms.is_searchable else []
+    if _is_answer(groups):
+        return search, groups
+    tried = {search.terms.words}
+    for terms in alternatives(typed):
+        if terms.words in tried or not terms.long_words:
+            continue
+        tried.add(terms.words)
+        retry = replace(search, terms=terms)
+        found = _groups(retry, keys, limit)
+        if _is_answer(found) or (found and not groups):
+            return retry, found
+    return search, groups
+
+
+def _is_answer(groups: Sequence[Group]) -> bool:
+    return any(group.key != "help" or group.matches[0].rank <= Rank.TITLE for group in groups)
 
 
 def describe(search: Search, matches: Sequence[Match]) -> list[Result]:
@@ -60,7 +77,10 @@ def describe(search: Search, matches: Sequence[Match]) -> list[Result]:
         source: iter(source.describe(search, [match.record for match in matches if match.source is source]))
         for source in {match.source for match in matches}
     }
-    return [next(results[match.source]) for match in matches]
+    ordered = [next(results[match.source]) for match in matches]
+    if (translate := search.translate) and language() == "en":
+        return [replace(result, title=translate(result.title), text=translate(result.text)) for result in ordered]
+    return ordered
 
 
 def _groups(search: Search, keys: Iterable[str], limit: int) -> list[Group]:

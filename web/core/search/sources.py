@@ -10,10 +10,11 @@ from flask_babel import lazy_gettext as _l
 
 from web.core.composition import Reading
 from workflows.core.search.queries import Hit
-from workflows.core.search.terms import Rank, Terms
+from workflows.core.search.terms import Rank, Terms, Translate
 
 T = TypeVar("T")
 
+LANGUAGES: Final = ("th", "en")
 GROUPS: Final = {
     "pages": _l("Pages"),
     "projects": _l("Projects"),
@@ -39,13 +40,21 @@ class Search:
     read: Reading
     terms: Terms
     limit: int
+    translate: Translate | None = None
     _shared: dict[object, Any] = field(default_factory=dict)
 
     def shared(self, load: Callable[[Search], T]) -> T:
-        """Return something that several sources need, and load it only once."""
-        if load not in self._shared:
-            self._shared[load] = load(self)
-        value: T = self._shared[load]
+        """Return something that several sources need whatever the words are, and load it once per request."""
+        return self._once(load, load)
+
+    def shared_matches(self, find: Callable[[Search], T]) -> T:
+        """Return matches that several sources need, and find them once for these words."""
+        return self._once((find, self.terms), find)
+
+    def _once(self, key: object, load: Callable[[Search], T]) -> T:
+        if key not in self._shared:
+            self._shared[key] = load(self)
+        value: T = self._shared[key]
         return value
 
 

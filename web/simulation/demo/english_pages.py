@@ -15,7 +15,7 @@ from flask import Response, request
 from web.core.http.downloads import is_download
 from web.core.text.template_texts import language
 from workflows.organization.translations.catalogue import has_thai
-from workflows.simulation.demo.english import in_english
+from workflows.simulation.demo.english import in_english, translate_text
 
 _ATTRIBUTES: Final = r"""(?:[^>"']|"[^"]*"|'[^']*')*"""
 _INLINE_TAG: Final = "</?(?:whole-word|mark|wbr)>"
@@ -29,7 +29,6 @@ _TAG_AND_TEXT: Final = re.compile(
 _TEXT_INPUT: Final = re.compile(r'<input(?![^>]*\stype="(?!text"))[^>]*\svalue="([^"]*)"')
 _THAI_PAGES: Final = re.compile(r"^/(?:p|imports|help)(?:/|$)|/translations")
 _HINT_CLASS: Final = "demo-english"
-_SEPARATOR: Final = " · "
 
 
 def translate_response(response: Response) -> Response:
@@ -53,20 +52,12 @@ def _translate_element(element: re.Match[str]) -> str:
     tag = element["tag"]
     text = element["text"]
     plain = html.unescape(re.sub(_INLINE_TAG, "", text))
-    english = "\n".join(map(_translate_line, plain.split("\n")))
+    english = translate_text(plain)
     if english != plain:
         text = html.escape(english, quote=False)
         if not element["verbatim"] and not has_thai(english):
             tag = tag.replace(' lang="th"', "")
     return tag + _field_hint(element) + text
-
-
-def _translate_line(line: str) -> str:
-    if english := in_english(line):
-        return line.replace(line.strip(), english)
-    if _SEPARATOR in line:
-        return _SEPARATOR.join(map(_translate_line, line.split(_SEPARATOR)))
-    return line
 
 
 def _field_hint(element: re.Match[str]) -> str:

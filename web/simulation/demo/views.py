@@ -26,6 +26,7 @@ from web.core.outbound.smtp.demo_mailbox import DemoMailbox
 from web.core.pagination import offset_page
 from web.core.permissions.route_guards import public
 from web.core.runtime.context_locals import present_app
+from web.core.search.results import install_search_translation
 from web.core.text.formatting import bangkok_date
 from web.core.users.current_user import Capacity
 from web.organization.accounts.authentication.sign_in import is_demo_visitor
@@ -36,6 +37,7 @@ from web.simulation.demo.tour import tour
 from workflows.notifications.kinds import MessageKind
 from workflows.notifications.models import Notification
 from workflows.organization.models import Person
+from workflows.simulation.demo.english import translate_text
 
 _ANY_LOCAL_PORT: Final = r"http://(?:127\.0\.0\.1|localhost|\[::1\]):\d+"  # the port may differ after a restart
 _NOTIFICATION: Final = re.compile(r"/notifications/(\d{1,15})\b")
@@ -104,6 +106,7 @@ def install_demo(app: Flask) -> None:
     app.register_blueprint(blueprint)
     app.jinja_env.globals.update(demo_toolbar=_toolbar, demo_tour=tour)
     app.after_request(translate_response)
+    install_search_translation(app, translate_text)
 
 
 @blueprint.before_request

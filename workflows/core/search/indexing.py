@@ -15,7 +15,7 @@ from engine import fold
 from workflows.core.jobs.runner import Runner
 from workflows.core.search.models import SearchChange, SearchEntry
 from workflows.core.search.sources import Changes, Entry, IndexSource
-from workflows.core.search.terms import corrected, normalised
+from workflows.core.search.terms import Translate, corrected, normalised
 
 if TYPE_CHECKING:
     from engine import ProcessEngine, UnitOfWork
@@ -28,8 +28,11 @@ Row = dict[str, object]
 class Indexer(Runner):
     """Indexes the queued records. The latest changes go first, so that a backlog does not delay them."""
 
-    def __init__(self, engine: ProcessEngine, sources: Iterable[IndexSource]) -> None:
+    def __init__(
+        self, engine: ProcessEngine, sources: Iterable[IndexSource], translate: Translate | None = None
+    ) -> None:
         super().__init__(engine)
+        self._translate = translate
         self._sources = {source.name: source for source in sources}
 
     def __call__(self, _now: dt.datetime, /) -> None:
@@ -51,7 +54,7 @@ class Indexer(Runner):
 
     def _rows(self, read: UnitOfWork, source: IndexSource, changes: Changes) -> list[Row]:
         try:
-            return [row_of(source.name, entry) for entry in source.entries(read, changes)]
+            return [row_of(source.name, entry, self._translate) for entry in source.entries(read, changes)]
         except DBAPIError:
             raise
         except Exception as error:  # noqa: BLE001 (a damaged record must not block the queue)
@@ -61,10 +64,15 @@ class Indexer(Runner):
             return []
 
 
-def row_of(source: str, entry: Entry) -> Row:
+def row_of(source: str, entry: Entry, translate: Translate | None = None) -> Row:
     """Return the column values of an entry."""
     title = corrected(entry.title)
     text = corrected(entry.text)
+    titles = [title]
+    texts = [text]
+    if translate:
+        titles.append(translate(title))
+        texts.append(translate(entry.text))
     return {
         "source": source,
         "record": entry.record,
@@ -74,11 +82,16 @@ def row_of(source: str, entry: Entry) -> Row:
         "kind": str(entry.kind),
         "audience": entry.audience,
         "title": title,
-        "title_words": fold(title),
+        "title_words": "\n".join(map(fold, titles)),
         "facts": orjson.dumps(entry.facts).decode(),
-        "words": fold(f"{title} {corrected(entry.keywords)} {text}"),
+        "words": fold(" ".join((*titles, corrected(entry.keywords), *texts))),
         "text": text,
     }
+
+
+def insert_entries(session: Session, rows: list[Row]) -> None:
+    """Insert entries. RETURNING makes SQLAlchemy send them in one statement, so that FTS5 writes only one segment."""
+    session.connection().execute(insert(SearchEntry).returning(SearchEntry.id), rows).close()
 
 
 def queue_record(session: Session, source: str, record: int) -> None:
@@ -95,9 +108,11 @@ def remove_name(session: Session, name: str) -> None:
 
 
 def _next_batch(session: Session, source: IndexSource) -> tuple[list[int], Changes]:
-    queued = select(SearchChange.id, SearchChange.record, SearchChange.part).filter_by(source=source.name)
-    queued = queued.order_by(SearchChange.id.desc())
-    records = {change.record for change in session.execute(queued.limit(source.batch_size))}
+    queued = select(SearchChange.id, SearchChange.record, SearchChange.part).order_by(SearchChange.id.desc())
+    # The concatenation keeps the databases from reading and sorting the source's whole backlog.
+    latest = queued.where(SearchChange.source + "" == source.name).limit(source.batch_size)
+    records = {change.record for change in session.execute(latest)}
+    queued = queued.filter_by(source=source.name)
     batch = session.execute(queued.where(SearchChange.record.in_(records)).limit(_MAX_CHANGES)).all()
     changes: dict[int, set[str]] = {}
     for change in batch:
@@ -119,7 +134,7 @@ def _save(session: Session, source: str, change_ids: list[int], changes: Changes
     for record in changes.keys() - whole:
         connection.execute(outdated.where(SearchEntry.record == record, SearchEntry.part.in_(changes[record])))
     # A text that was changed or erased since it was read must not come back.
-    later = select(SearchChange.record, SearchChange.part).filter_by(source=source)
+    later = select(SearchChange.record, SearchChange.part).where(SearchChange.source + "" == source)
     stale = {tuple(change) for change in connection.execute(later.where(SearchChange.id > max(change_ids)))}
     requested = {(record, part) for record, parts in changes.items() for part in parts}
     current = []
@@ -128,4 +143,4 @@ def _save(session: Session, source: str, change_ids: list[int], changes: Changes
         if stale.isdisjoint(keys) and not requested.isdisjoint(keys):
             current.append(row)
     if current:
-        connection.execute(insert(SearchEntry), current)
+        insert_entries(session, current)

@@ -34,7 +34,7 @@ class SearchEntry(Base):
     kind: Mapped[Txt]
     audience: Mapped[Txt]
     title: Mapped[Txt]
-    title_words: Mapped[Txt]  # the normalised title
+    title_words: Mapped[Txt]  # the normalised title, with one line for each language
     facts: Mapped[Txt]  # JSON
     words: Mapped[Txt]  # the normalised title, text and keywords
     text: Mapped[Txt]

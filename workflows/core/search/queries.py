@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from typing import Final, NamedTuple
 from weakref import WeakKeyDictionary
 
@@ -38,6 +38,8 @@ class Hit(NamedTuple):
     distance: int  # the position of its scope
     id: int
     record: int
+    kind: str
+    title_words: str
 
 
 def find_entries(
@@ -47,11 +49,12 @@ def find_entries(
     scopes: Iterable[str | int],
     *conditions: ColumnElement[bool],
     limit: int,
+    distinct: Callable[[list[Hit]], list[Hit]] = list,
 ) -> list[Hit]:
     """Return the best entries of a category. `scopes` lists what the reader may see, the most relevant first.
 
     A trigram index is slow for common words, and a scan is slow for rare ones. So this scans the first scopes, and asks
-    the index about the others only if that finds too little.
+    the index about the others only if that finds too little. `distinct` removes hits that repeat others.
     """
     distances = {str(scope): distance for distance, scope in enumerate(scopes)}
     if not distances:
@@ -59,7 +62,8 @@ def find_entries(
     connection = session.connection()
     ordered = list(distances)
     split = NEAR_SCOPES if category in INDEXED_CATEGORIES else len(ordered)
-    entries = select(SearchEntry.title_words, SearchEntry.scope, SearchEntry.id, SearchEntry.record).where(*conditions)
+    entries = select(SearchEntry.title_words, SearchEntry.scope, SearchEntry.id, SearchEntry.record, SearchEntry.kind)
+    entries = entries.where(*conditions, *(_begins_word(connection, word) for word in terms.prefixes))
     # PostgreSQL uses a partial index only for a literal.
     in_category = SearchEntry.category == literal(category, literal_execute=True)
     position = func.instr if connection.dialect.name == "sqlite" else func.strpos
@@ -77,8 +81,11 @@ def find_entries(
             likes = (SearchEntry.words.contains(word, autoescape=True) for word in terms.long_words)
             distant = distant.where(in_category, *likes)
         rows += connection.execute(distant.limit(limit * 3))  # more than needed, to let matching titles go first
-    hits = (Hit(terms.rank_normalised(title), distances[scope], key, record) for title, scope, key, record in rows)
-    return sorted(hits)[:limit]
+    hits = (
+        Hit(terms.rank_normalised(title), distances[scope], key, record, kind, title)
+        for title, scope, key, record, kind in rows
+    )
+    return distinct(sorted(hits))[:limit]
 
 
 def load_entries(session: Session, hits: Sequence[Hit]) -> list[SearchEntry]:
@@ -91,6 +98,14 @@ def load_entries(session: Session, hits: Sequence[Hit]) -> list[SearchEntry]:
 def has_backlog(session: Session, *, more_than: int) -> bool:
     """Tell whether more than this many changes wait to be indexed."""
     return session.scalar(select(SearchChange.id).offset(more_than).limit(1)) is not None
+
+
+def _begins_word(connection: Connection, letters: str) -> ColumnElement[bool]:
+    """Match the start of a word. The plain test goes first because it is faster than the pattern."""
+    words = literal(" ") + SearchEntry.words
+    if connection.dialect.name == "sqlite":
+        return (func.instr(SearchEntry.words, letters) > 0) & words.bool_op("GLOB")(f"*[^a-z]{letters}*")
+    return (func.strpos(SearchEntry.words, letters) > 0) & words.regexp_match(f"[^a-z]{letters}")
 
 
 def _is_among(connection: Connection, value: ColumnElement[str], choices: list[str]) -> ColumnElement[bool]:

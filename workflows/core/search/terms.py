@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Callable
 from dataclasses import dataclass
 from enum import IntEnum
-from functools import lru_cache
+from functools import cached_property, lru_cache
 from typing import Final, Self
 
 from engine import fold, mended
@@ -13,11 +14,14 @@ from engine import fold, mended
 MAX_LENGTH: Final = 100
 MAX_WORDS: Final = 8
 TRIGRAM: Final = 3
+Translate = Callable[[str], str]
+"""Returns a stored text as English pages show it. Only the demo translates stored texts."""
 
 _TONE_BEFORE_VOWEL: Final = re.compile("([\u0e48-\u0e4c])([\u0e31\u0e34-\u0e39])")
 _TONE_AFTER_AM: Final = re.compile("\u0e33([\u0e48-\u0e4b])")
 _REPEATED_MARK: Final = re.compile("([\u0e31\u0e34-\u0e3a\u0e47-\u0e4c])\\1+")
 _CONTROLS: Final = re.compile("[\\x00-\\x08\\x0e-\\x1f\\x7f\ud800-\udfff]")
+_SHORT_ENGLISH: Final = re.compile("[a-z]{2,4}")
 _WRAPPERS: Final = "\"'“”‘’«»()[]*%,;:?!"
 _QWERTY: Final = "1234567890-=qwertyuiop[]\\asdfghjkl;'zxcvbnm,./@#$%^&*()_+QWERTYUIOP{}ASDFGHJKL:\"ZXCVBNM<>?"
 _KEDMANEE: Final = 'ๅ/-ภถุึคตจขชๆไำพะัีรนยบลฃฟหกดเ้่าสวงผปแอิืทมใฝ๑๒๓๔ู฿๕๖๗๘๙๐"ฎฑธํ๊ณฯญฐ,ฤฆฏโฌ็๋ษศซ.()ฉฮฺ์?ฒฬฦ'
@@ -56,7 +60,7 @@ def in_other_layout(text: str) -> str:
     return "" if _IMPOSSIBLE.search(retyped) else retyped
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Terms:
     """The normalised words of a search. A record must contain all of them."""
 
@@ -85,9 +89,16 @@ class Terms:
         """The words that a trigram index can look up."""
         return [word for word in self.words if len(word) >= TRIGRAM]
 
+    @cached_property
+    def prefixes(self) -> dict[str, re.Pattern[str]]:
+        """The short English words with their patterns. They must begin a word, or "MOU" would match "amount"."""
+        return {word: re.compile(f"{word}(?<![a-z]{word})") for word in self.words if _SHORT_ENGLISH.fullmatch(word)}
+
     def are_in(self, words: str) -> bool:
         """Tell whether a normalised text contains every word."""
-        return all(word in words for word in self.words)
+        if not all(map(words.__contains__, self.words)):
+            return False
+        return not self.prefixes or all(pattern.search(words) for pattern in self.prefixes.values())
 
     def match(self, *names: str) -> bool:
         """Tell whether some short texts together contain every word."""
@@ -100,5 +111,5 @@ class Terms:
     def rank_normalised(self, title: str) -> Rank:
         """Return the rank of a matching record, given its normalised title."""
         if self.are_in(title):
-            return Rank.WHOLE_TITLE if title == " ".join(self.words) else Rank.TITLE
-        return Rank.PART_IN_TITLE if any(word in title for word in self.words) else Rank.TEXT
+            return Rank.WHOLE_TITLE if " ".join(self.words) in title.split("\n") else Rank.TITLE
+        return Rank.PART_IN_TITLE if any(map(title.__contains__, self.words)) else Rank.TEXT

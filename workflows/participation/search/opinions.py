@@ -15,7 +15,7 @@ from workflows.core.personal_data.masking import PUBLIC, STAFF
 from workflows.core.search.models import SearchEntry
 from workflows.core.search.queries import find_entries
 from workflows.core.search.sources import Changes, Entry, IndexSource
-from workflows.core.search.terms import Terms, normalised
+from workflows.core.search.terms import Terms, Translate, normalised
 from workflows.organization.directory.search_scope import unit_keywords
 from workflows.plans.access.edition_access import Reader, reads_held_opinions
 from workflows.plans.access.partner_masking import known_names, names_on_record
@@ -39,7 +39,13 @@ class FoundOpinion(NamedTuple):
 
 
 def find_opinions(
-    session: Session, terms: Terms, plans: Collection[VisiblePlan], actor: Actor, *, limit: int
+    session: Session,
+    terms: Terms,
+    plans: Collection[VisiblePlan],
+    actor: Actor,
+    *,
+    limit: int,
+    translate: Translate | None,
 ) -> list[FoundOpinion]:
     """Return the opinions that match in the form in which the user reads them."""
     registers = [plan for plan in plans if plan.reader is not Reader.PARTNER]
@@ -47,7 +53,7 @@ def find_opinions(
     is_readable = (SearchEntry.kind == OpinionState.IN) | (SearchEntry.scope + "").in_(with_held)
     hits = find_entries(session, terms, "opinion", [plan.id for plan in registers], is_readable, limit=limit)
     others = {plan.id: plan for plan in plans if plan.reader is Reader.PARTNER}
-    masked = islice(_as_partner(session, terms, others, actor.groups), limit - len(hits))
+    masked = islice(_as_partner(session, terms, others, actor.groups, translate), limit - len(hits))
     return [*(FoundOpinion(hit.record) for hit in hits), *masked]
 
 
@@ -57,7 +63,7 @@ def opinion_text(opinion: Opinion) -> str:
 
 
 def _as_partner(
-    session: Session, terms: Terms, plans: dict[int, VisiblePlan], groups: Collection[str]
+    session: Session, terms: Terms, plans: dict[int, VisiblePlan], groups: Collection[str], translate: Translate | None
 ) -> Iterator[FoundOpinion]:
     hits = find_entries(session, terms, "opinion", plans, limit=_MAX_MASKED)
     if not hits:
@@ -74,6 +80,8 @@ def _as_partner(
         profile = replace(STAFF if is_spoken else PUBLIC, known_names=pattern_of(plan_id))
         text = opinion_text(opinion)
         visible = " ".join(piece for piece, kind in profile.pieces(text) if not kind)
+        if translate:
+            visible += f" {translate(visible)}"
         if terms.are_in(normalised(f"{visible} {unit_keywords(plans[plan_id].unit)}")):
             yield FoundOpinion(opinion.id, profile.mask(text), is_assigned=not is_spoken)
 

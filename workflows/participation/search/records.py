@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import select
 from sqlalchemy.orm import selectinload
 
+from workflows.core.search.keywords import date_keywords
 from workflows.core.search.sources import Changes, Entry, IndexSource
 from workflows.organization.directory.search_scope import unit_keywords
 from workflows.organization.geography import clusters
@@ -19,17 +20,20 @@ from workflows.plans.models import Consultation, Document
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
+_CONSULTATION_NAMES: Final = "การประชุมรับฟังความคิดเห็น การรับฟังความคิดเห็น consultative hearing"
+
 
 def _committee_meetings(read: UnitOfWork, changes: Changes) -> Iterator[Entry]:
     meetings = select(Meeting).where(Meeting.id.in_(changes)).options(selectinload(Meeting.items))
     for meeting in read.session.scalars(meetings):
+        committee = "ก.บ.ก." if meeting.unit in clusters() else "ก.บ.จ."
         yield Entry(
             record=meeting.id,
             category="meeting",
             scope=meeting.unit,
             title=f"การประชุมคณะกรรมการ ครั้งที่ {meeting.number} committee meeting",
             text=" · ".join((meeting.place, *(item.title for item in meeting.items))),
-            keywords=f"{'ก.บ.ก.' if meeting.unit in clusters() else 'ก.บ.จ.'} {unit_keywords(meeting.unit)}",
+            keywords=f"{committee} {date_keywords(meeting.day)} {unit_keywords(meeting.unit)}",
         )
 
 
@@ -37,13 +41,14 @@ def _consultations(read: UnitOfWork, changes: Changes) -> Iterator[Entry]:
     rounds = select(Consultation, Document).join(Document).where(Consultation.id.in_(changes))
     has_meeting = Consultation.meeting_date.is_not(None) & Consultation.paper_id.is_(None)
     for consultation, document in read.session.execute(rounds.where(has_meeting)):
+        dates = date_keywords(consultation.held_on or consultation.meeting_date)
         yield Entry(
             record=consultation.id,
             category="meeting",
             scope=document.unit,
             title="การประชุมปรึกษาหารือ consultation meeting",
             text=f"{consultation.place} · {document.title}",
-            keywords=f"การรับฟังความคิดเห็น consultative {unit_keywords(document.unit)}",
+            keywords=f"{_CONSULTATION_NAMES} {dates} {unit_keywords(document.unit)}",
         )
 
 
@@ -62,7 +67,7 @@ def _agreements(read: UnitOfWork, changes: Changes) -> Iterator[Entry]:
             scope=agreement.unit,
             title=agreement.title,
             text=" · ".join(filter(None, texts)),
-            keywords=f"ข้อตกลง agreement {agreement.kind} {unit_keywords(agreement.unit)}",
+            keywords=f"บันทึกข้อตกลงความร่วมมือ cooperation agreement MOU {agreement.kind} {unit_keywords(agreement.unit)}",
         )
 
 

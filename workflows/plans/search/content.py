@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, replace
+from functools import partial
 from typing import TYPE_CHECKING, Final, Self
 
 from sqlalchemy import select
@@ -21,6 +22,7 @@ from workflows.plans.content.models import ContentObject
 from workflows.plans.content.objects.issue_numbers import label_of
 from workflows.plans.content.objects.kinds import Activity, AnnualBasis, Body, Issue, Project, ProjectSet, Section
 from workflows.plans.content.objects.rows import item_of, read_file
+from workflows.plans.content.objects.values import Kind
 from workflows.plans.content.ownership.assigned_parts import assigned_parts
 from workflows.plans.content.ownership.office_shares import Share
 from workflows.plans.content.storage.cache import content_of
@@ -58,10 +60,21 @@ class ReadableContent:
     def find(self, session: Session, terms: Terms, category: str, *, limit: int) -> list[Hit]:
         """Return the matching objects, drafts first."""
         in_drafts = f"draft_{category}"
-        hits = find_entries(session, terms, in_drafts, self.drafts, limit=limit)
+        find = partial(find_entries, session, terms, limit=limit, distinct=_without_namesake_activities)
+        hits = find(in_drafts, self.drafts)
         for plan_id, uids in self.assigned.items():
-            hits += find_entries(session, terms, in_drafts, [plan_id], SearchEntry.part.in_(uids), limit=limit)
-        return hits + find_entries(session, terms, category, self.files, limit=limit)
+            hits += find(in_drafts, [plan_id], SearchEntry.part.in_(uids))
+        return hits + find(category, self.files)
+
+
+def _without_namesake_activities(hits: list[Hit]) -> list[Hit]:
+    """Drop an activity if a project of the same name and plan is listed."""
+    projects = {_plan_and_name(hit) for hit in hits if hit.kind == Kind.PROJECT}
+    return [hit for hit in hits if hit.kind != Kind.ACTIVITY or _plan_and_name(hit) not in projects]
+
+
+def _plan_and_name(hit: Hit) -> tuple[int, str]:
+    return hit.record, hit.title_words.partition("\n")[0].removeprefix("โครงการ").strip()
 
 
 def _assigned_objects(read: UnitOfWork, plan_id: int, groups: Collection[str]) -> list[str]:

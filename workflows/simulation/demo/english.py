@@ -19,6 +19,20 @@ _ELLIPSIS: Final = re.compile(r"\s*(?:…|\.\.\.)$")
 _LONGEST_PHRASE: Final = 300
 _SHORTEST_EXCERPT: Final = 15
 _PURPOSE: Final = "เพื่อ"
+_SEPARATOR: Final = " · "
+
+
+def translate_text(text: str) -> str:
+    """Return a text with its invented lines and list items in English."""
+    return "\n".join(map(_translate_line, text.split("\n")))
+
+
+def _translate_line(line: str) -> str:
+    if english := in_english(line):
+        return line.replace(line.strip(), english)
+    if _SEPARATOR in line:
+        return _SEPARATOR.join(map(_translate_line, line.split(_SEPARATOR)))
+    return line
 
 
 @lru_cache(maxsize=8_192)

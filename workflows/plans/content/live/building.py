@@ -9,11 +9,11 @@ from typing import Final, NamedTuple
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.richtext.blocks import Align, Block, Cell, Live, Parameter, Run, Table
 from workflows.core.richtext.grid import cell_of, table_of
+from workflows.core.thai import SHORT_MONTHS
 from workflows.data.periods import is_fiscal
 
 MAX_ROWS: Final = 500
 MAX_BARS: Final = 35
-_MONTHS: Final = ("ม.ค.", "ก.พ.", "มี.ค.", "เม.ย.", "พ.ค.", "มิ.ย.", "ก.ค.", "ส.ค.", "ก.ย.", "ต.ค.", "พ.ย.", "ธ.ค.")
 _ID_DIGITS: Final = 18
 
 
@@ -80,7 +80,7 @@ def period_text(period: str) -> str:
     """Return "2565", "ไตรมาส 4/2565", "ธ.ค. 2565" or "5 ธ.ค. 2565"."""
     year, part, day = to_buddhist_year(int(period[:4])), period[5:7], period[8:]
     if part.isdecimal():
-        return f"{day.lstrip('0')} {_MONTHS[int(part) - 1]} {year}".strip()
+        return f"{day.lstrip('0')} {SHORT_MONTHS[int(part) - 1]} {year}".strip()
     return f"ไตรมาส {part[1]}/{year}" if part else str(year)
 
 

@@ -1,0 +1,32 @@
+"""Offers other readings of a search that found nothing."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from typing import Final
+
+from workflows.core.search.terms import Terms, in_other_layout
+from workflows.organization.structure.abbreviations import in_full
+from workflows.plans.content.diff.word_diff import words_of
+
+_THAI_RUN: Final = re.compile("[ก-๎]{6,}")
+_PLURAL: Final = re.compile(r"(?<=[a-z]{3})(?:ies|(?<!s)s)$")
+_FILLER: Final = re.compile("an?|the|my|our|of|for|to|in|is|i|do|can|how|what|where|การ|ของ|และ")
+_ACRONYMS: Final = {"gpp": "ผลิตภัณฑ์ จังหวัด"}
+
+
+def alternatives(typed: str) -> Iterator[Terms]:
+    """Yield the search with abbreviations expanded, reduced to its basic words, and in the other keyboard layout."""
+    expanded = Terms.parse(in_full(typed))
+    yield expanded
+    words = (word for word in _THAI_RUN.sub(_with_spaces, expanded.text).split() if not _FILLER.fullmatch(word))
+    yield Terms.parse(" ".join(_ACRONYMS.get(word) or _PLURAL.sub("", word) for word in words))
+    if any(map(str.isalpha, typed)):
+        yield Terms.parse(in_other_layout(typed))
+
+
+def _with_spaces(run: re.Match[str]) -> str:
+    """Split Thai into words. A leftover letter suggests a name or a typing error, which stays whole."""
+    words = words_of(run[0])
+    return " ".join(words) if min(map(len, words)) > 1 else run[0]

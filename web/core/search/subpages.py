@@ -1,0 +1,112 @@
+"""Finds the pages, settings and forms that lie beyond the navigation.
+
+The access table supplies each page's title and the roles that are offered it. The page still checks access itself.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field
+from functools import lru_cache, partial
+from typing import Any, Final, NamedTuple
+
+from flask import url_for
+from flask_babel import LazyString, force_locale
+
+from web.core.composition import present_user
+from web.core.permissions.access_expectations import expected_routes
+from web.core.permissions.access_terms import NO_POSITION, Answer, Route
+from web.core.permissions.route_guards import opens
+from web.core.search.pages import matching_places
+from web.core.search.sources import LANGUAGES, Result, Search, Source
+from web.core.text.areas import area_name
+from workflows.core.search.terms import Rank
+from workflows.organization.geography import clusters, provinces
+from workflows.organization.roles import split_group
+
+# The access table describes a province's records. These roles do the same work in a cluster.
+_PROVINCIAL_ROLES: Final = {
+    "cluster_office": "province_strategy",
+    "cluster_committee": "province_committee",
+    "cluster_head": "governor",
+}
+
+
+@dataclass(frozen=True, slots=True, eq=False)
+class Subpage:
+    """A page, or a part of one, that the search offers."""
+
+    endpoint: str
+    keywords: str = ""  # other words for it, in English and Thai
+    title: LazyString | None = None  # replaces the title from the access table
+    arguments: Mapping[str, Any] = field(default_factory=dict)  # a tab or an anchor
+
+
+class Target(NamedTuple):
+    """The record for which a subpage opens, such as the user's newest plan."""
+
+    arguments: Mapping[str, Any]
+    name: str = ""
+
+
+Locate = Callable[[Search], Target | None]
+Found = tuple[Subpage, Target]
+
+
+def subpages(*pages: Subpage, of: Locate | None = None) -> Source[Found]:
+    """Return the source for some pages. `of` finds their record, and runs only if one of them matches."""
+    return Source("pages", partial(_find, pages, of), _describe)
+
+
+def position_unit() -> str:
+    """Return the unit of the user's current position."""
+    return split_group(present_user().actor.capacity.partition("#")[0])[1]
+
+
+def own_area(_search: Search) -> Target | None:
+    """Return the user's own province or cluster."""
+    unit = position_unit()
+    return Target({"unit": unit}, area_name(unit)) if unit in provinces() or unit in clusters() else None
+
+
+def _find(pages: Sequence[Subpage], locate: Locate | None, search: Search) -> Iterator[tuple[Rank, Found]]:
+    for page in pages:
+        titles = _titles(page)
+        if not search.terms.match(*titles, page.keywords) or not _is_offered(page, has_record=locate is not None):
+            continue
+        if any(place.endpoint == page.endpoint for _rank, place in search.shared_matches(matching_places)):
+            continue
+        if target := search.shared(locate) if locate else Target({}):
+            yield min(search.terms.rank(*titles), Rank.PART_IN_TITLE), (page, target)
+
+
+def _is_offered(page: Subpage, *, has_record: bool) -> bool:
+    capacity = present_user().capacity
+    role = capacity.role if capacity else NO_POSITION
+    if has_record:
+        role = _PROVINCIAL_ROLES.get(role, role)
+    return _route(page).lines[0].answer(role) is Answer.YES and opens(page.endpoint)
+
+
+@lru_cache(maxsize=512)
+def _route(page: Subpage) -> Route:
+    return next(route for route in expected_routes() if (route.method, route.endpoint) == ("GET", page.endpoint))
+
+
+def _title(page: Subpage) -> str:
+    return str(page.title or _route(page).does)
+
+
+@lru_cache(maxsize=512)
+def _titles(page: Subpage) -> list[str]:
+    titles = []
+    for code in LANGUAGES:
+        with force_locale(code):
+            titles.append(_title(page))
+    return titles
+
+
+def _describe(_search: Search, found: Sequence[Found]) -> Iterator[Result]:
+    for page, target in found:
+        url = url_for(page.endpoint, **target.arguments, **page.arguments)
+        yield Result(title=_title(page), url=url, icon="arrow-right", context=[target.name])

@@ -1,0 +1,15 @@
+"""The pages about notifications that the search offers."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from web.core.search.subpages import Subpage, subpages
+
+SUBPAGES: Final = (
+    subpages(
+        Subpage("notifications.index"),
+        Subpage("notification_settings.show", "email e-mail LINE digest calendar feed ตั้งค่าอีเมล"),
+        Subpage("deliveries.index", "email e-mail server settings SMTP ตั้งค่าอีเมล"),
+    ),
+)

@@ -1,0 +1,42 @@
+"""The pages about accounts and staff that the search offers."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from web.core.permissions.installation_scope import own_unit
+from web.core.search.sources import Search
+from web.core.search.subpages import Subpage, Target, own_area, position_unit, subpages
+from web.core.text.areas import area_name
+from workflows.organization.geography import NATION
+
+
+def _own_office(_search: Search) -> Target:
+    unit = position_unit()
+    if unit == NATION:
+        unit = own_unit() or unit
+    return Target({"unit": unit}, area_name(unit))
+
+
+SUBPAGES: Final = (
+    subpages(
+        Subpage("own_password.show", "reset เปลี่ยนรหัสผ่าน"),
+        Subpage("own_factor.show", "2FA MFA OTP authenticator"),
+        Subpage("own_sessions.show", "devices อุปกรณ์"),
+        Subpage("own_identities.show", "SSO"),
+        Subpage("staffing.away", "out of office away leave vacation delegate ไม่อยู่ ลาพักผ่อน ลาป่วย ไปราชการ"),
+        Subpage("staffing.index", "acting order รักษาราชการแทน"),
+        Subpage("users.index", "users reset password unlock disable ผู้ใช้ ตั้งรหัสผ่านใหม่ ปลดล็อก"),
+        Subpage("inviting.show", "invite users เชิญผู้ใช้"),
+        Subpage("confirmations.index"),
+    ),
+    subpages(
+        Subpage("staffing.new_member", "add create user account person เพิ่มผู้ใช้ เพิ่มบุคลากร เพิ่มเจ้าหน้าที่"),
+        Subpage("staffing.vacant", "vacancies"),
+        of=_own_office,
+    ),
+    subpages(
+        Subpage("staffing.new_office", "add create เพิ่มหน่วยงาน"),
+        of=own_area,
+    ),
+)
