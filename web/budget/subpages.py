@@ -9,7 +9,7 @@ from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 
 from web.core.search.sources import Search
-from web.core.search.subpages import Subpage, Target, position_unit, subpages
+from web.core.search.subpages import Subpage, Target, own_area, position_unit, subpages
 from web.core.text.translated_names import translated
 from web.plans.search import searched_plans
 from web.plans.subpages import own_plans, reads_draft
@@ -22,6 +22,8 @@ from workflows.plans.states import is_action_key
 
 def _current_year(search: Search) -> Target | None:
     """Return the running fiscal year of the user's unit, or else its latest one."""
+    if own_area(search) is None:
+        return None
     order = (BudgetYear.fiscal_year != fiscal_year(day_of(search.read.now)), BudgetYear.fiscal_year.desc())
     years = select(BudgetYear).where(BudgetYear.unit == position_unit(), is_in_use())
     year = search.read.session.scalar(years.order_by(*order).limit(1))

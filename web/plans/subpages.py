@@ -65,7 +65,7 @@ SUBPAGES: Final = (
             title=_l("Editions and files"),
             arguments={"tab": "documents"},
         ),
-        Subpage("papers.letters", "letterhead หัวหนังสือ หัวกระดาษ"),
+        Subpage("papers.letters", "letterhead submission invitation หัวหนังสือ หัวกระดาษ"),
         Subpage("paper_records.index"),
         Subpage("plans.readers.index"),
         of=_newest_plan,

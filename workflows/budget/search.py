@@ -12,7 +12,7 @@ from workflows.budget.ledger.models import BudgetYear, YearProject
 from workflows.budget.ledger.permissions import BudgetAccess
 from workflows.core.search.keywords import common_era_years
 from workflows.core.search.models import SearchEntry
-from workflows.core.search.queries import Hit, find_entries
+from workflows.core.search.queries import Hit, find_entries, may_match
 from workflows.core.search.sources import Changes, Entry, IndexSource
 from workflows.core.search.terms import Terms
 from workflows.imports.readers.values.areas import full_name
@@ -24,6 +24,8 @@ if TYPE_CHECKING:
 
 def search_projects(session: Session, terms: Terms, access: BudgetAccess, *, limit: int) -> list[Hit]:
     """Return the matching projects that the user reads, those of their own unit and the latest years first."""
+    if not may_match(session, terms, "budget"):
+        return []
     order = (BudgetYear.unit.not_in(access.homes), BudgetYear.fiscal_year.desc(), BudgetYear.id)
     years = session.execute(select(BudgetYear.id, BudgetYear.unit).where(access.years()).order_by(*order)).all()
     units = set(filter(access.may_read, {unit for _year_id, unit in years}))

@@ -44,8 +44,9 @@ def execute(engine, statement):
         uow.session.execute(statement)
 
 
-@pytest.mark.parametrize("has_index", [True, False])
-def test_the_scan_and_the_index_find_the_same(engine, database_url, has_index):
+@pytest.mark.parametrize(("has_index", "max_rare"), [(True, 500), (True, -1), (False, 500)])
+def test_the_scan_and_the_index_find_the_same(engine, database_url, has_index, max_rare, monkeypatch):
+    monkeypatch.setattr("workflows.core.search.queries._MAX_RARE", max_rare)
     install.search_indexer(engine).run_due()
     if not has_index:
         is_sqlite = database_url.startswith("sqlite")

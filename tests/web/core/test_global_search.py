@@ -14,13 +14,16 @@ from tests.support.web import new_browser
 from web.administration.privacy.anonymisation import anonymise
 from web.administration.privacy.person import named_subject
 from web.core.search.sources import GROUPS
+from workflows.core.search.indexing import insert_entries, row_of
 from workflows.core.search.models import SearchEntry
+from workflows.core.search.sources import Entry
 from workflows.core.search.terms import Terms
 from workflows.install import search_indexer
 from workflows.organization.models import Holding
 from workflows.organization.roles import ROLES
 from workflows.participation.committees.models import Meeting
 from workflows.plans.models import Consultation, Document, Opinion
+from workflows.plans.search.content import ReadableContent
 from workflows.simulation.demo.english import translate_text
 from workflows.simulation.replay.people import agency_of
 
@@ -144,15 +147,15 @@ def test_people_of_another_province_are_not_found(site):
 
 
 def test_masked_words_are_neither_found_nor_counted_nor_shown(site):
-    site.add_opinion("นายบุญเหลือ ดอยงาม ขอกังหันลม โทร 0812345678", speaker="นายบุญเหลือ ดอยงาม")
     partner = agency_of("TH-52")
+    before = site.page(partner, "ดอยงาม").text_content()
+    site.add_opinion("นายบุญเหลือ ดอยงาม ขอกังหันลม โทร 0812345678", speaker="นายบุญเหลือ ดอยงาม")
 
     shown = site.page(partner, "กังหันลม").text_content()
     assert "ขอกังหันลม" in shown
     assert "ดอยงาม" not in shown
     assert "5678" not in shown
-    unknown = site.page(partner, "ดอยหาย").text_content()
-    assert site.page(partner, "ดอยงาม").text_content() == unknown.replace("ดอยหาย", "ดอยงาม")
+    assert site.page(partner, "ดอยงาม").text_content() == before
     assert site.links(PLANNER, "ดอยงาม")
     assert not site.is_indexed("0812345678")
 
@@ -290,3 +293,23 @@ def test_a_plan_has_the_status_of_its_page(site):
     for result in results:
         page = html.fromstring(site.browser(ADMIN).get(result.get("href")).text)
         assert result.find_class("chip")[0].text == page.xpath("normalize-space(//*[@data-plan-standing])")
+
+
+def test_an_activity_named_like_its_project_is_listed_only_if_the_project_is_not(site):
+    parts = (("project", "โครงการทางเดินไม้", ""), ("activity", "ทางเดินไม้", "ริมบึง"))
+    entries = (
+        Entry(record=0, category="draft_project", scope=0, kind=kind, title=title, text=text)
+        for kind, title, text in parts
+    )
+    with site.engine.unit_of_work() as uow:
+        insert_entries(uow.session, [row_of("draft", entry) for entry in entries])
+
+        for query, kind in (("ทางเดินไม้", "project"), ("ริมบึง", "activity")):
+            hits = ReadableContent([0], [], {}).find(uow.session, Terms.parse(query), "project", limit=5)
+            assert [hit.kind for hit in hits] == [kind]
+
+
+def test_an_acronym_matches_only_as_a_whole_word(site):
+    site.add_opinion("The amount for the mountain road")
+
+    assert site.links(PLANNER, "MOU", "opinions") == []

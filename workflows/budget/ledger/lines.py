@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import defaultdict
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
+from functools import cache
 from typing import NamedTuple
 
 from sqlalchemy import ColumnElement, exists, select
@@ -48,6 +49,7 @@ class _Confirmation(NamedTuple):
     portions: dict[int, Portion]
 
 
+@cache
 def is_valid() -> ColumnElement[bool]:
     """Return the condition for statements that are neither withdrawn nor superseded."""
     later = aliased(Statement)
@@ -56,6 +58,7 @@ def is_valid() -> ColumnElement[bool]:
     return Statement.id.not_in(withdrawn) & ~superseded
 
 
+@cache
 def is_in_use() -> ColumnElement[bool]:
     """Return the condition that leaves out years whose registration was undone. The ledger keeps their history."""
     projects = select(YearProject.id).where(YearProject.year_id == BudgetYear.id).correlate(BudgetYear)

@@ -14,6 +14,7 @@ from engine import fold, mended
 MAX_LENGTH: Final = 100
 MAX_WORDS: Final = 8
 TRIGRAM: Final = 3
+ACRONYMS: Final = frozenset({"api", "mou"})  # These match only as whole words.
 Translate = Callable[[str], str]
 """Returns a stored text as English pages show it. Only the demo translates stored texts."""
 
@@ -60,6 +61,11 @@ def in_other_layout(text: str) -> str:
     return "" if _IMPOSSIBLE.search(retyped) else retyped
 
 
+def _word_start(word: str) -> re.Pattern[str]:
+    end = "(?![a-z])" if word in ACRONYMS else ""
+    return re.compile(f"{word}(?<![a-z]{word}){end}")
+
+
 @dataclass(frozen=True)
 class Terms:
     """The normalised words of a search. A record must contain all of them."""
@@ -91,8 +97,8 @@ class Terms:
 
     @cached_property
     def prefixes(self) -> dict[str, re.Pattern[str]]:
-        """The short English words with their patterns. They must begin a word, or "MOU" would match "amount"."""
-        return {word: re.compile(f"{word}(?<![a-z]{word})") for word in self.words if _SHORT_ENGLISH.fullmatch(word)}
+        """The short English words with their patterns. They must begin a word, or "late" would match "plate"."""
+        return {word: _word_start(word) for word in self.words if _SHORT_ENGLISH.fullmatch(word)}
 
     def are_in(self, words: str) -> bool:
         """Tell whether a normalised text contains every word."""
@@ -110,6 +116,8 @@ class Terms:
 
     def rank_normalised(self, title: str) -> Rank:
         """Return the rank of a matching record, given its normalised title."""
-        if self.are_in(title):
-            return Rank.WHOLE_TITLE if " ".join(self.words) in title.split("\n") else Rank.TITLE
-        return Rank.PART_IN_TITLE if any(map(title.__contains__, self.words)) else Rank.TEXT
+        if not any(map(title.__contains__, self.words)):
+            return Rank.TEXT
+        if not self.are_in(title):
+            return Rank.PART_IN_TITLE
+        return Rank.WHOLE_TITLE if " ".join(self.words) in title.split("\n") else Rank.TITLE

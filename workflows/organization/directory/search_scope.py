@@ -64,6 +64,8 @@ def readable_units(access: Access, may_read: Callable[[str], bool]) -> list[str]
 
 @cache
 def unit_keywords(unit: str) -> str:
-    """Return the name of a province or cluster in both languages."""
+    """Return the name of a province or cluster in both languages, and the English one also without spaces."""
     area = provinces().get(unit) or clusters().get(unit)
-    return f"{area.name_th} {area.name_en}" if area else ""
+    if area is None:
+        return ""
+    return " ".join(dict.fromkeys((area.name_th, area.name_en, area.name_en.replace(" ", ""))))

@@ -66,8 +66,10 @@ def newest_files(session: Session, *conditions: ColumnElement[bool]) -> dict[int
     found: dict[int, list[tuple[int, frozenset[Reader]]]] = {}
     for plan_id, file_id, first_consulted, submitted_at, *edition in session.connection().execute(files).all():
         newer = found.setdefault(plan_id, [])
-        stage = Reached(first_consulted, submitted_at).stage_of(_SealedEdition(*edition))
-        if readers := READS[stage].difference(*(served for _file_id, served in newer)):
+        readers = READS[Reached(first_consulted, submitted_at).stage_of(_SealedEdition._make(edition))]
+        for _file_id, served in newer:
+            readers -= served
+        if readers:
             newer.append((file_id, readers))
     return found
 
