@@ -6,9 +6,9 @@ import datetime as dt
 import re
 from typing import Final
 
+from workflows.core.fiscal_years import to_buddhist_year, to_common_year
 from workflows.core.thai import MONTHS, SHORT_MONTHS, arabic
 
-_ERA_OFFSET: Final = 543
 _BUDDHIST_YEAR: Final = re.compile(r"(?<!\d)2[56]\d\d(?!\d)")
 
 
@@ -16,7 +16,7 @@ def date_keywords(day: dt.date | None) -> str:
     """Return a date in both languages and eras, with the month as a name and as a number."""
     if day is None:
         return ""
-    buddhist_year = day.year + _ERA_OFFSET
+    buddhist_year = to_buddhist_year(day.year)
     years = (buddhist_year, buddhist_year % 100, day.year)
     numeric = " ".join(f"{day.day}/{day.month}/{year} {day:%d/%m}/{year}" for year in years)
     return f"{day.day}{MONTHS[day.month - 1]} {day.day}{SHORT_MONTHS[day.month - 1]} {day:%B} {day} {numeric}"
@@ -24,4 +24,4 @@ def date_keywords(day: dt.date | None) -> str:
 
 def common_era_years(text: str) -> str:
     """Return the Buddhist years of a text in the Common Era."""
-    return " ".join(str(int(year) - _ERA_OFFSET) for year in _BUDDHIST_YEAR.findall(arabic(text)))
+    return " ".join(str(to_common_year(int(year))) for year in _BUDDHIST_YEAR.findall(arabic(text)))
