@@ -10,6 +10,7 @@ import orjson
 from sqlalchemy import delete, func, insert, select
 from sqlalchemy.exc import DBAPIError
 from sqlalchemy.orm import Session
+from typing_extensions import override
 
 from engine import fold
 from workflows.core.jobs.runner import Runner
@@ -35,6 +36,7 @@ class Indexer(Runner):
         self._translate = translate
         self._sources = {source.name: source for source in sources}
 
+    @override
     def __call__(self, _now: dt.datetime, /) -> None:
         """Work through the queue in a thread."""
         self._start(self.run_due)

@@ -261,9 +261,7 @@ def test_an_objection_and_the_plan_in_force_stand_before_those_who_decide(bodies
     recall(bodies, cabinet)
     assert bodies.open("TH-52") == []
     bodies.body("cabinet_resolution", "approve", TH_52=refusal)
-    badge = text_of(
-        bodies.browser(NESDC).get(f"/plans/{bodies.key('TH-52')}").text, "//h1/following-sibling::p/span[1]"
-    )
+    badge = text_of(bodies.browser(NESDC).get(f"/plans/{bodies.key('TH-52')}").text, "//*[@data-plan-standing]")
     assert badge == "ไม่ได้รับความเห็นชอบ รอหน่วยงานเจ้าของแผนดำเนินการ"
 
     bodies.do("answer_rejection", {}, "object", unit="TH-52", comment="เป็นคนละพื้นที่")
