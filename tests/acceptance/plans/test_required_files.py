@@ -43,16 +43,19 @@ def test_a_draft_without_the_plan_book_does_not_go_on(story: Story) -> None:
     story.do("draft", given, unit=LAMPANG)
 
 
-def test_the_signer_need_not_explain_missing_minutes(story: Story) -> None:
+def test_a_plan_is_handed_in_without_its_minutes_only_with_a_reason(story: Story) -> None:
     to_the_signature(story, FileRole.PLAN, FileRole.FORMS, FileRole.SURVEY)
 
-    story.do("sign_submission", LETTER, "sign", unit=LAMPANG)
+    with pytest.raises(EnclosuresMissing):
+        story.do("sign_submission", LETTER, "sign", unit=LAMPANG)
+    assert story.document(LAMPANG).state == DocumentState.DRAFTING
+    story.do("sign_submission", LETTER, "sign", unit=LAMPANG, comment="รอบนี้ไม่มีการรับฟังความคิดเห็น")
 
     assert story.document(LAMPANG).state == DocumentState.SUBMITTED
     with story.engine.reading() as read:
         last = read.session.scalars(select(Sending).order_by(Sending.id.desc())).first()
         assert last is not None
-        assert (last.missing, last.reason) == ("minutes", "")
+        assert (last.missing, last.reason) == ("minutes", "รอบนี้ไม่มีการรับฟังความคิดเห็น")
 
 
 @pytest.mark.repeats_sql

@@ -20,8 +20,8 @@ from workflows.budget.evaluation.figures import OVERALL
 from workflows.budget.evaluation.scopes import Scope
 from workflows.core.jobs.queue import Progress
 from workflows.organization.positions.appointments import appoint
-from workflows.participation.committees import agenda, meetings
-from workflows.participation.committees.models import AgendaSection, Item, Seat
+from workflows.participation.committees import agenda, meetings, minutes_format
+from workflows.participation.committees.models import AgendaSection, Item, Meeting, Seat
 from workflows.participation.committees.quorum_and_votes import Rules, Votes
 from workflows.participation.committees.resolutions import Attendance, Notes, record_attendance, save_notes
 from workflows.participation.committees.seats import save_committee
@@ -30,9 +30,11 @@ from workflows.plans.commands import attach_file
 from workflows.plans.content import commands
 from workflows.plans.content.objects import kinds
 from workflows.plans.documents.official_letters.letterheads import TEXTS, change_letterhead
+from workflows.plans.documents.rendering.style import Digits, Style
 from workflows.plans.documents.reports.model import Report
 from workflows.plans.documents.reports.printing import print_report
 from workflows.plans.editions.lifecycle import get_document
+from workflows.plans.handover.shown_content import read_shown
 from workflows.plans.states import FileRole
 from workflows.simulation.replay.participation.partnerships import propose
 
@@ -257,3 +259,29 @@ def test_an_older_agenda_does_not_remove_an_item_with_a_colleagues_notes(office)
     assert [item.discussion for item in office.rows(Item)] == ["ข้อความของเพื่อน"]
     assert older.send({"act": "remove", "seen": None}).status_code == 303
     assert not office.rows(Item)
+
+
+def test_minutes_are_reprinted_as_they_were_signed(office, monkeypatch):
+    sitting = Sitting(office)
+    browser = office.browser("secretary")
+    plan = next(item for item in office.rows(Item) if read_shown(item.shown))
+    edition_hash = read_shown(plan.shown)[0].hash[:20]
+    sitting.do(save_notes, plan.id, Notes(discussion="๗๗๗"))
+    sitting.resolve(plan.title)
+    sitting.do(meetings.close)
+
+    def printed():
+        word = zipfile.ZipFile(io.BytesIO(browser.get(f"/meetings/{sitting.id}/minutes?format=docx").data))
+        return word.read("word/document.xml").decode()
+
+    sitting.sign()
+    signed = printed()
+    assert "๔.๑" in signed
+    assert edition_hash not in signed
+    monkeypatch.setattr(minutes_format, "style_in_force", lambda *_arguments: Style(digits=Digits.ARABIC))
+    assert printed() == signed
+
+    with office.engine.unit_of_work() as uow:
+        uow.session.get(Meeting, sitting.id).minutes_format = None  # An earlier version stored no format.
+    for expected in ("4.1", "๗๗๗", edition_hash):
+        assert expected in printed()

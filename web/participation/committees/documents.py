@@ -10,6 +10,7 @@ from web.core.permissions.route_guards import background, signed_in
 from web.plans.documents.reports import ONE_AT_A_TIME, download_report, requested_format
 from workflows.core.calendar import day_of
 from workflows.participation.committees.agenda import PackJob
+from workflows.participation.committees.minutes_format import format_of
 from workflows.participation.committees.models import OPEN, Meeting
 from workflows.participation.committees.permissions import readable_meeting, readable_pack
 from workflows.participation.documents.meetings import minutes as documents
@@ -39,9 +40,9 @@ def minutes(meeting_id: int) -> Response:
     """Print the minutes."""
     with reading() as read:
         meeting = readable_meeting(read.session, meeting_id, current_access(ParticipationAccess))
-        report = documents.minutes(read.session, meeting, day_of(read.now))
-        style = documents.meeting_style(read.session, meeting)
-    return download_report(report, style)
+        minutes_format = format_of(read.session, meeting)
+        report = documents.minutes(read.session, meeting, day_of(read.now), minutes_format)
+    return download_report(report, minutes_format.style)
 
 
 @signed_in

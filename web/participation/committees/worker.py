@@ -22,11 +22,13 @@ from workflows.core.jobs.leases import Save
 from workflows.core.jobs.queue import Progress
 from workflows.participation.committees.agenda import PackJob, PackOrder
 from workflows.participation.committees.errors import ItemChanged
+from workflows.participation.committees.minutes_format import current_format
 from workflows.participation.committees.models import Item, Meeting, Pack
 from workflows.participation.committees.pending_items import Matter, matters_of, version_of
-from workflows.participation.documents.meetings.minutes import introduction, meeting_style
+from workflows.participation.documents.meetings.minutes import introduction
 from workflows.participation.documents.meetings.notice import notice_of
 from workflows.participation.documents.meetings.pack import Enclosure, Section, edition_documents, join
+from workflows.plans.documents.rendering.style import Style
 from workflows.plans.documents.reports.model import Report
 from workflows.plans.documents.reports.printing import print_report
 
@@ -56,10 +58,11 @@ class PackMaker(PackJob):
 
     def _sections(self, read: Reading, meeting: Meeting) -> Iterator[Section]:
         today, matters = day_of(read.now), matters_of(read, meeting)
-        style = meeting_style(read.session, meeting)
+        minutes_format = current_format(read.session, meeting)
+        style = minutes_format.style or Style()
         for item in meeting.items:
             matter, title = matters.get(item.id), f"ระเบียบวาระที่ {meeting.number_of(item)}"
-            blocks = [*introduction(read.session, item)] if matter else ["เรื่องนี้มีมติหรือถูกถอนแล้ว"]
+            blocks = [*introduction(item, minutes_format)] if matter else ["เรื่องนี้มีมติหรือถูกถอนแล้ว"]
             cover = Report(title=title, subtitle=item.title, day=today, blocks=blocks)
             yield Section(f"{title} {item.title}", cover, self._documents(read, item, matter) if matter else (), style)
 

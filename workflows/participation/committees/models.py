@@ -173,6 +173,7 @@ class Meeting(Base):
     signed_by: Mapped[Txt] = mapped_column(default="")
     signed_at: Mapped[Moment | None]
     sha256: Mapped[Txt] = mapped_column(default="")  # of the signed record; the audit trail has a copy
+    minutes_format: Mapped[Txt | None]  # a `MinutesFormat`, stored with the hash
 
     members: Mapped[list[Member]] = relationship(order_by=Member.seat, cascade="all, delete-orphan")
     items: Mapped[list[Item]] = relationship(order_by=(Item.section, Item.position), cascade="all, delete-orphan")

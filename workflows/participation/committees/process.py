@@ -11,10 +11,12 @@ import engine
 from engine import InstanceState, UnitOfWork
 from workflows.core.calendar import day_of
 from workflows.core.database.handler_context import Acting
+from workflows.core.database.payloads import dump_payload
 from workflows.core.form_values import text
 from workflows.organization.assignees import COMMITTEE_MEETING
 from workflows.participation.committees.agenda import checked
 from workflows.participation.committees.errors import InvalidAgenda, NotHeld, ShortNotice, WrongStage
+from workflows.participation.committees.minutes_format import current_format
 from workflows.participation.committees.models import OPEN, Meeting, Stage, digest
 from workflows.participation.committees.permissions import lock, writable_meeting
 from workflows.participation.committees.seats import refresh_holders
@@ -128,6 +130,7 @@ def _reopen(meeting: Meeting, stage: Stage) -> None:
 
 def _seal(acting: Acting, meeting: Meeting, entry_kind: str) -> None:
     items = [(meeting.item_mark(item), item.result) for item in meeting.items]
+    meeting.minutes_format = dump_payload(current_format(acting.session, meeting))
     meeting.sha256 = digest(meeting.agenda_mark, meeting.attendance_mark, meeting.ends, items)
     engine.attest(acting.session, entry_kind, {"sha256": meeting.sha256}, by=acting.actor)
 

@@ -138,9 +138,10 @@ def test_nothing_is_exchanged_at_any_station_and_each_decision_names_what_was_se
 
     _goes_again(way, "amend", 2, "ใช้ฉบับใหม่")
     story.do("committee_resolution", MEETING, "approve", unit=unit)
-    unexplained = story.page(way.task("sign_submission"))
+    unexplained = story.send(way.task("sign_submission"), SIGN | {"v:comment": ""})
     mark = "กจ" if unit == "NU1" else "จ"
     lacks = f"ยังขาด: แบบ {mark}.1 และแบบ {mark}.1-1{'' if unit == 'NU1' else ', รายงานผลการสำรวจ'} "
+    assert lacks in refusal(unexplained)
     assert lacks in before_the_button(unexplained)
     way.station("sign_submission", 3, SIGN)
     way.station("screen", 3, {"v:outcome": "return", "v:comment": "แก้ตัวชี้วัด"})

@@ -252,8 +252,7 @@ def test_the_first_press_is_told_all_that_stands_before_a_signature(product: Pro
 
     summary = "//*[contains(@class, 'error-summary')]//li"
     assert [line for line in words(back, summary) if line.startswith("ยังขาด")] == [], "a return needs no files"
-    (newer,) = words(first, summary)
-    (missing,) = words(first, "//*[@data-missing]")
+    missing, newer = words(first, summary)
     assert (missing.startswith("ยังขาด: แบบ จ.1"), missing.count(", ")) == (True, 1), "it names both"
     assert newer.startswith("มีร่างที่ใหม่กว่าคือฉบับที่ 2")
     assert "มีเอกสารที่ฉบับนี้ยังขาด คือ แบบ จ.1 และแบบ จ.1-1" in newer

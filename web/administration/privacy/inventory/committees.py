@@ -17,7 +17,7 @@ TABLES: Final = (
     table(
         "committee_meeting",
         Way.BY_LAW,
-        "plain:unit,number,stage,settings,instance_id,sha256 text:place,reason,guests,correction "
+        "plain:unit,number,stage,settings,instance_id,sha256,minutes_format text:place,reason,guests,correction "
         "person:recorded_by,signed_by",
         _PROOF,
     ),

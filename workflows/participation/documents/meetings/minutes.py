@@ -9,19 +9,16 @@ from typing import Final
 from sqlalchemy.orm import Session
 
 from workflows.core.calendar import day_of
-from workflows.core.fiscal_years import fiscal_year
 from workflows.organization.positions.capacities import names_of
 from workflows.organization.units import get_unit
+from workflows.participation.committees.minutes_format import MinutesFormat
 from workflows.participation.committees.models import AgendaSection, Item, Meeting, Member
 from workflows.participation.committees.quorum_and_votes import Presence, Quorum, Votes
 from workflows.participation.committees.seats import committee_name
-from workflows.plans.documents.form_versions import style_in_force
-from workflows.plans.documents.official_letters.facts import code_on_letters
 from workflows.plans.documents.print_orders import CODE
 from workflows.plans.documents.rendering.style import Digits, Style
 from workflows.plans.documents.reports.model import Block, Column, Grid, Heading, Report
-from workflows.plans.editions.lifecycle import find_document, find_edition
-from workflows.plans.handover.shown_content import Shown, read_shown
+from workflows.plans.handover.shown_content import read_shown
 
 HEADINGS: Final = {
     AgendaSection.ANNOUNCEMENTS: "เรื่องที่ประธานแจ้งให้ที่ประชุมทราบ",
@@ -33,9 +30,10 @@ HEADINGS: Final = {
 _BLANK: Final = "." * 50
 
 
-def minutes(session: Session, meeting: Meeting, today: dt.date) -> Report:
+def minutes(session: Session, meeting: Meeting, today: dt.date, minutes_format: MinutesFormat) -> Report:
     """Return the minutes, which are marked as a draft until they are signed."""
-    blocks = [*_attendance(meeting), Heading(f"เริ่มประชุมเวลา {meeting.starts:%H.%M} น."), *_agenda(session, meeting)]
+    blocks = [*_attendance(meeting), Heading(f"เริ่มประชุมเวลา {meeting.starts:%H.%M} น.")]
+    blocks += _agenda(meeting, minutes_format)
     ends = f"{meeting.ends:%H.%M}" if meeting.ends else "." * 15
     names = names_of(session, [meeting.recorded_by, meeting.signed_by])
     blocks += [Heading(f"เลิกประชุมเวลา {ends} น."), f"ผู้จดรายงานการประชุม: {names.get(meeting.recorded_by, _BLANK)}"]
@@ -48,36 +46,23 @@ def minutes(session: Session, meeting: Meeting, today: dt.date) -> Report:
     return Report(title=title, subtitle=subtitle, day=today, blocks=blocks, draft=not meeting.sha256, provisional=True)
 
 
-def meeting_style(session: Session, meeting: Meeting) -> Style:
-    """Return the shipped style with the digits of the meeting's notice."""
-    return Style(digits=style_in_force(session, meeting.unit, fiscal_year(meeting.day)).digits)
-
-
-def introduction(session: Session, item: Item) -> Iterator[str]:
+def introduction(item: Item, minutes_format: MinutesFormat) -> Iterator[str]:
     """Yield an item's summary and the edition that the committee has before it."""
     yield from filter(None, item.summary.splitlines())
     for shown in read_shown(item.shown):
-        yield f"เอกสารที่เสนอ: ฉบับที่ {shown.edition} รหัส {_code(session, shown)}"
+        yield f"เอกสารที่เสนอ: ฉบับที่ {shown.edition} รหัส {minutes_format.codes.get(shown.hash, shown.hash[:CODE])}"
     if item.revised:
         yield "เอกสารของวาระนี้ปรับปรุงหลังออกหนังสือนัดประชุม"
 
 
-def _code(session: Session, shown: Shown) -> str:
-    """Return the code on the edition's book and letters. A draft that was not sealed as shown has only its hash."""
-    document = find_document(session, shown.plan_key)
-    edition = find_edition(session, document, shown.edition) if document else None
-    is_sealed = edition is not None and edition.sealed_at is not None and edition.hash == shown.hash
-    return code_on_letters(session, edition) if edition and is_sealed else shown.hash[:CODE]
-
-
-def _agenda(session: Session, meeting: Meeting) -> Iterator[Block]:
+def _agenda(meeting: Meeting, minutes_format: MinutesFormat) -> Iterator[Block]:
     for section, heading in HEADINGS.items():
         yield Heading(f"ระเบียบวาระที่ {section} {heading}")
         if not (items := meeting.items_in(section)):
             yield "ไม่มี"
         for item in items:
             yield Heading(f"{meeting.number_of(item)} {item.title}")
-            yield from (*introduction(session, item), *_proceedings(meeting, item))
+            yield from (*introduction(item, minutes_format), *_proceedings(meeting, item))
 
 
 def _attendance(meeting: Meeting) -> Iterator[Block]:

@@ -1,0 +1,48 @@
+"""The digits and edition codes in a meeting's minutes. Final minutes keep those with which they were signed."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+
+from sqlalchemy.orm import Session
+
+from workflows.core.database.payloads import load_payload
+from workflows.core.fiscal_years import fiscal_year
+from workflows.participation.committees.models import Meeting
+from workflows.plans.documents.form_versions import style_in_force
+from workflows.plans.documents.official_letters.facts import code_on_letters
+from workflows.plans.documents.rendering.style import Digits, Style
+from workflows.plans.editions.lifecycle import find_document, find_edition
+from workflows.plans.handover.shown_content import read_shown
+
+
+@dataclass(frozen=True, slots=True)
+class MinutesFormat:
+    """How minutes are printed. The defaults apply to minutes that became final before formats were stored."""
+
+    digits: Digits | None = None  # None prints Arabic numbers and leaves typed texts unchanged
+    codes: dict[str, str] = field(default_factory=dict)  # the code on each sealed edition's book, by the edition's hash
+
+    @property
+    def style(self) -> Style | None:
+        """The style that converts the digits, if any."""
+        return Style(digits=self.digits) if self.digits else None
+
+
+def format_of(session: Session, meeting: Meeting) -> MinutesFormat:
+    """Return the stored format of final minutes, or the current format of a draft."""
+    if not meeting.sha256:
+        return current_format(session, meeting)
+    return load_payload(meeting.minutes_format, MinutesFormat) if meeting.minutes_format else MinutesFormat()
+
+
+def current_format(session: Session, meeting: Meeting) -> MinutesFormat:
+    """Return the digits of the meeting's notice, and the codes of the editions that were sealed as shown."""
+    codes = {}
+    for item in meeting.items:
+        for shown in read_shown(item.shown):
+            document = find_document(session, shown.plan_key)
+            edition = find_edition(session, document, shown.edition) if document else None
+            if edition is not None and edition.sealed_at is not None and edition.hash == shown.hash:
+                codes[shown.hash] = code_on_letters(session, edition)
+    return MinutesFormat(style_in_force(session, meeting.unit, fiscal_year(meeting.day)).digits, codes)
