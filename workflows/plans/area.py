@@ -18,7 +18,7 @@ from workflows.plans.content.assignments.ended_plans import PartsOfEndedPlans, l
 from workflows.plans.content.assignments.submit_parts import PART
 from workflows.plans.content.history.undo_import import UndoContentImport
 from workflows.plans.content.history.undo_reference_import import UndoTreeImport
-from workflows.plans.content.linking.offices import link_offices
+from workflows.plans.content.linking.offices import apply_merges, link_offices
 from workflows.plans.content.live.draft_hash import follow_release, refresh_draft
 from workflows.plans.content.live.resolving import resolve_rows
 from workflows.plans.content.named_offices import offices_in_plans
@@ -33,6 +33,7 @@ from workflows.plans.documents.form_commands import AddFormVersion
 from workflows.plans.documents.print_orders import Orders
 from workflows.plans.editions.generated_files import FILE_REFRESHERS, FILE_WRITERS
 from workflows.plans.editions.printed_documents import CONTENT_PRINTER
+from workflows.plans.handover.file_copies import DRAFT_LISTENER
 from workflows.plans.handover.legacy_unsealed import seal_what_was_sent
 from workflows.plans.paper_records import external_decisions
 from workflows.plans.paper_records.before_adoption import RecordEarlierWork
@@ -124,6 +125,7 @@ AREA: Final = PlanningArea(
         PLAN_AUTHORS.provided_by(partial(authors_among, changed_by=changed_by)),
         OFFICES_IN_PLANS.provided_by(offices_in_plans),
         OFFICE_LISTENER.provided_by(link_offices),
+        DRAFT_LISTENER.provided_by(apply_merges),
         RELEASE_LISTENER.provided_by(follow_release),
         FILE_WRITERS.provided_by({FileRole.CONTENT: seal_and_index}),
         FILE_REFRESHERS.provided_by({FileRole.CONTENT: refresh_draft}),

@@ -22,7 +22,7 @@ from workflows.plans.editions import files, lifecycle
 from workflows.plans.editions.download_names import without_edition
 from workflows.plans.errors import EditionCannotAnswer, IntakeOpen, ObservationClosed, PlanNotFound
 from workflows.plans.handover import file_copies
-from workflows.plans.models import Cycle, CycleReissue, Document, Observation
+from workflows.plans.models import Cycle, CycleReissue, Document, Edition, Observation
 from workflows.plans.review import batches, decisions
 from workflows.plans.review.answering_editions import answerers_in
 from workflows.plans.review.national_review import documents_of
@@ -215,7 +215,7 @@ def attach_file(
     document = _at_work(uow, plan_key)
     edition = None
     if to_edition:
-        edition = file_copies.working_edition(uow.session, document, actor=uow.actor, now=uow.now)
+        edition = _working_edition(uow, document)
     place = edition.id if edition is not None else None
     called = clean_name(name, KIND_OF_TYPE[stored.media_type])
     if (plain := without_edition(called)) != called and files.namesakes(uow.session, document, place, plain):
@@ -242,7 +242,17 @@ def begin_edition(uow: UnitOfWork, plan_key: str) -> int:
         PlanNotFound: There is no such plan, or nothing to copy.
         PlanClosed: The plan has come to its end.
     """
-    return file_copies.begin_as_copy(uow.session, _at_work(uow, plan_key), actor=uow.actor, now=uow.now).number
+    document = _at_work(uow, plan_key)
+    edition = file_copies.begin_as_copy(uow.session, document, actor=uow.actor, now=uow.now)
+    file_copies.DRAFT_LISTENER.get()(uow, document)
+    return edition.number
+
+
+def _working_edition(uow: UnitOfWork, document: Document) -> Edition:
+    edition = file_copies.working_edition(uow.session, document, actor=uow.actor, now=uow.now)
+    if lifecycle.has_content(uow.session, document.plan_key):
+        file_copies.DRAFT_LISTENER.get()(uow, document)
+    return edition
 
 
 def give_way(uow: UnitOfWork, plan_key: str, file_id: int) -> Vacated:
@@ -260,7 +270,7 @@ def give_way(uow: UnitOfWork, plan_key: str, file_id: int) -> Vacated:
         if not stays:
             detach_file(uow, named.id)
         return place
-    edition = file_copies.working_edition(uow.session, document, actor=uow.actor, now=uow.now)
+    edition = _working_edition(uow, document)
     file = file_copies.counterpart(uow.session, edition, named) if named.document_id == document.id else None
     if file is None:
         raise PlanNotFound(f"Expected file {file_id} in edition {edition.number}, but it is not there.", file=file_id)

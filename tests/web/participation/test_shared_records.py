@@ -6,6 +6,7 @@ from io import BytesIO
 import pytest
 from lxml import html
 
+from tests.support.budget.action_plans import ActionOffice
 from tests.support.budget.progress import ReportOffice
 from tests.support.imports.list_files import workbook
 from tests.support.participation import partnerships
@@ -31,12 +32,16 @@ from workflows.participation.stakeholders.commands import find_or_add
 from workflows.participation.stakeholders.queries import invitation_addresses, stakeholders
 from workflows.participation.surveys.invitees import invite
 from workflows.participation.surveys.models import Invitee
+from workflows.plans.commands import begin_edition
+from workflows.plans.content.annual.basis import update_basis
 from workflows.plans.content.objects.kinds import Indicator, Need, Project
 from workflows.plans.content.objects.tree import Item
 from workflows.plans.content.objects.values import Party
 from workflows.plans.content.queries import working_copy
 from workflows.plans.content.storage.working_copy import new_uid, writing
-from workflows.plans.models import DataReturn, Opinion, OpinionGroup
+from workflows.plans.editions.lifecycle import get_document, last_edition, seal
+from workflows.plans.models import DataReturn, Edition, Opinion, OpinionGroup
+from workflows.plans.states import EditionState
 from workflows.simulation.replay.participation.surveys import add_survey
 
 REGISTER = "/participation/TH-55/stakeholders"
@@ -240,3 +245,39 @@ def test_seats_commitments_and_survey_links_follow_a_merge(office):
     assert [(row.partner_code, row.owner_code) for row in office.rows(Commitment)] == [(kept, kept)]
     holders = {invitee.link_id: invitee.unit for invitee in office.rows(Invitee)}
     assert (holders[links[earlier]], holders[links[later]]) == (kept, duplicate)
+
+
+@pytest.mark.parametrize("start", ["edit", "upload", "copy"])
+def test_the_draft_after_a_sealed_edition_follows_a_merge(office, start):
+    duplicate = register(office, HEAD)
+    kept = register(office, TOURISM)
+    add_projects(office, HEAD)
+    with office.engine.unit_of_work(office.actor("planner")) as uow:
+        edition = last_edition(uow.session, get_document(uow.session, office.key))
+        seal(uow.session, edition, EditionState.SUBMITTED, now=uow.now)
+        sealed_hash = edition.hash
+        merge_offices(uow, office.unit, duplicate, kept)
+    assert bodies(office, Project)[0].parties[0].name == HEAD
+
+    if start == "edit":
+        add_projects(office, AGRICULTURE)
+    elif start == "upload":
+        office.upload("annex.pdf")
+    else:
+        with office.engine.unit_of_work(office.actor("planner")) as uow:
+            begin_edition(uow, office.key)
+
+    assert bodies(office, Project)[0].parties == (Party(name=TOURISM, unit=kept),)
+    assert [edition.hash == sealed_hash for edition in office.rows(Edition)] == [True, False]
+
+
+def test_an_action_plans_locked_indicator_does_not_block_a_merge(sqlite_url, tmp_path):
+    with closing(ActionOffice(sqlite_url, tmp_path)) as office:
+        duplicate = register(office, HEAD)
+        kept = register(office, TOURISM)
+        with office.engine.unit_of_work(office.actor("planner")) as uow:
+            with writing(uow, office.key) as copy:
+                copy.add(Item(uid=new_uid(), body=Indicator(name="รายได้", owner=Party(name=HEAD))))
+                update_basis(copy, source_plan="FY2566/TH-55")
+            merge_offices(uow, office.unit, duplicate, kept)
+        assert bodies(office, Indicator)[0].owner.name == TOURISM

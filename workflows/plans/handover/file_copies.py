@@ -3,14 +3,15 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from typing import Final
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import Actor
+from engine import Actor, UnitOfWork
 from workflows.core.database.read_cache import once_per_reading
+from workflows.core.hooks import Hook
 from workflows.plans.access.edition_access import Reader, reads_file
 from workflows.plans.editions.generated_files import refresh_copies
 from workflows.plans.editions.lifecycle import add_edition, files_changed, files_of
@@ -20,8 +21,17 @@ from workflows.plans.models import Cycle, Document, Edition, PlanFile
 from workflows.plans.rules.plan_types import in_family
 from workflows.plans.states import UPLOADED, CycleKind, DocumentState, EditionState
 
+DRAFT_LISTENER: Final = Hook[Callable[[UnitOfWork, Document], None]]("draft listener")
+"""Updates a draft with what changed while the plan was sealed. A command that may begin an edition calls it."""
 _OVER_THE_YEARS: Final = frozenset(UPLOADED) - ALSO_OF_THE_PLAN
 """Papers of meetings and surveys, like withheld files, stay in their year; content is carried over by its room."""
+
+
+def existing_draft(session: Session, document: Document) -> Edition | None:
+    """Lock a plan, and return its latest edition if that is a draft."""
+    session.refresh(document, with_for_update=True)
+    last = _last(session, document)
+    return last if last is not None and last.state == EditionState.DRAFT else None
 
 
 def working_edition(session: Session, document: Document, *, actor: Actor, now: dt.datetime) -> Edition:

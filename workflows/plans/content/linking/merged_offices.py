@@ -15,12 +15,17 @@ from workflows.plans.content.objects.tree import Content, Item
 from workflows.plans.content.objects.values import Party
 
 
-def with_merged_offices(session: Session, content: Content) -> Content:
-    """Return the content with the name and code of the remaining office wherever it names a duplicate."""
+def merges_around(session: Session, unit: str) -> list[tuple[Unit, Unit]]:
+    """Return each merged duplicate in a unit's provinces, with the office that replaced it."""
     remaining = aliased(Unit)
     merges = select(Unit, remaining).join(remaining, remaining.code == Unit.merged_into)
-    merges = merges.where(Unit.parent.in_(provinces_around(content.frame.unit))).order_by(Unit.code)
-    for duplicate, kept in session.execute(merges):
+    merges = merges.where(Unit.parent.in_(provinces_around(unit))).order_by(Unit.code)
+    return [(duplicate, kept) for duplicate, kept in session.execute(merges)]
+
+
+def with_merged_offices(session: Session, content: Content) -> Content:
+    """Return the content with the name and code of the remaining office wherever it names a duplicate."""
+    for duplicate, kept in merges_around(session, content.frame.unit):
         if changed := {item.uid: item for item in merged_items(content, duplicate, kept)}:
             content = content.saying(changed)
     return content

@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 from workflows.core.database.command_context import Context
 from workflows.core.hooks import Hook
 from workflows.organization.geography import cluster_of
-from workflows.plans.content.linking.merged_offices import with_merged_offices
+from workflows.plans.content.linking.merged_offices import merges_around, with_merged_offices
 from workflows.plans.content.linking.office_codes import changed_codes
 from workflows.plans.content.objects.kinds import Activity, Body, Project
 from workflows.plans.content.objects.tree import Content, Item
@@ -47,6 +47,13 @@ def link_offices(uow: UnitOfWork, province: str) -> None:
         LEDGER_LINKER.get()(uow, _units(province), ())
 
 
+def apply_merges(uow: UnitOfWork, document: Document) -> None:
+    """Replace the offices that were merged while a plan had no draft. The caller has locked the plan."""
+    if merges_around(uow.session, document.unit):
+        with uow.as_system():
+            _link_draft(uow, document)
+
+
 def drafts_of(session: Session, province: str) -> list[Document]:
     """Return the plans of a province and its cluster whose latest edition is a draft."""
     plans = select(Document).where(Document.unit.in_(_units(province)), Document.state.not_in(FINAL_STATES))
@@ -68,6 +75,7 @@ def _link_draft(uow: UnitOfWork, document: Document) -> None:
     if _is_draft(uow.session, document):
         copy = WorkingCopy(uow, document)
         copy.by_list = True  # A later import must not take the link for a writer's edit.
+        copy.is_structure_locked = False  # An action plan's copied indicators follow a merge too.
         for item in _draft_changes(uow.session, copy.content()):
             copy.change(item.uid, item.body, seen=not item.unseen)
         copy.save()

@@ -51,7 +51,7 @@ from workflows.plans.content.storage.removed_offers import Leaving
 from workflows.plans.content.storage.sealing import draft_file, name_in_draft
 from workflows.plans.editions.lifecycle import committee_of, drafters_of, ensure_at_work, get_document
 from workflows.plans.errors import PlanNotFound
-from workflows.plans.handover.file_copies import working_edition
+from workflows.plans.handover.file_copies import DRAFT_LISTENER, existing_draft, working_edition
 from workflows.plans.handover.ranked_list_sealing import is_in_meeting
 from workflows.plans.models import Document
 
@@ -281,7 +281,8 @@ class WorkingCopy:
         session.flush()
         if not self._log:
             return
-        draft = working_edition(session, self.document, actor=actor, now=now)
+        existing = existing_draft(session, self.document)
+        draft = existing or working_edition(session, self.document, actor=actor, now=now)
         who = {"actor": actor.id, "capacity": actor.capacity, "at": now}
         where = {"document_id": self.document.id, "edition": draft.number}
         session.connection().execute(insert(ContentChange), [{**one, **where, **who} for one in self._log])
@@ -289,6 +290,8 @@ class WorkingCopy:
         name_in_draft(session, draft, written, actor=actor, now=now)
         self._cuts.tell(self._uow, self.document.id, self.frame, self._rows)
         self.leaving.tell(self._uow, self.document, self._rows)
+        if existing is None:
+            DRAFT_LISTENER.get()(self._uow, self.document)
 
     def _record_images(self, row: ContentObject, hashes: frozenset[str]) -> None:
         def is_own(holder: str) -> bool:
