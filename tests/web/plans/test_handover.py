@@ -7,10 +7,13 @@ import pytest
 from lxml import html
 from sqlalchemy import select
 
+from engine import SYSTEM
+from tests.support.budget.action_plans import MEETING, ActionOffice
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.participation.committees import SIX_SEATS, TODAY, Sitting, text_of
 from tests.support.plans.paper_records import ADOPTED, LoneOffice, decided
 from workflows.participation.committees import meetings
+from workflows.participation.committees.models import Item
 from workflows.participation.committees.quorum_and_votes import Rules
 from workflows.participation.committees.seats import save_committee
 from workflows.plans.content import commands
@@ -18,7 +21,9 @@ from workflows.plans.content.objects import kinds
 from workflows.plans.documents.models import BookPrinting
 from workflows.plans.documents.render_job import Press
 from workflows.plans.editions.generated_minutes import GeneratedMinutes
+from workflows.plans.editions.required_files import Demand, EnclosuresMissing, SendingStep, change_rule
 from workflows.plans.models import Consultation, PlanFile, Sending
+from workflows.plans.states import FileRole
 
 REASON = "v:missing_files_reason"
 
@@ -101,6 +106,8 @@ def test_the_secretary_explains_missing_files_and_the_office_sends_the_signed_pl
     sitting = Sitting(office)
     form = OpenForm(office.browser("secretary"), f"/meetings/{sitting.id}/items/{sitting.item('ร่าง').id}", REASON)
 
+    with pytest.raises(EnclosuresMissing):
+        sitting.resolve("ร่าง", missing_files_reason="")
     assert form.send({"v:outcome": "approve"}).status_code == 422
     assert form.send({"v:outcome": "approve", REASON: "Sent separately"}).status_code == 303
 
@@ -125,7 +132,7 @@ def test_a_return_needs_no_reason_for_missing_files(office):
 
 def test_a_planner_explains_missing_files_when_a_correction_goes_straight_to_the_signer(office):
     office.start_after("committee")
-    office.do("governor", "sign_submission", "sign")
+    office.do("governor", "sign_submission", "sign", comment="Sent separately")
     office.receive(decided("central_team", "return", reason="Fix the totals"))
     office.upload("corrected.pdf")
     form = OpenForm(office.browser("planner"), task_url(office, "correct"), REASON)
@@ -151,3 +158,22 @@ def test_the_book_is_ordered_early_and_the_signer_learns_of_incomplete_indicator
 
     gaps = text_at(office, "governor", task_url(office, "sign_submission"), "//*[@data-indicator-gaps]")
     assert gaps == "ตัวชี้วัด 1 ตัว ยังไม่มีค่าฐาน 1 ตัว และยังไม่มีค่าเป้าหมาย 1 ตัว"
+
+
+def test_the_secretary_explains_the_missing_files_of_an_action_plan(sqlite_url, tmp_path):
+    with closing(ActionOffice(sqlite_url, tmp_path)) as office:
+        with office.engine.unit_of_work() as uow:
+            signature = SendingStep("action-plan", "sign_submission")
+            change_rule(uow.session, signature, FileRole.SURVEY, Demand.REASON, actor=SYSTEM, now=uow.now)
+        office.play_to("committee_resolution")
+        with pytest.raises(EnclosuresMissing):
+            office.do("secretary", "committee_resolution", "approve", **MEETING, missing_files_reason="")
+        sitting = Sitting(office)
+        url = f"/meetings/{sitting.id}/items/{office.rows(Item)[0].id}"
+        form = OpenForm(office.browser("secretary"), url, REASON)
+
+        assert form.send({"v:outcome": "approve", REASON: "No survey"}).status_code == 303
+
+        assert "No survey" in text_at(office, "governor", task_url(office, "sign_submission"), "//*[@data-concerns]")
+        office.complete("sign_submission")
+        assert office.rows(Sending)[-1].reason == "No survey"

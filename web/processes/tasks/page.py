@@ -148,7 +148,7 @@ def read_form(read: Reading, task: Task, *, for_page: bool = True) -> TaskForm |
     if not task.form_id:
         return None
     schema = translated_form(schema_of(task.form_id, read.deployments.form(task.definition_id, task.form_id)))
-    schema = for_handover(read, task, schema)
+    schema = for_handover(read, task, schema, for_page=for_page)
     panels = composition().panels
     return TaskForm(
         with_substance_question(schema) if for_page else schema,

@@ -7,7 +7,18 @@ from typing import Final
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from workflows.plans.editions.required_files import COMMITTEE, SIGNING, Demand, SendingStep, missing_at, signing_of
+import engine
+from workflows.core.form_values import text
+from workflows.plans.editions.required_files import (
+    COMMITTEE,
+    RESOLVING,
+    SIGNING,
+    Demand,
+    EnclosuresMissing,
+    SendingStep,
+    missing_at,
+    signing_of,
+)
 from workflows.plans.models import Document, Edition, Sending
 from workflows.plans.rules.steps import CORRECTING
 from workflows.plans.states import FileRole
@@ -18,13 +29,34 @@ BEFORE_SIGNATURE: Final = frozenset(
     SendingStep(process, element)
     for process in ("provincial-plan", "cluster-plan")
     for element in (COMMITTEE, CORRECTING)
-)
+) | {RESOLVING}
 
 
 def files_to_explain(session: Session, document: Document, edition: Edition | None) -> list[FileRole]:
     """Return the missing kinds of file for which the signature accepts a reason."""
     missing = missing_at(session, signing_of(document), document, edition)
     return [role for role, demand in missing.items() if demand is Demand.REASON]
+
+
+def explained_files(
+    session: Session, document: Document, edition: Edition, event: engine.events.TaskCompleted
+) -> list[FileRole]:
+    """Return the missing kinds of file that a hand-over explains.
+
+    A client that does not know the variable is not refused. It gives the reason with the signature instead.
+
+    Raises:
+        EnclosuresMissing: The edition goes to its signer without some files, and the reason was left empty.
+    """
+    if OMISSION_REASON not in event.variables:
+        return []
+    missing = files_to_explain(session, document, edition)
+    if text(event.variables, OMISSION_REASON):
+        return missing
+    is_consulted_again = event.element_id == CORRECTING and event.variables.get("substance_changed") is True
+    if missing and (event.process_id, event.element_id) in BEFORE_SIGNATURE and not is_consulted_again:
+        raise EnclosuresMissing(dict.fromkeys(missing, Demand.REASON), document.level)
+    return []
 
 
 def carried_reason(session: Session, document: Document, edition: Edition) -> str:

@@ -29,9 +29,8 @@ from workflows.plans.editions.required_files import (
 )
 from workflows.plans.errors import NothingSent, ReasonRequired
 from workflows.plans.handover.custom_steps import is_sent_back
-from workflows.plans.handover.omitted_files import OMISSION_REASON, carried_reason, files_to_explain
+from workflows.plans.handover.omitted_files import OMISSION_REASON, carried_reason, explained_files
 from workflows.plans.models import STANDS, Decision, Document, Edition, Observation, PlanFile, Sending, Step
-from workflows.plans.rules.paper_source import is_from_paper
 from workflows.plans.signing.document_evidence import SENT, papers_of
 from workflows.plans.states import DocumentState, EditionState, FileRole, StepState, Subject
 
@@ -71,9 +70,9 @@ def send_on(
     for refused in hindrances(session, step, document, edition, reason=reason):
         raise refused
     missing = list(missing_at(session, step, document, edition))
-    if explanation := text(event.variables, OMISSION_REASON):
-        missing += [role for role in files_to_explain(session, document, edition) if role not in missing]
-        reason = f"{reason}\n{explanation}".strip()
+    if explained := explained_files(session, document, edition, event):
+        missing += [role for role in explained if role not in missing]
+        reason = f"{reason}\n{text(event.variables, OMISSION_REASON)}".strip()
     _keep(session, document, edition, event, reason=reason, now=now, step=event.element_id, missing=missing)
 
 
@@ -81,9 +80,11 @@ def keep_omission_reason(
     session: Session, document: Document, event: engine.events.TaskCompleted, now: dt.datetime
 ) -> None:
     """Record why the committee's secretary hands an edition to its signer without some files."""
+    if OMISSION_REASON not in event.variables:
+        return
     reason = text(event.variables, OMISSION_REASON)
-    edition = find_edition(session, document, sent_last(session, document) or 0) if reason else None
-    if edition is not None and (missing := files_to_explain(session, document, edition)):
+    edition = find_edition(session, document, sent_last(session, document) or 0)
+    if edition is not None and (missing := explained_files(session, document, edition, event)):
         _keep(session, document, edition, event, reason=reason, now=now, step=event.element_id, missing=missing)
 
 
@@ -99,7 +100,9 @@ def hindrances(
     if is_written and (names := named_twice(session, edition)):
         yield NamedTwice(names)
     missing = missing_at(session, step, document, edition)
-    if missing and ((is_written and not reason) or Demand.REQUIRED in missing.values()):
+    if missing and not reason and not is_written:
+        reason = carried_reason(session, document, edition)
+    if missing and (not reason or Demand.REQUIRED in missing.values()):
         yield EnclosuresMissing(missing, document.level)
     if is_written and not reason and (asked := reason_asked(session, document, edition)) is not None:
         yield asked
@@ -149,15 +152,13 @@ def hand_in(
     """Let a signed edition leave the unit, and record what it lacks with the reason from the hand-over.
 
     Raises:
-        EnclosuresMissing: It lacks what the step asks for.
+        EnclosuresMissing: It lacks a required file, or a file that neither the office nor the signer has explained.
     """
     reason = "\n".join(filter(None, (carried_reason(session, document, edition), _reason(event))))
     step = SendingStep(event.process_id, event.element_id)
     for refused in hindrances(session, step, document, edition, reason=reason):
         raise refused
     missing = missing_at(session, step, document, edition)
-    if missing and not reason and is_from_paper(session, event.task_id):  # The office records it, so it can explain.
-        raise EnclosuresMissing(missing, document.level)
     if document.submitted_at == now:  # without the plan itself it went back to its writers
         _keep(session, document, edition, event, reason=reason, now=now, step=event.element_id, missing=missing)
 

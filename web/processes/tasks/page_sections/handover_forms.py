@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from flask import has_request_context, request
+from flask import request
 from flask_babel import gettext as _
 
 from engine import Task
@@ -23,13 +23,15 @@ from workflows.plans.handover.omitted_files import BEFORE_SIGNATURE, OMISSION_RE
 from workflows.plans.handover.seal_on_send import sent_last
 
 
-def for_handover(read: Reading, task: Task, schema: FormSchema) -> FormSchema:
+def for_handover(read: Reading, task: Task, schema: FormSchema, *, for_page: bool) -> FormSchema:
     """Return an open task's form with the words and fields that its plan needs."""
     step = (task.process_id, task.element_id)
     if task.ended_at is not None:
         return schema
     if step in BEFORE_SIGNATURE:
-        return _with_omission_reason(read, task, schema)
+        # A page can show the question after a refusal, but a script that does not know the field cannot.
+        can_answer = for_page or f"v:{OMISSION_REASON}" in request.form
+        return _with_omission_reason(read, task, schema) if can_answer else schema
     if task.element_id in SIGNINGS and served(read.session) != NATION:
         return _with_dispatch(schema, dispatch_words(task.due_at))
     if step == AMENDING:
@@ -53,11 +55,13 @@ def _with_omission_reason(read: Reading, task: Task, schema: FormSchema) -> Form
     document = find_document(read.session, task.business_key or "")
     if document is None:
         return schema
-    if task.element_id == COMMITTEE:
+    if task.element_id == COMMITTEE and not document.is_action_plan:
         edition = find_edition(read.session, document, sent_last(read.session, document) or 0)
-        avoids_signer = f'outcome = "{Outcome.RETURN}" or outcome = "{Outcome.DEFER}"'
     else:
         edition = last_edition(read.session, document)
+    if task.element_id == COMMITTEE:
+        avoids_signer = f'outcome = "{Outcome.RETURN}" or outcome = "{Outcome.DEFER}"'
+    else:
         avoids_signer = f"{SUBSTANCE} = true"
     if edition is None or not (missing := files_to_explain(read.session, document, edition)):
         return schema
@@ -70,7 +74,7 @@ def _with_omission_reason(read: Reading, task: Task, schema: FormSchema) -> Form
         hint=f"{hint} {minutes_advice(missing, document.plan_key, edition.number)}".strip(),
         max_length=1000,
         height=2,
+        required=True,
         hide=f"={avoids_signer}",
     )
-    is_older_client = has_request_context() and request.method == "POST" and reason.name not in request.form
-    return replace(schema, fields=(*schema.fields, replace(reason, required=not is_older_client)))
+    return replace(schema, fields=(*schema.fields, reason))

@@ -166,14 +166,9 @@ def _lacks(read: Reading, task: Task, chosen: str, form: BoundForm) -> tuple[lis
         read.session, step, document, last_edition(read.session, document) if is_to_choose else edition
     )
     found, asked = [], None
-    if step.element_id == SIGNING and Demand.REQUIRED not in missing.values():
-        # The edition's own concerns quote a reason that was given.
-        if missing and not (edition and carried_reason(read.session, document, edition)):
-            names = labels.file_roles(missing, document.level)
-            words = _("Still missing: %(names)s. No reason was given. You can sign or return the plan.", names=names)
-            advice = minutes_advice(missing, document.plan_key, edition.number) if edition else ""
-            found.append(Concern(Severity.WARNING, f"{words} {advice}", code="missing"))
-        missing = {}
+    accepts_carried_reason = step.element_id == SIGNING and Demand.REQUIRED not in missing.values()
+    if accepts_carried_reason and edition and carried_reason(read.session, document, edition):
+        missing = {}  # The edition's own concerns quote the reason.
     if missing:
         severity = Severity.BLOCKING if Demand.REQUIRED in missing.values() else Severity.WARNING
         advice = minutes_advice(missing, document.plan_key, edition.number) if edition else ""
