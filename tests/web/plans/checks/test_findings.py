@@ -257,9 +257,9 @@ def test_whoever_decides_again_sees_what_became_of_each_object_that_was_objected
     ]  # fmt: skip
     assert "โปรดเพิ่มเล่มแผนใหม่" in at(planner, f"/tasks/{task}", "//*[@data-old-book]")[0]
     form = html.fromstring(planner.get(f"/tasks/{task}").text).get_element_by_id(f"task-form-{task}")
-    typed = [(name, value) for name, value in form.form_values() if not name.endswith("proof")]
+    typed = [(name, value) for name, value in form.form_values() if not name.endswith(("proof", "files_reason"))]
     typed = [one for one in typed if not one[0].endswith("how")] + [("v:substance_changed", "false")]
-    for ending, said in (("how", "answered"), ("proof", "ปรับลดแล้ว")):
+    for ending, said in (("how", "answered"), ("proof", "ปรับลดแล้ว"), ("files_reason", "อยู่ในเล่ม")):
         typed += [(name, said) for name in form.xpath(".//@name") if name.endswith(ending)]
     once = html.fromstring(planner.post(f"/tasks/{task}/complete", MultiDict(typed).to_dict(flat=False)).text)
     (question,) = once.xpath("//*[@data-error-summary]//li")
