@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Final
 
 from engine import Task
@@ -174,6 +174,8 @@ def _last_way(sendings: list[SendingView]) -> list[SendingView]:
     way = sendings[start:]
     if way[1:] and way[-1].missing and (way[-1].missing, way[-1].reason) == (way[-2].missing, way[-2].reason):
         return way[:-1]  # The signature only repeats the reason, so name the person who gave it.
+    if way[1:] and way[-2].missing:  # Do not quote the office's reason as part of the signer's own comment.
+        way[-1] = replace(way[-1], reason=way[-1].reason.removeprefix(f"{way[-2].reason}\n"))
     return way
 
 

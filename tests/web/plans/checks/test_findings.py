@@ -301,7 +301,8 @@ def test_whoever_decides_again_sees_what_became_of_each_object_that_was_objected
         old, new = (one.replace("content/summary", page) for one in (first, second))
         assert at(screener, old, "//*[@data-replaced]//a/@href") == [new]
     assert len(at(planner, f"{LAMPANG}?tab=observations", "//*[@data-became]")) == 3
-    (waived,) = at(screener, second, "//*[@id='shortfalls']//li")
+    explained, waived = at(screener, second, "//*[@id='shortfalls']//li")
+    assert "“อยู่ในเล่ม”" in explained
     assert (waived.startswith("ส่งโดยไม่มี: "), "“ส่งตามที่มี” ผู้ว่าราชการจังหวัดลำปาง" in waived) == (True, True)
     assert at(screener, second, "//*[@id='untouched']//*[@data-became]/@data-became") == ["unchanged"]
     assert at(screener, f"/check/{code}", "//*[@data-signature]") == ["ผู้ว่าราชการจังหวัด: ลงนามแล้ว · 11 มีนาคม 2569"]
