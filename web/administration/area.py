@@ -56,6 +56,7 @@ AREA: Final = WebArea(
             about=_l("Search all histories, verify and export them"),
             section=AUDIT,
             order=10,
+            template="audit/index.html",
         ),
         Place(
             endpoint="first_steps.index",
@@ -65,6 +66,7 @@ AREA: Final = WebArea(
             about=_l("From an empty installation to the first task"),
             section=SETUP,
             order=150,
+            template="first_steps/index.html",
         ),
         Place(
             endpoint="operations.index",
@@ -74,6 +76,7 @@ AREA: Final = WebArea(
             about=_l("Find and repair blocked work"),
             section=INCIDENTS,
             order=190,
+            template="operations/index.html",
         ),
         Place(
             endpoint="operations.health",
@@ -83,6 +86,7 @@ AREA: Final = WebArea(
             about=_l("Worker status and queues"),
             section=INCIDENTS,
             order=220,
+            template="operations/health.html",
         ),
         Place(
             endpoint="service_accounts.index",
@@ -92,6 +96,7 @@ AREA: Final = WebArea(
             about=_l("Let other systems use the API"),
             section=SETUP,
             order=260,
+            template="service_accounts/index.html",
         ),
         Place(
             endpoint="rights.index",
@@ -101,6 +106,7 @@ AREA: Final = WebArea(
             about=_l("Which roles can access which pages"),
             section=PEOPLE,
             order=290,
+            template="rights/index.html",
         ),
         Place(
             endpoint="privacy.index",
@@ -110,6 +116,7 @@ AREA: Final = WebArea(
             about=_l("What personal data is stored, and for how long"),
             section=PEOPLE,
             order=300,
+            template="privacy/index.html",
         ),
     ),
     error_messages=(PRIVACY_MESSAGES, SERVICE_ACCOUNTS_MESSAGES),

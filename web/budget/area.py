@@ -139,6 +139,7 @@ AREA: Final = WebArea(
                 "visits",
                 "year_end",
             ),
+            template="monitoring/overview/units.html",
         ),
     ),
     task_panels=(

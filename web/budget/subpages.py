@@ -8,6 +8,7 @@ from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 
+from web.budget.layout import TABS
 from web.core.search.sources import Search
 from web.core.search.subpages import Subpage, Target, own_area, position_unit, subpages
 from web.core.text.translated_names import translated
@@ -17,6 +18,7 @@ from workflows.budget.ledger.lines import is_in_use
 from workflows.budget.ledger.models import BudgetYear
 from workflows.core.calendar import day_of
 from workflows.core.fiscal_years import fiscal_year
+from workflows.organization.geography import NATION
 from workflows.plans.states import is_action_key
 
 
@@ -28,6 +30,11 @@ def _current_year(search: Search) -> Target | None:
     years = select(BudgetYear).where(BudgetYear.unit == position_unit(), is_in_use())
     year = search.read.session.scalar(years.order_by(*order).limit(1))
     return Target({"year_id": year.id}, _("Fiscal year %(year)s", year=year.fiscal_year)) if year else None
+
+
+def _all_units(_search: Search) -> Target | None:
+    """Lead national staff, who have no year of their own, to the list in which they choose a unit."""
+    return Target({}) if position_unit() == NATION else None
 
 
 def _visible_action_plan(search: Search) -> Target | None:
@@ -42,46 +49,100 @@ def _own_action_plan(search: Search) -> Target | None:
 
 SUBPAGES: Final = (
     subpages(
-        Subpage("action_plans.new"),
+        Subpage("action_plans.new", template="action_plans/new.html"),
         Subpage("progress_sheet.register"),
-        Subpage("spending.units", "disbursement ranking compare"),
-        Subpage("spending.targets", "disbursement"),
-        Subpage("spending.upload", "GFMIS"),
+        Subpage("spending.units", "disbursement ranking compare", template="monitoring/spending/units.html"),
+        Subpage("spending.targets", "disbursement", template="monitoring/spending/targets.html"),
+        Subpage("spending.upload", "GFMIS", template="monitoring/spending/upload.html"),
     ),
     subpages(
-        Subpage("action_rules.tables", "policy rules and ceilings นโยบาย หลักเกณฑ์ เพดาน"),
+        Subpage(
+            "action_rules.tables",
+            "policy rules and ceilings นโยบาย หลักเกณฑ์ เพดาน",
+            template="action_plans/rules/tables.html",
+        ),
         of=_visible_action_plan,
     ),
     subpages(
-        Subpage("action_plans.envelope", "budget ceilings กรอบวงเงิน เพดานงบประมาณ"),
-        Subpage("proposals.index", "annual action plan"),
-        Subpage("ranking.show", "ranking priority budget ceilings envelope จัดลำดับ กรอบวงเงิน"),
-        Subpage("action_rules.checks"),
-        Subpage("screening.page"),
-        Subpage("ministry_answers.page"),
-        Subpage("objections.page"),
+        Subpage(
+            "action_plans.envelope", "budget ceilings กรอบวงเงิน เพดานงบประมาณ", template="action_plans/envelope.html"
+        ),
+        Subpage("proposals.index", "annual action plan", template="action_plans/proposals/index.html"),
+        Subpage(
+            "ranking.show",
+            "ranking priority budget ceilings envelope จัดลำดับ กรอบวงเงิน",
+            names=("action plan ranking", "ลำดับโครงการในแผนปฏิบัติราชการประจำปี"),
+            template="action_plans/ranking/page.html",
+        ),
+        Subpage("action_rules.checks", template="action_plans/rules/checks.html"),
+        Subpage(
+            "screening.page", "standby reserve projects Y1 Y2 โครงการสำรอง", template="action_plans/screening/page.html"
+        ),
+        Subpage("ministry_answers.page", template="action_plans/ministries/answers.html"),
+        Subpage("objections.page", template="action_plans/ministries/agency_plans.html"),
         of=_own_action_plan,
     ),
     subpages(
-        Subpage("monitoring.summary", "fiscal year monitoring dashboard"),
-        Subpage("budget.overview", "ledger statements allotments จัดสรร", title=_l("Budget")),
-        Subpage("budget.projects", "late delayed status โครงการล่าช้า"),
-        Subpage("budget.history", "budget"),
-        Subpage("budget.entry", "budget"),
-        Subpage("budget_statements.upload"),
-        Subpage("budget_statements.comparison"),
-        Subpage("spending.year", "disbursement payments เบิกจ่าย"),
-        Subpage("progress.index", "reports obstacles ปัญหาอุปสรรค"),
-        Subpage("progress.form", "report"),
-        Subpage("progress_sheet.upload"),
-        Subpage("signals.index", "risks ความเสี่ยง"),
-        Subpage("project_changes.index"),
-        Subpage("project_changes.new", "transfer cancel โอนเปลี่ยนแปลง"),
-        Subpage("plan_indicators.index", "KPI targets"),
-        Subpage("monitoring.promises"),
-        Subpage("delivery_releases.show", "publish"),
-        Subpage("year_end.show", "carry-over กันเงินเหลื่อมปี"),
-        Subpage("evaluation.year"),
+        Subpage(
+            "monitoring.summary",
+            "fiscal year monitoring dashboard",
+            names=("budget summary", "สรุปงบประมาณ"),
+            template="monitoring/overview/summary.html",
+        ),
+        Subpage(
+            "budget.overview",
+            "ledger statements allotments จัดสรร",
+            title=_l("Budget"),
+            names=(_l("Requests and budget"),),
+            template="budget/overview.html",
+        ),
+        Subpage(
+            "budget.projects",
+            "late delayed status standby reserve list Y2 site visits โครงการล่าช้า โครงการสำรอง ลงพื้นที่ตรวจเยี่ยม",
+            template="budget/projects.html",
+        ),
+        Subpage("budget.history", "budget", template="budget/history.html"),
+        Subpage("budget.entry", "budget", template="budget/entry.html"),
+        Subpage("budget_statements.upload", template="budget/statements/upload.html"),
+        Subpage("budget_statements.comparison", template="budget/statements/comparison.html"),
+        Subpage("budget_statements.matching", template="budget/statements/matching.html"),
+        Subpage(
+            "spending.year",
+            "disbursement payments เบิกจ่าย",
+            names=(_l("Comptroller General's figures"),),
+            template="monitoring/spending/year.html",
+        ),
+        Subpage(
+            "progress.index",
+            "reports obstacles ปัญหาอุปสรรค",
+            names=(_l("Progress reports"),),
+            template="monitoring/reports/index.html",
+        ),
+        Subpage("progress.form", "report", template="monitoring/reports/form.html"),
+        Subpage("progress_sheet.upload", template="monitoring/progress_sheet/upload.html"),
+        Subpage(
+            "signals.index",
+            "risks alerts ความเสี่ยง สัญญาณเตือนภัย แจ้งเตือนล่วงหน้า คำเตือน",
+            template="monitoring/signals/index.html",
+        ),
+        Subpage("project_changes.index", template="project_changes/index.html"),
+        Subpage("project_changes.new", "transfer cancel โอนเปลี่ยนแปลง", template="project_changes/form.html"),
+        Subpage("plan_indicators.index", "KPI targets", template="monitoring/indicators/index.html"),
+        Subpage("monitoring.promises", template="monitoring/overview/promises.html"),
+        Subpage("delivery_releases.show", "publish", template="monitoring/releases/show.html"),
+        Subpage("year_end.show", "carry-over กันเงินเหลื่อมปี", template="monitoring/year_end/show.html"),
+        Subpage("evaluation.year", names=(_l("Results"),), template="evaluation/show.html"),
         of=_current_year,
+    ),
+    subpages(
+        Subpage(
+            "monitoring.index",
+            "standby projects โครงการสำรอง",
+            names=(*(page.label for tab in TABS for page in (tab, *tab.details)), _l("Site visits")),
+        ),
+        Subpage(
+            "plans.index", "action plan ranking screening proposals จัดลำดับ กลั่นกรอง ข้อเสนอโครงการ", title=_l("Plans")
+        ),
+        of=_all_units,
     ),
 )

@@ -79,6 +79,7 @@ class Place:
         national_only: Whether an installation for a single province or cluster hides the page.
         redirects_to: The endpoints that show the page, if `endpoint` only chooses among them.
         blueprints: The other blueprints whose pages highlight the same section.
+        template: The template whose headings the search reads.
     """
 
     endpoint: str
@@ -92,6 +93,7 @@ class Place:
     national_only: bool = False
     redirects_to: tuple[str, ...] = ()
     blueprints: tuple[str, ...] = ()
+    template: str = ""
 
     @property
     def is_requested(self) -> bool:

@@ -57,6 +57,7 @@ AREA: Final = WebArea(
                 "data_requests",
                 "data_subscriptions",
             ),
+            template="data/index.html",
         ),
     ),
     error_messages=(DATA_MESSAGES,),

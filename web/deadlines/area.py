@@ -49,6 +49,7 @@ AREA: Final = WebArea(
             order=80,
             shared_filters=("region", "cluster"),
             blueprints=("clocks",),
+            template="deadlines/index.html",
         ),
         Place(
             endpoint="deadlines.calendar",
@@ -59,6 +60,7 @@ AREA: Final = WebArea(
             section=DEADLINES,
             order=82,
             shared_filters=("region", "cluster"),
+            template="deadlines/calendar.html",
         ),
         Place(
             endpoint="deadlines.country",
@@ -70,6 +72,7 @@ AREA: Final = WebArea(
             order=84,
             shared_filters=("region", "cluster"),
             national_only=True,
+            template="deadlines/country.html",
         ),
         Place(
             endpoint="deadlines.rates",
@@ -80,6 +83,7 @@ AREA: Final = WebArea(
             section=DEADLINES,
             order=86,
             shared_filters=("region", "cluster"),
+            template="deadlines/rates.html",
         ),
         Place(
             endpoint="deadlines.causes",
@@ -90,6 +94,7 @@ AREA: Final = WebArea(
             section=DEADLINES,
             order=88,
             shared_filters=("region", "cluster"),
+            template="deadlines/causes.html",
         ),
         Place(
             endpoint="analytics.index",
@@ -99,6 +104,7 @@ AREA: Final = WebArea(
             about=_l("See which steps take the longest"),
             section=DEADLINES,
             order=90,
+            template="analytics/index.html",
         ),
         Place(
             endpoint="holidays.index",
@@ -108,6 +114,7 @@ AREA: Final = WebArea(
             about=_l("Manage the holidays used to calculate due dates"),
             section=DEADLINES,
             order=130,
+            template="holidays/index.html",
         ),
         Place(
             endpoint="ladders.index",
@@ -117,6 +124,7 @@ AREA: Final = WebArea(
             about=_l("Who is notified before and after a due date"),
             section=DEADLINES,
             order=230,
+            template="ladders/index.html",
         ),
     ),
     error_messages=(DEADLINES_MESSAGES,),

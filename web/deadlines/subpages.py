@@ -8,10 +8,12 @@ from web.core.search.subpages import Subpage, subpages
 
 SUBPAGES: Final = (
     subpages(
-        Subpage("holidays.new", "add new เพิ่มวันหยุด"),
-        Subpage("holidays.file_form", "upload"),
-        Subpage("holidays.hours", "office settings"),
-        Subpage("holidays.changes"),
-        Subpage("ladders.ahead", "escalation reminders"),
+        Subpage("deadlines.index", "late tasks งานล่าช้า งานค้าง เลยกำหนด", names=("งานเกินกำหนด",)),
+        Subpage("holidays.announced", template="holidays/announced.html"),
+        Subpage("holidays.new", "add new เพิ่มวันหยุด", template="holidays/edit.html"),
+        Subpage("holidays.file_form", "upload", template="holidays/import.html"),
+        Subpage("holidays.hours", "office settings", template="holidays/hours.html"),
+        Subpage("holidays.changes", template="holidays/changes.html"),
+        Subpage("ladders.ahead", "escalation reminders", template="ladders/ahead.html"),
     ),
 )

@@ -39,6 +39,7 @@ AREA: Final = WebArea(
             about=_l("Delivery status of messages"),
             section=INCIDENTS,
             order=200,
+            template="notifications/log.html",
         ),
         Place(
             endpoint="message_texts.index",
@@ -48,6 +49,7 @@ AREA: Final = WebArea(
             about=_l("The wording of emails"),
             section=SETUP,
             order=210,
+            template="notifications/texts.html",
         ),
     ),
     error_messages=(NOTIFICATIONS_MESSAGES,),

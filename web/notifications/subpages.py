@@ -8,8 +8,12 @@ from web.core.search.subpages import Subpage, subpages
 
 SUBPAGES: Final = (
     subpages(
-        Subpage("notifications.index"),
-        Subpage("notification_settings.show", "email e-mail LINE digest calendar feed ตั้งค่าอีเมล"),
+        Subpage("notifications.index", template="notifications/index.html"),
+        Subpage(
+            "notification_settings.show",
+            "email e-mail LINE digest calendar feed ตั้งค่าอีเมล",
+            template="notifications/settings.html",
+        ),
         Subpage("deliveries.index", "email e-mail server settings SMTP ตั้งค่าอีเมล"),
     ),
 )

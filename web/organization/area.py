@@ -50,6 +50,7 @@ AREA: Final = WebArea(
             about=_l("Who may be named in acting orders and for absences"),
             section=PEOPLE,
             order=250,
+            template="substitutes/index.html",
         ),
         Place(
             endpoint="users.index",
@@ -60,6 +61,7 @@ AREA: Final = WebArea(
             section=PEOPLE,
             order=245,
             blueprints=("inviting",),
+            template="accounts/users.html",
         ),
     ),
     error_messages=(APPROVALS_MESSAGES, ORGANIZATION_MESSAGES),

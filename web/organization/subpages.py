@@ -20,23 +20,34 @@ def _own_office(_search: Search) -> Target:
 
 SUBPAGES: Final = (
     subpages(
-        Subpage("own_password.show", "reset เปลี่ยนรหัสผ่าน"),
-        Subpage("own_factor.show", "2FA MFA OTP authenticator"),
-        Subpage("own_sessions.show", "devices อุปกรณ์"),
-        Subpage("own_identities.show", "SSO"),
-        Subpage("staffing.away", "out of office away leave vacation delegate ไม่อยู่ ลาพักผ่อน ลาป่วย ไปราชการ"),
-        Subpage("staffing.index", "acting order รักษาราชการแทน"),
+        Subpage("own_password.show", "reset เปลี่ยนรหัสผ่าน", template="accounts/password.html"),
+        Subpage("own_factor.show", "2FA MFA OTP authenticator", template="accounts/second_factor.html"),
+        Subpage("own_sessions.show", "devices อุปกรณ์", template="accounts/sessions.html"),
+        Subpage("own_identities.show", "SSO", template="accounts/office_accounts.html"),
+        Subpage(
+            "staffing.away",
+            "out of office away leave vacation delegate ไม่อยู่ ลาพักผ่อน ลาป่วย ไปราชการ",
+            template="staffing/away.html",
+        ),
+        Subpage(
+            "staffing.index", "roles acting orders บทบาทและตำแหน่ง คำสั่งรักษาราชการแทน", template="staffing/index.html"
+        ),
         Subpage("users.index", "users reset password unlock disable ผู้ใช้ ตั้งรหัสผ่านใหม่ ปลดล็อก"),
-        Subpage("inviting.show", "invite users เชิญผู้ใช้"),
-        Subpage("confirmations.index"),
+        Subpage("inviting.show", "invite users เชิญผู้ใช้", template="accounts/invite.html"),
+        Subpage("confirmations.index", template="approvals/index.html"),
     ),
     subpages(
-        Subpage("staffing.new_member", "add create user account person เพิ่มผู้ใช้ เพิ่มบุคลากร เพิ่มเจ้าหน้าที่"),
-        Subpage("staffing.vacant", "vacancies"),
+        Subpage(
+            "staffing.new_member",
+            "add create user account person เพิ่มผู้ใช้ เพิ่มบุคลากร เพิ่มเจ้าหน้าที่",
+            template="staffing/new_member.html",
+        ),
+        Subpage("staffing.people", "staff directory รายชื่อบุคลากร", template="staffing/people.html"),
+        Subpage("staffing.vacant", "vacancies", template="staffing/vacancies.html"),
         of=_own_office,
     ),
     subpages(
-        Subpage("staffing.new_office", "add create เพิ่มหน่วยงาน"),
+        Subpage("staffing.new_office", "add create เพิ่มหน่วยงาน", template="staffing/new_office.html"),
         of=own_area,
     ),
 )

@@ -74,6 +74,7 @@ AREA: Final = WebArea(
             about=_l("Opinions on drafts, and their answers"),
             section=PLANS,
             order=125,
+            template="opinions/index.html",
         ),
     ),
     task_panels=(

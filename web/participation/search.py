@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
 from typing import Final
 
@@ -23,7 +24,7 @@ from web.plans.search import searched_plans
 from web.plans.working_copy import place_of
 from workflows.core.search.models import SearchEntry
 from workflows.core.search.queries import Hit, find_entries, load_entries
-from workflows.core.search.terms import MAX_LENGTH, Rank
+from workflows.core.search.terms import MAX_LENGTH, Rank, Terms
 from workflows.organization.directory.search_scope import DirectoryAccess, find_units, readable_units
 from workflows.organization.geography import provinces
 from workflows.organization.models import Unit
@@ -36,6 +37,8 @@ from workflows.participation.search.records import MEETINGS
 from workflows.participation.stakeholders.permissions import ParticipationAccess
 from workflows.plans.models import Consultation, Opinion
 from workflows.plans.states import OpinionState
+
+_MINUTES: Final = re.compile(r"(?:signed )?\bminutes\b|(?:รายงาน|บันทึก)(?:การ)?ประชุม")
 
 
 def _find_opinions(search: Search) -> list[tuple[Rank, FoundOpinion]]:
@@ -87,7 +90,18 @@ def _units(_search: Search) -> list[str]:
 
 
 def _find_meetings(search: Search) -> list[tuple[Rank, Hit]]:
-    return ranked(find_entries(search.read.session, search.terms, "meeting", search.shared(_units), limit=search.limit))
+    """Find meetings. A word for minutes stands for the committee meetings whose minutes are final."""
+    session = search.read.session
+    units = search.shared(_units)
+    hits = find_entries(session, search.terms, "meeting", units, limit=search.limit)
+    if _MINUTES.search(search.terms.text):
+        terms = Terms.parse(_MINUTES.sub(" committee ", search.terms.text))
+        final = select(Meeting.id).where(Meeting.stage.in_((Stage.SIGNED, Stage.CONCLUDED)))
+        has_minutes = (SearchEntry.source == MEETINGS.name) & SearchEntry.record.in_(final)
+        minutes = find_entries(session, terms, "meeting", units, has_minutes, limit=search.limit)
+        listed = {hit.id for hit in minutes}
+        hits = minutes + [hit for hit in hits if hit.id not in listed]
+    return ranked(hits)
 
 
 def _describe_meetings(search: Search, hits: Sequence[Hit]) -> Iterator[Result]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
+from flask_babel import lazy_gettext as _l
 from sqlalchemy import select
 
 from web.core.search.sources import Search
@@ -33,33 +34,42 @@ def _newest_round(search: Search) -> Target | None:
 
 SUBPAGES: Final = (
     subpages(
-        Subpage("stakeholders.new", "new office stakeholder เพิ่มหน่วยงาน"),
-        Subpage("stakeholders.merge", "offices organisations รวมหน่วยงานซ้ำ"),
-        Subpage("stakeholders.upload"),
+        Subpage("stakeholders.new", "new office stakeholder เพิ่มหน่วยงาน", template="stakeholders/entry.html"),
+        Subpage("stakeholders.merge", "offices organisations รวมหน่วยงานซ้ำ", template="stakeholders/merge.html"),
+        Subpage("stakeholders.upload", template="stakeholders/upload.html"),
         of=_own_province,
     ),
     subpages(
-        Subpage("committees.index", "next committee agenda minutes วาระ รายงานการประชุม"),
-        Subpage("committees.new", "new add schedule committee นัดประชุม"),
-        Subpage("committees.seats", "committee members quorum กรรมการ องค์ประชุม"),
-        Subpage("surveys.index", "new questionnaire แบบสอบถาม"),
-        Subpage("surveys.upload"),
-        Subpage("stakeholders.register", "register offices ทะเบียนหน่วยงาน"),
-        Subpage("stakeholders.quotas"),
-        Subpage("partnerships.index", "cooperation agreements MOU บันทึกข้อตกลง"),
-        Subpage("partnerships.new", "new add MOU"),
-        Subpage("partnerships.commitments"),
-        Subpage("partnerships.offer_list"),
+        Subpage(
+            "committees.index",
+            "next committee agenda minutes resolutions invitations attendance มติ หนังสือเชิญ วาระ รายงานการประชุม",
+            template="committees/index.html",
+        ),
+        Subpage("committees.new", "new add schedule committee นัดประชุม", template="committees/schedule.html"),
+        Subpage("committees.seats", "committee members quorum กรรมการ องค์ประชุม", template="committees/seats.html"),
+        Subpage("surveys.index", "new questionnaire แบบสอบถาม", template="surveys/index.html"),
+        Subpage("surveys.upload", template="surveys/upload.html"),
+        Subpage("stakeholders.register", "register offices ทะเบียนหน่วยงาน", template="stakeholders/register.html"),
+        Subpage("stakeholders.quotas", template="stakeholders/quotas.html"),
+        Subpage("partnerships.index", "cooperation agreements MOU บันทึกข้อตกลง", template="partnerships/index.html"),
+        Subpage("partnerships.new", "new add MOU", template="partnerships/form.html"),
+        Subpage("partnerships.commitments", template="partnerships/commitments.html"),
+        Subpage("partnerships.offer_list", template="partnerships/offers.html"),
         of=own_area,
     ),
     subpages(
-        Subpage("opinions.register", "public hearing comments ความคิดเห็นประชาชน"),
-        Subpage("opinions.desk", "answer topics ตอบความเห็น"),
-        Subpage("opinions.key"),
-        Subpage("opinions.bring"),
-        Subpage("opinions.held", "opinions moderation"),
-        Subpage("opinions.announce", "consultation poster QR"),
-        Subpage("opinions.report", "consultation hearing"),
+        Subpage("opinions.register", "public hearing comments ความคิดเห็นประชาชน", template="opinions/register.html"),
+        Subpage("opinions.desk", "answer topics ตอบความเห็น", template="opinions/desk.html"),
+        Subpage("opinions.key", template="opinions/key.html"),
+        Subpage("opinions.bring", template="opinions/bring.html"),
+        Subpage("opinions.held", "opinions moderation", template="opinions/held.html"),
+        Subpage("opinions.announce", "consultation poster QR", template="opinions/announce.html"),
+        Subpage(
+            "opinions.report",
+            "consultation hearing",
+            names=(_l("What you said, what we did"),),
+            template="opinions/report.html",
+        ),
         of=_newest_round,
     ),
 )

@@ -134,6 +134,7 @@ AREA: Final = WebArea(
                 "screening",
                 "writing",
             ),
+            template="plans/index.html",
         ),
         Place(
             endpoint="cycles.index",
@@ -143,6 +144,7 @@ AREA: Final = WebArea(
             about=_l("Each cycle's progress and schedule"),
             section=PLANS,
             order=40,
+            template="cycles/index.html",
         ),
         Place(
             endpoint="project_search.index",
@@ -152,6 +154,7 @@ AREA: Final = WebArea(
             about=_l("Find projects by name, location and budget"),
             section=PLANS,
             order=120,
+            template="projects/search.html",
         ),
         Place(
             endpoint="references.tree_form",
@@ -161,6 +164,7 @@ AREA: Final = WebArea(
             about=_l("Import the goals that plans link to"),
             section=SETUP,
             order=185,
+            template="references/import.html",
         ),
         Place(
             endpoint="enclosures.index",
@@ -170,6 +174,7 @@ AREA: Final = WebArea(
             about=_l("The files a plan needs at each step"),
             section=SETUP,
             order=170,
+            template="enclosures/index.html",
         ),
         Place(
             endpoint="papers.index",
@@ -179,6 +184,7 @@ AREA: Final = WebArea(
             about=_l("Form versions"),
             section=SETUP,
             order=180,
+            template="papers/index.html",
         ),
     ),
     task_panels=(

@@ -43,6 +43,7 @@ AREA: Final = WebArea(
             about=_l("Tasks for you and your office"),
             section=WORK,
             order=20,
+            template="tasks/inbox.html",
         ),
         Place(
             endpoint="processes.index",
@@ -52,6 +53,7 @@ AREA: Final = WebArea(
             about=_l("Diagrams in use and their versions"),
             section=PROCESSES,
             order=160,
+            template="processes/index.html",
         ),
         Place(
             endpoint="processes.roles",
@@ -61,6 +63,7 @@ AREA: Final = WebArea(
             about=_l("Rename roles and see where they are used"),
             section=PEOPLE,
             order=270,
+            template="processes/roles.html",
         ),
     ),
     task_panels=(Ordered(240, _install_processes_panels),),

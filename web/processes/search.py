@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from typing import Final
@@ -14,6 +15,8 @@ from engine import (
     Base,
     Cache,
     Condition,
+    Draft,
+    DraftState,
     ElementKind,
     Instance,
     Named,
@@ -31,15 +34,19 @@ from web.core.search.sources import Result, Search, Source
 from web.core.text.formatting import due_day, short_date
 from web.core.text.labels import INSTANCE_STATES, TASK_STATES, label
 from web.core.text.translated_names import in_both_languages, translated
+from web.processes.drafts.labels import STATES
 from web.processes.start import startable
 from web.processes.tasks.page_sections.case_numbers import subject_cited
 from web.processes.text.choices import MOST_CHOICES
-from workflows.core.search.terms import Rank
+from workflows.core.search.terms import Rank, Terms, normalised
 from workflows.organization.custom_cases import is_matter
 from workflows.organization.directory.task_search import named_by
 
 _INSTANCES: Final = Base.metadata.tables["bpm_process_instance"].c
 _english_steps: Final = Cache[tuple[str, str], dict[str, str]](512)
+_step_words: Final = Cache[tuple[str, str], list[str]](512)
+_PROCESS_WORD: Final = re.compile(r"กระบวนการ|กระบวนงาน|แผนภาพ|\b(?:process(?:es)?|workflows?|diagrams?)\b")
+_OPEN_DRAFTS: Final = (DraftState.EDITING, DraftState.PROPOSED, DraftState.APPROVED)
 Case = tuple[Instance, str]
 """A case with the URL at which the user sees it."""
 
@@ -146,12 +153,60 @@ def _describe_cases(search: Search, cases: Sequence[Case]) -> Iterator[Result]:
         )
 
 
+def _name_terms(search: Search) -> Terms:
+    """Return the search without the word "process", which the names of processes rarely contain."""
+    terms = Terms.parse(_PROCESS_WORD.sub(" ", search.terms.text))
+    return terms if terms.words else search.terms
+
+
+def _step_names(search: Search, definition: ProcessDefinition) -> list[str]:
+    key = (definition.key, definition.bundle_hash)
+    names = _step_words.get(key)
+    if names is None:
+        elements = search.read.deployments.process(definition.id).elements.values()
+        names = [normalised(" ".join(in_both_languages(element.name))) for element in elements if element.name]
+        _step_words.put(key, names)
+    return names
+
+
 def _find_processes(search: Search) -> Iterator[tuple[Rank, ProcessDefinition]]:
+    """Find processes by name. Readers of diagrams also find them by their steps, those with most matches first."""
     reads_all = opens("processes.version")
+    terms = _name_terms(search)
+    by_steps = []
     for definition in search.shared(_definitions):
         names = (*in_both_languages(definition.name or ""), translated(definition.name), definition.key)
-        if search.terms.match(*names) and (reads_all or startable(search.read, definition)):
-            yield search.terms.rank(*names), definition
+        if terms.match(*names) and (reads_all or startable(search.read, definition)):
+            yield terms.rank(*names), definition
+        elif reads_all and (count := sum(map(terms.are_in, _step_names(search, definition)))):
+            by_steps.append((count, definition))
+    for _count, definition in sorted(by_steps, key=lambda match: -match[0]):
+        yield Rank.TEXT, definition
+
+
+def _open_drafts(search: Search) -> list[Draft]:
+    return search.read.drafts.find(states=_OPEN_DRAFTS) if opens("processes.draft") else []
+
+
+def _find_drafts(search: Search) -> Iterator[tuple[Rank, Draft]]:
+    terms = _name_terms(search)
+    translate = search.translate or str
+    for draft in search.shared(_open_drafts):
+        titles = (draft.title, translate(draft.title))
+        if terms.match(*titles, draft.note, translate(draft.note), "drafts proposals ร่าง ข้อเสนอ"):
+            yield terms.rank(*titles), draft
+
+
+def _describe_drafts(_search: Search, drafts: Sequence[Draft]) -> Iterator[Result]:
+    for draft in drafts:
+        yield Result(
+            title=draft.title,
+            url=url_for("processes.draft", draft_id=draft.id),
+            icon="pencil",
+            context=[_("Process drafts")],
+            status=STATES[draft.state],
+            text=draft.note,
+        )
 
 
 def _describe_processes(_search: Search, definitions: Sequence[ProcessDefinition]) -> Iterator[Result]:
@@ -169,4 +224,5 @@ SOURCES: Final = (
     Source("tasks", _find_tasks, _describe_tasks),
     Source("cases", _find_cases, _describe_cases),
     Source("processes", _find_processes, _describe_processes),
+    Source("processes", _find_drafts, _describe_drafts),
 )

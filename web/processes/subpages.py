@@ -9,10 +9,12 @@ from web.core.search.subpages import Subpage, subpages
 SUBPAGES: Final = (
     subpages(
         Subpage("tasks.inbox", "inbox awaiting signature รอลงนาม งานค้าง"),
-        Subpage("processes.new_matter"),
-        Subpage("processes.drafts", "edit diagram editor BPMN แก้ไขแผนภาพ"),
-        Subpage("processes.deploy", "upload deploy import process BPMN"),
-        Subpage("processes.translations", "English ภาษาอังกฤษ"),
-        Subpage("processes.repair_requests"),
+        Subpage("processes.index", "workflows running cases"),
+        Subpage("processes.roles", "roles positions บทบาทและตำแหน่ง"),
+        Subpage("processes.new_matter", template="processes/matters.html"),
+        Subpage("processes.drafts", "edit diagram editor BPMN แก้ไขแผนภาพ", template="processes/drafts.html"),
+        Subpage("processes.deploy", "upload deploy import process BPMN", template="processes/deploy.html"),
+        Subpage("processes.translations", "English ภาษาอังกฤษ", template="processes/translations.html"),
+        Subpage("processes.repair_requests", template="processes/repairs.html"),
     ),
 )

@@ -13,6 +13,7 @@ from tests.support.simulation.demo import demo_app
 from tests.support.web import new_browser
 from web.administration.privacy.anonymisation import anonymise
 from web.administration.privacy.person import named_subject
+from web.core.help import guide
 from web.core.search.sources import GROUPS
 from workflows.core.search.indexing import insert_entries, row_of
 from workflows.core.search.models import SearchEntry
@@ -235,6 +236,18 @@ def test_an_odd_search_gets_a_message(site, query, message):
         (PLANNER, "MOU", "partnerships.show"),
         (PLANNER, "2028 plan", "plans.plan"),
         (NEIGHBOUR, "ประชุมรับฟัง", "invitations.show"),
+        (PLANNER, "the data catalogue", "data.index"),
+        (PLANNER, "action plan", "ranking.show"),
+        (PLANNER, "minutes", "committees.show"),
+        (PLANNER, "รายงานการประชุม", "committees.show"),
+        (PLANNER, "from request to allotment", "budget.overview"),
+        (PLANNER, "number plates", "budget.projects"),
+        ("governor@TH-52", "budget", "monitoring.summary"),
+        ("governor@TH-52", "โครงการสำรอง", "budget.projects"),
+        ("governor@TH-52", "งานเกินกำหนด", "deadlines.index"),
+        (ADMIN, "roles and positions", "processes.roles"),
+        (ADMIN, "legal review", "processes.draft"),
+        (ADMIN, "กระบวนการรับฟังความคิดเห็น", "processes.version"),
         ("nesdc@TH", "policy criteria", "action_rules.tables"),
     ],
 )
@@ -255,6 +268,20 @@ def test_every_offered_page_opens(site, role, monkeypatch):
 
     assert len(links) > 30
     assert [link for link in links if not site.opens(position, link)] == []
+
+
+def test_the_title_of_a_help_page_leads_to_it_first(site):
+    assert site.links(PLANNER, "Find anything")[0] == "/help/search"
+
+
+def test_only_administrators_find_process_drafts(site):
+    for position in (PLANNER, "auditor@TH"):
+        assert [link for link in site.links(position, "legal review", "processes") if "/drafts/" in link] == []
+
+
+def test_help_names_the_same_existing_pages_in_both_languages(site):
+    for slug, page in guide.pages("en").items():
+        assert page.endpoints == guide.pages("th")[slug].endpoints <= site.app.view_functions.keys(), slug
 
 
 def test_english_finds_the_same_opinions_as_thai(site):

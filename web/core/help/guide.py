@@ -35,6 +35,7 @@ class Page:
     order: int
     roles: frozenset[str]
     tasks: frozenset[str]
+    endpoints: frozenset[str]
     title: str
     summary: str
     body: Markup
@@ -84,6 +85,7 @@ def read_page(path: Path) -> Page:
         order=int(fields.get("order", DEFAULT_ORDER)),
         roles=frozenset(fields.get("roles", "").split()),
         tasks=frozenset(fields.get("tasks", "").split()),
+        endpoints=frozenset(fields.get("pages", "").split()),
         title=title.striptags(),
         summary=summary.striptags(),
         body=rest,

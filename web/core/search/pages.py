@@ -7,13 +7,13 @@ from functools import lru_cache
 from typing import Final
 
 from flask import url_for
-from flask_babel import force_locale
 from markupsafe import Markup
 
 from web.core.help import guide
 from web.core.navigation import Place, places
 from web.core.permissions.installation_scope import own_unit
 from web.core.permissions.route_guards import opens
+from web.core.search.page_words import PageWords, matching_help, page_words
 from web.core.search.sources import LANGUAGES, Result, Search, Source
 from web.core.text.template_texts import language
 from workflows.core.search.terms import Rank
@@ -21,22 +21,26 @@ from workflows.core.search.terms import Rank
 _plain: Final = lru_cache(maxsize=512)(Markup.striptags)
 
 
-def matching_places(search: Search) -> list[tuple[Rank, Place]]:
+def is_listed(search: Search, endpoint: str) -> bool:
+    """Tell whether the search already offers an endpoint as a page of the navigation."""
+    return any(place.endpoint == endpoint and _words(place).rank(search) is not None for place in places())
+
+
+def _find_places(search: Search) -> list[tuple[Rank, Place]]:
     """Return the matching pages of the navigation that the user may open."""
     found = []
     for place in places():
         if place.national_only and own_unit():
             continue
-        thai, english = (_texts(place, code) for code in LANGUAGES)
-        if search.terms.match(*thai, *english) and opens(place.endpoint):
-            found.append((search.terms.rank(thai[0], english[0]), place))
+        rank = _words(place).rank(search)
+        if rank is not None and opens(place.endpoint):
+            found.append((rank, place))
     return found
 
 
 @lru_cache(maxsize=512)
-def _texts(place: Place, code: str) -> tuple[str, str]:
-    with force_locale(code):
-        return str(place.label), str(place.about)
+def _words(place: Place) -> PageWords:
+    return page_words(place.endpoint, place.template, [place.label], place.about)
 
 
 def _describe_pages(_search: Search, found: Sequence[Place]) -> Iterator[Result]:
@@ -48,10 +52,10 @@ def _describe_pages(_search: Search, found: Sequence[Place]) -> Iterator[Result]
 
 def _find_help(search: Search) -> Iterator[tuple[Rank, guide.Page]]:
     guides = [guide.pages(code) for code in LANGUAGES]
+    slugs = search.shared_matches(matching_help)
     for slug, page in guide.pages(language()).items():
-        versions = [pages[slug] for pages in guides if slug in pages]
-        if any(search.terms.are_in(version.search_text) for version in versions):
-            yield search.terms.rank(*(version.title for version in versions)), page
+        if slug in slugs:
+            yield search.terms.rank(*(pages[slug].title for pages in guides if slug in pages)), page
 
 
 def _describe_help(_search: Search, found: Sequence[guide.Page]) -> Iterator[Result]:
@@ -60,4 +64,4 @@ def _describe_help(_search: Search, found: Sequence[guide.Page]) -> Iterator[Res
         yield Result(title=page.title, url=url, icon="question-circle", text=f"{page.summary} {_plain(page.body)}")
 
 
-SOURCES: Final = (Source("pages", matching_places, _describe_pages), Source("help", _find_help, _describe_help))
+SOURCES: Final = (Source("pages", _find_places, _describe_pages), Source("help", _find_help, _describe_help))

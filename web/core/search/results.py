@@ -10,10 +10,10 @@ from typing import Any, Final, NamedTuple
 from flask import Flask, current_app
 
 from web.core.composition import Reading
-from web.core.search.rewriting import alternatives
+from web.core.search.rewriting import alternatives, significant_terms
 from web.core.search.sources import GROUPS, Result, Search, Source
 from web.core.text.template_texts import language
-from workflows.core.search.terms import MAX_LENGTH, Rank, Terms, Translate
+from workflows.core.search.terms import MAX_LENGTH, Rank, Translate
 
 _SOURCES: Final = "saanphaen.search"
 _TRANSLATE: Final = "saanphaen.search_translation"
@@ -48,10 +48,21 @@ def install_search_translation(app: Flask, translate: Translate) -> None:
 
 
 def find_groups(read: Reading, typed: str, *, only: str, limit: int) -> tuple[Search, list[Group]]:
+    """Search for a text. If no page matches by its own words, offer the pages that the matching help explains."""
+    search, groups = _best_reading(read, typed, only=only, limit=limit)
+    keys = [group.key for group in groups]
+    if search.terms.is_searchable and only in ("", "pages") and "pages" not in keys:
+        position = keys.index("help") if "help" in keys else len(keys)
+        groups[position:position] = _groups(replace(search, through_help=True), ["pages"], limit)
+        groups.sort(key=lambda group: group.matches[0].rank)
+    return search, groups
+
+
+def _best_reading(read: Reading, typed: str, *, only: str, limit: int) -> tuple[Search, list[Group]]:
     """Search for a text. If that finds nothing, or only help pages, try other readings of it."""
     typed = typed[:MAX_LENGTH]
     keys = [only] if only else list(GROUPS)
-    search = Search(read, Terms.parse(typed), limit + 1, current_app.extensions.get(_TRANSLATE))
+    search = Search(read, significant_terms(typed), limit + 1, current_app.extensions.get(_TRANSLATE))
     groups = _groups(search, keys, limit) if search.terms.is_searchable else []
     if _is_answer(groups):
         return search, groups

@@ -1,9 +1,10 @@
-"""Offers other readings of a search that found nothing."""
+"""Reads a search, and offers other readings if it finds nothing."""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from dataclasses import replace
 from typing import Final
 
 from workflows.core.search.terms import Terms, in_other_layout
@@ -12,16 +13,26 @@ from workflows.plans.content.diff.word_diff import words_of
 
 _THAI_RUN: Final = re.compile("[ก-๎]{6,}")
 _PLURAL: Final = re.compile(r"(?<=[a-z]{3})(?:ies|(?<!s)s)$")
-_FILLER: Final = re.compile("an?|the|my|our|of|for|to|in|is|i|do|can|how|what|where|การ|ของ|และ")
+_SMALL_WORDS: Final = frozenset({"an", "and", "for", "of", "or", "the", "และ", "ของ", "หรือ"})
+_FILLER: Final = re.compile(
+    "a|my|our|to|in|on|at|by|with|from|about|all|is|are|i|do|can|how|what|where|list|page|การ|ที่|ใน|กับ|หน้า|รายการ"
+)
 _ACRONYMS: Final = {"gpp": "ผลิตภัณฑ์ จังหวัด"}
+
+
+def significant_terms(typed: str) -> Terms:
+    """Return the words of a search without small words such as "and", unless it has no others."""
+    terms = Terms.parse(typed)
+    shorter = replace(terms, words=tuple(word for word in terms.words if word not in _SMALL_WORDS))
+    return shorter if shorter.is_searchable else terms
 
 
 def alternatives(typed: str) -> Iterator[Terms]:
     """Yield the search with abbreviations expanded, reduced to its basic words, and in the other keyboard layout."""
-    expanded = Terms.parse(in_full(typed))
+    expanded = significant_terms(in_full(typed))
     yield expanded
     words = (word for word in _THAI_RUN.sub(_with_spaces, expanded.text).split() if not _FILLER.fullmatch(word))
-    yield Terms.parse(" ".join(_ACRONYMS.get(word) or _PLURAL.sub("", word) for word in words))
+    yield significant_terms(" ".join(_ACRONYMS.get(word) or _PLURAL.sub("", word) for word in words))
     if any(map(str.isalpha, typed)):
         yield Terms.parse(in_other_layout(typed))
 

@@ -41,6 +41,7 @@ class Search:
     terms: Terms
     limit: int
     translate: Translate | None = None
+    through_help: bool = False  # whether pages match by the full text of their help instead of their own words
     _shared: dict[object, Any] = field(default_factory=dict)
 
     def shared(self, load: Callable[[Search], T]) -> T:

@@ -11,14 +11,14 @@ from functools import lru_cache, partial
 from typing import Any, Final, NamedTuple
 
 from flask import url_for
-from flask_babel import LazyString, force_locale
+from flask_babel import LazyString
 
 from web.core.composition import present_user
-from web.core.permissions.access_expectations import expected_routes
-from web.core.permissions.access_terms import NO_POSITION, Answer, Route
+from web.core.permissions.access_terms import NO_POSITION, Answer
 from web.core.permissions.route_guards import opens
-from web.core.search.pages import matching_places
-from web.core.search.sources import LANGUAGES, Result, Search, Source
+from web.core.search.page_words import PageWords, page_routes, page_words
+from web.core.search.pages import is_listed
+from web.core.search.sources import Result, Search, Source
 from web.core.text.areas import area_name
 from workflows.core.search.terms import Rank
 from workflows.organization.geography import clusters, provinces
@@ -40,6 +40,8 @@ class Subpage:
     keywords: str = ""  # other words for it, in English and Thai
     title: LazyString | None = None  # replaces the title from the access table
     arguments: Mapping[str, Any] = field(default_factory=dict)  # a tab or an anchor
+    names: tuple[LazyString | str, ...] = ()  # other titles, such as the label of its tab
+    template: str = ""  # its headings are searched
 
 
 class Target(NamedTuple):
@@ -71,13 +73,13 @@ def own_area(_search: Search) -> Target | None:
 
 def _find(pages: Sequence[Subpage], locate: Locate | None, search: Search) -> Iterator[tuple[Rank, Found]]:
     for page in pages:
-        titles = _titles(page)
-        if not search.terms.match(*titles, page.keywords) or not _is_offered(page, has_record=locate is not None):
+        rank = _words(page).rank(search)
+        if rank is None or not _is_offered(page, has_record=locate is not None):
             continue
-        if any(place.endpoint == page.endpoint for _rank, place in search.shared_matches(matching_places)):
+        if is_listed(search, page.endpoint):
             continue
         if target := search.shared(locate) if locate else Target({}):
-            yield min(search.terms.rank(*titles), Rank.PART_IN_TITLE), (page, target)
+            yield rank, (page, target)
 
 
 def _is_offered(page: Subpage, *, has_record: bool) -> bool:
@@ -85,25 +87,16 @@ def _is_offered(page: Subpage, *, has_record: bool) -> bool:
     role = capacity.role if capacity else NO_POSITION
     if has_record:
         role = _PROVINCIAL_ROLES.get(role, role)
-    return _route(page).lines[0].answer(role) is Answer.YES and opens(page.endpoint)
-
-
-@lru_cache(maxsize=512)
-def _route(page: Subpage) -> Route:
-    return next(route for route in expected_routes() if (route.method, route.endpoint) == ("GET", page.endpoint))
+    return page_routes()[page.endpoint].lines[0].answer(role) is Answer.YES and opens(page.endpoint)
 
 
 def _title(page: Subpage) -> str:
-    return str(page.title or _route(page).does)
+    return str(page.title or page_routes()[page.endpoint].does)
 
 
 @lru_cache(maxsize=512)
-def _titles(page: Subpage) -> list[str]:
-    titles = []
-    for code in LANGUAGES:
-        with force_locale(code):
-            titles.append(_title(page))
-    return titles
+def _words(page: Subpage) -> PageWords:
+    return page_words(page.endpoint, page.template, (page.title or "", *page.names), page.keywords)
 
 
 def _describe(_search: Search, found: Sequence[Found]) -> Iterator[Result]:

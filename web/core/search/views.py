@@ -11,9 +11,10 @@ from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
 from web.core.search.excerpts import Highlighter
 from web.core.search.results import describe, find_groups
+from web.core.search.rewriting import significant_terms
 from web.core.search.sources import GROUPS
 from workflows.core.search.queries import MAX_RESULTS, has_backlog
-from workflows.core.search.terms import MAX_LENGTH, Terms, corrected
+from workflows.core.search.terms import MAX_LENGTH, corrected
 
 blueprint = Blueprint("search", __name__)
 
@@ -31,7 +32,7 @@ def index() -> str:
     """Show the best results of every group, or one page of a single group."""
     typed = request.args.get("q", "").strip()
     only = request.args["group"] if request.args.get("group") in GROUPS else ""
-    as_typed = Terms.parse(typed)
+    as_typed = significant_terms(typed)
     with reading() as read:
         search, groups = find_groups(read, typed, only=only, limit=MAX_RESULTS if only else _COUNTED)
         total = sum(len(group.matches) for group in groups)

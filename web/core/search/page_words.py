@@ -1,0 +1,80 @@
+"""Collects the words by which a page is found: its titles, its headings and the help that explains it."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+from functools import cache
+from typing import Final
+
+from flask import current_app
+from flask_babel import LazyString, force_locale, gettext
+
+from web.core.help import guide
+from web.core.permissions.access_expectations import expected_routes
+from web.core.permissions.access_terms import Route
+from web.core.search.sources import LANGUAGES, Search
+from workflows.core.search.terms import Rank
+
+_TITLE: Final = re.compile(r"<h1\b.*?</h1>|{% block title %}.*?{% endblock", re.DOTALL)
+_SECTION: Final = re.compile(r"<h[23]\b.*?</h[23]>", re.DOTALL)
+_FIXED_TEXT: Final = re.compile(r'\b_\("([^"%]+)"\)')
+_INCLUDE: Final = re.compile(r'{%-? include "([^"]+\.html)"')
+
+
+@dataclass(frozen=True, slots=True)
+class PageWords:
+    """The searchable texts of a page in both languages."""
+
+    endpoint: str
+    titles: tuple[str, ...]
+    text: str
+
+    def rank(self, search: Search) -> Rank | None:
+        """Return how well the page matches, or None if it does not."""
+        if search.through_help:
+            return Rank.TEXT if self.endpoint in search.shared_matches(_explained_endpoints) else None
+        return min(search.terms.rank(*self.titles), Rank.PART_IN_TITLE) if search.terms.match(self.text) else None
+
+
+def page_words(endpoint: str, template: str, names: Iterable[LazyString | str], about: LazyString | str) -> PageWords:
+    """Read the words of a page. Callers cache the result."""
+    markup = _markup(template) if template else ""
+    labels = (*names, page_routes()[endpoint].does)
+    titles: list[str] = []
+    texts: list[str] = []
+    for code in LANGUAGES:
+        with force_locale(code):
+            titles += (*map(str, labels), *_headings(_TITLE, markup))
+            texts += (str(about), *_headings(_SECTION, markup))
+        texts += (f"{page.title} {page.summary}" for page in guide.pages(code).values() if endpoint in page.endpoints)
+    return PageWords(endpoint, tuple(dict.fromkeys(titles)), " ".join(dict.fromkeys((*titles, *texts))))
+
+
+@cache
+def page_routes() -> dict[str, Route]:
+    """Return the first GET row of each endpoint in the access table."""
+    return {route.endpoint: route for route in reversed(list(expected_routes())) if route.method == "GET"}
+
+
+def matching_help(search: Search) -> set[str]:
+    """Return the slugs of the help pages that match in either language."""
+    versions = (page for code in LANGUAGES for page in guide.pages(code).values())
+    return {page.slug for page in versions if search.terms.are_in(page.search_text)}
+
+
+def _explained_endpoints(search: Search) -> set[str]:
+    pages = guide.pages("en")
+    return {endpoint for slug in search.shared_matches(matching_help) for endpoint in pages[slug].endpoints}
+
+
+def _markup(template: str) -> str:
+    """Return the source of a template and of those that it includes."""
+    environment = current_app.jinja_env
+    source = current_app.create_global_jinja_loader().get_source(environment, template)[0]
+    return source + "".join(map(_markup, _INCLUDE.findall(source)))
+
+
+def _headings(pattern: re.Pattern[str], markup: str) -> Iterator[str]:
+    return map(gettext, _FIXED_TEXT.findall(" ".join(pattern.findall(markup))))
