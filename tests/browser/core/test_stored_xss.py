@@ -229,6 +229,7 @@ def _inside(app: Flask, office: str) -> Iterator[str]:
             version, running = f"/processes/{run.definition_id}", f"/processes/runs/{run.id}"
             # In short each diagram is drawn once.
             yield from [version, running] if IN_FULL else [version if key == "provincial-plan" else running]
+            yield f"{version}/history"
         (incident, *_others) = engine.incidents(limit=1)
         yield f"/operations/{incident.id}"
         yield f"/processes/runs/{incident.instance_id}"

@@ -68,7 +68,6 @@ def test_every_page_is_accessible_quiet_and_within_its_width(
     findings["/rights"] = flaws(phone)
     phone.goto(f"{address}/tasks")
     _the_bar_of_places_shows_the_present_one(phone)
-    phone.get_by_role("link", name="เพิ่มเติม").click()
     phone.get_by_role("link", name="ติดขัด").click()
     findings["what is stuck"] = flaws(phone)
     phone.get_by_role("link", name="ดูและแก้ไข").click()

@@ -71,7 +71,8 @@ def test_no_other_list_reads_a_whole_table(country: Country, address: str, posit
 
     # The names of the last steps of whole boards: in a table as small as this PostgreSQL rather hashes all of it.
     read = [plan for plan in country.whole_tables(plans) if not (country.is_postgresql and "max(plan_step.id)" in plan)]
-    assert read == []
+    # It does the same for the instances of one page, which are asked for by their primary keys.
+    assert [plan for plan in read if not ("on bpm_process_instance" in plan and "Filter: (id = ANY" in plan)] == []
 
 
 @pytest.mark.parametrize("part", ["", "?step=draft&show=all", "/calendar", "/map", "/rates", "/causes", "/late.csv"])

@@ -20,7 +20,7 @@ STAGE_LABELS: Final[Mapping[str, LazyString]] = {
     "data_returns": _l("Collect data"),
     "cluster_inputs": _l("Input for the cluster"),
     "other_inputs": _l("Late and paper input"),
-    "consolidate": _l("Merge projects"),
+    "consolidate": _l("Consolidate projects"),
     "draft": _l("Write the draft"),
     "consultation": _l("Consult"),
     "committee": _l("Committee decides"),

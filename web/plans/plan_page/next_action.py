@@ -49,7 +49,7 @@ def next_action(read: Reading, document: Document, page: PlanPage, wait: Wait) -
         return MEETING_ACTION.get()(read, document, page, step)
     record = latest_about(read.session, subject_of(step.task_id))
     if record is not None and record.state == RequestState.WAITING:
-        text = _("The letter is recorded. The plan goes on once a second person has confirmed the record.")
+        text = _("The letter is recorded. The plan continues once a second person has confirmed the record.")
         return NextAction(_("Confirm the recorded letter"), text)
     if record is None and (step.process_id, step.element_id) == RECORD_LETTER:
         return _dispatch(document, page, read.now)

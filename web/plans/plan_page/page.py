@@ -14,6 +14,7 @@ from engine import Task, TaskFilter
 from web.core.composition import Reading, composition, directory
 from web.core.display.acting_orders import substitutions
 from web.core.display.signers import signature_of
+from web.core.display.stages import STAGE_LABELS
 from web.core.http.uploads import UploadProblem, Wanted
 from web.core.permissions.partner_masking import as_read, hides_giver
 from web.core.permissions.visibility import sight_of
@@ -162,6 +163,11 @@ class PlanView:
     def phases(self) -> list[Phase]:
         """The main line's stages, shortened."""
         return phases_of(self.page.stages, self.page.summary.level, self.current_stage)
+
+    @staticmethod
+    def phase_label(phase: Phase) -> str:
+        """Return the name that the phase also has on the page of its process."""
+        return str(STAGE_LABELS.get(phase.code) or translated(phase.name))
 
     @property
     def meeting_today(self) -> ConsultationView | None:
