@@ -230,6 +230,8 @@ def _inside(app: Flask, office: str) -> Iterator[str]:
             # In short each diagram is drawn once.
             yield from [version, running] if IN_FULL else [version if key == "provincial-plan" else running]
             yield f"{version}/history"
+            if key == "provincial-plan":
+                yield f"{version}?call="  # By default, the page draws the consultation that its current stage calls.
         (incident, *_others) = engine.incidents(limit=1)
         yield f"/operations/{incident.id}"
         yield f"/processes/runs/{incident.instance_id}"
