@@ -55,7 +55,8 @@ def product(prepared: Path, tmp_path: Path) -> Iterator[Product]:
 @pytest.fixture
 def scaled_desk(chromium: Browser) -> Iterator[Page]:
     """A page on a screen of 125 %, as Windows has it: laid out in the screen's pixels, not enlarged afterwards."""
-    arguments = [*ARGUMENTS, "--force-device-scale-factor=1.25", "--window-size=1280,1400"]
+    # The window is tall because a field that is half scrolled out of the editor's panel would count as cut off.
+    arguments = [*ARGUMENTS, "--force-device-scale-factor=1.25", "--window-size=1280,2000"]
     with closing(chromium.browser_type.launch(executable_path=CHROMIUM, args=arguments)) as browser:
         yield browser.new_page(no_viewport=True, locale="th-TH", reduced_motion="reduce")
 
