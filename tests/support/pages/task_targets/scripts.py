@@ -28,7 +28,9 @@ from workflows.budget.project_changes.proposals import Edit, Request
 from workflows.install import units_for_cycle
 from workflows.organization.approvals import requests
 from workflows.organization.structure.installation_scope import serve
+from workflows.participation.committees.agenda import remove_item
 from workflows.participation.committees.meetings import close
+from workflows.participation.committees.task_items import open_item
 from workflows.participation.opinions.intake.moderation import let_in
 from workflows.participation.opinions.rounds import get_round
 from workflows.participation.partnerships import commands as agreements
@@ -364,5 +366,15 @@ def _single_unit_installations(run):
             run.show("work_plan", key)
     with run.engine.unit_of_work(SYSTEM) as uow:
         serve(uow.session, "TH-51", actor=SYSTEM, now=uow.now)
+    run.show("committee_resolution", LAMPHUN)
+    _take_off_agenda(run, LAMPHUN)
     _submit(run, LAMPHUN)
     run.show("record_letter")
+
+
+def _take_off_agenda(run, key):
+    """Remove a plan from the demo's next meeting, so that the task's own form can record the resolution."""
+    (task,) = run.engine.tasks(business_key=key, element_id="committee_resolution")
+    with run.engine.unit_of_work(SYSTEM) as uow:
+        item = open_item(uow.session, task.id)
+        remove_item(uow, item.meeting_id, item.id)
