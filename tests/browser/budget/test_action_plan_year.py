@@ -71,7 +71,7 @@ def rank(planner):
 
 
 def resolve_and_sign(office, secretary, governor):
-    secretary.take("บันทึกมติต่อบัญชีโครงการ")
+    secretary.take("บันทึกมติต่อบัญชีโครงการ", folded=True)
     expect(secretary.page.locator("main")).to_contain_text("9,000,000.25")
     secretary.fill(**MEETING)
     secretary.finish("approve")
@@ -138,7 +138,7 @@ def approve_change(planner, secretary):
     planner.take("บันทึกความเห็นสำนักงบประมาณ")
     planner.fill(document_number="นร 0729/15", document_date=ADOPTED, comment="วงเงินเหมาะสม")
     planner.finish("approve")
-    secretary.take("ต่อคำขอเปลี่ยนแปลง")
+    secretary.take("ต่อคำขอเปลี่ยนแปลง", folded=True)
     secretary.fill(document_number="4/2569", document_date=ADOPTED)
     secretary.finish("approve")
     planner.take("บันทึกการโอนเปลี่ยนแปลง")

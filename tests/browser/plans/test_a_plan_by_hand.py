@@ -50,12 +50,14 @@ class Desk:
         sign_in(self.page, self._address, position)
         return self
 
-    def take(self, task: str) -> Locator:
+    def take(self, task: str, *, folded: bool = False) -> Locator:
         """Open an unclaimed task and return its form."""
         listed = html.fromstring(self.page.request.get(f"{self._address}{TAKEABLE}").text())
         (link, *_others) = listed.xpath("//a[@data-task-link][contains(., $task)]/@href", task=task)
         form = self.page.locator("form[data-draft]")
         self.page.goto(f"{self._address}{link}")
+        if folded:
+            self.page.click("[data-form-fold] > summary")
         expect(form).to_be_visible()
         return form
 
@@ -209,7 +211,7 @@ def _consult(product: Product, desk: Desk) -> None:
 
 
 def _return(product: Product, desk: Desk) -> None:
-    form = desk.sit_down(COMMITTEE).take("บันทึกมติ ก.บ.จ.")
+    form = desk.sit_down(COMMITTEE).take("บันทึกมติ ก.บ.จ.", folded=True)
     concerns = desk.page.locator("[data-concerns]")
     expect(concerns).to_contain_text("เล่มแผนมากกว่าหนึ่งไฟล์: ร่างแผนพัฒนาจังหวัดลำพูน.pdf, ร่างที่ปรับแล้ว.pdf")
     form.get_by_label("ประชุมครั้งที่").fill("1/2569")
@@ -239,7 +241,7 @@ def _amend(desk: Desk) -> None:
 
 
 def _decide(product: Product, desk: Desk) -> None:
-    form = desk.sit_down(COMMITTEE).take("บันทึกมติ ก.บ.จ.")
+    form = desk.sit_down(COMMITTEE).take("บันทึกมติ ก.บ.จ.", folded=True)
     form.get_by_label("ประชุมครั้งที่").fill("2/2569")
     write_date(form, "วันที่มีมติ", product.day())
     form.get_by_role("button", name="ส่งกลับแก้ไข", exact=True).click()  # without the reason that it needs

@@ -85,7 +85,7 @@ def test_from_the_plan_in_force_to_the_next_announcement(sqlite_url, tmp_path, o
 
         register_the_plan_in_force(admin, planner)
         start_after_the_consultation(planner, secretary)
-        secretary.take("บันทึกมติ ก.บ.จ.")
+        secretary.take("บันทึกมติ ก.บ.จ.", folded=True)
         secretary.fill(meeting_no="4/2569", meeting_date=ADOPTED, missing_files_reason="แบบ จ.1 อยู่ในเล่ม")
         secretary.finish("approve")
         governor.take("ลงนามส่งแผน")

@@ -51,8 +51,10 @@ class Person:
         self.go("/tasks?tab=takeable")
         self.follow(f"a[data-task-link]:has-text('{name}')")
 
-    def take(self, name):
+    def take(self, name, *, folded=False):
         self.open_task(name)
+        if folded:
+            self.page.click("[data-form-fold] > summary")
         expect(self.page.locator("form[data-draft]")).to_be_visible()
 
     def finish(self, outcome=""):

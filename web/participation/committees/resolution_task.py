@@ -21,9 +21,8 @@ def resolution_slots(read: Reading, task: Task) -> Contribution | None:
         return None
     if not is_resolution_task(read, task, unit):
         return None
-    has_seats = read.session.get(Committee, unit) is not None
-    context: dict[str, object] = {"has_seats": has_seats, "item": ""}
-    if not has_seats:
+    context: dict[str, object] = {"item": ""}
+    if read.session.get(Committee, unit) is None:
         context["url"] = url_for("committees.seats", unit=unit)
     elif item := open_item(read.session, task.id):
         meeting = read.session.get_one(Meeting, item.meeting_id)
