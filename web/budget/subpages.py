@@ -51,8 +51,8 @@ SUBPAGES: Final = (
     subpages(
         Subpage("action_plans.new", template="action_plans/new.html"),
         Subpage("progress_sheet.register"),
-        Subpage("spending.units", "disbursement ranking compare", template="monitoring/spending/units.html"),
-        Subpage("spending.targets", "disbursement", template="monitoring/spending/targets.html"),
+        Subpage("spending.units", "disbursement ranking compare การเบิกจ่าย", template="monitoring/spending/units.html"),
+        Subpage("spending.targets", "disbursement การเบิกจ่าย", template="monitoring/spending/targets.html"),
         Subpage("spending.upload", "GFMIS", template="monitoring/spending/upload.html"),
     ),
     subpages(

@@ -263,7 +263,7 @@ def test_a_step_is_found_by_a_name_of_which_it_has_the_parts(story: Bodies) -> N
         assert [line[:23] for line in lines_of(planner, f"q={text}")] == ["ลงนามหนังสือเชิญประชุม "]
         assert f"“{said}”" in planner.get(f"/tasks?tab=waiting&q={text}").text
     assert lines_of(planner, "q=รับฟัง+ลำปาง") == []
-    assert "ไฟล์และความเห็นดูได้ที่หน้าแผน" in planner.get("/tasks?q=ร่างแผน.docx").text
+    assert 'href="/search?q=' in planner.get("/tasks?q=ร่างแผน.docx").text
     story.do("sign_invitation", LETTER, "sign", unit="TH-50")
 
     (found,) = lines_of(planner, "q=เชียงใหม่+บันทึกการประชุม")

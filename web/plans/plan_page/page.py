@@ -421,7 +421,9 @@ def render_page(
 
 
 def _early_closings(page: PlanPage, now: dt.datetime) -> set[tuple[str, str]]:
-    """Return the step that closes the data collection, which is optional while an agency still has time to reply."""
+    """Return the step that closes the data collection, if it is not due and an agency still has time to reply."""
+    if any(step.element_id == "close_collection" and step.due and step.due <= now for step in page.waiting):
+        return set()
     replies = (step for step in page.waiting if step.element_id == "return_data")
     return {(step.process_id, "close_collection") for step in replies if step.due is None or step.due > now}
 
