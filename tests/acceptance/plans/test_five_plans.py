@@ -137,7 +137,7 @@ def _remarks_of_last_year(product: Product) -> None:
 
 def _in_the_units(year: Year) -> None:
     year.unit(UNCHANGED, "decide_review", "no_change", comment="เป้าหมายยังเหมาะสม", **year.meeting)
-    year.unit(UNCHANGED, "sign_unchanged", **year.letter)
+    year.unit(UNCHANGED, "sign_unchanged")
     for unit in (RETURNED, REJECTED, UNCHANGED):
         year.unit(unit, "cluster_input", projects=f"ถนนสาย{NAMES[unit]}\nตลาดกลาง", summary="ประโยชน์ร่วม")
     for unit in (RETURNED, REJECTED):
@@ -183,7 +183,7 @@ def _hand_in(year: Year, unit: str) -> None:
 
 
 def _sign(year: Year, unit: str) -> None:
-    year.unit(unit, "sign_submission", "sign", comment="เอกสารประกอบจะส่งตามไป", **year.letter)
+    year.unit(unit, "sign_submission", "sign")
 
 
 def _the_first_bundle(year: Year) -> None:

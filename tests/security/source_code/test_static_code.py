@@ -71,6 +71,10 @@ ALLOWED = {
     ("web/cli/serve/", "connects out"): "the socket that it listens on, and lines that callers have opened; opens none",
     ("web/cli/serve/processes.py", "runs code"): "memory for a filter of the kernel on its listening socket",
     ("web/core/help/guide.py", "raw markup"): "the shipped Markdown pages, rendered with raw HTML turned off",
+    ("web/core/search/excerpts.py", "raw markup"): "every piece goes through Markup.format or join, which escape",
+    ("web/core/search/pages.py", "raw markup"): "only strips the tags of the shipped help pages",
+    ("web/frontend/src/app/search-dialog.js", "raw markup"): "results made by a template, which has escaped them",
+    ("web/frontend/src/modeler/index.js", "raw markup"): "stage buttons made by a template, which has escaped them",
     ("web/plans/cycles/labels.py", "raw markup"): "an empty one, where there is no icon",
     (
         "web/deadlines/overview/labels.py",

@@ -58,6 +58,8 @@ class Clerks:
     def do(self, key: str, element: str, outcome: str = "", *, about: str = "", **answers: object) -> Page:
         """Finish a task, and confirm what its page asks; returns the page as it was read before."""
         office, seen = self.take(key, element, about)
+        if seen.xpath("//*[@name='v:missing_files_reason'][not(@type='hidden')]"):
+            answers.setdefault("missing_files_reason", "เอกสารประกอบจะส่งตามไป")
         page = self.send(office, seen, "/complete", answers, outcome)
         if page.xpath("//*[@data-confirm]"):
             page = self.send(office, page, "/complete")
@@ -113,6 +115,6 @@ def _put(field: Page, value: object) -> None:
     elif field.tag == "select":
         wanted = str(value)
         codes = [one.get("value") for one in field if one.get("value") == wanted]
-        field.value = (codes or [one.get("value") for one in field if one.text.startswith(wanted)])[0]
+        field.value = (codes or [one.get("value") for one in field if one.text_content().startswith(wanted)])[0]
     else:
         field.value = str(value)

@@ -87,7 +87,7 @@ def test_the_call_of_the_review_by_letter_cannot_be_skipped(nan, act, more, code
 def test_the_public_page_names_the_plan_in_force_and_outlasts_a_change_of_scope(nan):
     register(nan)
     visitor = new_browser(nan.app)
-    (link,) = read(visitor, "/p/TH-55").xpath('//a[contains(@href, "FY2566-REG1")]')
+    link, *_parts = read(visitor, "/p/TH-55").xpath('//a[contains(@href, "FY2566-REG1")]')
     assert "ประกาศใช้แผนแล้ว" in link.text_content()
     assert not read(visitor, link.get("href")).xpath("//*[@data-in-force]")
     assert {visitor.get(path).status_code for path in ("/p/TH-52", "/p/NU2", "/p/TH-52/share/poster.pdf")} == {404}

@@ -1,6 +1,6 @@
 """Decides whether minutes that were recorded in the application stand in for an uploaded file.
 
-An edition needs the minutes of the last consultation that was held on it or on an earlier edition. If it had no
+An edition needs the minutes of the last consultation that was opened on it or on an earlier edition. If it had no
 consultation, the minutes of the committee meeting that resolved on it count instead.
 """
 
@@ -53,15 +53,17 @@ class GeneratedMinutes:
 
     def meeting_for(self, document_id: int, edition: int | None) -> Consultation | CommitteeMeeting | None:
         """Return the meeting whose minutes an edition needs. Without an edition, return the plan's last one."""
-        unheld: Consultation | None = None
-        for consultation in self._consultations:
-            is_later = edition is not None and (consultation.edition_number or 0) > edition
-            if consultation.document_id == document_id and not is_later:
-                if consultation.held_on is not None or consultation.paper_id is not None:
-                    return consultation
-                unheld = unheld or consultation
-        if unheld is not None:
-            return unheld
+        rounds = [
+            consultation
+            for consultation in self._consultations
+            if consultation.document_id == document_id
+            and (edition is None or (consultation.edition_number or 0) <= edition)
+        ]
+        if rounds:
+            # A round that was never held does not displace one that was held on the same edition.
+            latest = rounds[0]
+            held = (consultation for consultation in rounds if consultation.held_on or consultation.paper_id)
+            return next((found for found in held if latest.edition_number in {None, found.edition_number}), latest)
         for meeting in reversed(self._committee_meetings):
             if meeting.document_id == document_id and meeting.edition and edition in {None, meeting.edition}:
                 return meeting

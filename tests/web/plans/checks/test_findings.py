@@ -262,8 +262,8 @@ def test_whoever_decides_again_sees_what_became_of_each_object_that_was_objected
     for ending, said in (("how", "answered"), ("proof", "ปรับลดแล้ว"), ("files_reason", "อยู่ในเล่ม")):
         typed += [(name, said) for name in form.xpath(".//@name") if name.endswith(ending)]
     once = html.fromstring(planner.post(f"/tasks/{task}/complete", MultiDict(typed).to_dict(flat=False)).text)
-    (question,) = once.xpath("//*[@data-error-summary]//li")
-    assert "ยังไม่มีการแก้ไข" in question.text_content()
+    questions = [item.text_content() for item in once.xpath("//*[@data-error-summary]//li")]
+    assert ["ยังไม่มีการแก้ไข" in question for question in questions] == [True], questions
     sure = MultiDict([*typed, ("sure", once.xpath("//*[@name='sure']/@value")[0])]).to_dict(flat=False)
     assert planner.confirm(f"/tasks/{task}/complete", sure).status_code == 303
 

@@ -72,7 +72,7 @@ def test_messages_histories_and_the_head_of_a_plan_name_who_has_skipped(drafting
     assert f"“ประกาศแผน” ของท่าน: {WHY} ({BASIS}) {BOTH}" in told
     assert "ผลคือ" not in told
     assert [body for body in NATIONAL if f"{body} · {BOTH}" not in history] == []
-    announced = words(planner.get(f"/plans/{LAMPANG}?tab=documents").text)
+    announced = words(planner.get(f"/plans/{LAMPANG}?tab=all").text)
     assert f"โดยข้ามขั้นตอนการพิจารณา · ประกาศแผน: {BOTH}" in announced
     assert "มีผลใช้แล้ว" not in announced
     audited = report(drafting)
