@@ -269,7 +269,7 @@ def test_no_remark_is_carried_on_without_a_reason(year: Year) -> None:
 
 def test_the_announcement_names_the_remarks_that_stay_open_and_the_next_year_has_them(year: Year) -> None:
     asked = words(year.seen[f"{RETURNED} announce"], REMARKS)
-    named = words(year.page(RETURNED), "//*[@data-named-remarks]")
+    named = words(year.page(RETURNED, ""), "//*[@data-named-remarks]")
     next_year = words(year.clerks.take(f"{NEXT_CYCLE}/{RETURNED}", "decide_review")[1], REMARKS)
 
     for shown in (asked, named, next_year):
