@@ -113,7 +113,7 @@ def test_the_secretary_explains_missing_files_and_the_office_sends_the_signed_pl
 
     signing = task_url(office, "sign_submission")
     assert "Sent separately" in text_at(office, "governor", signing, "//*[@data-concerns]")
-    assert "กำหนดส่งภายใน" in text_at(office, "governor", signing, "//*[@data-on-paper]")
+    assert "ต้องส่งแผนภายใน" in text_at(office, "governor", signing, "//*[@data-on-paper]")
     assert "ลงนามและส่งแผนให้" not in office.browser("governor").get(signing).text
     office.do("governor", "sign_submission", "sign")
     assert office.rows(Sending, Sending.element_id == "sign_submission")[0].reason == "Sent separately"
