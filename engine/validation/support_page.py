@@ -12,8 +12,8 @@ from engine.validation.whitelist import EVENTS_AT, KINDS, MARKERS, Position
 
 _OPENING = """# BPMN support
 
-This page lists the parts of BPMN 2.0 that the engine executes. [Execution rules](execution-rules.md)
-describes how they behave, and [Engine concepts](concepts.md) introduces the terms.
+This page lists the parts of BPMN 2.0 that the engine executes. [Execution rules](README.md#bpmn-execution-rules)
+describes how they behave, and [Engine concepts](README.md#engine-concepts) introduces the terms.
 
 ## Validation
 
@@ -139,7 +139,8 @@ def _lines() -> Iterator[str]:
     refusals = sorted({f"`{rule.code}`" for rule in EVENTS_AT.values() if rule is not None})
     yield "\nValidation rejects an event in a position that does not support its type, such as a timer as an end event."
     yield f"The error code is {' or '.join(refusals)}."
-    yield f"Every [timer](timers.md) accepts any of {', '.join(f'`{kind.value}`' for kind in TimerKind)}."
+    timer_kinds = ", ".join(f"`{kind.value}`" for kind in TimerKind)
+    yield f"Every [timer](README.md#timers-and-time-zones) accepts any of {timer_kinds}."
     yield "\n## Markers\n\nMarkers and attributes change how an element runs, for example by repeating it.\n"
     yield _verdicts((marker.name, marker.rule) for marker in MARKERS)
     yield "\n## Data\n\nThe engine maps BPMN data elements to variables. Validation rejects a few, by the rule shown.\n"
