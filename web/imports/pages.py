@@ -12,7 +12,8 @@ from werkzeug.wrappers import Response
 from web.core.composition import Reading, reading
 from web.core.http.downloads import download
 from web.core.pagination import offset_page
-from web.core.text.imports.spreadsheets import notices_of, other_kind_words, place_words
+from web.core.text.imports.causes import file_notices
+from web.core.text.imports.spreadsheets import other_kind_words, place_words
 from web.imports.importer import Importer, Page, TableImporter
 from web.imports.sheet import SheetPreview
 from web.imports.undo import undo_status
@@ -71,7 +72,7 @@ def import_page(
             other = options_of(stored).get("looks_like")
             words = other_kind_words(stored.name, stored.table_kind, other) if other else ""
             causes = build(parse(stored.options).get("causes", []), list[Finding])
-            page = Page("imports/unrecognised.html", {"other_kind": words, "notices": notices_of(causes)})
+            page = Page("imports/unrecognised.html", {"other_kind": words, "notices": file_notices(causes)})
         return render_template(
             page.template,
             importer=importer,

@@ -20,7 +20,8 @@ from web.core.composition import Reading
 from web.core.forms.page_forms import UNTIL_TODAY, date_field, page_form, schema, text_field
 from web.core.task_forms import BoundForm, TaskForm
 from web.core.text.formatting import bangkok_date
-from web.core.text.imports.spreadsheets import finding_words, tree_notices
+from web.core.text.imports.causes import notices
+from web.core.text.imports.spreadsheets import finding_words
 from web.imports.flow import ReadingRefused
 from web.imports.importer import Page, TableImporter
 from web.imports.pages import reasons_workbook
@@ -123,7 +124,7 @@ def _about(stored: StoredImport) -> dict[str, Any]:
     return {
         "stage": imports.stage_of(stored),
         "words": labels,
-        "notices": tree_notices(findings),
+        "notices": notices(findings),
         "has_rejected": any(one.code in _REJECTED for one in findings),
     }
 

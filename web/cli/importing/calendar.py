@@ -145,7 +145,7 @@ def import_(ctx: click.Context, *, file: Path, area: str, choices: Choices, note
     from web.cli.importing.common import begin_import, read_rows
     from web.cli.language import speaking
     from web.core.text.areas import find_area
-    from web.core.text.imports.spreadsheets import notices_of
+    from web.core.text.imports.causes import file_notices
     from workflows.core.calendar import Change
     from workflows.deadlines.holidays.imports import Trouble, open_holidays
     from workflows.deadlines.holidays.stored_imports import HolidayReader, close_import, load_holidays
@@ -158,7 +158,7 @@ def import_(ctx: click.Context, *, file: Path, area: str, choices: Choices, note
         cells = open_holidays(load_file(file))
         parsed = read_rows(read.session, HolidayReader(find_area, area), cells, choices, dry_run=dry_run)
     listed = load_holidays(parsed.content)
-    for notice in notices_of(listed.findings):
+    for notice in file_notices(listed.findings):
         click.echo(notice, err=True)
     known = _known()
     new, unread = [], 0

@@ -10,7 +10,7 @@ from collections.abc import Mapping, Sequence
 from flask_babel import gettext as _
 from flask_babel import ngettext
 
-from web.cli.importing.read import finding_as_json, show_findings
+from web.cli.importing.read import findings_as_json, show_findings
 from web.cli.importing.read_documents import note_as_json
 from web.cli.output import say, say_json, table
 from web.core.text.finding_kinds import by_cause
@@ -45,7 +45,7 @@ def tell_import(proposal: Proposal, *, done: bool, as_json: bool) -> None:
                 "lines": [_line(line, done=done) for line in proposal.lines],
                 "guesses": [_guess(one, lines, proposal) for one, lines in proposal.guesses()],
                 "not_in_plan": list(proposal.lacking),
-                "list_findings": list(map(finding_as_json, proposal.findings)),
+                "list_findings": findings_as_json(proposal.findings),
                 "findings": list(map(_finding, findings_of(proposal.after))),
             }
         )

@@ -13,7 +13,7 @@ import click
 from flask_babel import gettext as _
 
 from web import load_error_messages
-from web.cli.importing.read import finding_as_json
+from web.cli.importing.read import findings_as_json
 from web.cli.output import say
 from web.core.error_pages.field_errors import own_words
 from web.core.text.imports.data_imports import COUNT_LABELS, import_notices
@@ -79,7 +79,7 @@ def print_json(catalogue: str, reports: Sequence[Report]) -> None:
         about = {
             "province": catalogue, "file": report.file, "done": report.is_done, "id": report.import_id,
             "code": report.code, "error": report.error, "counts": found.counts if found else {},
-            "findings": [*map(finding_as_json, found.table.findings)] if found else [],
+            "findings": findings_as_json(found.table.findings) if found else [],
         }  # fmt: skip
         _print_rows(about, (_change_row(one, report.file) for one in (found.changes.items if found else ())))
     sys.stdout.write("]\n" if reports[1:] else "")

@@ -95,7 +95,7 @@ def import_(
 
     from web.cli.context import opened
     from web.cli.importing.common import begin_import, read_rows, refusing
-    from web.cli.importing.read import finding_as_json
+    from web.cli.importing.read import findings_as_json
     from web.participation.opinions.import_review import Review
     from web.participation.opinions.import_store import OpinionReader, apply_opinions, load_opinions
     from workflows.imports.models import ImportKind
@@ -121,7 +121,7 @@ def import_(
                         unit.session.add(stored)
         if as_json:
             told = [{"at": asdict(one.line.at), "state": one.fate, "about": one.about} for one in review.lines]
-            findings = [*map(finding_as_json, listed.findings)]
+            findings = findings_as_json(listed.findings)
             say_json({"round": key, "done": not dry_run, "counts": review.counts, "lines": told, "findings": findings})
         else:
             _tell(review)

@@ -79,7 +79,7 @@ def _import(
 ) -> tuple[Proposal, Taken | None, str]:
     from web.cli.context import opened, read_settings
     from web.cli.importing.common import begin_import
-    from web.core.text.imports.spreadsheets import notices_of
+    from web.core.text.imports.causes import file_notices
     from web.organization.accounts.account_log import operator_name
     from web.organization.accounts.address_changes import StoredAccounts, readdress
     from web.organization.accounts.invites.link_emails import has_mail
@@ -97,7 +97,7 @@ def _import(
         with engine.reading() as reading:
             parsed = _read(reading.session, file, province, choices, dry_run=dry_run)
         read = load_staff(parsed.content)
-        for notice in notices_of(read.findings):
+        for notice in file_notices(read.findings):
             click.echo(notice, err=True)
         home = province or _province_of(read)
 

@@ -13,7 +13,7 @@ from web.cli.output import say, say_json, table
 from workflows.core.numbers import format_trimmed
 
 if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping, Sequence
+    from collections.abc import Callable, Iterable, Mapping, Sequence
     from decimal import Decimal
 
     from workflows.data.imports.reader import IndicatorLine, IndicatorList
@@ -255,7 +255,7 @@ def _explained(findings: Sequence[Finding], interpretation: Interpretation, kind
         {**finding_as_json(question_finding(one)), **question_as_json(one, kind)} for one in interpretation.questions
     ]
     return {
-        "findings": [*(finding_as_json(one) for one in findings if one.code != "question"), *questions],
+        "findings": [*findings_as_json(one for one in findings if one.code != "question"), *questions],
         "interpretation": interpretation_as_json(interpretation, kind),
     }
 
@@ -297,15 +297,11 @@ def show_findings(count: int, findings: Sequence[Finding]) -> None:
     """Tell how many lines were read, and what is odd about them."""
     from flask_babel import gettext as _
 
-    from web.core.text.imports.spreadsheets import finding_words, place_words
+    from web.core.text.imports.causes import notices
 
     say(_("Rows read: %(count)s", count=count))
-    places: dict[str, list[str | None]] = {}
-    for finding in (one for one in findings if one.code != "question"):
-        places.setdefault(finding_words(finding), []).append(place_words(finding.at) if finding.at else finding.sheet)
-    for words, found in places.items():
-        at = "; ".join(filter(None, dict.fromkeys(found)))
-        say(f"{at}: {words}" if at else words)
+    for notice in notices(findings):
+        say(notice)
 
 
 def _person(line: StaffLine) -> Mapping[str, str | None]:
@@ -358,6 +354,20 @@ def _compared(texts: Mapping[str, str | None]) -> Mapping[str, str | None]:
     from workflows.core.thai import canonical
 
     return {field: canonical(text) if text else None for field, text in texts.items()}
+
+
+def findings_as_json(findings: Iterable[Finding]) -> list[Mapping[str, object]]:
+    """Return one entry for each cause. It has the fields of its first finding, and lists all of them under `rows`."""
+    from web.core.text.imports.causes import cause_words
+    from workflows.imports.readers.causes import by_cause
+
+    entries: list[Mapping[str, object]] = []
+    for cause in by_cause(findings):
+        rows = [finding_as_json(finding) for finding in cause]
+        entries.append(
+            {**rows[0], "what": cause_words(cause), "count": len(rows), "rows": rows} if rows[1:] else rows[0]
+        )
+    return entries
 
 
 def finding_as_json(finding: Finding) -> Mapping[str, object]:

@@ -60,7 +60,7 @@ def import_(
     from web.cli.importing.common import begin_import, read_rows, refusing
     from web.cli.language import speaking
     from web.cli.output import say
-    from web.core.text.imports.spreadsheets import tree_notices
+    from web.core.text.imports.causes import notices
     from workflows.imports.models import ImportKind
     from workflows.imports.readers.formats.format_detection import load_file, open_file
     from workflows.organization.geography import NATION
@@ -75,7 +75,7 @@ def import_(
             parsed = reader.read_json(file.name, content)
             parsed = parsed or read_rows(read.session, reader, open_file(content), choices, dry_run=dry_run)
         listed = load_tree(parsed.content)
-        for notice in tree_notices(listed.findings):
+        for notice in notices(listed.findings):
             click.echo(notice, err=True)
         if dry_run:
             for node in listed.nodes:

@@ -26,7 +26,7 @@ from web.core.http.post_redirect_get import keep_page
 from web.core.permissions.installation_scope import served_choices
 from web.core.permissions.route_guards import opens, requires_role
 from web.core.text.areas import area_name, find_area
-from web.core.text.imports.spreadsheets import notices_of
+from web.core.text.imports.causes import file_notices
 from web.core.text.typed_text import whole
 from web.deadlines.holidays.moved_due_dates import look, move_on
 from web.deadlines.holidays.views import blueprint
@@ -177,7 +177,7 @@ class HolidayImporter(TableImporter):
             return super().refusal(error, name)
         return [
             _("No holidays were found. Upload a table (Excel or CSV) with dates and names, or a calendar file (.ics)."),
-            *notices_of(error.causes),
+            *file_notices(error.causes),
         ]
 
     @override
@@ -186,9 +186,10 @@ class HolidayImporter(TableImporter):
         draft = draft_of(stored)
         lines = compare(read, listed.lines, request.form, draft.get("ticks"))
         days = chosen(lines)
+        findings = (one for one in listed.findings if one.code is not Code.ASSUMED or not stored.source)
         context = {
             "lines": lines, "chosen": days, "moves": look(read, Change(add=days)) if days else None, "changed": False,
-            "notices": notices_of(one for one in listed.findings if one.code is not Code.ASSUMED or not stored.source),
+            "notices": file_notices(findings),
             "note": request.form.get("note", draft.get("note", "")), "troubles": TROUBLES,
             "areas": served_choices(), "area_name": area_name, "has_rejected": any(one.trouble for one in listed.lines),
         }  # fmt: skip

@@ -9,7 +9,8 @@ from typing import Final
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
-from web.core.text.imports.spreadsheets import finding_words, place_words
+from web.core.text.imports.causes import notices
+from web.core.text.imports.spreadsheets import finding_words
 from workflows.core.personal_data.masking import NO_NAME
 from workflows.imports.readers.findings import Code, Finding, Place
 from workflows.participation.opinions.intake.importing import LONGEST_SUBJECT, NOT_TAKEN, Fate, Proposed
@@ -69,5 +70,4 @@ class Review:
 
     def notices(self) -> list[str]:
         """Return what is told of the file, and of rows that are no opinions."""
-        placed = ((place_words(one.at) if one.at else one.sheet, finding_words(one)) for one in self._of[None])
-        return [": ".join(filter(None, said)) for said in placed]
+        return notices(self._of[None])

@@ -16,7 +16,8 @@ from web.core.composition import Reading, current_access
 from web.core.http.request_limits import takes_files
 from web.core.pagination import offset_page
 from web.core.permissions.route_guards import signed_in
-from web.core.text.imports.spreadsheets import finding_words, place_words, tree_notices
+from web.core.text.imports.causes import notices
+from web.core.text.imports.spreadsheets import finding_words, place_words
 from web.imports import flow, pages
 from web.imports.importer import Page, TableImporter
 from web.participation.stakeholders import labels
@@ -70,7 +71,7 @@ class StakeholderImporter(TableImporter):
         review, findings = self._review(read, stored)
         rows = sorted(review.rows, key=lambda row: STATUSES.index(row.status))
         context = {"review": review, "rows": rows, "page": offset_page("page", len(rows)), "place": place_words}
-        return Page("stakeholders/preview.html", context | {"notices": tree_notices(findings)})
+        return Page("stakeholders/preview.html", context | {"notices": notices(findings)})
 
     @override
     def lock(self, uow: UnitOfWork, /) -> None:

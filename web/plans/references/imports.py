@@ -18,7 +18,8 @@ from web.core.error_pages.field_errors import own_words
 from web.core.pagination import offset_page
 from web.core.permissions.route_guards import opens, requires_role
 from web.core.text.areas import area_name
-from web.core.text.imports.spreadsheets import finding_words, tree_notices
+from web.core.text.imports.causes import notices
+from web.core.text.imports.spreadsheets import finding_words
 from web.imports import flow, pages
 from web.imports.importer import TABLE_ENDINGS, Page, TableImporter, own_office
 from workflows.core.thai import tidy
@@ -109,7 +110,7 @@ class TreeImporter(TableImporter):
         page = offset_page("page", len(rows))
         context = {
             "tree": tree.heading, "area": area_name(tree.heading.area), "current": current, "before": before,
-            "is_stored": is_stored_as(current, tree.heading, tree.nodes), "notices": tree_notices(tree.findings),
+            "is_stored": is_stored_as(current, tree.heading, tree.nodes), "notices": notices(tree.findings),
             "counts": Counter(state for _node, state in rows), "goals": page.slice(rows), "page": page,
         }  # fmt: skip
         return Page("references/preview.html", context)

@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from typing import Final, cast
 
 from flask_babel import gettext as _
 
 from web.core.error_pages.field_errors import own_words
-from web.core.text.imports.spreadsheets import finding_words, place_words, refusal_words, year_words
+from web.core.text.imports.causes import notices
+from web.core.text.imports.spreadsheets import place_words, refusal_words, year_words
 from web.plans.registration.questions import answer_text
 from workflows.core.errors import DomainError
 from workflows.core.fiscal_years import to_buddhist_year
@@ -17,7 +17,6 @@ from workflows.core.money import format_baht
 from workflows.imports.readers.errors import FileUnreadable
 from workflows.imports.readers.findings import Place
 from workflows.plans.registration.commands import RegisterPlan
-from workflows.plans.registration.lists import ListReport
 
 _MOST_ROWS: Final = 20
 
@@ -43,7 +42,7 @@ def list_facts(command: RegisterPlan) -> Iterator[tuple[str, str]]:
     """Yield each list with everything that its reader left out or found odd."""
     for report in command.lists.reports:
         answers = (answer_text(key, value, report.kind) for key, value in report.choices)
-        yield list_label(report.kind), "\n".join((report.name, *answers, *_notes(report)))
+        yield list_label(report.kind), "\n".join((report.name, *answers, *notices(report.findings)))
 
 
 def list_label(kind: str) -> str:
@@ -56,13 +55,6 @@ def error_words(error: DomainError) -> str:
     if isinstance(error, FileUnreadable):
         return " ".join(refusal_words(error, str(error.facts["file_name"])))
     return _with_rows(own_words(error) or error.message, cast("Sequence[Place]", error.facts.get("rows", ())))
-
-
-def _notes(report: ListReport) -> list[str]:
-    rows: defaultdict[str, list[Place]] = defaultdict(list)
-    for finding in report.findings:
-        rows[finding_words(finding)] += [finding.at] if finding.at else []
-    return [_with_rows(words, places) for words, places in rows.items()]
 
 
 def _with_rows(words: str, rows: Sequence[Place]) -> str:

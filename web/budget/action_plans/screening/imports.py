@@ -15,7 +15,8 @@ from web.budget.action_plans.overview.page import action_plan
 from web.budget.action_plans.screening import labels
 from web.core.composition import Reading
 from web.core.pagination import offset_page
-from web.core.text.imports.spreadsheets import notices_of, place_words
+from web.core.text.imports.causes import file_notices
+from web.core.text.imports.spreadsheets import place_words
 from web.imports import pages
 from web.imports.importer import Page, TableImporter
 from workflows.budget.action_plans.screening.commands import lock_for_screening, recorder_of
@@ -81,7 +82,7 @@ class ScreeningImporter(TableImporter):
             "lines": lines, "part": offset_page("page", len(lines)), "seen": revision, "replaced": replaced,
             "new": len(results.keys() - present.keys()), "rejected": sum(bool(one.problem) for one in lines),
             "missing": len(submission.activities.keys() - {*present, *results}), "done": outcome_of(stored),
-            "notices": notices_of(listed.findings), "words": labels, "place_words": place_words,
+            "notices": file_notices(listed.findings), "words": labels, "place_words": place_words,
         }  # fmt: skip
         return Page("action_plans/screening/preview.html", context)
 

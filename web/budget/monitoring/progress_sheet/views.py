@@ -23,7 +23,8 @@ from web.core.http.request_limits import takes_files
 from web.core.pagination import int_cursor, offset_page
 from web.core.permissions.route_guards import requires_role, signed_in
 from web.core.task_forms import BoundForm
-from web.core.text.imports.spreadsheets import finding_words, place_words, tree_notices
+from web.core.text.imports.causes import notices
+from web.core.text.imports.spreadsheets import finding_words, place_words
 from web.imports import flow, pages
 from web.imports.importer import Page, TableImporter
 from web.imports.pages import reasons_workbook
@@ -162,8 +163,8 @@ def _about(stored: StoredImport) -> dict[str, Any]:
     findings = sorted(imports.file_of(stored).findings, key=lambda one: one.code in (Code.COLUMN_UNUSED, Code.LATE))
     serious = [one for one in findings if one.code in (Code.OTHER_PROVINCE, Code.DUPLICATE)]
     return {
-        "notices": tree_notices(findings),
-        "warnings": tree_notices(serious, 3),
+        "notices": notices(findings),
+        "warnings": notices(serious)[:3],
         "has_rejected": any(one.code in _REJECTED for one in findings),
     }
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from typing import Final
 
 from flask_babel import LazyString
@@ -258,34 +258,6 @@ def other_kind_words(file: str, asked: str, found: str) -> str:
     """Return in one sentence that a file is another kind of list than it was sent as."""
     kinds = {"file": file, "asked": _LISTS[asked], "found": _LISTS[found]}
     return str(_("“%(file)s” does not look like %(asked)s, but like %(found)s.", **kinds))
-
-
-def notices_of(findings: Iterable[Finding]) -> list[str]:
-    """Return what an import tells of the file as a whole; the rest is told at its line."""
-    of_file = (
-        Code.CHOICE_UNUSED,
-        Code.ROWS_EXCLUDED,
-        Code.ASSUMED,
-        Code.JOINED,
-        Code.ROW_UNUSED,
-        Code.SHEET_UNUSED,
-        Code.SEVERAL_ANSWERS,
-        Code.HIDDEN,
-        Code.HIDDEN_SHEET,
-        Code.HIDDEN_TEXT,
-        Code.STRUCK_OUT,
-        Code.UNCOMPUTED,
-        Code.PERSONAL_DATA,
-        Code.VACANT,
-    )
-    return [_with_place(one) for one in findings if one.code in of_file]
-
-
-def tree_notices(findings: Iterable[Finding], most: int = 20) -> list[str]:
-    """Return the first notices about a reference tree, and how many more there are."""
-    notices = [_with_place(one) for one in findings if one.code is not Code.QUESTION]
-    more = len(notices) - most
-    return [*notices[:most], _("Items not listed here: %(count)s.", count=f"{more:,}")] if more > 0 else notices
 
 
 def _with_place(cause: Finding) -> str:

@@ -21,7 +21,8 @@ from web.core.http.request_limits import takes_files
 from web.core.permissions.installation_scope import served_choices
 from web.core.permissions.route_guards import may_open, signed_in
 from web.core.text.areas import area_name
-from web.core.text.imports.spreadsheets import notices_of, place_words
+from web.core.text.imports.causes import file_notices
+from web.core.text.imports.spreadsheets import place_words
 from web.core.text.template_texts import language
 from web.core.text.typed_text import whole
 from web.imports import flow, pages
@@ -127,7 +128,7 @@ class StaffImporter(TableImporter):
             reason=reason_of(stored),
             states=STATES,
             staffing=staffing_words(report_of(found)),
-            notices=notices_of(listed.findings),
+            notices=file_notices(listed.findings),
             remarks=[
                 f"{place_words(line.at)}, {written_name(line)}: {words}"
                 for line in found.lines

@@ -11,6 +11,7 @@ from typing import Final, cast
 
 from flask_babel import gettext as _
 
+from web.core.text.imports.causes import notice_words, notices
 from web.core.text.imports.spreadsheets import finding_words, place_words
 from web.core.text.plan_content import ON_A_LISTS_TOTAL, cell_title, cell_words, guess_words, unknown_words, value_words
 from workflows.core.fiscal_years import to_buddhist_year
@@ -218,9 +219,14 @@ class Review:
 
     def notices(self) -> list[str]:
         """Return what was found outside of the lines: rows, columns and sheets that were not read, wrong totals."""
-        others = (one for one in self._odd[None] if one.code not in (Code.OTHER_PROVINCE, Code.OTHER_YEARS))
-        where = ((place_words(one.at) if one.at else one.sheet, finding_words(one)) for one in others)
-        return [f"{place}: {words}" if place else words for place, words in where]
+        return notices(self._outside_lines())
+
+    def row_notices(self) -> list[str]:
+        """Return the same with one notice for each row, for the workbook."""
+        return [notice_words([finding]) for finding in self._outside_lines()]
+
+    def _outside_lines(self) -> list[Finding]:
+        return [one for one in self._odd[None] if one.code not in (Code.OTHER_PROVINCE, Code.OTHER_YEARS)]
 
     def cells(self, line: ProposedLine) -> list[ShownCell]:
         """Return the cells of a line."""

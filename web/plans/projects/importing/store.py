@@ -84,6 +84,7 @@ def apply_list(
         "done": taken.done(),
         "reasons": [why for _line, why in left],
         "notices": review.notices(),
+        "row_notices": review.row_notices(),
         "without_set": taken.without_set(),
         "in_part": taken.in_part(),
         "as_typed": sum(one.key not in listed.confirmed for one, _lines in taken.proposal.guesses()),

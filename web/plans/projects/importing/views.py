@@ -160,9 +160,10 @@ class ListImporter(PlanImporter, TableImporter):
         listed, outcome = load_list(stored.content), outcome_of(stored)
         if stored.is_preview:
             review = self._review(read, listed)
-            left, notices = rejected_lines(listed, review, also=State.DOUBTFUL), review.notices()
+            left, notices = rejected_lines(listed, review, also=State.DOUBTFUL), review.row_notices()
         else:
-            left, notices = list(zip(listed.lines, outcome["reasons"], strict=True)), outcome["notices"]
+            left = list(zip(listed.lines, outcome["reasons"], strict=True))
+            notices = outcome.get("row_notices", outcome["notices"])  # Earlier releases stored only the latter.
         tables = returned_tables(left, heading=_("What to check"))
         if notices or not tables:
             tables.append(Table(_("About the file"), [_("What to check")], [[words] for words in notices]))

@@ -1,0 +1,61 @@
+"""One cause gives one finding, which lists its rows."""
+
+import pytest
+
+from web.cli.importing.read import findings_as_json
+from web.cli.language import speaking
+from web.core.text.imports.causes import notices
+from workflows.imports.readers.causes import by_cause
+from workflows.imports.readers.findings import Code, Finding, Place
+
+
+@pytest.fixture(autouse=True)
+def _english():
+    with speaking("en"):
+        yield
+
+
+def at_rows(code, rows, sheet="แผน", **facts):
+    return [Finding(code=code, at=Place(sheet, row), **facts) for row in rows]
+
+
+def test_a_layout_gives_one_notice_with_its_rows():
+    findings = at_rows(Code.JOINED, (4, 5, 6, 8), other=Place("แผน", 3)) + at_rows(Code.JOINED, (2, 3), sheet="ต่อ")
+
+    (notice,) = notices(findings)
+
+    assert notice.startswith("sheet “แผน”, row 4: This row was read as a part of the project in sheet “แผน”, row 3.")
+    assert notice.endswith("The same applies to 5 more: sheet “แผน”, rows 5–6, 8; sheet “ต่อ”, rows 2–3.")
+
+
+def test_json_keeps_the_fields_of_the_first_finding_and_lists_all():
+    findings = [Finding(code=Code.NO_YEAR, at=Place(None, row), text=f"{row},000") for row in range(2, 602)]
+
+    (entry,) = findings_as_json(findings)
+
+    assert (entry["code"], entry["at"]["row"], entry["text"], entry["count"]) == ("no_year", 2, "2,000", 600)
+    assert [(row["at"]["row"], row["text"]) for row in entry["rows"]] == [(row, f"{row},000") for row in range(2, 602)]
+    assert "rows 3–601" in entry["what"]
+
+
+def test_a_notice_stays_short_however_many_rows_it_has():
+    findings = [Finding(code=Code.ROW_UNUSED, at=Place(None, row), text=f"text {row}") for row in range(2, 20_000, 2)]
+
+    (notice,) = notices(findings)
+
+    assert "9,998 more" in notice
+    assert "“text 4”" in notice
+    assert len(notice) < 600
+
+
+@pytest.mark.parametrize(("count", "causes"), [(10, 10), (11, 1)])
+def test_a_few_mistakes_stay_separate(count, causes):
+    assert len(by_cause(at_rows(Code.SUM_MISMATCH, range(1, count + 1)))) == causes
+
+
+def test_years_share_a_cause_and_other_columns_do_not():
+    years = [one for year in range(2020, 2032) for one in at_rows(Code.UNREADABLE, [2], field=f"values.{year}")]
+    emails = at_rows(Code.UNREADABLE, range(2, 20), field="email")
+    columns = [Finding(code=Code.COLUMN_UNUSED, sheet=sheet, column=at, text=at) for sheet in "abc" for at in "DEF"]
+
+    assert [len(cause) for cause in by_cause([*years, *emails, *columns])] == [12, 18, 3, 3, 3]

@@ -1,0 +1,105 @@
+"""Words the findings of a file: one notice for each cause, which lists the rows that it affects."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Sequence
+from itertools import groupby
+from typing import Final
+
+from flask_babel import gettext as _
+
+from web.core.text.imports.spreadsheets import finding_words, place_words
+from workflows.core.thai import shortened
+from workflows.imports.readers.causes import by_cause
+from workflows.imports.readers.findings import Code, Finding
+
+_MAX_RANGES: Final = 50
+_MAX_QUOTES: Final = 10
+_MAX_QUOTE_LENGTH: Final = 40
+_OF_FILE: Final = (
+    Code.CHOICE_UNUSED,
+    Code.ROWS_EXCLUDED,
+    Code.ASSUMED,
+    Code.JOINED,
+    Code.ROW_UNUSED,
+    Code.COLUMN_UNUSED,
+    Code.SHEET_UNUSED,
+    Code.SEVERAL_ANSWERS,
+    Code.HIDDEN,
+    Code.HIDDEN_SHEET,
+    Code.HIDDEN_TEXT,
+    Code.STRUCK_OUT,
+    Code.UNCOMPUTED,
+    Code.PERSONAL_DATA,
+    Code.VACANT,
+)
+
+
+def notices(findings: Iterable[Finding]) -> list[str]:
+    """Return one notice for each cause. Questions are shown elsewhere."""
+    distinct = dict.fromkeys(finding for finding in findings if finding.code is not Code.QUESTION)
+    by_words: dict[str, list[Finding]] = {}  # Even two findings share a notice if their words are the same.
+    for cause in by_cause(distinct):
+        by_words.setdefault(cause_words(cause), []).extend(cause)
+    return [notice_words(cause) for cause in by_words.values()]
+
+
+def file_notices(findings: Iterable[Finding]) -> list[str]:
+    """Return the notices about the file as a whole, for a preview that shows the other findings at their rows."""
+    return notices(finding for finding in findings if finding.code in _OF_FILE)
+
+
+def notice_words(cause: Sequence[Finding]) -> str:
+    """Return the words of a cause after its first place."""
+    place = place_words(cause[0].at) if cause[0].at else cause[0].sheet
+    return f"{place}: {cause_words(cause)}" if place else cause_words(cause)
+
+
+def cause_words(cause: Sequence[Finding]) -> str:
+    """Return the first finding of a cause in words, followed by the other places and the texts that stand there."""
+    first, *others = cause
+    words = finding_words(first)
+    if not others:
+        return words
+    sentences = [words if words.endswith(".") else f"{words} ·", more_places_words(len(others), _places(others))]
+    if first.text and first.text in words:
+        quotes = [text for text in dict.fromkeys(other.text for other in others) if text not in ("", "…", first.text)]
+        if quotes:
+            shown = [f"“{shortened(text, _MAX_QUOTE_LENGTH)}”" for text in quotes[:_MAX_QUOTES]]
+            sentences.append(_("They include %(texts)s.", texts=", ".join(shown)))
+    return " ".join(sentences)
+
+
+def more_places_words(count: int, places: str) -> str:
+    """Return that a finding also applies to further places."""
+    return str(_("The same applies to %(count)s more: %(places)s.", count=f"{count:,}", places=places))
+
+
+def _places(findings: Sequence[Finding]) -> str:
+    """Return the rows by sheet, with consecutive rows as ranges."""
+    rows: dict[str | None, set[int]] = {}
+    for finding in findings:
+        if finding.at:
+            rows.setdefault(finding.at.sheet, set()).add(finding.at.row)
+        else:
+            rows.setdefault(finding.sheet, set())
+    parts: list[str] = []
+    room = _MAX_RANGES
+    for sheet, numbers in rows.items():
+        if room <= 0:
+            return f"{'; '.join(parts)} …"
+        ranges = _ranges(sorted(numbers))
+        listed = ", ".join(ranges[:room])
+        room -= max(1, len(ranges))
+        if not ranges:
+            parts.append(f"“{sheet}”")
+        elif sheet is None:
+            parts.append(_("rows %(rows)s", rows=listed))
+        else:
+            parts.append(_("sheet “%(sheet)s”, rows %(rows)s", sheet=sheet, rows=listed))
+    return "; ".join(parts) + (" …" if room < 0 else "")
+
+
+def _ranges(numbers: Sequence[int]) -> list[str]:
+    runs = ([number for _index, number in run] for _gap, run in groupby(enumerate(numbers), lambda at: at[1] - at[0]))
+    return [f"{run[0]}–{run[-1]}" if run[1:] else str(run[0]) for run in runs]

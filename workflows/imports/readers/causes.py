@@ -1,0 +1,66 @@
+"""Groups the findings of a file by their cause, so that pages and commands report each cause once.
+
+Readers and stored imports keep one finding for each row, because previews and downloads show it beside that row.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Hashable, Iterable
+from typing import Final, TypeVar
+
+from workflows.imports.readers.findings import Code, Finding
+
+T = TypeVar("T")
+
+MAX_SEPARATE_MISTAKES: Final = 10
+"""Up to this many mistakes of one kind are independent. More than that have a common cause."""
+_MAX_SEPARATE: Final = 2
+_MISTAKES: Final = frozenset(
+    {
+        Code.DUPLICATE,
+        Code.JUMP,
+        Code.LATE,
+        Code.MISSING,
+        Code.NO_MONEY,
+        Code.OVERSPENT,
+        Code.PERIOD_REVERSED,
+        Code.PERSONAL_DATA,
+        Code.SHARED_EMAIL,
+        Code.SUM_MISMATCH,
+        Code.TOTAL_MISMATCH,
+        Code.UNREADABLE,
+        Code.WENT_BACK,
+    }
+)
+"""Somebody corrects these row by row. The other codes describe the layout of a file."""
+
+
+def by_cause(findings: Iterable[Finding]) -> list[list[Finding]]:
+    """Return the findings of each cause, in the order in which the causes first occur."""
+    return grouped(findings, _cause, lambda first: MAX_SEPARATE_MISTAKES if first.code in _MISTAKES else _MAX_SEPARATE)
+
+
+def grouped(items: Iterable[T], cause: Callable[[T], Hashable], max_separate: Callable[[T], int]) -> list[list[T]]:
+    """Return one group for each frequent cause, and a group of its own for every other item."""
+    keyed = [(cause(item), item) for item in items]
+    members: dict[Hashable, list[T]] = {}
+    for key, item in keyed:
+        members.setdefault(key, []).append(item)
+    groups: list[list[T]] = []
+    reported: set[Hashable] = set()
+    for key, item in keyed:
+        if len(members[key]) <= max_separate(members[key][0]):
+            groups.append([item])
+        elif key not in reported:
+            reported.add(key)
+            groups.append(members[key])
+    return groups
+
+
+def _cause(finding: Finding) -> Hashable:
+    """Rows share a cause whatever their year or measure. Findings without a row share it only across sheets."""
+    if finding.at is None or finding.code is Code.QUESTION:
+        text = finding.text if finding.column or finding.sheet is None else ""
+        return finding.code, finding.kind, finding.field, finding.column, text
+    field = (finding.field or "").partition(".")[0]
+    return finding.code, finding.kind, field if field.isascii() else ""
