@@ -148,14 +148,15 @@ def _judge(contents: Mapping[str, bytes], limits: Limits, *, together: bool) -> 
 
 def _asked_by_the_product(definitions: Sequence[Definitions], contents: Mapping[str, bytes]) -> Iterator[Problem]:
     """Apply the application's rules. They know its own tables by bare file name, also without their process."""
-    from workflows.install import rules
     from workflows.processes.decision_tables.contracts import CONTRACTS, contracts_of
+    from workflows.processes.deploy_rules.declarations import declared_rules
     from workflows.processes.deploy_rules.table_contracts import contract_problems
 
     keys = {f"{key}.dmn": key for key in CONTRACTS}
     paths = {Path(path).name: path for path in contents if Path(path).name in keys}
     resources = {**contents, **{name: contents[path] for name, path in paths.items()}}
-    problems = [problem for file in definitions for rule in rules() for problem in rule(file, resources)]
+    rules = declared_rules()
+    problems = [problem for file in definitions for rule in rules for problem in rule(file, resources)]
     checked = contracts_of(*(process.id for file in definitions for process in file.processes))
     for name in paths:
         if keys[name] not in checked:

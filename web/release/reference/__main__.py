@@ -1,4 +1,4 @@
-"""Rewrites the manual's stale reference tables: `make reference`."""
+"""Rewrites the manual's stale reference tables, and the data that `saanphaen validate` reads: `make reference`."""
 
 from __future__ import annotations
 
@@ -6,8 +6,11 @@ import click
 
 from web.release.parts import ROOT
 from web.release.reference.pages import generated_blocks, stale_pages
+from workflows.install import CONTRACTS, known_work
+from workflows.processes.deploy_rules import declarations
 
 if __name__ == "__main__":
+    declarations.FILE.write_text(declarations.declarations_text(known_work(), CONTRACTS.values()), "utf-8")
     for path, text in stale_pages(ROOT, generated_blocks()).items():
         path.write_text(text, "utf-8")
         click.echo(f"Updated {path.relative_to(ROOT)}")

@@ -5,6 +5,8 @@ from __future__ import annotations
 import io
 import json
 import re
+import subprocess
+import sys
 import zipfile
 from pathlib import Path
 
@@ -12,10 +14,13 @@ import pytest
 from click.testing import CliRunner, Result
 
 from engine import GATE_RULES
+from engine import validate as check
 from tests.support.engine.bpmn import process
 from tests.support.engine.bpmn_xml import bpmn_file, line
 from web.cli import cli
+from workflows import install
 from workflows.processes.definitions import bundle
+from workflows.processes.deploy_rules.declarations import read_declarations
 
 LINE = re.compile(r"\S+?:\S+: (warning: )?[a-z_]+: .+ · .+")
 GOOD = bpmn_file('<bpmn:startEvent id="s"/><bpmn:task id="x"/>' + line("s", "x"))
@@ -193,3 +198,33 @@ def test_a_shipped_table_is_checked_against_its_contract_alone_and_in_any_folder
         (finding,) = [text for text in result.output.splitlines() if name in text]
         assert finding.startswith(f"draft/{name}:case_4: decision_output_value: In rule 4, the result `natoinal`")
         assert result.exit_code == 1
+
+
+def test_the_stored_declarations_are_those_of_the_areas() -> None:
+    handlers, contracts = read_declarations()
+
+    assert handlers == install.known_work(), "`make reference` generates them again"
+    assert list(map(vars, contracts)) == list(map(vars, install.CONTRACTS.values())), "`make reference`"
+
+
+def test_a_broken_contract_is_found_without_importing_the_areas() -> None:
+    files = bundle("provincial-plan")
+    diagram = files["provincial-plan.bpmn"].replace(b"sign_submission", b"other_step")
+    files["provincial-plan.bpmn"] = diagram.replace(b'taskDefinition type="', b'taskDefinition type="no_', 1)
+    for name, content in files.items():
+        Path(name).write_bytes(content)
+    script = (
+        "import atexit, sys; from web.cli import main;"
+        "atexit.register(lambda: print(*sys.modules, file=sys.stderr)); main()"
+    )
+
+    alone = subprocess.run(
+        [sys.executable, "-c", script, "validate", "--json", "--product", *files], capture_output=True, check=False
+    )
+
+    modules = alone.stderr.decode().split()
+    assert "workflows.install" not in modules
+    assert len(modules) <= 900
+    found = [(problem["rule"], problem["message"]) for problem in json.loads(alone.stdout)["problems"]]
+    assert {"needed_step_missing", "unknown_handler"} <= {rule for rule, _ in found}
+    assert set(found) == {(each.rule, each.message) for each in check(files, rules=install.rules()).problems}
