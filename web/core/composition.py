@@ -6,9 +6,10 @@ import sys
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from dataclasses import dataclass, field
+from http import HTTPStatus
 from typing import TypeAlias, TypeVar
 
-from flask import Flask, g
+from flask import Flask, Response, abort, g, has_request_context, request
 from flask_babel import gettext as _
 from flask_login import current_user
 
@@ -28,6 +29,7 @@ from workflows.deadlines.analytics import PAGE_BATCHES, refresh
 from workflows.organization.permissions import Access
 
 EXTENSION = "saanphaen"
+PREFETCH_HEADER = "X-Saanphaen-Prefetch"  # sent by hover-prefetch.js
 _Policy = TypeVar("_Policy", bound=Access)
 _HANDED_ON = "saanphaen_reading"
 _AT_HAND = "saanphaen_readings_open"
@@ -90,8 +92,13 @@ def directory() -> Directory:
 
 @contextmanager
 def unit_of_work(actor: Actor | None = None, *, idempotency_key: str | None = None) -> Iterator[UnitOfWork]:
-    """Open a transaction in the name of the signed-in person (or of `actor`); it is committed on leaving."""
+    """Open a transaction in the name of the signed-in person (or of `actor`); it is committed on leaving.
+
+    A prefetch ends here with an empty answer, because nobody has opened the page and no read may be recorded.
+    """
     actor = actor or present_user().actor
+    if actor != SYSTEM and has_request_context() and PREFETCH_HEADER in request.headers:
+        abort(Response(status=HTTPStatus.NO_CONTENT))
     _close_handed_on()
     with composition().engine.unit_of_work(actor, idempotency_key=idempotency_key) as uow:
         try:

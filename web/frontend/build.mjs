@@ -1,9 +1,12 @@
 // Bundles scripts, styles, fonts and icons into web/static/dist with hashed names, and writes manifest.json.
+// Text files also get compressed copies, which web/core/http/assets.py sends to browsers that accept them.
 import { build } from "esbuild";
 import { createHash } from "node:crypto";
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
+import { brotliCompress, constants, gzip } from "node:zlib";
 
 const here = dirname(fileURLToPath(import.meta.url));
 const out = resolve(process.argv[2] ?? join(here, "../static/dist"));
@@ -65,6 +68,7 @@ const result = await build({
     photos: "src/app/photos.js",
     reportPhotos: "src/app/report-photos.js",
     searchDialog: "src/app/search-dialog.js",
+    hoverPrefetch: "src/app/hover-prefetch.js",
     search: "src/css/search.css",
     door: "src/app/door.js",
     waiting: "src/css/waiting.css",
@@ -105,6 +109,7 @@ const logical = {
   photos: "photos.js",
   reportPhotos: "report-photos.js",
   searchDialog: "search-dialog.js",
+  hoverPrefetch: "hover-prefetch.js",
   search: "search.css",
   door: "door.js",
   waiting: "waiting.css",
@@ -152,5 +157,20 @@ const texts = [...shipped].sort().map((name) => {
 });
 writeFileSync(join(out, "third-party-licences.txt"), texts.join("\n\n"));
 manifest["third-party-licences.txt"] = "third-party-licences.txt";
+
+// Brotli's highest quality would add five seconds to each build, and save less than a tenth more.
+const compressors = {
+  gz: (content) => promisify(gzip)(content, { level: 9 }),
+  br: (content) => promisify(brotliCompress)(content, { params: { [constants.BROTLI_PARAM_QUALITY]: 9 } }),
+};
+await Promise.all(
+  readdirSync(out)
+    .filter((file) => /\.(css|js|svg|txt)$/.test(file))
+    .flatMap((file) =>
+      Object.entries(compressors).map(async ([suffix, compress]) => {
+        writeFileSync(join(out, `${file}.${suffix}`), await compress(readFileSync(join(out, file))));
+      }),
+    ),
+);
 
 writeFileSync(join(out, "manifest.json"), `${JSON.stringify(manifest, Object.keys(manifest).sort(), 2)}\n`);

@@ -9,7 +9,6 @@ from typing import Final
 from flask import Blueprint, Response, abort, make_response, request, url_for
 
 from web.core.composition import composition
-from web.core.http.assets import asset
 from web.core.http.public_site import PREFIX
 from web.public.gate import PAGES_OF_AREAS, masked, masked_markup, pass_gate, public_on_purpose
 
@@ -63,9 +62,9 @@ def _gate_pages_of_areas(response: Response) -> Response:
 
 @blueprint.after_app_request
 def _compress(answer: Response) -> Response:
-    """Compress pages and their style, since not every installation has a proxy that does."""
+    """Compress public pages, since not every installation has a proxy that does."""
     is_page = request.blueprint == blueprint.name and answer.mimetype == "text/html" and request.method != "POST"
-    if not is_page and (request.endpoint != "static" or request.script_root + request.path != asset("public.css")):
+    if not is_page:
         return answer
     answer.vary.add("Accept-Encoding")
     if answer.status_code == HTTPStatus.OK and request.accept_encodings["gzip"]:

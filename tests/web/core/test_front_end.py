@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import gzip
 import json
 import re
 from pathlib import Path
@@ -37,11 +38,35 @@ def test_every_icon_that_a_page_shows_is_in_the_sprite() -> None:
 
 
 def test_the_first_page_is_light_enough_for_a_weak_line() -> None:
-    import gzip
-
     sent = sum(len(gzip.compress((DIST / manifest()[name]).read_bytes())) for name in ("app.css", "app.js"))
 
     assert sent < 90_000
+
+
+@pytest.mark.parametrize(
+    ("accepted", "encoding"),
+    [("gzip, deflate, br", "br"), ("gzip", "gzip"), ("br;q=0, gzip", "gzip"), ("identity", None), ("", None)],
+)
+def test_a_script_is_sent_in_the_smallest_encoding_that_is_accepted(office, accepted, encoding) -> None:
+    name = manifest()["app.js"]
+    client, headers = office.app.test_client(), {"Accept-Encoding": accepted}
+
+    with client.get(f"/static/dist/{name}", headers=headers) as answer:
+        assert answer.data == (DIST / (name + {"br": ".br", "gzip": ".gz", None: ""}[encoding])).read_bytes()
+    assert (answer.content_encoding, answer.mimetype) == (encoding, "text/javascript")
+    assert "Accept-Encoding" in answer.vary
+    assert answer.cache_control.max_age == 31_536_000
+    with client.get(f"/static/dist/{name}", headers=headers | {"If-None-Match": answer.headers["ETag"]}) as again:
+        assert again.status_code == 304
+
+
+def test_every_text_asset_has_its_compressed_copies() -> None:
+    texts = [DIST / name for name in manifest().values() if not name.endswith(".woff2")]
+
+    assert len(texts) > 20
+    for path in texts:
+        assert gzip.decompress(Path(f"{path}.gz").read_bytes()) == path.read_bytes()
+        assert Path(f"{path}.br").is_file()
 
 
 def test_licences_of_what_is_shipped_are_shipped_too() -> None:

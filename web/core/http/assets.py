@@ -3,16 +3,21 @@
 from __future__ import annotations
 
 import json
+import mimetypes
 from functools import lru_cache
 from pathlib import Path
+from typing import Final
 
-from flask import Flask, g
+from flask import Flask, Response, current_app, g, request, send_from_directory
 from markupsafe import Markup, escape
 
 from web.core.http.url_cache import install_addresses, static_address
 
 DIST = Path(__file__).resolve().parents[2] / "static" / "dist"
 _MANIFEST = DIST / "manifest.json"
+_ENCODINGS: Final = {"br": ".br", "gzip": ".gz"}
+"""The suffixes of the compressed copies that the build writes, the smallest first."""
+_COMPRESSED: Final = (".css", ".js", ".svg", ".txt")
 
 
 class AssetsMissing(Exception):
@@ -64,8 +69,25 @@ def glyph(name: str) -> Markup:
     return Markup(f'<svg class="icon" aria-hidden="true"{drawn}</svg>')  # noqa: S704 (a file of our own build)
 
 
+def send_static(filename: str) -> Response:
+    """Send a static file, or its compressed copy if the browser accepts one. Nothing is compressed per request."""
+    name = filename.removeprefix("dist/")
+    if name == filename or not name.endswith(_COMPRESSED) or name not in manifest().values():
+        return current_app.send_static_file(filename)
+    encoding = request.accept_encodings.best_match(_ENCODINGS)
+    if encoding is None:
+        response = current_app.send_static_file(filename)
+    else:
+        mimetype = mimetypes.guess_type(name)[0]
+        response = send_from_directory(DIST, name + _ENCODINGS[encoding], mimetype=mimetype, download_name=name)
+        response.content_encoding = encoding
+    response.vary.add("Accept-Encoding")
+    return response
+
+
 def install_assets(app: Flask) -> None:
     """Offer `asset()` and `icon()` to templates; hashed files may be cached for a year."""
     install_addresses(app)
+    app.view_functions["static"] = send_static
     app.jinja_env.globals.update(asset=asset, icon=icon, glyph=glyph)
     app.config["SEND_FILE_MAX_AGE_DEFAULT"] = 31_536_000

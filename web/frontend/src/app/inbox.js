@@ -17,12 +17,37 @@ export function startInbox(htmx) {
     }
   };
 
+  const paneUrl = (link) => `${link.pathname}?${link.closest("[data-pane-query]").dataset.paneQuery}`;
+  let takePrefetched = () => null;
+  if (window.matchMedia(WIDE).matches) {
+    import(pane.dataset.prefetchScript).then(({ prefetchOnHover }) => {
+      takePrefetched = prefetchOnHover("a[data-task-link]:not([aria-current])", paneUrl);
+    }, () => {}); // without it, each click sends its own request
+  }
+  let loading = 0; // requests of htmx for the pane, whose answers would replace a prefetched task
+
+  const load = async (link) => {
+    const prefetched = takePrefetched(paneUrl(link));
+    const html = prefetched && loading === 0 ? await prefetched : null;
+    if (!link.hasAttribute("aria-current")) return; // another row was chosen meanwhile
+    if (html !== null) {
+      htmx.swap(pane, html, { swapStyle: "innerHTML", settleDelay: htmx.config.defaultSettleDelay });
+      return;
+    }
+    loading += 1;
+    try {
+      await htmx.ajax("GET", paneUrl(link), { target: pane, swap: "innerHTML" });
+    } finally {
+      loading -= 1;
+    }
+  };
+
   const open = async (row, { focus = true, keep = true } = {}) => {
     const link = row.querySelector("a[data-task-link]");
     if (holdsBack(link, pane)) return;
     mark(row);
-    const { paneQuery } = row.closest("[data-pane-query]").dataset;
-    await htmx.ajax("GET", `${link.pathname}?${paneQuery}`, { target: pane, swap: "innerHTML" });
+    await load(link);
+    if (!link.hasAttribute("aria-current")) return;
     if (keep) {
       const url = new URL(window.location.href);
       url.searchParams.set("task", row.dataset.taskRow);

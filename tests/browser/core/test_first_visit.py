@@ -1,0 +1,82 @@
+"""What the inbox transfers on a first visit, and what it requests before a click."""
+
+from __future__ import annotations
+
+import pytest
+from playwright.sync_api import Page, expect
+
+from tests.support.pages.browser import Complaints, sign_in
+from tests.support.web import Office
+
+pytestmark = pytest.mark.browser
+BUDGET = 200_000  # bytes
+
+
+@pytest.mark.parametrize("accepted", ["gzip, br", "gzip"], ids=["https", "http"])
+def test_the_first_visit_to_the_inbox_is_within_its_budget(office: Office, address: str, desk: Page, accepted) -> None:
+    office.taken()
+    sign_in(desk, address, "สมชาย ใจดี")
+    desk.wait_for_load_state("networkidle")
+    tools = desk.context.new_cdp_session(desk)
+    tools.send("Network.enable")
+    tools.send("Network.clearBrowserCache")
+    urls = []
+    desk.on("request", lambda request: urls.append(request.url))
+
+    desk.goto(f"{address}/tasks")
+    expect(desk.locator("[data-inbox-pane] article")).to_be_visible()
+    desk.wait_for_load_state("networkidle")
+
+    sizes = {
+        url: int(desk.request.head(url, headers={"Accept-Encoding": accepted}).headers["content-length"])
+        for url in urls
+    }
+    assert {"css", "js", "woff2", "svg"} <= {url.rpartition(".")[2] for url in sizes}
+    assert sum(sizes.values()) <= BUDGET, sizes
+
+
+@pytest.fixture
+def inbox(office: Office, address: str, desk: Page):
+    """The second of two tasks, its link, and for each request for it whether that was a prefetch."""
+    first = office.taken(due="2026-11-20T16:30:00+07:00")
+    second = office.taken(key="plan:2", due="2026-11-30T16:30:00+07:00")
+    sign_in(desk, address, "สมชาย ใจดี")
+    desk.goto(f"{address}/tasks")
+    expect(desk.locator("[data-inbox-pane] article")).to_have_attribute("data-task", first.id)
+    desk.wait_for_load_state("networkidle")
+    desk.evaluate("() => { window.elapsed = 0; performance.now = () => window.elapsed; }")
+    requests = []
+
+    def note(request):
+        if f"/tasks/{second.id}?" in request.url:
+            requests.append("x-saanphaen-prefetch" in request.headers)
+
+    desk.on("request", note)
+    link = desk.locator(f"[data-task-row='{second.id}'] a[data-task-link]")
+    with desk.expect_response(f"**/tasks/{second.id}?*"):
+        link.hover()
+    return second, link, requests
+
+
+def test_a_click_opens_the_task_that_hovering_has_fetched(desk: Page, inbox) -> None:
+    task, link, requests = inbox
+    complaints = Complaints(desk)
+
+    link.click()
+
+    expect(desk.locator("[data-inbox-pane] article")).to_have_attribute("data-task", task.id)
+    expect(desk.locator("[data-inbox-pane] h2").first).to_be_focused()
+    desk.get_by_label("ชื่อแผน").fill("แผนพัฒนาจังหวัดลำปาง")
+    expect(desk.locator(".draft-state")).to_contain_text("บันทึกร่างแล้ว")
+    assert requests == [True]
+    assert complaints.serious() == []
+
+
+def test_a_task_that_was_fetched_a_second_ago_is_fetched_again(desk: Page, inbox) -> None:
+    task, link, requests = inbox
+    desk.evaluate("window.elapsed = 1000")
+
+    link.dispatch_event("click")
+
+    expect(desk.locator("[data-inbox-pane] article")).to_have_attribute("data-task", task.id)
+    assert requests == [True, False]

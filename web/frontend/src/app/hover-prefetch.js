@@ -1,0 +1,40 @@
+// Requests a part of a page while the pointer rests on its link, so that the click finds it ready.
+// An answer is used once, and only within a second of its request, so it is no older than one over a slow connection.
+import { isSignedOut } from "./sessions.js";
+
+const REST = 60; // milliseconds; a pointer that only passes requests nothing
+const FRESH = 1000;
+const HEADERS = { "HX-Request": "true", "X-Saanphaen-Prefetch": "1" }; // the server refuses one that would record a read
+
+// `urlOf` returns the URL to request for a link. The returned function hands out the HTML for a URL, or null.
+export function prefetchOnHover(selector, urlOf) {
+  let timer = null;
+  let latest = null;
+  const isFresh = (request, url) => request?.url === url && performance.now() - request.sentAt < FRESH;
+
+  const request = (url) => {
+    if (isFresh(latest, url) || isSignedOut()) return;
+    const html = fetch(url, { headers: HEADERS, redirect: "manual", cache: "no-store" })
+      .then((answer) => (answer.status === 200 ? answer.text() : null))
+      .catch(() => null);
+    latest = { url, html, sentAt: performance.now() };
+  };
+  document.addEventListener("pointerover", (event) => {
+    clearTimeout(timer);
+    const link = event.target.closest?.(selector);
+    if (link && event.pointerType === "mouse") timer = setTimeout(() => request(urlOf(link)), REST);
+  });
+
+  const forget = () => {
+    latest = null;
+  };
+  document.addEventListener("submit", forget, true);
+  document.addEventListener("htmx:afterRequest", ({ detail }) => detail.requestConfig?.verb === "get" || forget());
+
+  return (url) => {
+    clearTimeout(timer);
+    const html = isFresh(latest, url) ? latest.html : null;
+    forget();
+    return html;
+  };
+}
