@@ -76,6 +76,7 @@ setup(
                 "engine.standalone*",
                 "web.benchmarks.scenarios",
                 "web.frontend.*",
+                "web.prebuilt*",
                 "web.release",
                 "web.static.dist-*",
             ],

@@ -10,7 +10,7 @@ PAGES = {
     path: path.read_text("utf-8")
     for path in (ROOT / "README.md", ROOT / "CONTRIBUTING.md", *sorted((ROOT / "docs").rglob("*.md")))
 }
-BUILT = ("web/static/dist",)
+BUILT = ("web/static/dist", "web/prebuilt")
 
 
 def _is_module(name: str) -> bool:

@@ -21,6 +21,7 @@ from engine.execution import model_cache
 from engine.interpreter.process import ProcessModel
 from engine.validation import gate
 from web.core.runtime.application import Application
+from web.core.runtime.compiled_templates import CompiledTemplates
 
 _rules: dict[tuple[object, ...], tuple[Any, ...]] = {}
 _compile = Rule.compile
@@ -36,9 +37,10 @@ class _Memory(BytecodeCache):
     @override
     def load_bytecode(self, bucket: Bucket) -> None:
         bucket.code = self._kept.get((bucket.key, bucket.checksum))
-        if bucket.code is None and self.files is not None:
-            self.files.load_bytecode(bucket)
-            self._kept[bucket.key, bucket.checksum] = bucket.code
+        for stored in (CompiledTemplates(), self.files):
+            if bucket.code is None and stored is not None:
+                stored.load_bytecode(bucket)
+        self._kept[bucket.key, bucket.checksum] = bucket.code
 
     @override
     def dump_bytecode(self, bucket: Bucket) -> None:

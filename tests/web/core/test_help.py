@@ -171,7 +171,8 @@ def test_a_malformed_file_is_named_with_what_it_lacks(tmp_path, text, missing):
         guide.read_page(tmp_path / "new.md")
 
 
-def test_simultaneous_first_requests_parse_each_page_once(monkeypatch):
+def test_simultaneous_first_requests_parse_each_page_once(monkeypatch, tmp_path):
+    monkeypatch.setattr(guide, "INDEXES", tmp_path)
     parsed, read_page = [], guide.read_page
     monkeypatch.setattr(guide, "read_page", lambda path: parsed.append(path) or read_page(path))
     guide._read_pages.cache_clear()

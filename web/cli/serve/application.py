@@ -10,10 +10,12 @@ from functools import partial
 
 from flask import Flask
 
+from engine import DatabaseUnavailable, head_revision
 from web import create_app
 from web.cli.context import clock_of
 from web.cli.serve.processes import listening, run_processes
-from web.core.config.databases import shown
+from web.cli.serve.warm_up import warm_up
+from web.core.config.databases import revision_at, shown
 from web.core.config.settings import Settings
 from web.core.display.people_directory import OrganizationDirectory
 from web.core.http.assets import manifest
@@ -40,15 +42,36 @@ def serve(settings: Settings, *, workers: int, threads: int, door: int | None = 
     A socket that listens already is used as the `door`, by its number.
     """
     app = make_application(settings)
+    warm_up(app)
     gc.freeze()  # scanning the application would only copy its memory pages into each process
     advice = "Stop what uses it, or set SAANPHAEN_PORT."
     listener = listening(settings.host, settings.port, advice) if door is None else socket.socket(fileno=door)
     log.info("serving", database=shown(settings.database_url), host=settings.host, port=settings.port)
-    opened = partial(_opened, app)
+    opened = partial(_opened, app, settings)
     run_processes(opened, listener, settings.database_url, workers=workers, threads=threads, owns_door=door is None)
 
 
 @contextmanager
-def _opened(app: Flask) -> Iterator[Flask]:
+def _opened(app: Flask, settings: Settings) -> Iterator[Flask]:
+    _ensure_same_schema(settings)
     yield app
     app.extensions["saanphaen"].engine.close()  # SQLite's journal is written back by who goes last
+
+
+def _ensure_same_schema(settings: Settings) -> None:
+    """Refuse a database that was upgraded or restored since the server started, as a new server would.
+
+    A process that replaces another one inherits the application, and so has not opened the engine itself.
+
+    Raises:
+        DatabaseUnavailable: The database does not answer, or is of another revision.
+    """
+    patience = settings.database_patience
+    revision = revision_at(settings.database_url, patience=patience.total_seconds() if patience else None)
+    if revision != head_revision():
+        log.error("schema_changed", found=revision, expected=head_revision())
+        raise DatabaseUnavailable(
+            f"Expected the database at revision {head_revision()}, but it is at {revision}.",
+            reason="outdated",
+            revision=revision,
+        )

@@ -2,20 +2,25 @@
 
 from __future__ import annotations
 
+import hashlib
+import inspect
 from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from dataclasses import asdict, dataclass
 from email.parser import HeaderParser
 from functools import cache
 from pathlib import Path
 from threading import Lock
-from typing import Final
+from typing import Any, Final
 
+import orjson
 from flask_babel import lazy_gettext as _l
 from markupsafe import Markup
 
 from engine import fold, sought_words
+from web.core.runtime.prebuilt import PREBUILT, write_atomically
 
 PAGES: Final = Path(__file__).with_name("pages")
+INDEXES: Final = PREBUILT / "help"
 SECTIONS: Final = {
     "roles": _l("Guides by role"),
     "everyday": _l("Everyday work"),
@@ -50,8 +55,46 @@ def pages(language: str) -> Mapping[str, Page]:
 
 @cache
 def _read_pages(language: str) -> Mapping[str, Page]:
-    found = map(read_page, (PAGES / language).glob("*.md"))
-    return {page.slug: page for page in sorted(found, key=lambda page: (page.order, page.slug))}
+    return {page.slug: page for page in sorted(load_pages(language), key=lambda page: (page.order, page.slug))}
+
+
+def load_pages(language: str) -> list[Page]:
+    """Return the pages from the prebuilt index, or parse them if the index is missing or outdated."""
+    try:
+        index = orjson.loads(_index_file(language).read_bytes())
+    except (OSError, orjson.JSONDecodeError):
+        return [read_page(path) for path in _sources(language)]
+    return [_indexed_page(fields) for fields in index]
+
+
+def write_index() -> None:
+    """Store the parsed pages of each language, unless they are stored already."""
+    files = {_index_file(folder.name): folder.name for folder in PAGES.iterdir() if folder.is_dir()}
+    for file, language in files.items():
+        if not file.exists():
+            index = [asdict(read_page(path)) for path in _sources(language)]
+            write_atomically(file, orjson.dumps(index, default=sorted))
+    for outdated in set(INDEXES.iterdir()) - files.keys():
+        outdated.unlink(missing_ok=True)
+
+
+def _sources(language: str) -> list[Path]:
+    return sorted((PAGES / language).glob("*.md"))
+
+
+def _index_file(language: str) -> Path:
+    """Name the index after the pages and the code that parses and folds them, so that an outdated one is not found."""
+    digest = hashlib.sha256()
+    for path in (Path(__file__), Path(inspect.getfile(inspect.unwrap(fold))), *_sources(language)):
+        digest.update(path.name.encode() + path.read_bytes())
+    return INDEXES / f"{language}-{digest.hexdigest()[:16]}.json"
+
+
+def _indexed_page(fields: dict[str, Any]) -> Page:
+    for name in ("roles", "tasks", "endpoints"):
+        fields[name] = frozenset(fields[name])
+    fields["body"] = Markup(fields["body"])  # noqa: S704 (`read_page` has rendered it)
+    return Page(**fields)
 
 
 def read_page(path: Path) -> Page:

@@ -11,6 +11,7 @@ from typing_extensions import override
 from werkzeug.middleware.proxy_fix import ProxyFix
 
 from web.core.config.settings import Settings
+from web.core.runtime.compiled_templates import CompiledTemplates
 from workflows.core.numbers import without_exponent
 
 
@@ -25,7 +26,7 @@ class Application(Flask):
     """An application in which nothing is `async`."""
 
     jinja_environment = _Templates
-    jinja_options = {"finalize": without_exponent}  # noqa: RUF012 - Flask copies it
+    jinja_options = {"finalize": without_exponent, "bytecode_cache": CompiledTemplates()}  # noqa: RUF012 - Flask copies it
 
     @override
     def ensure_sync(self, func: Callable[..., Any]) -> Callable[..., Any]:

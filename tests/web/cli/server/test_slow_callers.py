@@ -13,7 +13,9 @@ from contextlib import ExitStack, closing
 from pathlib import Path
 
 import pytest
+from sqlalchemy import text
 
+from engine import head_revision
 from tests.soak.harness.browser import Browser
 from tests.soak.harness.site import Site, wait_for
 from tests.soak.harness.staff import PLANNERS, hire
@@ -204,6 +206,27 @@ def test_sighup_replaces_the_processes_and_who_is_in_the_midst_of_a_request_is_a
     assert b"\r\nConnection: close\r\n" in found
     assert site.answers()
     assert site.log().count('"web_processes_replaced"') == 1
+
+
+@pytest.mark.usefixtures("warm_starts")
+@pytest.mark.parametrize("cause", ["reload", "crash"])
+def test_a_replaced_process_refuses_a_schema_that_has_changed(database_url: str, tmp_path: Path, cause: str) -> None:
+    with closing(open_engine(database_url)) as engine, Site(database_url, tmp_path, web=1) as site:
+        site.serve()
+        site.wait_until_it_answers()
+        with engine.unit_of_work() as uow:
+            uow.session.execute(text("UPDATE alembic_version SET version_num = '29990101_0000'"))
+        try:
+            if cause == "reload":
+                site.server.send_signal(signal.SIGHUP)
+            else:
+                site.web_processes()[0].kill()
+
+            assert site.server.wait(PATIENCE) == 1
+        finally:
+            with engine.unit_of_work() as uow:
+                uow.session.execute(text("UPDATE alembic_version SET version_num = :head"), {"head": head_revision()})
+    assert re.search(r'"schema_changed".*29990101_0000|29990101_0000.*"schema_changed"', site.log())
 
 
 def test_a_request_that_comes_in_pieces_is_answered_as_a_whole(site: Site) -> None:
