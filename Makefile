@@ -15,27 +15,59 @@ PYTHON ?= $(shell /usr/bin/python3.11 -c 'import ensurepip, sys; print(sys.execu
 help: ## list the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-14s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-.PHONY: setup
-setup: $(VENV)/.ready assets catalogues ## create the virtual environment, install packages, build the front end and translations
+# Independent set-up steps overlap, because some wait for downloads while others compute.
+TOGETHER = --no-print-directory --jobs 4
+PIP_INSTALL = $(BIN)/python -m pip install --quiet --disable-pip-version-check
+# With the machine's own Node, the front end is built while the Python packages are installed.
+HAS_NODE := $(shell command -v npm >/dev/null && node -e 'process.exit(parseInt(process.versions.node) < 20 ? 1 : 0)' 2>/dev/null && echo yes)
+# `make run` replaces this with .runs, which leaves out the developers' tools.
+PACKAGES = $(VENV)/.ready
 
-$(VENV)/.ready: constraints.txt pyproject.toml setup.py
+.PHONY: setup
+setup: ## install all packages, and build the front end, translations, templates and the demo's snapshot
+	@$(MAKE) $(TOGETHER) assets bytecode catalogues snapshot prebuilt
+
+$(BIN)/python:
 	@"$(PYTHON)" -c 'import sys; sys.exit(sys.version_info < (3, 11))' 2>/dev/null || { echo "Saanphaen needs Python 3.11 or later. Install it, or name it with PYTHON=/path/to/python."; exit 1; }
-	@echo "Setting up: virtual environment and locked packages; the first time this takes up to ten minutes …"
-	test -x $(BIN)/python || $(PYTHON) -m venv $(VENV)
+	$(PYTHON) -m venv $(VENV) || { rm -f $@; exit 1; }
+
+$(VENV)/.ready: constraints.txt pyproject.toml setup.py | $(BIN)/python
+	@echo "Installing the locked packages and the developers' tools; the first time this takes a few minutes …"
 	$(BIN)/python -m pip install --quiet --disable-pip-version-check --no-deps --require-hashes -r constraints.txt
 	PYTHONWARNINGS=ignore $(BIN)/python -m pip install --quiet --disable-pip-version-check --no-deps --no-build-isolation -e .
+	@touch $(VENV)/.runs $@
+
+# Python compiles the few modules that are imported. The awk program leaves out Node's package with its hashes.
+$(VENV)/.runs: constraints-product.txt constraints-build.txt pyproject.toml setup.py | $(BIN)/python
+	@echo "Installing the locked packages; the first time this takes about a minute …"
+	@awk '/^[a-z]/ { skip = "$(HAS_NODE)" && /^nodejs/ } !skip' constraints-build.txt > $(VENV)/build-tools.txt
+	$(PIP_INSTALL) --no-compile --no-deps --require-hashes -r constraints-product.txt -r $(VENV)/build-tools.txt
+	PYTHONWARNINGS=ignore $(PIP_INSTALL) --no-deps --no-build-isolation -e .
 	@touch $@
 
 .PHONY: assets
-assets: $(VENV)/.ready ## build the front end (only when its sources changed)
+assets: $(if $(HAS_NODE),$(BIN)/python,$(PACKAGES)) ## build the front end (only when its sources changed)
 	@$(BIN)/python -m web.frontend.build
 
-.PHONY: catalogues
-catalogues: $(VENV)/.ready
+.PHONY: bytecode catalogues snapshot prebuilt
+bytecode: $(BIN)/python
+	@$(BIN)/python -m compileall -qq -x node_modules engine workflows web migrations || true  # the import reports an error
+
+catalogues: $(PACKAGES)
 	@$(BIN)/python -m web.release.translations compile
 
-.PHONY: run
-run: setup ## set up and serve the product with demo data and its worker on http://127.0.0.1:8000 (PORT changes it)
+snapshot: $(PACKAGES)
+	@$(BIN)/saanphaen demo --prepare --port $(PORT)
+
+prebuilt: $(PACKAGES)
+	@nice $(BIN)/python -m web.cli.prebuild
+
+.PHONY: run demo
+run: ## set up and serve the product with demo data and its worker on http://127.0.0.1:8000 (PORT changes it)
+	@$(MAKE) $(TOGETHER) PACKAGES=$(VENV)/.runs demo prebuilt
+
+# The demo does not wait for `prebuilt`, and needs no snapshot once it has its data.
+demo: assets bytecode catalogues $(if $(wildcard $(or $(SAANPHAEN_DATA_DIR),var)/demo.db)$(SAANPHAEN_DATABASE_URL)$(DATABASE_URL),,snapshot)
 	$(BIN)/saanphaen demo --port $(PORT)
 
 # Where an installation stands, and the Python that all of its accounts may read.
@@ -54,6 +86,7 @@ install: ## install the product for real use in PREFIX (/opt/saanphaen), its com
 	  && build/tools/bin/python -m pip install --quiet --disable-pip-version-check --no-deps --require-hashes -r constraints-build.txt \
 	  && build/tools/bin/python -m pip wheel --quiet --disable-pip-version-check --no-deps --no-build-isolation --wheel-dir build/wheels . \
 	  && "$(PREFIX)/bin/python" -m pip install --quiet --disable-pip-version-check --no-deps --force-reinstall build/wheels/*.whl \
+	  && "$(PREFIX)/bin/python" -I -m web.cli.prebuild \
 	  && rm -rf build && mkdir -p "$(BINDIR)" && ln -sfn "$(PREFIX)/bin/saanphaen" "$(BINDIR)/saanphaen"
 	@echo "Installed: $(BINDIR)/saanphaen. \`saanphaen init\` begins an installation."
 
@@ -81,7 +114,7 @@ system: $(VENV)/.ready # Chromium, PostgreSQL and its pool for the tests: instal
 	@$(BIN)/python tests/support/system_packages.py pgbouncer nginx systemd logrotate
 
 .PHONY: check
-check: setup ## check formatting, lint, types, imports, spelling, templates and translations
+check: $(VENV)/.ready catalogues ## check formatting, lint, types, imports, spelling, templates and translations
 	@$(MAKE) --no-print-directory $(PARALLEL) types form
 
 .PHONY: types form compiled
@@ -161,4 +194,4 @@ fixture: setup system ## save a release's databases for later upgrade tests (VER
 
 .PHONY: clean
 clean: ## remove what was built
-	rm -rf $(VENV) build dist web/static/dist web/frontend/node_modules .mypy_cache .ruff_cache .pytest_cache .hypothesis .import_linter_cache
+	rm -rf $(VENV) build dist web/prebuilt web/static/dist web/frontend/node_modules .mypy_cache .ruff_cache .pytest_cache .hypothesis .import_linter_cache

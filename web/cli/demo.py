@@ -8,6 +8,7 @@ import os
 import shutil
 import signal
 import socket
+import tempfile
 import time
 from pathlib import Path
 from types import FrameType
@@ -21,14 +22,15 @@ if TYPE_CHECKING:
     from web.core.config.settings import Settings
 
 _REPORT_SECONDS: Final = 10.0
-_PULSE: Final = 0.2
+_PULSE: Final = 0.1
 _HALF_DONE: Final = ".loading"
 
 
 @click.command("demo", short_help="Serve the product with demo data and its worker.")
 @click.option("--port", type=click.IntRange(0, 65535), help="Port to listen on; 0 picks a free one. [default: 8000]")
-@click.option("--fresh", is_flag=True, help="Delete the demo data and create it again.")
-def command(*, port: int | None, fresh: bool) -> None:
+@click.option("--fresh", is_flag=True, help="Delete the demo data and create it again for today.")
+@click.option("--prepare", is_flag=True, help="Only build the snapshot from which a new demo starts in seconds.")
+def command(*, port: int | None, fresh: bool, prepare: bool) -> None:
     """Serve the product with demo data on this machine, with its worker; Ctrl-C stops both.
 
     The first start fills a database of its own (SAANPHAEN_DATA_DIR/demo.db, unless a database is named by
@@ -36,7 +38,10 @@ def command(*, port: int | None, fresh: bool) -> None:
     """
     from web.core.config.databases import make_folder
 
-    wanted = _settings(port)
+    if prepare:
+        _prepare(_given_settings(port or None), fresh=fresh)
+        return
+    wanted = _given_settings(port).checked()
     with _listening(wanted.host, wanted.port) as listener:
         settings = dataclasses.replace(wanted, port=int(listener.getsockname()[1]))
         click.echo("Preparing the demo …", err=True)
@@ -45,7 +50,7 @@ def command(*, port: int | None, fresh: bool) -> None:
         _run(settings, listener)
 
 
-def _settings(port: int | None) -> Settings:
+def _given_settings(port: int | None) -> Settings:
     """Return the settings of the environment in demo mode; those of an installation on this machine never count."""
     from web.cli.context import named_file, read_environment
 
@@ -55,8 +60,24 @@ def _settings(port: int | None) -> Settings:
     url = given.database_url
     if "SAANPHAEN_DATABASE_URL" not in os.environ and not os.environ.get("DATABASE_URL"):
         url = given.demo_database_url
-    wanted = dataclasses.replace(given, demo=True, database_url=url, port=given.port if port is None else port)
-    return wanted.checked()
+    return dataclasses.replace(given, demo=True, database_url=url, port=given.port if port is None else port)
+
+
+def _prepare(settings: Settings, *, fresh: bool) -> None:
+    """Replay the demo in a temporary folder and store it as the snapshot, unless a suitable one exists."""
+    from engine import SystemClock
+    from web.cli.demo_snapshot import ARCHIVE, DATABASE, read_snapshot, write_snapshot
+
+    site = settings.site_on_paper
+    snapshot = None if fresh else read_snapshot()
+    if snapshot is not None and snapshot.suits(SystemClock().now(), site):
+        return
+    if not os.access(next(folder for folder in ARCHIVE.parents if folder.exists()), os.W_OK):
+        raise click.ClickException(f"Expected to write {ARCHIVE}, but may not. Run this as the program's owner.")
+    with tempfile.TemporaryDirectory(prefix="saanphaen-demo-") as name:
+        folder = Path(name)
+        _load(dataclasses.replace(settings, data_dir=folder), f"sqlite:///{folder / DATABASE}")
+        write_snapshot(folder, made_at=SystemClock().now(), site=site)
 
 
 def _listening(host: str, port: int) -> socket.socket:
@@ -79,8 +100,36 @@ def _fill(settings: Settings, *, fresh: bool) -> None:
     # Made beside its place and then moved there: an interrupted loading leaves nothing that looks complete.
     loading = path.with_name(path.name + _HALF_DONE)
     _remove(loading)
-    _load(settings, f"sqlite:///{loading}")
+    if not _restore(settings, loading, only_todays=fresh):
+        _load(settings, f"sqlite:///{loading}")
     loading.replace(path)
+
+
+def _restore(settings: Settings, database: Path, *, only_todays: bool) -> bool:
+    """Unpack the snapshot and set the demo clock to its day. Return False if no snapshot suits."""
+    from engine import SystemClock
+    from web.cli.demo_snapshot import read_snapshot
+    from web.core.demo_clock import DemoClock
+    from workflows.core.calendar import day_of
+
+    snapshot, now = read_snapshot(), SystemClock().now()
+    if snapshot is None or not snapshot.suits(now, settings.site_on_paper):
+        return False
+    if only_todays and not snapshot.is_current(now):
+        return False
+    snapshot.unpack(database, settings.data_dir)
+    _forget_earlier_demo(settings)
+    if not snapshot.is_current(now):
+        DemoClock(settings.demo_dir).advance(snapshot.made_at - now)
+        day = day_of(snapshot.made_at)
+        click.echo(f"The demo clock starts on {day}, the day of its data. Use --fresh to start today.", err=True)
+    return True
+
+
+def _forget_earlier_demo(settings: Settings) -> None:
+    """Delete the clock and the mailbox of an earlier database."""
+    if settings.demo_dir.exists():
+        shutil.rmtree(settings.demo_dir)
 
 
 def _load(settings: Settings, url: str) -> None:
@@ -100,8 +149,8 @@ def _load(settings: Settings, url: str) -> None:
     with demo_processes.renderers() as pool, progress("Loading demo data", in_pipe=True) as tell:
         now, site = SystemClock().now(), settings.site_on_paper
         is_new = build.load(url, now=now, store=store, progress=tell, site=site, pool=pool)
-    if is_new and settings.demo_dir.exists():  # the clock and mailbox of an earlier database
-        shutil.rmtree(settings.demo_dir)
+    if is_new:
+        _forget_earlier_demo(settings)
     engine = open_engine(url, clock=DemoClock(settings.demo_dir))
     try:
         create_demo_accounts(engine)
@@ -141,12 +190,13 @@ def _run(settings: Settings, listener: socket.socket) -> None:
     """Serve and work in two processes of their own until a signal, or until one of them ends by itself."""
     from web.cli import demo_processes
 
+    demo_processes.load_shared_code()
     asked = _Asked()
     signal.signal(signal.SIGTERM, asked)
     signal.signal(signal.SIGINT, asked)
     environment = _environment(settings)
     server = demo_processes.start(["serve", "--socket", str(listener.fileno())], environment)
-    parts = [server, demo_processes.start(["worker"], environment)]
+    parts = [server]
     is_ready, report_at = False, time.monotonic()
     detector = demo_processes.StallDetector(time.monotonic())
     try:
@@ -158,6 +208,7 @@ def _run(settings: Settings, listener: socket.socket) -> None:
                     click.echo("Starting the web server …", err=True)
                     report_at = now + _REPORT_SECONDS
                 if is_ready := _answers(settings):
+                    parts.append(demo_processes.start(["worker"], environment))  # earlier, it would delay the pages
                     say(f"Saanphaen is ready: {_address(settings)} (Ctrl-C stops it)")
                 elif detector.is_stalled(now, demo_processes.cpu_seconds(server)):
                     raise click.ClickException(

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import gc
+import importlib
 import multiprocessing
 import os
 import signal
@@ -44,6 +46,14 @@ def _exit_with_parent() -> None:
     assert parent is not None
     parent.join()
     os._exit(1)
+
+
+def load_shared_code() -> None:
+    """Import the domain once, for both the web server and the worker."""
+    gc.disable()  # importing leaves almost no garbage
+    importlib.import_module("workflows.install")
+    gc.freeze()
+    gc.enable()
 
 
 def start(arguments: Sequence[str], environment: Mapping[str, str]) -> BaseProcess:

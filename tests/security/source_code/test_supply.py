@@ -73,6 +73,16 @@ def test_set_up_installs_the_lock_by_hash_and_then_only_the_product() -> None:
     assert '"ci", "--ignore-scripts"' in (ROOT / "web" / "frontend" / "build.py").read_text("utf-8")
 
 
+def test_make_run_installs_the_locks_of_the_product_by_hash_and_no_tools_of_developers() -> None:
+    dry_run = ["make", "--dry-run", "run", "VENV=no-such-environment"]
+    steps = subprocess.run(dry_run, cwd=ROOT, capture_output=True, text=True, check=True).stdout
+    locked, editable = (line for line in steps.splitlines() if "pip install" in line)
+
+    assert "--no-deps --require-hashes -r constraints-product.txt" in locked
+    assert "--no-deps --no-build-isolation -e ." in editable
+    assert "constraints.txt" not in steps
+
+
 def test_an_installation_takes_its_own_part_of_the_lock_and_no_tools_of_developers() -> None:
     written = locks()
     needed = written[PRODUCT_LOCK]

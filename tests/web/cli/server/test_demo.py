@@ -32,6 +32,7 @@ from workflows.plans.documents.models import Printing
 pytestmark = [pytest.mark.timeout(900), pytest.mark.usefixtures("warm_starts")]
 PATIENCE = 120.0
 OURS = (sys.executable, "-m", "web.cli")
+REPLAYED = {"SAANPHAEN_SITE_URL": "http://localhost:8000"}  # the snapshot's documents name another site
 # As on the days when that year has not ended; tests/acceptance/simulation/test_demo.py loads it too.
 WITHOUT_LAST_YEAR = """
 import datetime as dt, types
@@ -142,7 +143,7 @@ def installed(wheel: Path) -> Path:
 def filled(installed: Path, tmp_path_factory: pytest.TempPathFactory) -> Path:
     """The folder of a demo that was started once, as it was installed; before that, a start was interrupted."""
     folder = tmp_path_factory.mktemp("demo")
-    with running(folder) as interrupted:
+    with running(folder, **REPLAYED) as interrupted:
         wait_for((folder / "demo.db.loading").exists)
         interrupted.process.kill()
         interrupted.ends()
@@ -280,7 +281,7 @@ def test_fresh_throws_away_only_what_the_demo_made(folder: Path, sqlite_url: str
         assert refused.ends() == 1
     assert Path(sqlite_url.removeprefix("sqlite:///")).exists()
 
-    with running(folder, "--fresh") as demo:
+    with running(folder, "--fresh", **REPLAYED) as demo:
         wait_for((folder / "demo.db.loading").exists)
         assert not (folder / "demo.db").exists()
         demo.process.kill()

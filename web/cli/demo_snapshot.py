@@ -1,0 +1,104 @@
+"""The demo's snapshot: its database and files as a replay left them, which unpack in a fraction of a second.
+
+Nothing in it is ever rewritten, so its audit chain, seals and deadlines hold as they were made. On a later day, the
+demo clock goes back to the snapshot instead. The secret key is not part of it, and nothing in it depends on that key.
+"""
+
+from __future__ import annotations
+
+import datetime as dt
+import hashlib
+import io
+import json
+import re
+import sys
+import zipfile
+import zlib
+from collections.abc import Iterable
+from dataclasses import dataclass
+from importlib import metadata
+from pathlib import Path
+from typing import Final
+
+from web.core.runtime.prebuilt import PREBUILT, write_atomically
+from workflows.core.calendar import day_of
+from workflows.core.fiscal_years import fiscal_year
+
+ARCHIVE: Final = PREBUILT / "demo.zip"
+DATABASE: Final = "demo.db"
+_FILES: Final = "files"
+_MANIFEST: Final = "manifest.json"
+_ROOT: Final = PREBUILT.parents[1]
+_PACKAGES: Final = ("engine", "workflows", "migrations", "saanphaen_migrations")
+"""Any file of these can shape the data. Of `web`, only the modules that the replay has loaded count."""
+_LIBRARIES: Final = ("geothai", "holidays", "SpiffWorkflow", "typst")
+_LOCAL_SITE: Final = re.compile(r"http://127\.0\.0\.1:\d+")
+_UNREADABLE: Final = (OSError, EOFError, KeyError, TypeError, ValueError, zipfile.BadZipFile, zlib.error)
+
+
+@dataclass(frozen=True, slots=True)
+class Snapshot:
+    """An intact snapshot that the present code has made."""
+
+    made_at: dt.datetime
+    site: str  #: The address that its sealed documents name.
+    database: bytes
+    files: dict[str, bytes]  #: By path in the data folder.
+
+    def suits(self, now: dt.datetime, site: str) -> bool:
+        """Tell whether it belongs to this fiscal year and site. A local demo may use any port, as after a restart."""
+        is_same_site = site == self.site or all(map(_LOCAL_SITE.fullmatch, (site, self.site)))
+        return is_same_site and fiscal_year(day_of(now)) == fiscal_year(day_of(self.made_at))
+
+    def is_current(self, now: dt.datetime) -> bool:
+        """Tell whether it was made earlier today, so that the demo can run on the real time."""
+        return self.made_at <= now and day_of(self.made_at) == day_of(now)
+
+    def unpack(self, database: Path, data_dir: Path) -> None:
+        """Write the database and the files. Files are named after their content, so existing ones stay."""
+        for name, content in self.files.items():
+            if not (data_dir / name).exists():
+                write_atomically(data_dir / name, content, mode=0o600)
+        write_atomically(database, self.database)
+
+
+def read_snapshot() -> Snapshot | None:
+    """Return the snapshot, or None if it is missing or damaged, or the code has changed since it was made."""
+    try:
+        with zipfile.ZipFile(ARCHIVE) as archive:
+            manifest = json.loads(archive.read(_MANIFEST))
+            if manifest["fingerprint"] != _fingerprint(manifest["modules"]):
+                return None
+            files = {name: archive.read(name) for name in archive.namelist() if name.startswith(f"{_FILES}/")}
+            made_at = dt.datetime.fromisoformat(manifest["made_at"])
+            return Snapshot(made_at, manifest["site"], archive.read(DATABASE), files)
+    except _UNREADABLE:
+        return None
+
+
+def write_snapshot(data_dir: Path, *, made_at: dt.datetime, site: str) -> None:
+    """Pack the closed database and the files of a demo that this process has just loaded."""
+    loaded = (
+        getattr(module, "__file__", None) for name, module in list(sys.modules.items()) if name.startswith("web.")
+    )
+    modules = sorted({Path(file).resolve().relative_to(_ROOT).as_posix() for file in loaded if file})
+    manifest = {"made_at": made_at.isoformat(), "site": site, "modules": modules, "fingerprint": _fingerprint(modules)}
+    packed = io.BytesIO()
+    with zipfile.ZipFile(packed, "w", zipfile.ZIP_DEFLATED, compresslevel=1) as archive:
+        archive.writestr(_MANIFEST, json.dumps(manifest))
+        for path in (data_dir / DATABASE, *sorted((data_dir / _FILES).rglob("*"))):
+            if path.is_file():
+                archive.write(path, path.relative_to(data_dir))
+    write_atomically(ARCHIVE, packed.getvalue())
+
+
+def _fingerprint(modules: Iterable[str]) -> str:
+    digest = hashlib.sha256(repr([metadata.version(library) for library in _LIBRARIES]).encode())
+    sources = [path for package in _PACKAGES for path in (_ROOT / package).rglob("*.*") if _is_source(path)]
+    for path in (*sorted(sources), *(_ROOT / module for module in modules)):
+        digest.update(path.name.encode() + path.read_bytes())
+    return digest.hexdigest()
+
+
+def _is_source(path: Path) -> bool:
+    return path.parent.name != "__pycache__" and path.is_file()
