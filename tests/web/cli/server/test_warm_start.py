@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import re
 import shutil
+from contextlib import closing
 
 import pytest
 from jinja2 import DictLoader, Environment, pass_context
-from sqlalchemy import event, select
-from sqlalchemy.engine import Engine
+from sqlalchemy import select
 
+from engine import sqlite3
 from tests.support.environment.captured_logs import capture_logs
 from tests.support.simulation.demo import demo_app
 from tests.support.web import new_browser
@@ -51,17 +52,10 @@ def compiled(monkeypatch):
 
 
 @pytest.fixture
-def writes():
-    """The changing statements that SQLAlchemy sends from now on."""
-    found = []
-
-    def note(_connection, _cursor, statement, *_):
-        if re.match(r"\s*(INSERT|UPDATE|DELETE)", statement):
-            found.append(statement)
-
-    event.listen(Engine, "before_cursor_execute", note)
-    yield found
-    event.remove(Engine, "before_cursor_execute", note)
+def data_version(app):
+    """A function whose result changes whenever anything is committed to the database."""
+    with closing(sqlite3.connect(app.extensions["saanphaen"].settings.data_dir / "demo.db")) as observer:
+        yield lambda: observer.execute("PRAGMA data_version").fetchone()
 
 
 def first_task(browser):
@@ -82,14 +76,15 @@ def test_the_first_task_page_compiles_no_template_and_parses_no_guide(app, plann
     assert compiled == []
 
 
-def test_warming_up_loads_the_task_page_and_changes_nothing(app, writes):
+def test_warming_up_loads_the_task_page_and_changes_nothing(app, data_version):
+    before = data_version()
     app.jinja_env.cache.clear()
 
     with capture_logs() as logged:
         warm_up(app)
 
     assert {"tasks/task.html", "base.html"} <= {template.name for template in app.jinja_env.cache.values()}
-    assert (writes, logged) == ([], [])
+    assert (data_version(), logged) == (before, [])
 
 
 def test_a_page_that_fails_does_not_keep_the_server_from_starting(app, monkeypatch):
@@ -101,18 +96,18 @@ def test_a_page_that_fails_does_not_keep_the_server_from_starting(app, monkeypat
     assert {line["event"] for line in logged} == {"warm_up_skipped"}
 
 
-def test_a_prefetch_gets_a_task_but_no_page_that_records_a_read(app, planner, writes):
+def test_a_prefetch_gets_a_task_but_no_page_that_records_a_read(app, planner, data_version):
     with app.extensions["saanphaen"].engine.reading() as read:
         of_lampang = select(PlanFile.id).join(Document, PlanFile.document_id == Document.id)
         file_id = read.session.scalar(of_lampang.where(Document.plan_key == PLAN, PlanFile.role == "content"))
     prefetch, task, edition = {PREFETCH_HEADER: "1"}, first_task(planner), f"/plans/{PLAN}/files/{file_id}/content"
-    writes.clear()
+    before = data_version()
 
     assert planner.client.get(task, headers=prefetch).status_code == 200
     refused = planner.get(edition, headers=prefetch)
-    assert (refused.status_code, refused.data, writes) == (204, b"", [])
+    assert (refused.status_code, refused.data, data_version()) == (204, b"", before)
     assert planner.get(edition).status_code == 200
-    assert writes
+    assert data_version() != before
 
 
 def test_a_template_is_compiled_again_when_it_or_a_filter_changes(tmp_path, compiled):
