@@ -32,6 +32,10 @@ class TableReader(ABC):
     def read(self, opened: Opened, kind: str, choices: Choices, /) -> Parsed:
         """Return the rows, their interpretation and the masked cells, or raise `FileUnreadable`."""
 
+    def with_session(self, _session: Session, /) -> TableReader:
+        """Return the reader to use. One that compares a file with stored data keeps the session."""
+        return self
+
     def mask(self, opened: Opened, _choices: Choices, /) -> Opened:
         """Return the cells as they may be stored."""
         return mask_cells(opened)
@@ -46,6 +50,7 @@ def read_table(session: Session, reader: TableReader, opened: Opened, choices: C
 
     A file without a recognised table gives a result with a `refusal`, so that a user can correct it.
     """
+    reader = reader.with_session(session)
     attempts: list[Parsed] = []
     for kind in reader.kinds:
         attempt = partial(_attempt, reader, opened, kind)

@@ -8,6 +8,7 @@ the headings are exactly the same.
 from __future__ import annotations
 
 import datetime as dt
+import hashlib
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final
@@ -16,11 +17,12 @@ from sqlalchemy import delete, select
 from sqlalchemy.dialects import postgresql, sqlite
 from sqlalchemy.orm import Session
 
+from workflows.core.thai import canonical
 from workflows.imports.layouts import HeaderLayout, header_candidates, header_layouts
 from workflows.imports.models import RememberedChoice
 from workflows.imports.readers.interpretation.choices import Aspect, Choice, Choices, Origin, choice_key
 from workflows.imports.readers.interpretation.model import Interpretation, RowRole
-from workflows.imports.readers.pipeline.validation import parse_rows
+from workflows.imports.readers.pipeline.validation import NONE, parse_rows
 from workflows.imports.readers.sheets import Opened
 from workflows.imports.readers.tables import OF_YEAR
 
@@ -28,7 +30,7 @@ Interpret = Callable[[Choices], Interpretation]
 _Layouts = Mapping[str | None, HeaderLayout]
 
 _APPLIED: Final = (Aspect.RECORD_START, Aspect.DATE_ORDER)
-_OFFERED: Final = (Aspect.AREA, Aspect.DECIMAL_MARK, Aspect.MONEY_UNIT)
+_OFFERED: Final = (Aspect.AREA, Aspect.DECIMAL_MARK, Aspect.MONEY_UNIT, Aspect.SUBJECT, Aspect.UNIT)
 _ANY_LAYOUT: Final = ""
 _MOST_RECALLED: Final = 1_000
 
@@ -62,7 +64,7 @@ def remember(
         (row.layout, row.aspect, row.heading, row.value): row.import_id for row in _stored(session, office, kind)
     }
     own = delete(RememberedChoice).filter_by(office=office, kind=kind)
-    session.execute(own.where(RememberedChoice.layout.in_(_keys(layouts))))
+    session.execute(own.where(RememberedChoice.layout.in_(_keys(layouts) | _title_keys(interpretation))))
     shared = {"office": office, "kind": kind, "magnitude": _magnitude(interpretation), "changed_at": now}
     rows = [
         {
@@ -86,7 +88,8 @@ def forget(session: Session, office: str, kind: str, opened: Opened, interpretat
     """Delete the choices that an office would be given for a file."""
     layouts = header_layouts(opened, interpretation)
     headers = _headers(_stored(session, office, kind), opened)
-    same_layout = RememberedChoice.layout.in_(_keys(layouts) | {row.layout for _first, row in headers.values()})
+    keys = _keys(layouts) | _title_keys(interpretation)
+    same_layout = RememberedChoice.layout.in_(keys | {row.layout for _first, row in headers.values()})
     same_heading = RememberedChoice.heading.in_({key for one in layouts.values() for key in one.headings.values()})
     matches = same_layout | (same_heading & (RememberedChoice.layout == _ANY_LAYOUT))
     session.execute(delete(RememberedChoice).filter_by(office=office, kind=kind).where(matches))
@@ -113,8 +116,8 @@ def recall(session: Session, office: str, kind: str, opened: Opened, interpret: 
         if drops_rows or not is_safe or _is_worse(trial := interpret(applied), current):
             return Recalled(offered=applied)
         current = trial
-    for aspect in _APPLIED:
-        found = _settings(aspect, rows, layouts, current)
+    for aspect in (*_APPLIED, None):
+        found = _settings(aspect, rows, layouts, current) if aspect else _title_corrections(rows, current)
         if not found:
             continue
         choices = applied | {key: row.value for key, row in found.items()}
@@ -142,10 +145,29 @@ def _keys(layouts: _Layouts) -> set[str]:
     return {key for layout in layouts.values() for key in (layout.key, layout.exact_key)}
 
 
+def _title_key(choice: Choice) -> str:
+    """Tables about different subjects share their headings, so their title identifies them."""
+    return hashlib.sha256(f"{choice.aspect}|{canonical(choice.basis)}".encode()).hexdigest()
+
+
+def _title_keys(interpretation: Interpretation) -> set[str]:
+    return {_title_key(choice) for choice in interpretation.choices if choice.basis}
+
+
+def _title_corrections(rows: Sequence[RememberedChoice], current: Interpretation) -> dict[str, RememberedChoice]:
+    """Return the corrections that were made to tables with the same titles."""
+    known = {row.layout: row for row in rows}
+    return {one.key: known[key] for one in current.choices if one.basis and (key := _title_key(one)) in known}
+
+
 def _entries(choice: Choice, opened: Opened, layouts: _Layouts) -> Iterator[tuple[str, str, str]]:
     """Yield the layout, heading and value to store. Header rows are stored by their text, with their count."""
+    if choice.basis:
+        yield _title_key(choice), "", choice.value
+        return
     for layout in _layouts_of(choice.sheet, layouts):
         heading = layout.headings.get(choice.subject) if choice.subject else ""
+        heading = choice.subject if choice.aspect is Aspect.UNIT and choice.subject == NONE else heading
         if choice.aspect is Aspect.HEADER_ROWS and (numbers := parse_rows(choice.value)):
             sheet = next(one for one in opened.sheets if one.name == choice.sheet)
             if text := header_candidates(sheet, len(numbers)).get(numbers[0]):
@@ -204,7 +226,7 @@ def _settings(
     origins = (Origin.ASSUMED, Origin.FILE) if aspect is Aspect.RECORD_START else (Origin.ASSUMED,)
     found = {}
     for choice in current.choices:
-        if choice.aspect is aspect and choice.origin in origins:
+        if choice.aspect is aspect and choice.origin in origins and not choice.basis:
             matches = {
                 known.get((layout.key, layout.headings.get(choice.subject, choice.subject)))
                 for layout in _layouts_of(choice.sheet, layouts)

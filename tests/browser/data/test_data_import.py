@@ -38,3 +38,22 @@ def test_several_files_are_imported(site, screen, request):  # noqa: F811
     page.locator("[data-import] .btn-primary").click()
     expect(page.locator("[data-imported]")).to_contain_text("ร้านค้า แห่ง")
     look(page, f"data-import-result-{screen}")
+
+
+@pytest.mark.parametrize("screen", ["desk", "phone"])
+def test_a_table_is_corrected_below_its_sentences(site, screen, request):  # noqa: F811
+    page = request.getfixturevalue(screen)
+    table = (
+        "มันสำปะหลังโรงงานในเขตชลประทาน : เนื้อที่เก็บเกี่ยว และผลผลิต ปี 2567\n"
+        "จังหวัด,เนื้อที่เก็บเกี่ยว (ไร่),ผลผลิต (ตัน)\nลำปาง,12400,8100\nพระนครศรีอยุธยา,9800,6350\n"
+    )
+    sign_in(page, site, person=PLANNER)
+    page.goto(site + URL)
+    page.locator("#file").set_input_files({"name": "cassava.csv", "mimeType": "text/csv", "buffer": table.encode()})
+    page.locator("main .btn-primary").first.click()
+    page.locator("[data-examples] summary").click()
+    page.locator("[data-examples] [name='choice:subject']").fill("มันสำปะหลัง")
+    look(page, f"data-import-examples-{screen}")
+    assert flaws(page) == []
+    page.locator("[data-examples] button").click()
+    expect(page.locator("[data-examples] li").nth(1)).to_contain_text("ผลผลิต (มันสำปะหลัง)")

@@ -96,7 +96,7 @@ def test_a_table_that_changes_between_pages_is_refused(site):
 
 @pytest.mark.parametrize(
     ("total", "records", "expected"),
-    [(2, [{"_id": 1}], Failure.INCOMPLETE), (2, [], Failure.INCOMPLETE), (20_001, [], Failure.OVER_LIMIT)],
+    [(2, [{"_id": 1}], Failure.INCOMPLETE), (2, [], Failure.INCOMPLETE), (50_001, [], Failure.OVER_LIMIT)],
 )
 def test_repeated_missing_and_too_many_rows_are_refused(site, total, records, expected):
     site.overrides["datastore_search"] = success({"total": total, "fields": [{"id": "a"}], "records": records})

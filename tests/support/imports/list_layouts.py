@@ -30,6 +30,7 @@ PEOPLE = (
     ("นาง", "รวมพร มีสุข", "นิติกร", "สำนักงานจังหวัด", (2024, 2, 3)),
 )
 YEARS = (2017, 2019, 2022)
+NORTHERN_INCOME = (19_046, 19_843, 20_270)
 STATISTICS = (
     ("TH", "ทั่วราชอาณาจักร", "Whole Kingdom", (26_946, 26_018, 27_352)),
     ("TH-50", "เชียงใหม่", "Chiang Mai", (18_934, 20_443, 22_195)),
@@ -143,13 +144,41 @@ def statistics_file(layout):
     heading = layout.pick("area heading", "จังหวัด", "ภาคและจังหวัด", "Province")
     wide = [[name.format(*names), *(_number(layout, one) for one in values)] for _code, *names, values in STATISTICS]
     long = [[year, row[0], value] for row in wide for year, value in zip(years, row[1:], strict=True)]
-    rows = {
-        "wide": [[heading, *years], *wide],
-        "two header rows": [[heading, "ปี", LEFT, LEFT], [ABOVE, *years], *wide],
-        "long": [["ปี", heading, "ค่าข้อมูล"], *long],
-        "transposed": [list(row) for row in zip(["ปี", *years], *wide, strict=True)],
-    }[layout.pick("shape", "wide", "two header rows", "long", "transposed")]
-    return _file(layout, [["รายได้เฉลี่ยของครัวเรือน (บาท)"], *rows, *[["ที่มา: สำนักงานสถิติแห่งชาติ"]] * layout.pick("source")])
+    shape = layout.pick("shape", "wide", "two header rows", "long", "transposed")
+    if shape == "long":
+        rows = [["ปี", heading, "ค่าข้อมูล"], *long]
+    elif shape == "transposed":
+        rows = [list(row) for row in zip(["ปี", *years], *wide, strict=True)]
+    else:
+        header = [[heading, *years]] if shape == "wide" else [[heading, "ปี", LEFT, LEFT], [ABOVE, *years]]
+        rows = _statistics_pages(layout, header, wide)
+    title = layout.pick(
+        "title",
+        "{name} (บาท)",
+        "ตาราง 3 {name} (บาท) จำแนกตามจังหวัด",
+        "{name} (บาท) (ปรับปรุงเมื่อ มีนาคม 2568)",
+        "{name} (บาท) รายจังหวัด (ประมาณการไตรมาส 2 เดือนมิถุนายน 2568)",
+    )
+    titles = [[title.format(name="รายได้เฉลี่ยของครัวเรือน")]]
+    return _file(layout, [*titles, *rows, *[["ที่มา: สำนักงานสถิติแห่งชาติ"]] * layout.pick("source")])
+
+
+def _statistics_pages(layout, header, rows):
+    """Return a table with a row for each area, perhaps with codes, a subtotal and a second printed page."""
+    numbers = {"official": (0, 50, 52, 58), "running": (1, 2, 3, 4), "the publisher's": (0, 52, 50, 51)}
+    if subtotal := layout.pick("subtotal", None, "รวมภาคเหนือ", "ภาคเหนือ"):
+        rows = [*rows, [subtotal, *(_number(layout, value) for value in NORTHERN_INCOME)]]
+    if codes := layout.pick("codes", None, *numbers):
+        heading = layout.pick("code heading", "รหัสจังหวัด", "จังหวัด")
+        header = [[cell, *row] for cell, row in zip((heading, ABOVE), header, strict=False)]
+        rows = [[code, *row] for code, row in zip((*numbers[codes], 0), rows, strict=False)]
+    blank = layout.pick("page header", None, (), (0,), (-1,), (0, -2))
+    if blank is None:
+        return [*header, *rows]
+    again = [[None if cell in (ABOVE, LEFT) else cell for cell in row] for row in header]
+    for at in blank:
+        again[-1][at] = None
+    return [*header, *rows[:2], *again, *rows[2:]]
 
 
 def _file(layout, rows):

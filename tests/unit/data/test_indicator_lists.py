@@ -160,7 +160,7 @@ def test_what_is_odd_or_left_out_is_told() -> None:
     [
         (("2568 (r)", "ปี 2569 เป้าหมาย"), [INCOME], [("B", "(r)", None), ("C", "เป้าหมาย", None)]),
         ((2569, "ปี 2569 เป้าหมาย"), [INCOME, f"{INCOME} เป้าหมาย"], [("C", "เป้าหมาย", "measure")]),
-        ((2568, "2569 ปรับปรุง"), [INCOME, "ปรับปรุง"], [("C", "ปรับปรุง", "measure")]),
+        ((2568, "2569 ปรับปรุง"), [INCOME, f"ปรับปรุง ({INCOME})"], [("C", "ปรับปรุง", "measure")]),
     ],
 )
 def test_a_stray_word_beside_a_year_is_told_with_what_became_of_it(heads, measures, findings) -> None:

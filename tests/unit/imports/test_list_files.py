@@ -179,7 +179,7 @@ def test_formatted_rows_without_content_count_for_nothing() -> None:
     [
         f'<row r="1">{" " * 70_000_000}</row>',  # unpacks to more than it says lists have
         f'<row r="1">{"<c><v>1</v></c>" * 300_000}</row>',
-        "".join(f'<row r="{number}"><c><v>1</v></c></row>' for number in range(1, 40_000)),
+        "".join(f'<row r="{number}"><c><v>1</v></c></row>' for number in range(1, 2 * MOST_ROWS)),
     ],
 )
 def test_what_unpacks_to_more_than_a_list_is_refused(sheet: str) -> None:

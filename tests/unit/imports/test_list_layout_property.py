@@ -44,18 +44,26 @@ def check(kind, layout):
     opened = open_file(write(layout))
     found = read(opened, province="TH-52")
     if questions := found.interpretation.questions:
-        # Only a file that leaves something out may cause a question, so a reader cannot pass by always asking.
-        assert layout.get("unit stated in") == "nowhere", (questions, layout)
-        assert [one.choice.aspect for one in questions] == ["money_unit"], (questions, layout)
-        found = read(opened, province="TH-52", choices={questions[0].choice.key: layout["unit"]})
+        # Only a file that leaves something out or contradicts itself may cause a question, so a reader cannot pass by
+        # always asking.
+        (question,) = questions
+        if layout.get("codes") == "the publisher's":
+            assert question.reason == "codes_differ", layout
+            answer = "ignore"
+        else:
+            assert (layout.get("unit stated in"), question.choice.aspect) == ("nowhere", "money_unit"), layout
+            answer = layout["unit"]
+        found = read(opened, province="TH-52", choices={question.choice.key: answer})
         assert not found.interpretation.questions, layout
+    if kind == "statistics" and layout.get("subtotal"):
+        expected = [*expected, (*expected[0][:2], "NORTH", dict(zip(known.YEARS, known.NORTHERN_INCOME, strict=True)))]
 
     assert [fields(line) for line in found.lines] == expected, layout
     rows = {Place(sheet.name, row.number) for sheet in opened.sheets for row in sheet.rows}
     assert found.interpretation.roles.keys() == rows, layout
 
 
-@pytest.mark.parametrize(("kind", "rounds"), [("projects", 300), ("staff", 60), ("statistics", 100)])
+@pytest.mark.parametrize(("kind", "rounds"), [("projects", 300), ("staff", 60), ("statistics", 200)])
 def test_every_layout_gives_the_list(kind, rounds):
     for seed in (None, *range(rounds * (5 if IN_FULL else 1))):
         check(kind, known.Layout(seed))

@@ -87,7 +87,7 @@ def import_(
 ) -> None:
     """Import opinions into a consultation round.
 
-    FILE may have up to 20,000 rows, which are imported in one transaction. Importing the same file again adds only new
+    FILE may have up to 50,000 rows, which are imported in one transaction. Importing the same file again adds only new
     rows. Columns with people's names and personal numbers are discarded. If some rows cannot be imported, the others
     are imported and the exit status is 1.
     """

@@ -110,13 +110,20 @@ def progress(*, file: Path, province: str, **how: Any) -> None:
 @_kind
 def indicators(*, file: Path, province: str, **how: Any) -> None:
     """Preview indicator values by area and year."""
+    from web.core.text.imports.data_imports import example_sentence
     from workflows.data.imports.reader import read_indicators
+    from workflows.data.imports.reader.examples import examples_of
     from workflows.organization.geography import provinces_around
 
     def read(content: bytes, choices: Choices) -> IndicatorList:
         return read_indicators(content, province=province, members=provinces_around(province), choices=choices)
 
-    _tell("indicators", file, province, read=read, fields=_indicator, show=show_indicators, **how)
+    def examples(found: IndicatorList) -> list[Mapping[str, object]]:
+        tables = examples_of(found.lines, found.tables, provinces_around(province))
+        cells = ((one.cell, example_sentence(one)) for table in tables for one in table.examples)
+        return [{"sheet": cell.sheet, "cell": cell.address, "what": sentence} for cell, sentence in cells]
+
+    _tell("indicators", file, province, read=read, fields=_indicator, show=show_indicators, examples=examples, **how)
 
 
 @_kind
@@ -216,6 +223,7 @@ def _tell(
     ],
     fields: Callable[[Any], Mapping[str, object]],
     show: Callable[[Any], None],
+    examples: Callable[[Any], Sequence[Mapping[str, object]]] | None = None,
     choices: Choices,
     as_json: bool,
     language: str | None,
@@ -237,10 +245,19 @@ def _tell(
             click.get_current_context().exit(1)
         if as_json:
             rows = [{"at": _at(line.at), **fields(line)} for line in found.lines]
+            shown = {"examples": examples(found)} if examples else {}
             say_json(
-                {**about, "outcome": "read", "rows": rows, **_explained(found.findings, found.interpretation, kind)}
+                {
+                    **about,
+                    "outcome": "read",
+                    **shown,
+                    "rows": rows,
+                    **_explained(found.findings, found.interpretation, kind),
+                }
             )
         else:
+            for example in examples(found) if examples else ():
+                say(f"{example['what']} ({example['cell']})")
             show(found.lines)
             show_findings(len(found.lines), found.findings)
             show_interpretation(found.interpretation, kind)

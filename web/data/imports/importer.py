@@ -19,10 +19,10 @@ from engine import UnitOfWork
 from web.core.composition import Reading, current_access, present_user
 from web.core.forms.change_commands import value_kind
 from web.core.pagination import offset_page
-from web.core.text.imports.data_imports import COUNT_LABELS, import_notices
+from web.core.text.imports.data_imports import COUNT_LABELS, example_sentence, import_notices
 from web.core.text.imports.spreadsheets import finding_words
 from web.data import labels as words
-from web.data.imports.review import review_of
+from web.data.imports.review import example_fields, review_of
 from web.data.uses import CITING_USES
 from web.imports import pages
 from web.imports.importer import Page, TableImporter, own_office
@@ -104,6 +104,7 @@ class DataImporter(TableImporter):
             "options": DataOptions.of(options_of(stored)), "kind_of": kind_of,
             "changed": [one for one in values if one.jump_from is not None or one.outcome in _CHANGED],
         }  # fmt: skip
+        context |= {"example_sentence": example_sentence, "example_fields": example_fields}
         return Page("data/imports/preview.html", context)
 
     @override

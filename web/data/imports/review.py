@@ -3,7 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
+from typing import Final
 
 from flask_babel import gettext as _
 
@@ -11,10 +12,16 @@ from engine import NotAuthorized
 from web.core.composition import Reading, present_user
 from web.core.error_pages.field_errors import own_words
 from web.core.text.imports.data_imports import COUNT_LABELS, import_notices
+from web.imports.sheet import SheetPreview
+from web.imports.sheet_fields import Field
 from workflows.core.errors import DomainError
 from workflows.data.imports.applying import Comparison, compare
+from workflows.data.imports.table import DataTable, TableExamples
 from workflows.data.observations import Change
 from workflows.imports.models import StoredImport
+from workflows.imports.readers.interpretation.choices import Aspect, split_key
+
+_ORDER: Final = (Aspect.SUBJECT, Aspect.CONTEXT, Aspect.AREA, Aspect.PERIOD, Aspect.UNIT)
 
 
 @dataclass(slots=True)
@@ -37,6 +44,7 @@ class Review:
     refusal: str = ""
     measures: Sequence[MeasureSummary] = ()
     notices: Sequence[str] = ()
+    examples: Sequence[TableExamples] = ()
 
     @property
     def only_adds(self) -> bool:
@@ -61,10 +69,11 @@ def review_of(read: Reading, stored: StoredImport) -> Review:
             refusal=_(
                 "This file has measures that your office does not own. Check their names and units, "
                 "or send the file to the planning office."
-            )
+            ),
+            examples=DataTable.load(stored.content).examples,
         )
     except DomainError as error:
-        return Review(refusal=own_words(error))
+        return Review(refusal=own_words(error), examples=DataTable.load(stored.content).examples)
     new = set(found.changes.new_measures)
     measures: dict[tuple[str, str], MeasureSummary] = {}
     for series in found.table.series:
@@ -73,4 +82,12 @@ def review_of(read: Reading, stored: StoredImport) -> Review:
         summary.areas.add((series.area, series.place))
         summary.periods.update(cell[0] for cell in series.cells)
         summary.sources.add(series.source)
-    return Review(found, "", list(measures.values()), import_notices(found.table, found.changes))
+    return Review(found, "", list(measures.values()), import_notices(found.table, found.changes), found.table.examples)
+
+
+def example_fields(sheet: SheetPreview, table: TableExamples, number: int) -> list[Field]:
+    """Return the fields that correct a table. Tables can share a choice, so each field gets an id of its own."""
+    stated = {choice.key for choice in sheet.interpretation.choices}
+    keys = [split_key(key) for key in table.keys if key in stated or split_key(key)[0] is Aspect.AREA]
+    fields = (sheet.fields.find(*key) for key in sorted(keys, key=lambda key: _ORDER.index(key[0])))
+    return [replace(one, id=f"{one.id}-{number}") for one in fields]

@@ -27,7 +27,6 @@ from web.participation.opinions.import_store import OpinionReader, apply_opinion
 from web.participation.opinions.topics.forms import sent_number
 from web.plans.working_copy import place_of
 from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.readers.sheets import MOST_ROWS
 from workflows.imports.store import outcome_of
 from workflows.participation.opinions.intake.importing import NOT_TAKEN, imports_without_file, preview, take_back
 from workflows.participation.opinions.intake.manual_entry import begin_bringing
@@ -41,7 +40,7 @@ class OpinionImporter(TableImporter):
 
     kind = ImportKind.OPINIONS
     title = _l("Import opinions")
-    most_rows = MOST_ROWS
+    most_rows = 20_000
 
     def __init__(self, read: Reading, cycle: str, unit: str, number: int) -> None:
         opened = open_to_bring(read, cycle, unit, number)

@@ -24,7 +24,6 @@ from web.participation.surveys.blueprint import UNIT, blueprint
 from workflows.core.thai import shortened, tidy
 from workflows.imports.drafts import draft_of
 from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.readers.sheets import MOST_ROWS
 from workflows.imports.store import Parsed, outcome_of
 from workflows.participation.surveys.imports.applying import Preview, apply_replies, read_file, save_choices
 from workflows.participation.surveys.imports.mapping import DISTRICT, SECTOR, ColumnUse
@@ -37,7 +36,7 @@ class ReplyImporter(Importer):
     kind = ImportKind.SURVEY
     title = _l("Import survey replies")
     endings = (".xlsx", ".xlsm", ".xls", ".ods", ".csv", ".tsv", ".txt", ".zip")
-    most_rows = MOST_ROWS
+    most_rows = 20_000
 
     def __init__(self, unit: str) -> None:
         self.scope = writable_frame(unit).unit

@@ -21,7 +21,9 @@ from workflows.data.releases.queries import public_releases
 from workflows.data.states import Aggregation, Status
 
 _POPULATION: Final = re.compile(
-    r"(?:จำนวน)?ประชากร ?(?:รวม|ทั้งหมด|ทั้งสิ้น|กลางปี|(?:ตาม|จาก)(?:การ)?ทะเบียน(?:ราษฎร์?)?)?|(?:total[ _])?pop(?:ulation)?",
+    r"(?:(?:จำนวน)?ประชากร ?(?:รวม|ทั้งหมด|ทั้งสิ้น|กลางปี|(?:ตาม|จาก)(?:การ)?ทะเบียน(?:ราษฎร์?)?)?"
+    r"|(?:total[ _])?pop(?:ulation)?)"
+    r"(?: \((?:.*ทะเบียน(?:ราษฎร์?)?|ประชากร(?:(?: |และ).*)?)\))?",  # the subject of its table
     re.IGNORECASE,
 )
 _PEOPLE: Final = ("", "คน", "ราย", "people", "persons")

@@ -101,7 +101,7 @@ def apply_import(
     mark_applied(
         stored,
         outcome={"counts": done.counts, "measures": changes.measure_ids},
-        rejected=replace(table, series=()).dump(),
+        rejected=replace(table, series=(), examples=()).dump(),
         now=uow.now,
         item_keys=(one.observation.name for one in changes.items if one.outcome is Outcome.UNCHANGED),
     )

@@ -10,17 +10,17 @@ from functools import lru_cache
 from typing import Final
 
 from workflows.core.province_table import NATION
-from workflows.core.thai import canonical
 from workflows.data.areas import ESTABLISHED
 from workflows.data.errors import InvalidPeriod
 from workflows.data.imports.reader import IndicatorLine, IndicatorList
 from workflows.data.imports.reader.locations import Level, Location, members_of
+from workflows.data.imports.reader.missing_values import missing_reason
 from workflows.data.imports.reader.periods import Period
 from workflows.data.imports.reader.series import Figure
 from workflows.data.imports.sources import SourceNotes
 from workflows.data.imports.table import Cell, DataOptions, DataTable, TableSeries
 from workflows.data.periods import kind_of
-from workflows.data.states import Missing, Status
+from workflows.data.states import Status
 from workflows.imports.readers.findings import Code, Finding, Place
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, Choices, Origin
 from workflows.imports.readers.interpretation.model import Interpretation, Question
@@ -28,20 +28,7 @@ from workflows.imports.readers.values.amounts import says_nothing
 
 REPEAT: Final = "แถวซ้ำ"
 """The dimension that separates rows with the same labels and different numbers."""
-_REASONS: Final = {
-    Missing.PENDING: r"(?:รอ(?![บง])|อยู่(?:ใน)?ระหว่าง|กำลัง|ยังไม่(?:ได้)?(?:ประกาศ|เผยแพร่|ประมวล|ออก|สรุป))\D*|pending",
-    Missing.NOT_COLLECTED: r"(?:ยัง)?ไม่(?:ได้|มี)?(?:ทำ)?(?:การ)?(?:จัดเก็บ|เก็บ|สำรวจ)\D*|not (?:collected|surveyed)",
-    Missing.NO_DATA: r"no data|not available|nan|#n/a|x|\*+|ไม่(?:มี(?:การ)?รายงาน|เปิดเผย)\D*",
-}
 _FEWEST_REGIONS: Final = 3  # that show how a table divides the country
-
-
-def missing_reason(text: str) -> Missing | None:
-    """Return why a cell has no number, or None if its text is unreadable."""
-    if says_nothing(text):
-        return Missing.NO_DATA
-    plain = canonical(text).lower().strip("()")
-    return next((reason for reason, pattern in _REASONS.items() if re.fullmatch(pattern, plain)), None)
 
 
 def convert(listed: IndicatorList, notes: SourceNotes, options: DataOptions) -> DataTable:

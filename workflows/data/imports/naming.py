@@ -43,7 +43,7 @@ def with_names(listed: IndicatorList, options: DataOptions, choices: Choices) ->
         lines += [_named(one, given if len(names) == 1 or not one.name else "") for one in own]
     asked = [*listed.interpretation.questions, *questions]
     interpretation = replace(listed.interpretation, choices=list(decided.values()), questions=asked)
-    return IndicatorList(lines, [*findings, *map(question_finding, questions)], interpretation)
+    return IndicatorList(lines, [*findings, *map(question_finding, questions)], interpretation, listed.tables)
 
 
 def _named(line: IndicatorLine, given: str) -> IndicatorLine:

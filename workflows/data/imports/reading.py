@@ -2,7 +2,9 @@
 
 from __future__ import annotations
 
-from dataclasses import asdict
+from collections.abc import Collection
+from dataclasses import asdict, replace
+from typing import TYPE_CHECKING, Final
 
 from sqlalchemy.orm import Session
 from typing_extensions import override
@@ -10,12 +12,20 @@ from typing_extensions import override
 from workflows.data.imports.garbage_collection import collector_paused
 from workflows.data.imports.table import DataOptions
 from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.readers.interpretation.choices import Choices
+from workflows.imports.readers.interpretation.choices import Aspect, Choices
+from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.sheets import Opened
 from workflows.imports.reading import TableReader, read_table
 from workflows.imports.store import Parsed
 
+if TYPE_CHECKING:
+    from workflows.data.imports.reader import IndicatorList
+
 __all__ = ["DataOptions", "DataReader", "read_file"]
+
+MOST_ROWS_IN_FULL: Final = 20_000
+"""Of a longer table, a catalogue takes only its own area's rows unless the user chooses otherwise."""
+_ANSWERED_HERE: Final = ("context:measure", Aspect.OLDER_NAME, Aspect.STORED_FIGURES)
 
 
 class DataReader(TableReader):
@@ -23,29 +33,65 @@ class DataReader(TableReader):
 
     kinds = ("indicators",)
 
-    def __init__(self, catalogue: str, options: DataOptions) -> None:
+    def __init__(self, catalogue: str, options: DataOptions, session: Session | None = None) -> None:
         self.catalogue, self._options, self.options = catalogue, options, asdict(options)
+        self._session = session
+
+    @override
+    def with_session(self, session: Session, /) -> DataReader:
+        return DataReader(self.catalogue, self._options, session)
 
     @override
     @collector_paused()
     def read(self, opened: Opened, _kind: str, choices: Choices, /) -> Parsed:
         from workflows.data.imports.conversion import convert, with_province_notice, with_repeat_question
         from workflows.data.imports.exported_file import read_export
-        from workflows.data.imports.naming import with_names
-        from workflows.data.imports.reader import read_indicators
+        from workflows.data.imports.reader.examples import examples_of
         from workflows.data.imports.reader.locations import members_of
         from workflows.data.imports.sources import SourceNotes
 
         if table := read_export(opened, self._options):
             return Parsed(with_province_notice(table, self.catalogue).dump(), rows=len(table.series))
         source = self.mask(opened, choices)
-        others = {key: value for key, value in choices.items() if key.partition("@")[0] != "context:measure"}
-        listed = read_indicators(source, province=self.catalogue, members=members_of(self.catalogue), choices=others)
-        listed = with_names(listed, self._options, choices)
+        listed = self._compared(source, choices)
         table = convert(listed, SourceNotes(source, listed.interpretation), self._options)
-        table = with_province_notice(table, self.catalogue)
+        examples = examples_of(listed.lines, listed.tables, members_of(self.catalogue) or [self.catalogue])
+        table = with_province_notice(replace(table, examples=examples), self.catalogue)
         interpretation = with_repeat_question(listed.interpretation, table, choices)
         return Parsed(table.dump(), interpretation, source, rows=len({line.at for line in listed.lines}))
+
+    def _compared(self, source: Opened, choices: Choices) -> IndicatorList:
+        """Read the series, and add the choices and questions that a comparison with the catalogue raises."""
+        from workflows.data.imports.stored_figures import StoredFigures
+
+        listed = self._series(source, choices)
+        if self._session is None:
+            return listed
+        interpreter = Interpreter(choices)
+        stored = StoredFigures(self._session, self.catalogue, self._options.unit, interpreter)
+        if continued := stored.continued_subjects(listed):
+            listed = self._series(source, choices, continued)
+        stored.check(listed.lines)
+        own = listed.interpretation
+        added = interpreter.result(own.outcome)
+        both = replace(own, choices=[*own.choices, *added.choices], questions=[*own.questions, *added.questions])
+        return replace(listed, interpretation=both)
+
+    def _series(self, source: Opened, choices: Choices, without_subject: Collection[str] = ()) -> IndicatorList:
+        from workflows.data.imports.naming import with_names
+        from workflows.data.imports.reader import read_indicators
+        from workflows.data.imports.reader.locations import members_of
+
+        is_large = sum(len(sheet.rows) for sheet in source.sheets) > MOST_ROWS_IN_FULL
+        listed = read_indicators(
+            source,
+            province=self.catalogue,
+            members=members_of(self.catalogue),
+            choices={key: value for key, value in choices.items() if not key.startswith(_ANSWERED_HERE)},
+            without_subject=without_subject,
+            other_provinces="skip" if is_large else "read",
+        )
+        return with_names(listed, self._options, choices)
 
 
 def read_file(

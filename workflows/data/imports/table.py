@@ -13,6 +13,7 @@ from workflows.data.observations import Observation
 from workflows.data.states import Channel, Missing
 from workflows.imports.codec import build, dump, parse
 from workflows.imports.readers.findings import Code, Finding
+from workflows.imports.readers.interpretation.choices import CellRef
 
 Cell: TypeAlias = tuple[str, str | None, str]
 """A period with its number and `Status`, or with None and either a `Missing` or the day on which it is expected."""
@@ -54,6 +55,28 @@ class TableSeries(NamedTuple):
     cells: list[Cell]
 
 
+@dataclass(frozen=True, slots=True, kw_only=True)
+class Example:
+    """One value with all that was read about it."""
+
+    cell: CellRef
+    measure: str
+    area: str
+    place: str
+    period: str
+    is_fiscal: bool
+    value: str
+    unit: str
+
+
+@dataclass(frozen=True, slots=True)
+class TableExamples:
+    """Some values of a table, and the keys of the choices that correct them."""
+
+    keys: Sequence[str]
+    examples: Sequence[Example]
+
+
 @dataclass(frozen=True, slots=True)
 class DataTable:
     """The content of an import."""
@@ -61,6 +84,7 @@ class DataTable:
     series: Sequence[TableSeries]
     findings: Sequence[Finding]
     options: DataOptions
+    examples: Sequence[TableExamples] = ()
 
     @property
     def size(self) -> int:
@@ -86,6 +110,7 @@ class DataTable:
     def dump(self) -> str:
         """Return the table as JSON. The series bypass the import codec, which takes seconds for a large table."""
         parts = {"series": self.series, "findings": dump(self.findings), "options": asdict(self.options)}
+        parts["examples"] = dump(self.examples)
         return json.dumps(parts, ensure_ascii=False, separators=(",", ":"))
 
     @classmethod
@@ -93,7 +118,8 @@ class DataTable:
         """Return the table that `dump` has written."""
         parts = json.loads(content)
         findings = build(parse(parts["findings"]), list[Finding])
-        return cls([TableSeries(*one) for one in parts["series"]], findings, DataOptions.of(parts["options"]))
+        examples = build(parse(parts.get("examples", "[]")), list[TableExamples])
+        return cls([TableSeries(*one) for one in parts["series"]], findings, DataOptions.of(parts["options"]), examples)
 
 
 def _without_number(observation: Observation, reason: str) -> Observation:

@@ -14,7 +14,7 @@ from workflows.imports.readers.tables import OF_YEAR
 from workflows.imports.store import Parsed, choices_of, options_of
 
 _ONE_VERSION_ONLY: Final = frozenset(
-    {Aspect.RANGE, Aspect.ROW, Aspect.CELL, Aspect.OTHER_TABLE, Aspect.MISMATCH, Aspect.PERIOD}
+    {Aspect.RANGE, Aspect.ROW, Aspect.CELL, Aspect.OTHER_TABLE, Aspect.MISMATCH, Aspect.STORED_FIGURES, Aspect.PERIOD}
 )
 """Rows move between versions, and a remembered period would store this year's numbers under last year."""
 

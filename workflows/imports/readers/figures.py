@@ -204,6 +204,8 @@ def _years_alone(row: Row, field_of: FieldOf) -> tuple[int, ...] | None:
     """Return the numbers of a row if each of them may be a year."""
     if any(isinstance(value, int) and _LATEST_YEAR < value < _EARLIEST_DATE for value in row.values):
         return None
+    if any(isinstance(value, float) and not value.is_integer() for value in row.values):
+        return None
     years = []
     for value in row.values:
         if value is not None and (number := read_number(value)) is not None:

@@ -37,6 +37,7 @@ class Code(StrEnum):
     OTHER_YEARS = "other_years"  # the rows `text` belong to other fiscal years and were left out
     OVERSPENT = "overspent"  # more is paid than allotted
     PARENT_MISSING = "parent_missing"  # a dotted code implies the parent `text`, which the file lacks
+    PART_OF_AREA = "part_of_area"  # districts leave out the local governments beside them, and get the label `text`
     PERIOD_REVERSED = "period_reversed"  # it ends before it begins
     PERSONAL_DATA = "personal_data"  # phone or ID numbers, which are not taken over; `kind` says which
     QUESTION = "question"  # it blocks the import; `field` is the key that answers it, `kind` its reason

@@ -12,7 +12,7 @@ from typing import Final
 
 from workflows.core.numbers import format_plain
 
-MOST_ROWS: Final = 20_000
+MOST_ROWS: Final = 50_000
 """Rows with anything in them, of all sheets of a file together."""
 MOST_COLUMNS: Final = 200
 LARGEST: Final = 60_000_000

@@ -272,9 +272,13 @@ class _Finder:
         """Return the headings that begin in a row or little below it: those that tell most in fewest rows."""
         rows = self._sheet.rows
         lines = {at for at in range(index, min(index + 2 * _HIGHEST, len(rows))) if self._is_line(rows[at])}
+        end = min(index + _HIGHEST, len(rows))
+        is_above_figures = self._labels and index + 1 in lines and len(_texts(rows[index])) > 1
+        if is_above_figures and self._is_enough(self._known_in(rows[index])):
+            end = index + 1  # Further headings below its figures are those of another table.
         found = [
             self.head(first, last)
-            for first in range(index, min(index + _HIGHEST, len(self._sheet.rows)))
+            for first in range(index, end)
             for last in range(first, min(first + _HIGHEST, len(self._sheet.rows)))
             if lines.isdisjoint(range(first, last + 1))
             and not any(self._is_filled_in(first, row) for row in range(first + 1, last + 1))

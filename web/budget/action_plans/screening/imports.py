@@ -25,7 +25,6 @@ from workflows.budget.action_plans.screening.reader import results_from
 from workflows.budget.action_plans.screening.results import results_in, revision_of
 from workflows.budget.action_plans.screening.submission import get_submission
 from workflows.imports.models import ImportKind, StoredImport
-from workflows.imports.readers.sheets import MOST_ROWS
 from workflows.imports.store import outcome_of
 from workflows.plans.models import Document
 
@@ -47,7 +46,7 @@ class ScreeningImporter(TableImporter):
     kind = ImportKind.SCREENING
     title = _l("Import screening results")
     outdated = _l("The screening results have changed since this preview. Check it and import again.")
-    most_rows = MOST_ROWS
+    most_rows = 20_000
 
     def __init__(self, read: Reading, document_id: int) -> None:
         self.document_id, self.scope = document_id, str(document_id)

@@ -2,13 +2,17 @@
 
 from __future__ import annotations
 
+from decimal import Decimal
 from typing import Final
 
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
 from web.core.text.imports.causes import notices
-from workflows.data.imports.table import DataTable
+from web.core.text.imports.spreadsheets import area_words, period_words
+from workflows.core.fiscal_years import to_buddhist_year
+from workflows.core.numbers import format_trimmed
+from workflows.data.imports.table import DataTable, Example
 from workflows.data.observations import Changes
 
 COUNT_LABELS: Final = {
@@ -22,6 +26,20 @@ COUNT_LABELS: Final = {
     "rejected": _l("unreadable, not imported"),
 }
 """In the order in which the preview lists the values."""
+
+
+def example_sentence(example: Example) -> str:
+    """Return a value as a sentence that says what, where and when."""
+    period, number = period_words(example.period), format_trimmed(Decimal(example.value))
+    if example.is_fiscal and example.period.isdecimal():
+        period = _("Fiscal year %(year)s", year=to_buddhist_year(int(example.period)))
+    facts = {
+        "area": area_words(example.area) if example.area else example.place or _("Area not stated"),
+        "period": period,
+        "measure": example.measure or _("the unnamed measure"),
+        "value": f"{example.unit} {number}" if example.unit == "ร้อยละ" else f"{number} {example.unit}".rstrip(),
+    }
+    return str(_("%(area)s, %(period)s: %(measure)s was %(value)s", **facts))
 
 
 def import_notices(table: DataTable, changes: Changes | None = None) -> list[str]:

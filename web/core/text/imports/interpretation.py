@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterable
 from typing import Final
 
@@ -20,9 +21,10 @@ from web.core.text.imports.spreadsheets import area_words, field_words, year_wor
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.imports.readers.interpretation.choices import Aspect, Choice, Origin
 from workflows.imports.readers.interpretation.model import CheckKind, Question
+from workflows.imports.readers.pipeline.validation import NONE
 from workflows.imports.readers.tables import OF_YEAR
 
-_STATED: Final = (Aspect.MONEY_UNIT, Aspect.AREA, Aspect.PERIOD, Aspect.CONTEXT)
+_STATED: Final = (Aspect.MONEY_UNIT, Aspect.AREA, Aspect.PERIOD, Aspect.CONTEXT, Aspect.SUBJECT, Aspect.UNIT)
 """What a cell can state. A reader infers everything else."""
 
 
@@ -31,6 +33,9 @@ def choice_label(choice: Choice) -> str:
     label, subject = str(ASPECTS[choice.aspect]), choice.subject
     if choice.aspect in (Aspect.COLUMN, Aspect.ROW, Aspect.CELL):
         return f"{label} {subject}".strip()
+    if choice.aspect is Aspect.UNIT:
+        subject, _slash, stated = subject.partition("/") if re.match(r"\d+/", subject) else ("", "", subject)
+        label = label if stated in ("", NONE) else f"{label} ({stated})"
     if subject.isdecimal():
         return str(_("%(label)s (from row %(row)s)", label=label, row=subject))
     return f"{label} ({_column_label(subject, '')})" if subject else label

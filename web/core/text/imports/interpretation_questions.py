@@ -18,6 +18,14 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
     "area_unstated": _l(
         "The file names no area for the values at %(cell)s, and they may not be yours. Which area are they for?"
     ),
+    "codes_differ": _l(
+        "Column %(subject)s has the code of %(area)s in the row that names “%(text)s”. "
+        "If the codes are not imported, the names decide. What does the column contain?"
+    ),
+    "codes_unknown": _l(
+        "The numbers in column %(subject)s are not all official area codes, and no column names the areas. "
+        "What does the column contain?"
+    ),
     "check_differs": _l(
         "The file says %(stated)s at %(cell)s; we read %(read)s. The difference depends on “%(label)s”. "
         "Which option is right?"
@@ -118,6 +126,17 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
         "Some projects (%(count)s) belong to other provinces, such as %(text)s. Should they be read?"
     ),
     "other_table": _l("A table with other headings begins in row %(subject)s. Should its rows be part of the list?"),
+    "period_doubtful": _l(
+        "The title and the sheet's name mention both %(text)s and %(other)s. Which period are the values for?"
+    ),
+    "older_name": _l(
+        "The catalogue has the measure “%(other)s”, whose name does not say what it is about. "
+        "Is it the same as “%(text)s” in this file?"
+    ),
+    "stored_figures": _l(
+        "Most figures for “%(text)s” are far from those in the catalogue, such as %(read)s instead of %(stated)s. "
+        "If the table has another subject, area or unit, correct that. Are the rows right as they are?"
+    ),
     "period_unstated": _l("The table at %(cell)s states no year. Which year or month are its values for?"),
     "project_start": _l(
         "“%(text)s” at %(cell)s could be a new project or part of the one above it. Where does a project begin?"

@@ -168,6 +168,10 @@ _FINDINGS: Final[Mapping[Code, LazyString]] = {
     Code.WENT_BACK: _l("“%(field)s” is lower than in the period before."),
     Code.OTHER_UNITS: _l("The lines of other budget units were left out: %(text)s."),
     Code.OTHER_YEARS: _l("These rows belong to other fiscal years and were left out: %(text)s."),
+    Code.PART_OF_AREA: _l(
+        "The districts in this table leave out local governments that have their own rows. "
+        "Their figures are marked “%(text)s”, and are not stored as those of the whole area."
+    ),
     Code.PERIOD_REVERSED: _l("The last day is before the first."),
     Code.PERSONAL_DATA: _l("Column %(column)s contains %(numbers)s; it was left out."),
     Code.RATINGS_ONLY: _l("These rows have only ratings and no written opinion, so they were skipped: %(text)s."),
@@ -234,6 +238,7 @@ _OF_OPINION: Final[Mapping[Code, LazyString]] = {
     Code.PERSONAL_DATA: _l("The text seems to contain %(numbers)s; it will be reviewed before it is published."),
     Code.JOINED: _l("This row was read as the rest of the opinion in %(other)s."),
 }
+_ONLY_OWN: Final = _l("Only the values of your own area were read. Other areas left out: %(text)s.")
 _CONTINUED: Final = _l("This row was read as the continuation of %(other)s.")
 _IN_TEXT: Final = _l("“%(field)s” contained %(numbers)s; they were left out.")
 
@@ -285,10 +290,9 @@ def finding_words(finding: Finding) -> str:
         words = _OF_YEAR
     elif finding.code is Code.TOTAL_MISMATCH and finding.kind:
         words = _OF_THE_READ
-    elif finding.code is Code.BESIDE_YEAR and finding.kind:
-        words = _IN_MEASURE
-    elif finding.code is Code.OTHER_PROVINCE and finding.kind:
-        words = _IN_TITLE
+    elif finding.kind:
+        of_kind = {Code.BESIDE_YEAR: _IN_MEASURE, Code.OTHER_AREAS: _ONLY_OWN, Code.OTHER_PROVINCE: _IN_TITLE}
+        words = of_kind.get(finding.code, words)
     if finding.stated:
         both = _("stated total %(stated)s, sum of the rows %(rows)s", stated=finding.stated, rows=finding.summed)
         return f"{str(words) % facts} ({both})"

@@ -8,6 +8,7 @@ from collections import defaultdict
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from decimal import Decimal
+from functools import lru_cache
 from itertools import accumulate, chain, takewhile
 from typing import Final
 
@@ -39,7 +40,13 @@ _Sum = tuple[IndicatorLine, Figure, Sequence[Figure]]
 
 def is_additive(line: IndicatorLine) -> bool:
     """Return whether the name and unit of a series allow its values to be added."""
-    return not _RATE.search(f"{line.measure} {line.unit}")
+    words = " ".join([line.label, *line.dimensions.values()]) if line.label else line.measure
+    return _is_additive(words, line.unit)
+
+
+@lru_cache(maxsize=4_096)
+def _is_additive(measure: str | None, unit: str | None) -> bool:
+    return not _RATE.search(f"{measure} {unit}")
 
 
 def check_values(lines: Sequence[IndicatorLine], interpreter: Interpreter) -> list[Finding]:
@@ -52,7 +59,8 @@ def check_values(lines: Sequence[IndicatorLine], interpreter: Interpreter) -> li
             jumped.add(figures[index])
             findings.append(_finding(Code.JUMP, figures[index], figures[index].value or Decimal(0)))
         findings += _suspect_zeros(figures)
-    if any(line.is_total or line.area == NATION for line in lines):
+    areas = {line.area for line in lines} - {None}
+    if any(line.is_total or _parent(line.location) in areas for line in lines):
         additive = list(filter(is_additive, lines))
         sums = chain(
             _over_areas(additive), _over_dimensions(additive), _over_measures(additive), _over_months(additive)
@@ -93,7 +101,7 @@ def _compare(sums: Iterator[_Sum], jumped: Collection[Figure], interpreter: Inte
         is_far = abs(difference) > _SMALL_ERROR * abs(total.value)
         if check.agrees:
             agreeing.append(check)
-        elif min(values) <= total.value <= max(values) or (is_far and not line.is_total):
+        elif min(values) <= total.value <= max(values) or (is_far and not line.is_total and difference > 0):
             continue  # a mean, or a larger area of which the table lists only some parts
         else:
             far_off += [replace(check, is_partial=False)] if is_far else []

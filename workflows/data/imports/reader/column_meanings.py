@@ -3,13 +3,16 @@
 from __future__ import annotations
 
 import re
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
+from decimal import Decimal
+from functools import cached_property
 from itertools import pairwise
 from typing import Final
 
 from workflows.core.thai import canonical
+from workflows.data.imports.reader.area_codes import CodeEvidence, code_evidence
 from workflows.data.imports.reader.headings import (
     AREA_CODE,
     DIMENSION,
@@ -32,11 +35,11 @@ from workflows.data.imports.reader.headings import (
     Figures,
     field_of,
 )
-from workflows.data.imports.reader.locations import ABOVE_PROVINCE, Level, in_title, locate
+from workflows.data.imports.reader.locations import ABOVE_PROVINCE, Level, in_title, locate, of_code
 from workflows.data.imports.reader.measures import is_unit, shared_unit, split_mark, split_unit
 from workflows.data.imports.reader.periods import period_in_column, split_period
 from workflows.imports.readers.columns import IGNORE
-from workflows.imports.readers.figures import NUMBER, OF_PROVINCE, PLACE, REMARK, YEAR
+from workflows.imports.readers.figures import NUMBER, OF_DISTRICT, OF_PROVINCE, OF_TAMBON, PLACE, REMARK, YEAR
 from workflows.imports.readers.non_data_rows import TOTAL, is_note
 from workflows.imports.readers.sheets import Value, shown
 from workflows.imports.readers.tables import OF_YEAR, Column, Table, plain_heading
@@ -44,12 +47,27 @@ from workflows.imports.readers.values.amounts import read_number, says_nothing
 from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, TAMBON
 
 _SAMPLE: Final = 60  # different cells by which a column is recognized
-_SMALLEST_CODE: Final = 1_000
+_SMALLEST_CODE: Final = 1_000  # of a local government
+_MOST_REGIONS: Final = 20
+_LEVELS: Final = {
+    REGION: Level.REGION,
+    OF_PROVINCE: Level.PROVINCE,
+    OF_DISTRICT: Level.DISTRICT,
+    OF_TAMBON: Level.TAMBON,
+}
+_CODE: Final = re.compile(r"รหัส|code|id$", re.IGNORECASE)
+_EXPLAINS: Final = re.compile(r"หมายถึง|หมายเหตุ|^\(?(?:\*+|\d/)|\b(?:means|refers to|denotes)\b", re.IGNORECASE)
 _FINAL: Final = re.compile(r"จริง|ยืนยัน|สมบูรณ์|ทางการ|ปรับปรุง|final|actual|revised|normal", re.IGNORECASE)
 _CLASSIFIES: Final = re.compile(r"ประเภท|ชนิด|กลุ่ม|ระดับ|สาขา|type|category|group", re.IGNORECASE)
 _BROKEN_DOWN: Final = re.compile(r"(?:จำแนก|แยก)ตาม")
 _OF_LAND: Final = re.compile("เนื้อที่|พื้นที่|ไร่")
 _RAI_NGAN_WA: Final = re.compile(r"[\d,]+-[0-3]-[\d.]+")
+_SCORED: Final = re.compile("ด้าน|หมวด|ประเด็น|หน่วยงาน")
+_FEW_MORE: Final = 1.02  # Real tables repeat a few rows.
+_LONG_NOTE: Final = 40  # letters
+_OF_ORDER: Final = re.compile(r"ลำดับ(?:ที่|ความสำคัญ)?|(?:เลข)?ที่|no|id")
+_KEYS: Final = (MEASURE, DIMENSION, UNIT, LOCAL, AREA_CODE, *OF_AREAS, *OF_PERIODS)
+"""The fields that tell rows apart."""
 _OF_YEARS: Final = re.compile(r"^ปี|year|^yr", re.IGNORECASE)
 
 
@@ -69,11 +87,18 @@ class ColumnMeanings:
         self.samples = {at: self.texts(at, _SAMPLE) for at in self.columns}
         self.classes: list[int] = []
         """The columns whose labels classify the measure of the title, and name their series without it."""
+        self.codes: dict[int, CodeEvidence] = {}
+        """The columns of area codes, whether or not they are used."""
 
     def texts(self, at: int, limit: int | None = None) -> list[str]:
         """Return the different texts of a column, in the order of the rows."""
         cells = list(dict.fromkeys(row[at] for row in self._rows if at < len(row)))[:limit]
         return [canonical(shown(cell)) for cell in cells if not says_nothing(cell)]
+
+    @property
+    def label_headings(self) -> set[str]:
+        """The header cells above the columns of text."""
+        return {level for at, column in self.columns.items() if not self._has_numbers(at) for level in column.levels}
 
     def count_totals(self, columns: Sequence[int]) -> int:
         """Count the cells of some columns that label a total."""
@@ -105,11 +130,13 @@ class ColumnMeanings:
         """Return a field for each column."""
         fields: dict[int, str] = {}
         for at, column in self.columns.items():
-            fields[at] = self._by_heading(column, headings[at]) or self._by_cells(column, fields)
+            fields[at] = self._by_heading(column, headings[at], fields) or self._by_cells(column, fields)
             if fields.get(at - 1) in OF_AREAS and self.is_indented(at):
                 fields[at] = PLACE
             elif fields[at] == VALUE and not any(headings[at].period) and self._is_empty(at):
                 fields[at] = IGNORE
+        self._check_codes(fields)
+        self._find_notes(fields)
         self._add_separating_columns(fields, headings)
         values = [headings[at] for at, field in fields.items() if field == VALUE]
         if MEASURE not in fields.values() and not all(one.measure != one.part for one in values):
@@ -147,33 +174,134 @@ class ColumnMeanings:
             return False
         return not self._most(at, lambda text: read_number(split_mark(text)[0]) is None)
 
-    def _by_heading(self, column: Column, heading: Figures) -> str | None:
+    def _by_heading(self, column: Column, heading: Figures, before: Mapping[int, str]) -> str | None:
+        """Return the field that a heading names, unless the cells below it contradict it."""
         at, field = column.at, column.field
-        if column.is_chosen and field in FIELDS:
-            return field
-        if field in (REMARK, OTHER):
-            return LOCAL if self._level(at) is Level.LOCAL_GOVERNMENT else IGNORE
+        if column.is_chosen:
+            return field if field in FIELDS else VALUE if any(heading.period) and field != REMARK else IGNORE
+        if field in (REMARK, OTHER) and not (_SCORED.match(column.heading) and self._is_beside_names(at)):
+            is_local = self._level(at) is Level.LOCAL_GOVERNMENT
+            return LOCAL if is_local else PLACE if at in self._name_levels else IGNORE
         if any(heading.period) and field not in (UNIT, STATUS, SOURCE):
             return PLACE if not self._has_numbers(at) and self._level(at) else VALUE
-        if field is None or field not in FIELDS:
+        has_words = field == NUMBER and self._most(at, lambda text: text[2:3].isalpha())
+        if field is None or field not in FIELDS or has_words:
             return None
-        return None if self._is_misleading(column) else self._confirmed(column, field)
+        return self._of_numbers(column, field, before) if self._has_values(at) else self._confirmed(column, field)
 
-    def _is_misleading(self, column: Column) -> bool:
-        """Return whether a column holds values although its heading suggests labels, as in a count of districts."""
-        at, field = column.at, column.field
-        if not self.samples[at] or not self._has_numbers(at) or field == NUMBER:
-            return False
+    def _of_numbers(self, column: Column, field: str, before: Mapping[int, str]) -> str:
+        """Decide whether numbers below the heading of a label are labels, or values such as a count of districts."""
+        at = column.at
+        is_first = all(one in (IGNORE, NUMBER) for one in before.values())
+        is_leading = VALUE not in before.values() and any(self._has_values(one) for one in self.columns if one > at)
+        if field == NUMBER:
+            numbers = self._numbers(at)
+            is_alone = sum(one.field == NUMBER for one in self.columns.values()) == 1
+            is_running = is_first or (is_leading and is_alone and numbers == sorted(numbers))
+            return NUMBER if is_running else IGNORE if _OF_ORDER.fullmatch(plain_heading(column.heading)) else VALUE
         if len(column.levels) > 1 and field_of(plain_heading(column.levels[-1])) is None:
+            return AREA_CODE if field in OF_AREAS and _CODE.search(column.heading) else VALUE
+        if field in (*OF_AREAS, LOCAL):
+            return self._of_area_numbers(column, field, is_leading=is_leading)
+        is_label = True
+        if field in (MEASURE, UNIT, SOURCE):
+            is_label = is_first
+        elif field == YEAR and not is_leading:
+            is_label = self._most(at, lambda text: period_in_column(split_mark(text)[0], column.heading)[0].year)
+        return self._confirmed(column, field) if is_label else VALUE
+
+    def _of_area_numbers(self, column: Column, field: str, *, is_leading: bool) -> str:
+        at, numbers = column.at, self._numbers(column.at)
+        if any(number != int(number) for number in numbers):
+            return VALUE
+        if field in (REGION, LOCAL):
+            fits = all(one <= _MOST_REGIONS if field == REGION else one >= _SMALLEST_CODE for one in numbers)
+            return field if is_leading and fits else VALUE
+        if _CODE.search(column.heading) or _LEVELS.get(field) in self._name_levels.values():
+            return AREA_CODE
+        evidence = self._evidence(at)
+        has_level = field == PLACE or self._most(at, lambda text: of_code(text).level is _LEVELS[field])
+        if evidence.is_official and has_level and (evidence.is_confirmed or (is_leading and not evidence.conflicts)):
+            return field
+        return AREA_CODE if field == OF_PROVINCE and is_leading and not self._name_levels else VALUE
+
+    def _is_beside_names(self, at: int) -> bool:
+        """Return whether a column has numbers, and follows all columns that name areas."""
+        return self._has_values(at) and at > max(self._name_levels, default=at)
+
+    def _numbers(self, at: int) -> list[Decimal]:
+        return [number for text in self.samples[at] if (number := read_number(text)) is not None]
+
+    def _has_values(self, at: int) -> bool:
+        return bool(self.samples[at]) and self._has_numbers(at)
+
+    @cached_property
+    def _name_levels(self) -> dict[int, Level]:
+        """The level of each column that names areas. The cells decide, and the heading only where they cannot."""
+        levels: dict[int, Level] = {}
+        for column in sorted(self.columns.values(), key=lambda one: one.field not in OF_AREAS):
+            if self._has_numbers(column.at) or column.field not in (*OF_AREAS, OTHER, None):
+                continue
+            level = self._level(column.at) if column.field != OF_TAMBON else None
+            if level not in _LEVELS.values():
+                is_mixed = column.field == PLACE and level in ABOVE_PROVINCE
+                level = Level.PROVINCE if is_mixed else _LEVELS.get(column.field or "")
+            if level and (column.field in OF_AREAS or level not in levels.values()):
+                levels[column.at] = level
+        return levels
+
+    def _evidence(self, at: int) -> CodeEvidence:
+        return code_evidence(self._rows, at, self._name_levels, self._provinces)
+
+    def _check_codes(self, fields: dict[int, str]) -> None:
+        """Use a column of codes only if no name contradicts it."""
+        has_names = any(field in (*OF_AREAS, LOCAL) and not self._has_numbers(at) for at, field in fields.items())
+        for at, column in self.columns.items():
+            may_be_codes = column.field == OTHER and has_names and self._has_values(at) and fields[at] == IGNORE
+            if fields[at] != AREA_CODE and not may_be_codes:
+                continue
+            evidence = self._evidence(at)
+            if evidence.names is not None and fields[evidence.names] not in OF_AREAS:
+                evidence = replace(evidence, names=None, conflicts=())
+            if may_be_codes and not (evidence.is_confirmed and evidence.names is not None):
+                continue
+            if column.is_chosen or evidence.is_official or evidence.is_confirmed or not has_names:
+                self.codes[at] = evidence
+            if not column.is_chosen:
+                fields[at] = AREA_CODE if at in self.codes and not evidence.conflicts else IGNORE
+
+    def _find_notes(self, fields: dict[int, str]) -> None:
+        """Take a column for footnotes if it separates no rows, and either has gaps or explains something."""
+        for at in [at for at, field in fields.items() if field == DIMENSION and not self.columns[at].is_chosen]:
+            heading = self.columns[at].heading
+            if not heading or _CLASSIFIES.match(heading) or self.is_indented(at) or self._most(at, PART.fullmatch):
+                continue
+            others = [other for other, field in fields.items() if field in _KEYS and other != at]
+            is_last = not any(field == VALUE for other, field in fields.items() if other > at)
+            is_long = is_last and self._most(at, lambda text: len(text) > _LONG_NOTE)
+            names = [other for other in others if other < at and fields[other] not in OF_PERIODS]
+            if others and (is_long or self._most(at, _EXPLAINS.search) or self._has_gaps(at, names)):
+                is_needed = self._distinct([*others, at]) > self._distinct(others) * _FEW_MORE
+                fields[at] = DIMENSION if is_needed else REMARK
+
+    def _has_gaps(self, at: int, names: Sequence[int]) -> bool:
+        """Return whether a column has empty cells that cannot repeat a label which is written once for a group."""
+        filled = [at < len(row) and not says_nothing(row[at]) for row in self._rows]
+        if not any(filled[:2]):
             return True
-        numbers = [number for text in self.samples[at] if (number := read_number(text)) is not None]
-        is_size = any(number != int(number) or number < _SMALLEST_CODE for number in numbers)
-        return is_size and field in (*OF_AREAS, LOCAL) and field not in (REGION, OF_PROVINCE)
+        by_name: defaultdict[object, set[bool]] = defaultdict(set)
+        for row, is_filled in zip(self._rows, filled, strict=True):
+            by_name[tuple(row[other] for other in names if other < len(row))].add(is_filled)
+        is_inner = any(all(other < len(row) and row[other] for row in self._rows) for other in names)
+        has_years = any(one.field in OF_PERIODS for one in self.columns.values())
+        return is_inner and has_years and any(len(states) > 1 for states in by_name.values())
 
     def _confirmed(self, column: Column, field: str) -> str:
         at = column.at
         if not self.samples[at]:
             return field
+        if field == OF_PROVINCE and self._level(at) is Level.DISTRICT:
+            return PLACE
         is_dimension = False
         if field == STATUS:
             is_dimension = not any(split_mark(text)[1] or _FINAL.search(text) for text in self.samples[at])
@@ -210,7 +338,10 @@ class ColumnMeanings:
         if self._has_numbers(at):
             has_years = YEAR in before.values() or any(one.field == YEAR for one in self.columns.values())
             may_be_years = is_leading and not has_years and (not column.heading or _OF_YEARS.search(column.heading))
-            return YEAR if may_be_years and self._most(at, _is_period) else VALUE if column.heading else IGNORE
+            names = min(self._name_levels, default=at)
+            is_grouping = at < names and any(self._has_values(other) for other in self.columns if other > names)
+            is_value = column.heading and not is_grouping  # A number before the areas, such as a zone, is no value.
+            return YEAR if may_be_years and self._most(at, _is_period) else VALUE if is_value else IGNORE
         if level := self._level(at):
             return (
                 LOCAL if level is Level.LOCAL_GOVERNMENT else DIMENSION if self._is_second_area(at, before) else PLACE
@@ -244,11 +375,7 @@ class ColumnMeanings:
 
     def _add_separating_columns(self, fields: dict[int, str], headings: Mapping[int, Figures]) -> None:
         """Make a dimension of each column without which several rows would have the same labels."""
-        labels = [
-            at
-            for at, field in fields.items()
-            if field in (MEASURE, DIMENSION, UNIT, LOCAL, AREA_CODE, *OF_AREAS, *OF_PERIODS)
-        ]
+        labels = [at for at, field in fields.items() if field in _KEYS]
         values = [at for at, field in fields.items() if field == VALUE]
         texts = [at for at, field in fields.items() if field in (IGNORE, SOURCE) and self.columns[at].field != REMARK]
         codes = [at for at in values[:-1] if not any(headings[at].period) and not headings[at].location]
@@ -270,7 +397,7 @@ class ColumnMeanings:
 
     def _counts_up(self, at: int) -> bool:
         """Return whether a column holds consecutive numbers, such as ages or village numbers."""
-        numbers = [number for text in self.samples[at] if (number := read_number(text)) is not None]
+        numbers = self._numbers(at)
         return len(numbers) > 1 and numbers[0] in (0, 1) and all(b - a == 1 for a, b in pairwise(numbers))
 
     def _distinct(self, columns: Sequence[int]) -> int:

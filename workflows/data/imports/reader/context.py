@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from dataclasses import replace
 from math import inf
 from typing import Final
 
+from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.province_table import NATION
+from workflows.data.imports.reader.examples import TableFacts
 from workflows.data.imports.reader.headings import AREA_CODE, REGION
 from workflows.data.imports.reader.layout import Layout
 from workflows.data.imports.reader.locations import (
@@ -36,6 +38,7 @@ from workflows.imports.readers.sheets import Sheet
 from workflows.imports.readers.tables import Table
 from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, TAMBON, Areas
 from workflows.imports.readers.values.office_headings import is_office
+from workflows.imports.readers.values.years import split_years
 
 UNSTATED: Final = Location(place="?")
 """The area of values until the whole file has been read, if their table names none."""
@@ -68,6 +71,9 @@ class FileContext:
         self.issues: dict[Place, str] = {}
         self.notes: list[str] = []
         self.titles: list[str] = []
+        self.tables: list[TableFacts] = []
+        self.without_subject: Collection[str] = ()
+        """The keys of the subjects that do not enter the names."""
         self.last_table: tuple[Title, Location | None] = (Title(), None)
         """The title and the stated area of the last table, which the next sheet can continue."""
 
@@ -159,6 +165,9 @@ class SheetContext:
     def __init__(self, sheet: Sheet, file: FileContext, *, is_only_table: bool) -> None:
         self._sheet, self._file, self._is_only_table = sheet, file, is_only_table
         self._before: Location | None = None
+        self.title = Title()
+        self.keys: list[str] = []
+        """The choices that were made for the current table."""
 
     def first_title(self, table: Table, of_sheet: Title) -> Title:
         """Return what applies above the first table. A sheet marked `(ต่อ)` continues the one before it."""
@@ -167,15 +176,20 @@ class SheetContext:
         if not is_marked or read_titles(table.above).measure not in (None, title.measure):
             return of_sheet
         self._before = None if in_title(self._sheet.name or "", self._file.provinces) else area
-        return replace(of_sheet, measure=title.measure).over(title)
+        return replace(of_sheet, measure=title.measure, lines=title.lines).over(title)
 
     def with_sheet_period(self, title: Title, of_sheet: Period, *, is_fiscal: bool) -> Title:
-        """Complete the period of a title from the name of its sheet, in a workbook with a sheet per month or year."""
+        """Complete the period of a title from the name of its sheet. If the two disagree, the period is in doubt."""
         stated = title.period
-        fits = not stated.year or of_sheet.reporting_year(is_fiscal=is_fiscal) in (0, stated.year)
-        if self._is_only_table or title.span or of_sheet.day or not fits:
+        if title.span or of_sheet.day or not any(of_sheet):
             return title
-        return replace(title, period=combined(stated, of_sheet, is_fiscal=is_fiscal))
+        if stated.year and of_sheet.reporting_year(is_fiscal=is_fiscal) not in (0, stated.year):
+            is_year = re.search(r"\d{4}|ปี", self._sheet.name or "") or any(of_sheet[1:])  # Sheets have numbers too.
+            return replace(title, doubt=of_sheet) if is_year and not title.is_edition else title
+        period = combined(stated, of_sheet, is_fiscal=is_fiscal)
+        if self._is_only_table and stated.year and period != stated and (of_sheet.year or title.is_edition):
+            return title if title.is_edition else replace(title, doubt=period)  # It may be the day of the export.
+        return replace(title, period=period)
 
     def stated_area(self, table: Table, *, continues: bool) -> Location | None:
         """Return the area that the titles of a table state, or that carries over from the table above it."""
@@ -214,21 +228,29 @@ class SheetContext:
             covered = {stated.province} if stated.province else {*members_of(stated.area or "")}
             if in_rows <= covered or not stated.province:
                 return stated
-        if not parts:
+        has_own_column = not layout.areas and any(not (one.location or one.is_total) for one in layout.figures.values())
+        if not parts or (has_own_column and not in_rows):
             return UNSTATED
         if len(in_rows) == 1 and any(one.district for one in parts):
             return of_code(in_rows.pop())
         is_own = all(map(self._file.is_own, parts))
         return made_of(parts) or (self._file.location(self._file.unit) if is_own else Location())
 
-    def period(self, table: Table, stated: Period) -> Period:
+    def period(self, table: Table, title: Title) -> Period:
         """Return the period for values that have no year in their row or column. Ask if no title states one."""
+        stated = title.period
         if stated.year:
-            titles = (text for text in table.above if split_period(text)[0].year)
-            period = split_period(self._stated(Aspect.PERIOD, stated.text, table, _cell(table, next(titles, ""))))[0]
+            titles = (text for text in table.above if stated.year in split_years(text)[0])
+            source = title_cell(table, next(titles, ""))
+            if any(title.doubt):
+                options = (stated.text, title.doubt.text)
+                proposal = replace(self._choice(Aspect.PERIOD, stated.text, table, source), options=options)
+                text, other = (f"{to_buddhist_year(int(one[:4]))}{one[4:]}" for one in options)
+                self._file.interpreter.ask(proposal, "period_doubtful", text=text, other=other)
+            period = split_period(self._stated(Aspect.PERIOD, stated.text, table, source))[0]
             return period if period.year else stated
         source = CellRef(self._sheet.name, _header_row(table), table.columns[0].at)
-        proposal = replace(self._choice(Aspect.PERIOD, "", table, source), origin=Origin.ASSUMED)
+        proposal = replace(self._choice(Aspect.PERIOD, "", table, source), origin=Origin.ASSUMED, basis="")
         period = split_period(self._file.interpreter.decide(proposal).value)[0]
         if not period.year:
             self._file.interpreter.add_question(Question(choice=proposal, reason="period_unstated"))
@@ -239,7 +261,7 @@ class SheetContext:
         for text in reversed(table.above):
             found = None if is_note([text]) else in_title(text, provinces)
             if found and (found.province or not is_office(text)):
-                yield found, _cell(table, text)
+                yield found, title_cell(table, text)
         corner = table.columns[0]
         if (
             corner.at == 0
@@ -248,9 +270,27 @@ class SheetContext:
         ):
             yield found, CellRef(self._sheet.name, _header_row(table), corner.at)
 
+    def with_chosen_area(self, table: Table, runs: list[Run]) -> tuple[str, list[Run]]:
+        """Apply the user's area for one of several tables that state none. Return the key of that choice too."""
+        if self._is_only_table:
+            return Aspect.AREA.value, runs
+        source = CellRef(self._sheet.name, _header_row(table))
+        proposal = replace(self._choice(Aspect.AREA, "", table, source), origin=Origin.ASSUMED, basis="")
+        if proposal.key not in self._file.interpreter.given:
+            return proposal.key, runs
+        area = self._file.location(self._file.interpreter.decide(proposal).value)
+        return proposal.key, [_placed(run, area) if _lacks_area(run) else run for run in runs]
+
+    def key_of(self, table: Table) -> str:
+        """Return how choices name a table: by its first header row, unless it is the file's only one."""
+        return "" if self._is_only_table else str(_header_row(table))
+
     def _choice(self, aspect: Aspect, value: str, table: Table, source: CellRef) -> Choice:
-        subject = "" if self._is_only_table else str(_header_row(table))
-        return Choice(aspect=aspect, value=value, sheet=self._sheet.name, subject=subject, source=source)
+        subject = self.key_of(table)
+        basis = "|".join([*self.title.lines, value])
+        choice = Choice(aspect=aspect, value=value, sheet=self._sheet.name, subject=subject, source=source, basis=basis)
+        self.keys.append(choice.key)
+        return choice
 
     def _stated(self, aspect: Aspect, value: str, table: Table, source: CellRef) -> str:
         """Decide what a title states. Among several tables, a choice for the whole file only fills the gaps."""
@@ -260,7 +300,8 @@ class SheetContext:
         return interpreter.decide(proposal).value if is_overridden or aspect not in interpreter.given else value
 
 
-def _cell(table: Table, title: str) -> CellRef:
+def title_cell(table: Table, title: str) -> CellRef:
+    """Return the cell of a title, or else the name of the sheet."""
     return next((cell for cell, text in table.titles if text == title), CellRef(table.sheet.name))
 
 

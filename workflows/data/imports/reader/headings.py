@@ -21,6 +21,7 @@ from workflows.imports.readers.figures import (
     YEAR,
     field_finder,
 )
+from workflows.imports.readers.non_data_rows import TOTAL
 from workflows.imports.readers.tables import OF_YEAR, Column, plain_heading
 from workflows.imports.readers.values.areas import DISTRICT, PROVINCE
 
@@ -113,8 +114,10 @@ def is_enough(fields: Collection[str]) -> bool:
     return years > 1 or any(field in (MEASURE, VALUE, LOCAL, AREA_CODE, *OF_PERIODS, *OF_AREAS) for field in fields)
 
 
-def read_heading(column: Column, provinces: tuple[str, ...], *, is_fiscal: bool) -> Figures:
-    """Return what the header cells of a column of values say."""
+def read_heading(
+    column: Column, provinces: tuple[str, ...], label_headings: Collection[str], *, is_fiscal: bool
+) -> Figures:
+    """Return what the header cells of a column of values say. `label_headings` stand above the columns of text."""
     found, words = Figures(), []
     is_fiscal = is_fiscal or bool(FISCAL.search(column.heading))
     is_dated = split_period(split_span(canonical(column.heading))[0])[0].year or column.field
@@ -131,19 +134,37 @@ def read_heading(column: Column, provinces: tuple[str, ...], *, is_fiscal: bool)
             rest, mark = split_mark(rest) if _REMARK.fullmatch(rest) else (rest, None)
         found = replace(found, period=combined(period, found.period, is_fiscal=is_fiscal), mark=mark or found.mark)
         plain = plain_heading(rest)
-        if field_of(plain) in (*OF_PERIODS, *LABELS, DIMENSION) and not unit:
+        is_label_word = not unit and field_of(plain) in (*OF_PERIODS, *LABELS, DIMENSION)
+        if is_label_word and (level in label_headings or not _is_counted(level, column, provinces)):
             continue
-        named = locate(rest, (DISTRICT, PROVINCE), provinces)
+        named = _area_of(rest, provinces)
         if is_unit(rest):
             unit = rest
         elif named.level not in (None, Level.LOCAL_GOVERNMENT):
-            found = replace(found, location=named)
+            found = replace(found, location=named, is_total=bool(TOTAL.match(rest)))
         elif not _SAYS_NOTHING.fullmatch(plain):
             words.append(rest)
             found = replace(found, beside=rest) if period.year else found
         found = replace(found, unit=unit or found.unit)
     endings = (" ".join(words[at:]) for at in range(len(words)))
     return replace(found, measure=" ".join(words), part=next(filter(PART.fullmatch, endings), ""))
+
+
+def _area_of(text: str, provinces: tuple[str, ...]) -> Location:
+    """Return the area that a heading names, alone or as a total such as `รวมภาคเหนือ`."""
+    named = locate(text, (DISTRICT, PROVINCE), provinces)
+    total = None if named.is_certain else TOTAL.fullmatch(text)
+    summed = locate((total["of"] or "").strip().removeprefix("ทั้ง"), (DISTRICT, PROVINCE), provinces) if total else named
+    return summed if summed.is_certain else named
+
+
+def _is_counted(level: str, column: Column, provinces: tuple[str, ...]) -> bool:
+    """Return whether a word such as `อำเภอ` says what its column counts, and does not just announce other headings."""
+    others = [canonical(other) for other in column.levels if other != level]
+    field = field_of(plain_heading(level))
+    if field not in OF_AREAS:
+        return field in (MEASURE, UNIT) and not others
+    return not any(TOTAL.fullmatch(text) or _area_of(text, provinces).level for text in others)
 
 
 def split_role(figures: Figures) -> tuple[str, str]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Mapping
 from dataclasses import replace
 from decimal import Decimal
@@ -28,7 +28,7 @@ from workflows.data.imports.reader.headings import (
     read_heading,
     split_role,
 )
-from workflows.data.imports.reader.locations import Location, split_area
+from workflows.data.imports.reader.locations import OF_ALL, Location, split_area, subtotal_area
 from workflows.data.imports.reader.measures import PERCENT, is_percentage, split_mark, split_unit
 from workflows.data.imports.reader.periods import (
     FISCAL,
@@ -41,12 +41,14 @@ from workflows.data.imports.reader.periods import (
 from workflows.imports.readers.columns import IGNORE
 from workflows.imports.readers.figures import OF_TAMBON, YEAR
 from workflows.imports.readers.findings import Code, Finding
+from workflows.imports.readers.interpretation.choices import Aspect, Choice, Origin
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.non_data_rows import TOTAL
 from workflows.imports.readers.pipeline.layouts import refine_columns
 from workflows.imports.readers.sheets import letters
 from workflows.imports.readers.tables import OF_YEAR, Table, plain_heading
 from workflows.imports.readers.values.amounts import read_number
+from workflows.imports.readers.values.areas import full_name
 from workflows.imports.readers.values.date_order import Pattern, month_first_columns
 
 _OF_PERSONS: Final = 10_000_000  # numbers from which on a column may hold telephones
@@ -66,7 +68,11 @@ class Layout:
         columns = self.cells.columns
         self.names = _unique({at: column.heading for at, column in columns.items()})
         self.is_fiscal = any(map(FISCAL.search, (*table.above, self._sheet or "", *self.names.values())))
-        headings = {at: read_heading(column, provinces, is_fiscal=self.is_fiscal) for at, column in columns.items()}
+        above_labels = self.cells.label_headings
+        headings = {
+            at: read_heading(column, provinces, above_labels, is_fiscal=self.is_fiscal)
+            for at, column in columns.items()
+        }
         if any(one.measure[:1].isdigit() and not any(one.period) for one in headings.values()):  # 70 beside 60-69
             headings |= {at: Figures(one.heading) for at, one in columns.items() if re.fullmatch(r"\d\d", one.heading)}
         self.labels: dict[int, str] = {}
@@ -77,7 +83,14 @@ class Layout:
         self.counts = {at for at, one in self.figures.items() if one.period.year or self._is_small(at)}
         """The columns of values that surely hold no telephone or ID numbers."""
         self.translations = self._translations()
+        self.codes = {
+            one.names: at
+            for at, one in self.cells.codes.items()
+            if one.names in self.labels and self.labels.get(at) == AREA_CODE
+        }
+        """For a column of names, the column with the codes of the same areas."""
         self.areas = self._area_columns()
+        self.lists_offices = any("สำนักทะเบียน" in self.names[at] for at in self.areas)
         self.indented = {one for at in self.areas if self.cells.is_indented(at) for one in (at - 1, at)}
         pairs = (*pairwise(self.of(MEASURE, DIMENSION)), *pairwise(self.of(YEAR)))
         self.sublabels = {at for before, at in pairs if columns[at].heading in ("", columns[before].heading)}
@@ -124,6 +137,7 @@ class Layout:
         proposed |= {at: one.field or IGNORE for at, one in self.cells.columns.items() if one.is_chosen}
         self.issue_columns = [at for at, field in proposed.items() if field == ISSUE]
         refine_columns(self._interpreter, table, {at: proposed[at] for at in table.positions() if at in proposed})
+        self._ask_about_codes(table)
         for at, field in proposed.items():
             if field.startswith(OF_YEAR):
                 period = headings[at].period._replace(year=int(field.removeprefix(OF_YEAR)))
@@ -132,6 +146,25 @@ class Layout:
                 self.figures[at] = headings[at]
             elif field in FIELDS:
                 self.labels[at] = field
+
+    def _ask_about_codes(self, table: Table) -> None:
+        """Ask about codes that contradict the names, or that are neither official nor explained by names."""
+        for at, evidence in self.cells.codes.items():
+            proposal = Choice(
+                aspect=Aspect.COLUMN,
+                subject=table.subject(at),
+                sheet=self._sheet,
+                value=IGNORE,
+                origin=Origin.ASSUMED,
+                source=table.heading_cell(at),
+                options=(IGNORE, AREA_CODE),
+            )
+            if evidence.conflicts:
+                code, name = evidence.conflicts[0]
+                self._interpreter.ask(proposal, "codes_differ", area=full_name(code), text=name)
+            elif not evidence.is_official and not evidence.is_confirmed:
+                proposal = replace(proposal, value=AREA_CODE, options=(AREA_CODE, DIMENSION))
+                self._interpreter.ask(proposal, "codes_unknown")
 
     def _is_small(self, at: int) -> bool:
         return all(
@@ -146,11 +179,11 @@ class Layout:
         return {at for at in areas if has_thai and at > last and self.cells.is_english(at)}
 
     def _area_columns(self) -> list[int]:
-        """Return the columns that give the area, largest first. Names win, because publishers have their own codes."""
+        """Return the columns that give the area, largest first. Codes replace names only if the user says so."""
         named = sorted(self.of(*OF_AREAS), key=lambda at: (at in self.translations, OF_AREAS.index(self.labels[at])))
-        codes = self.of(AREA_CODE)
-        provinces = [at for at in named if self.labels[at] != OF_AREAS[0]]
-        return [*named, *codes[len(provinces) :]] or self.of(LOCAL)
+        chosen = {names: at for names, at in self.codes.items() if self.cells.codes[at].conflicts}
+        further = [at for at in self.of(AREA_CODE) if at not in self.codes.values()]
+        return [*(chosen.get(at, at) for at in named), *further] or self.of(LOCAL)
 
     def _periods_of(self, table: Table, at: int) -> dict[str, tuple[Period, str, str | None]]:
         texts = {text: split_mark(REVISED.sub("", text)) for text in self.cells.texts(at)}
@@ -185,6 +218,25 @@ class Layout:
                 measure = one.measure.removesuffix(total).strip()
                 settled = replace(settled, measure=measure, part="", beside="", is_total=True)
             self.figures[at] = settled
+        if any(one.location for one in every):
+            self._settle_areas()
+
+    def _settle_areas(self) -> None:
+        """Give a subtotal among columns of areas the area of the columns before it, and not that of the table."""
+        totals = Counter((one.measure, one.period) for one in self.figures.values() if one.is_total)
+        parts: defaultdict[object, list[Location]] = defaultdict(list)
+        begins_with_total = next(iter(self.figures.values())).is_total
+        for at, one in self.figures.items():
+            key, heading = (one.measure, one.period), self.cells.columns[at].heading
+            if one.location and not one.is_total:
+                parts[key].append(one.location)
+            elif one.is_total:
+                summed = parts.pop(key, [])
+                is_subtotal = totals[key] > 1 and summed and not begins_with_total and not OF_ALL.search(heading)
+                if not one.location and (is_subtotal or re.search("ภาค|กลุ่ม|เขต", heading)):
+                    self.figures[at] = replace(one, location=subtotal_area(heading, summed))
+            elif one.measure == "จังหวัด":  # compared with ภาค and ประเทศ
+                self.figures[at] = replace(one, measure="")
 
     def _settle_words(self) -> None:
         """Drop and report roles and remarks that do not distinguish columns. Report doubtful words beside years."""

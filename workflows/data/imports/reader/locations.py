@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Collection
+from collections.abc import Collection, Sequence
 from enum import StrEnum
 from functools import cache, lru_cache
 from typing import Final, NamedTuple
@@ -31,6 +31,8 @@ _LOCAL: Final = re.compile(
 _AT_END: Final = re.compile(r" ?\(?(?:ของ|ทั้ง|ทั่ว)?(?<!ระดับ)(?P<name>ประเทศ(?:ไทย)?|(?:ภาค|จังหวัด)[ก-๙]*)\)?$")
 _NUMBERING: Final = re.compile(r"^(?:[-•]|\d[\d.]*\)?)[\s:-]*(?=[^\d.])|(?<=\D)\s*(?:\*+|\d/|\(\d\))$")
 _BILINGUAL: Final = re.compile(r"([^a-z]*[ก-๙][^a-z]*?)[\s(/:-]*([a-z][^ก-๙]*)", re.IGNORECASE)
+OF_ALL: Final = re.compile("สิ้น|หมด|ทุก|ยอด|grand", re.IGNORECASE)
+"""Marks the total of a whole table."""
 _LONGEST: Final = 120
 _LONGEST_NAME: Final = 4  # in words
 _NEARLY_ALL: Final = 70  # provinces: older tables have fewer than 77
@@ -104,7 +106,7 @@ def locate(text: str, levels: tuple[int, ...], provinces: tuple[str, ...], distr
     The `levels` are tried in order. Districts are looked up in `provinces`, and tambons in `district`.
     """
     text = canonical(text)
-    name = _NUMBERING.sub("", text[:_LONGEST])
+    name = re.sub("^ท้องถิ่น(?=เขต)", "", _NUMBERING.sub("", text[:_LONGEST]))
     if _LOCAL.match(name):
         within = _areas(provinces).in_text(name).area if "จังหวัด" in name else None
         return Location(level=Level.LOCAL_GOVERNMENT, place=text, within=within)
@@ -120,6 +122,8 @@ def locate(text: str, levels: tuple[int, ...], provinces: tuple[str, ...], distr
             return of_code(named.area)
         if named.area and named.doubt is Code.AREA_GUESSED:
             best = of_code(named.area)._replace(guessed_from=text)
+        elif named.area and not best.area:  # an unknown tambon in a known district
+            best = Location(place=text, within=named.area)
     return best
 
 
@@ -175,6 +179,14 @@ def made_of(parts: Collection[Location]) -> Location | None:
     if len(provinces) == 1 and not regions:
         return of_code(provinces.pop())
     return next((of_code(code) for code, (_level, members) in _groups().items() if members == provinces), None)
+
+
+def subtotal_area(label: str, parts: Sequence[Location]) -> Location:
+    """Return the area that some provinces make up. If there is none, the first and last of them name a place."""
+    if found := made_of(parts) if len(parts) > 1 and all(one.level is Level.PROVINCE for one in parts) else None:
+        return found
+    ends = dict.fromkeys(one.place or full_name(one.area or "") for one in (*parts[:1], *parts[-1:]))
+    return Location(level=Level.REGION, place=f"{label} {' – '.join(ends)}".strip())
 
 
 def _above_province(name: str) -> Location | None:

@@ -4,13 +4,22 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import lru_cache
-from typing import Final
+from typing import Final, NamedTuple
 
 from workflows.core.thai import canonical
 from workflows.data.imports.reader.locations import locate
-from workflows.data.imports.reader.periods import FISCAL, NO_PERIOD, Period, combined, split_period, split_span
+from workflows.data.imports.reader.periods import (
+    FISCAL,
+    NO_PERIOD,
+    Period,
+    begins_with_period,
+    combined,
+    split_period,
+    split_span,
+    without_months,
+)
 from workflows.imports.readers.non_data_rows import is_note
 from workflows.imports.readers.sheets import narrow
 from workflows.imports.readers.values.amounts import says_nothing, scale_of
@@ -48,6 +57,16 @@ _DIVIDED: Final = re.compile(
     r" ?(?:(?:จำแนก|แยก)(?:ตาม|เป็น|ราย)|(?:เป็น)?ราย(?:ภาค|จังหวัด|อำเภอ|ตำบล|ปี|เดือน(?![ก-๙])|ไตรมาส)|เรียงลำดับ).*"
 )
 _AS_OF: Final = re.compile(r"(?:ข้อมูล ?ณ|(?<![ก-๙])ณ (?:วันที่|สิ้น|เดือน|\d)|ตั้งแต่ต้นปี|as of ).*", re.IGNORECASE)
+_EDITION: Final = re.compile(
+    r"(?:ผล|การ|ข้อมูล)*(?:พยากรณ์|คาดการณ์|ประมาณการ|ปรับปรุง|ครั้งที่|รอบที่|รอบ(?=เดือน|ไตรมาส)|เผยแพร่|ประกาศ|จัดทำ|ประมวลผล|พิมพ์|ฉบับ"
+    r"|(?:สำรวจ|รายงาน)?เมื่อ|\b(?:updated?|revised|forecast|released?|published|round|edition)\b)"
+    r"(?:ล่าสุด|ข้อมูล|ครั้งที่|รอบที่|รอบ|เมื่อ|ใน|ณ|วันที่|ประจำ|\b(?:in|on|of)\b|[\s:]|\d\d?\b)*",
+    re.IGNORECASE,
+)
+"""The words before the date on which a table was made."""
+_AFTERWORD: Final = re.compile(r"(?:: ?|\()([ก-๙][^():]*)")
+"""What a title adds after saying how the table is divided, as in `รายจังหวัด (ลำไย)`."""
+_ASIDE: Final = re.compile(r"\(([^()]*)\)")
 _BASE_YEAR: Final = re.compile(
     r"\(?(?:(?:ปีฐาน|ปีอ้างอิง|ราคาคงที่|(?:base|reference) year)[ปีพศ. =]{0,10}\d{4}(?: ?= ?100)?|(?:ปี ?)?\d{4} ?= ?100)\)?",
     re.IGNORECASE,
@@ -74,11 +93,18 @@ class Title:
     period: Period = NO_PERIOD
     span: str = ""
     """The part of the year that the values cover."""
+    lines: tuple[str, ...] = ()
+    """What each line says besides areas, periods and units. `measure` is one of them."""
+    doubt: Period = NO_PERIOD
+    """Another period that may be meant."""
+    is_edition: bool = False
+    """It says when the table was made."""
 
     def over(self, other: Title) -> Title:
         """Return this title, with its missing parts taken from another."""
         dated = self if any(self.period) else other
-        return Title(self.measure or other.measure, self.unit or other.unit, dated.period, dated.span)
+        named = self if self.measure else other
+        return replace(dated, measure=named.measure, lines=named.lines, unit=self.unit or other.unit)
 
 
 def split_unit(text: str) -> tuple[str, str | None]:
@@ -155,27 +181,79 @@ def read_titles(texts: Sequence[str]) -> Title:
     """Return what titles say; of several the measure is that of the table's own, else of the lowest."""
     measures: list[tuple[bool, bool, int, str]] = []
     unit, period, as_of, span = None, NO_PERIOD, NO_PERIOD, ""
-    for number, text in enumerate(canonical(text)[:_LONGEST] for text in texts):
+    afterwords: list[str] = []
+    dated = _without_editions([canonical(text)[:_LONGEST] for text in texts])
+    for number, text in enumerate(dated.texts):
         rest, named = split_unit(CONTINUED.sub("", text))
         unit = named or (text if is_unit(text) else unit)
         if date := _AS_OF.search(text):
             as_of = Period(split_period(date[0])[0].year)
-        if is_note([text]) or is_unit(text):
+        if not text or is_note([text]) or is_unit(text):
             continue
         called = _TABLE.match(rest)
         rest = rest[called.end() :] if called else rest
         base = _BASE_YEAR.findall(rest)  # It belongs to the name, and is not the year of the values.
         stated, rest = split_period(_BASE_YEAR.sub("", _AS_OF.sub("", rest)))
         period = combined(stated, period, is_fiscal=any(map(FISCAL.search, texts)))
-        dated, months = split_span(_AS_OF.sub("", text))
+        undated, months = split_span(_AS_OF.sub("", text))
         if months and not span:
-            span, period = months, period if period.year else split_period(dated)[0]
-        rest = _OF_AREA.sub(_without_area, _DIVIDED.sub("", rest)).strip(" :,-")
+            span, period = months, period if period.year else split_period(undated)[0]
+        afterwords += (word for division in _DIVIDED.findall(rest) for word in _AFTERWORD.findall(division))
+        rest = _OF_AREA.sub(_without_area, _DIVIDED.sub("", re.sub(r"\( ?\)", "", rest))).strip(" :,-")
         is_publisher = is_office(rest) and not (called or named or _DIVIDED.search(text))
         if not _UNNAMED.fullmatch(rest) and any(map(str.isalpha, rest)) and not is_publisher and not _is_area(rest):
             measures.append((not rest.isascii(), bool(called or named), number, " ".join([*rest.split(), *base])))
     period = period if period.year else combined(period, as_of)
-    return Title(max(measures)[-1] if measures else None, unit, period, span)
+    is_thai, _is_marked, _number, measure = max(measures, default=(False, False, 0, None))
+    lines = tuple(dict.fromkeys([*(one[-1] for one in measures if one[0] == is_thai), *afterwords]))
+    return Title(measure, unit, period, span, lines, dated.doubt, dated.is_edition or any(as_of))
+
+
+class _Dated(NamedTuple):
+    texts: list[str]
+    doubt: Period
+    is_edition: bool
+
+
+def _without_editions(texts: Sequence[str]) -> _Dated:
+    """Remove the dates that are not the period of the values, such as the round of a forecast.
+
+    A date is an edition's if words such as `ปรับปรุง` introduce it. It is in doubt if it stands apart from the year of
+    the title, among words that do not say what it is.
+    """
+    kept, doubt, is_edition = list(texts), NO_PERIOD, False
+    for number, text in enumerate(texts):
+        if is_note([text]) or split_span(text)[1]:
+            continue
+        asides = [found.span() for found in _ASIDE.finditer(text) if not _BASE_YEAR.fullmatch(found[0])]
+        editions = [found for found in _EDITION.finditer(text) if begins_with_period(text[found.end() :])]
+        apart = [*asides, *_second_date(text)]
+        for start, end in [*asides, *((found.start(), len(text)) for found in editions[:1]), *apart, (0, len(text))]:
+            part, rest = _AS_OF.sub("", text[start:end]), f"{text[:start]} {text[end:]}".strip()
+            period, words = split_period(part.strip("()"))
+            others = [split_period(_AS_OF.sub("", one))[0] for one in (*kept[:number], rest, *kept[number + 1 :])]
+            years = {one.year for one in others if one.year and not any(one[1:])}
+            is_introduced = any(start <= found.start() < min(end, start + 2) for found in editions)
+            if not any(period) or not (any(period[1:]) or is_introduced):
+                continue
+            if is_introduced and (years or (start, end) in asides):
+                kept[number], is_edition = rest, True
+            elif is_introduced and any(period[1:]):
+                kept[number], doubt = without_months(text), period
+            elif years and period.year and period.year not in years and not any(map(FISCAL.search, texts)):
+                kept[number], doubt = rest or words, period
+            elif years and words and (start, end) in apart and "ประจำ" not in part:
+                kept[number], doubt = rest, combined(period, Period(min(years)))
+            else:
+                continue
+            break
+    return _Dated(kept, doubt, is_edition)
+
+
+def _second_date(text: str) -> list[tuple[int, int]]:
+    """Return the end of a title if it follows a year and has a year of its own."""
+    years = [*re.finditer(r"(?<![\d/-])(?:25|20)\d\d(?:/\d+)?", text)]
+    return [(years[0].end(), len(text))] if years[1:] and "(" not in text else []
 
 
 def _is_area(text: str) -> bool:

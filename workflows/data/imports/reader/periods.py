@@ -137,6 +137,16 @@ def split_span(text: str) -> tuple[str, str]:
     return rest, span
 
 
+def begins_with_period(text: str) -> bool:
+    """Return whether a text begins with a date, a month, a quarter or a bare year."""
+    return bool(_QUARTER.match(text) or _MONTH.match(text) or re.match(rf"[/-]\d|{_YYYY}\b", text))
+
+
+def without_months(text: str) -> str:
+    """Return a text without its months and quarters."""
+    return " ".join(_MONTH.sub(" ", _QUARTER.sub(" ", text)).split())
+
+
 def period_in_column(text: str, heading: str, *, month_first: bool = False) -> tuple[Period, str]:
     """Read a cell of a period column, where `3` is a month or quarter and `6512` is December 2565."""
     if found := _REGISTRY.fullmatch(text):

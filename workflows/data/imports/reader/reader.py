@@ -6,8 +6,8 @@ what it stores: the yearly values of its own area.
 
 from __future__ import annotations
 
-from collections import defaultdict
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections import Counter, defaultdict
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
 from decimal import Decimal
 from itertools import pairwise, takewhile, zip_longest
@@ -15,11 +15,15 @@ from typing import Final
 
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.thai import tidy
+from workflows.data.imports.garbage_collection import collector_paused
 from workflows.data.imports.reader.checks import check_values, is_additive
 from workflows.data.imports.reader.context import FileContext
+from workflows.data.imports.reader.examples import TableFacts
 from workflows.data.imports.reader.headings import FIELDS, ISSUE, LABELS, MEASURE, PART, field_of, is_enough
 from workflows.data.imports.reader.locations import locate
 from workflows.data.imports.reader.measures import split_unit
+from workflows.data.imports.reader.missing_values import missing_reason
+from workflows.data.imports.reader.page_headers import with_whole_headers
 from workflows.data.imports.reader.periods import Frequency, Period, split_period
 from workflows.data.imports.reader.rows import SheetReader
 from workflows.data.imports.reader.series import Figure, IndicatorLine, Run, build_series, group_duplicates
@@ -33,7 +37,7 @@ from workflows.imports.readers.interpretation.model import Interpretation, RowRo
 from workflows.imports.readers.non_data_rows import is_note
 from workflows.imports.readers.pipeline.driver import Reading, interpret
 from workflows.imports.readers.pipeline.layouts import with_said
-from workflows.imports.readers.pipeline.validation import NONE
+from workflows.imports.readers.pipeline.validation import NONE, VALUES
 from workflows.imports.readers.sheets import Opened, Row, Sheet, Value, shown
 from workflows.imports.readers.tables import OF_YEAR, Table, guessed_tables, table_below
 from workflows.imports.readers.values.amounts import says_nothing
@@ -44,6 +48,7 @@ _IN_A_YEAR: Final = {Frequency.QUARTER: 4, Frequency.MONTH: 12, Frequency.DAY: 3
 _MEAN_DIGITS: Final = 4
 
 _BY_HEADINGS: Final = figures_kind(field_of, is_enough, LABELS, FIELDS, MEASURE)
+_MOST_UNREADABLE: Final = 20  # cells or rows, up to which a table is read whatever it holds
 _MOST_TITLES: Final = 5  # rows
 _SAMPLE: Final = 20  # rows
 _MAIN: Final = frozenset({"กลาง", "เหนือ", "ตะวันออกเฉียงเหนือ", "ใต้"})
@@ -51,7 +56,9 @@ _ALL: Final = _MAIN | {"ตะวันออก", "ตะวันตก"}
 _REGION_SAMPLE: Final = 100  # rows
 
 
-def own_lines(lines: Sequence[IndicatorLine], file: FileContext, findings: list[Finding]) -> list[IndicatorLine]:
+def own_lines(
+    lines: Sequence[IndicatorLine], file: FileContext, findings: list[Finding], kind: str | None = None
+) -> list[IndicatorLine]:
     """Leave out the series of other areas. One finding replaces those of their rows."""
     others = [line for line in lines if file.is_elsewhere(line.location)]
     if not others:
@@ -62,7 +69,9 @@ def own_lines(lines: Sequence[IndicatorLine], file: FileContext, findings: list[
     rows -= {one.at for line in own for one in line.figures.values()}
     file.interpreter.roles.update(dict.fromkeys(rows, RowRole.REJECTED))
     findings[:] = [one for one in findings if one.at not in rows]
-    findings.append(Finding(code=Code.OTHER_AREAS, text=str(len({line.area or line.place for line in others}))))
+    findings.append(
+        Finding(code=Code.OTHER_AREAS, kind=kind, text=str(len({line.area or line.place for line in others})))
+    )
     provinces = {line.location.province for line in others}
     if not own and len(provinces) == 1 and (province := provinces.pop()):
         findings.append(Finding(code=Code.OTHER_PROVINCE, text=full_name(province)))
@@ -131,8 +140,10 @@ class IndicatorList:
     lines: Sequence[IndicatorLine]
     findings: Sequence[Finding]
     interpretation: Interpretation
+    tables: Sequence[TableFacts] = ()
 
 
+@collector_paused()
 def read_indicators(
     content: bytes | Opened,
     *,
@@ -141,24 +152,35 @@ def read_indicators(
     said: Said | None = None,
     choices: Choices | None = None,
     for_plan: bool = False,
+    without_subject: Collection[str] = (),
+    other_provinces: str = "read",
 ) -> IndicatorList:
     """Read indicators, wherever a file has its measures, areas and periods: in rows, columns, titles or sheet names.
 
-    With `for_plan`, the result holds only yearly values of the importing unit. The other arguments are those of
-    `read_projects`.
+    With `for_plan`, the result holds only yearly values of the importing unit. `without_subject` has the keys of the
+    subjects to leave out of the names, and `other_provinces` is the proposal for that choice. The other arguments are
+    those of `read_projects`.
 
     Raises:
         FileUnreadable: The file has no such table; `reason` says why.
     """
     table_kind = replace(TABLES, fields=(*FIELDS, ISSUE)) if for_plan else TABLES
+    passes: list[tuple[Sequence[IndicatorLine], Sequence[TableFacts]]] = []
 
     def read(opened: Opened, interpreter: Interpreter) -> Reading[IndicatorLine]:
         opened = replace(opened, sheets=list(map(with_full_regions, opened.sheets)))
         file = FileContext(province, tuple(sorted(members or [province])), interpreter, for_plan=for_plan)
+        file.without_subject = without_subject
 
-        def read_sheet(sheet: Sheet, tables: list[Table], findings: list[Finding]) -> Iterator[Run]:
+        def read_sheet(sheet: Sheet, tables: list[Table], findings: list[Finding]) -> list[Run]:
             is_only_table = len(tables) == sum(bool(one.rows) for one in opened.sheets) == 1
-            return SheetReader(sheet, file, findings, is_only_table=is_only_table).runs(tables)
+            own: list[Finding] = []
+            runs = list(SheetReader(sheet, file, own, is_only_table=is_only_table).runs(tables))
+            if _is_understood(runs, for_plan=for_plan):
+                findings += own
+                return runs
+            interpreter.roles.update(dict.fromkeys((run.at for run in runs), RowRole.REJECTED))
+            return []
 
         runs, findings = read_figures(opened, interpreter, table_kind, read_sheet, kind="indicators")
         lines = build_series(file.with_default_area(runs), findings)
@@ -166,12 +188,40 @@ def read_indicators(
         if for_plan:
             lines = yearly_lines(own_lines(lines, file, findings), interpreter, findings)
             lines = [replace(line, issue=file.issues.get(line.at, "")) for line in lines]
+        elif _skips_other_provinces(lines, file, other_provinces):
+            lines = own_lines(lines, file, findings, kind="chosen")
         lines = _named(lines, interpreter, findings, is_required=for_plan)
+        passes.append((lines, file.tables))
         return Reading(lines, group_duplicates(findings))
 
     source = open_file(content) if isinstance(content, bytes) else content
     found = interpret(source, with_said(source, TABLES, said, choices), read, keeps_status=True)
-    return IndicatorList(found.lines, found.findings, found.interpretation)
+    tables = next(tables for lines, tables in passes if lines is found.lines)
+    return IndicatorList(found.lines, found.findings, found.interpretation, tables)
+
+
+def _is_understood(runs: Sequence[Run], *, for_plan: bool) -> bool:
+    """Return False if many cells that were taken for values hold text or nothing, and few hold numbers.
+
+    A plan may list its indicators before it has any values.
+    """
+    figures = [figure for run in runs for figure in run.figures]
+    numbers = sum(figure.value is not None for figure in figures)
+    texts = Counter(figure.text for figure in figures if figure.value is None)
+    unreadable = sum(count for text, count in texts.items() if missing_reason(text) is None)
+    if unreadable > _MOST_UNREADABLE:
+        return numbers >= unreadable
+    return bool(numbers) or for_plan or len(runs) <= _MOST_UNREADABLE
+
+
+def _skips_other_provinces(lines: Sequence[IndicatorLine], file: FileContext, proposal: str) -> bool:
+    """Decide whether to keep only the importing unit's series, in a file that also has those of other provinces."""
+    areas = {line.location for line in lines}
+    if not any(one.province and file.is_elsewhere(one) for one in areas) or not any(map(file.is_own, areas)):
+        return False
+    aspect = Aspect.OTHER_PROVINCES
+    choice = Choice(aspect=aspect, value=proposal, origin=Origin.ASSUMED, options=VALUES[aspect])
+    return file.interpreter.decide(choice).value == "skip"
 
 
 def _named(
@@ -196,6 +246,17 @@ def _named(
 
 
 def _detect(sheet: Sheet) -> list[Table]:
+    tables = _find_tables(sheet)
+    if not tables or tables[0].span:
+        return tables
+    completed, repeated = with_whole_headers(sheet, tables[0].header_rows)
+    if completed is sheet:
+        return tables
+    first, *others = _find_tables(completed) or tables
+    return [replace(first, repeated_rows=[*first.repeated_rows, *repeated]), *others]
+
+
+def _find_tables(sheet: Sheet) -> list[Table]:
     tables = _BY_HEADINGS.detect(sheet)
     if not tables:
         return list(filter(_is_statistical, map(_with_whole_header, guessed_tables(sheet, field_of))))

@@ -10,14 +10,23 @@ from typing import Final, NamedTuple
 from workflows.core.thai import canonical
 from workflows.data.imports.reader.headings import AREA_CODE, LOCAL, PART, REGION
 from workflows.data.imports.reader.layout import Layout
-from workflows.data.imports.reader.locations import ABOVE_PROVINCE, Level, Location, locate, locate_region, of_code
+from workflows.data.imports.reader.locations import (
+    ABOVE_PROVINCE,
+    OF_ALL,
+    Level,
+    Location,
+    locate,
+    locate_region,
+    of_code,
+    subtotal_area,
+)
 from workflows.imports.readers.figures import OF_DISTRICT, OF_PROVINCE, OF_TAMBON, PLACE
 from workflows.imports.readers.non_data_rows import TOTAL
 from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, TAMBON
 
 _WHOLE: Final = re.compile(r"(?:ค่า)?เฉลี่ย(?P<of>.*)|ภาพรวม.*|(?:ทั้ง|ทุก)(?:จังหวัด|อำเภอ|ตำบล|ภาค).*|จังหวัด|(?i:all|average)")
 _ELSEWHERE: Final = re.compile("ประเทศ|ภาค|กลุ่มจังหวัด")
-_OF_ALL: Final = re.compile("สิ้น|หมด|ทุก|ยอด|grand", re.IGNORECASE)
+_MOST_IN_SUBTOTAL: Final = 0.8  # of a table's provinces
 _RANK: Final = {level: rank for rank, level in enumerate((*Level, None))}
 
 
@@ -41,6 +50,8 @@ class RowAreas:
         self._block: Location | None = None  # named by a heading row
         self._last = whole
         self._parent = whole.area  # of the local governments that follow
+        self._summed: dict[Location, None] = {}  # the provinces since the last total
+        self._are_totals_below: bool | None = None
 
     def find(self, text: str, field: str = PLACE) -> Location:
         """Return the area that a cell names at this point of the table."""
@@ -73,7 +84,7 @@ class RowAreas:
         before, part = ("", ""), ""
         for at in (at for at in self.layout.areas if at in labels):
             text, field = canonical(labels[at]), self.layout.labels[at]
-            named = self.find(text, field)
+            named = _with_code(self.find(text, field), labels.get(self.layout.codes.get(at, -1)), beside=found)
             is_translation = field in (before[1], PLACE) and text.isascii() != before[0].isascii()
             is_repeat = at in self.layout.translations and (part or (found and (found.is_certain or not named.area)))
             if is_repeat or (found and (is_translation or field == AREA_CODE) and not named.is_certain):
@@ -87,7 +98,12 @@ class RowAreas:
             if found and _is_no_smaller(named, found):
                 if named.area == found.area is not None or field == before[1] or field not in (OF_DISTRICT, OF_TAMBON):
                     continue  # a translation, or the region that follows from the province
-                named = found._replace(place=f"{found.place} {text}") if found.place else Location(place=text)
+                level = Level.TAMBON if field == OF_TAMBON else found.level
+                named = (
+                    Location(None, level, f"{found.place} {text}", found.within)
+                    if found.place
+                    else Location(place=text)
+                )
             found, before = self._placed(named, field, found), (text, field)
         if part and not found:
             found = of_code(self._last.within) if "เขต" in part and self._last.within else self._last
@@ -101,24 +117,39 @@ class RowAreas:
         named = locate(name, (DISTRICT, PROVINCE), self._provinces)
         district, block = self._district, self._block
         self._district = self.whole.district
+        summed, self._summed = list(self._summed), {}
+        if self._are_totals_below is None:
+            self._are_totals_below = bool(summed)
         if named.is_certain:
             found = named
-        elif beside and not (_OF_ALL.search(text) and beside.level in ABOVE_PROVINCE):
+        elif beside and not (OF_ALL.search(text) and beside.level in ABOVE_PROVINCE):
             found = of_code(beside.province) if "จังหวัด" in text and beside.province else beside
         elif _ELSEWHERE.search(text):
-            found = next((one for one in (block, self.whole) if one and one.level in ABOVE_PROVINCE), Location())
+            around = (block, self._subtotal(text, summed), self.whole)
+            found = next((one for one in around if one and one.level in ABOVE_PROVINCE), Location())
         elif "จังหวัด" in text and (province := (block or self.whole).province):
             found = of_code(province)
         elif text == "จังหวัด" and len(self._provinces) == 1:  # compared with ประเทศ
             found = of_code(self._provinces[0])
-        elif district and field not in (OF_DISTRICT, OF_PROVINCE) and not _OF_ALL.search(text):
+        elif district and field not in (OF_DISTRICT, OF_PROVINCE) and not OF_ALL.search(text):
             found = of_code(district)
-        elif block and (block.province or (self._has_subtotals and not _OF_ALL.search(text))):
+        elif block and (block.province or (self._has_subtotals and not OF_ALL.search(text))):
             found = block
         else:
-            found = self.whole
+            found = (total and self._subtotal(text, summed)) or self.whole
         self._last = found if any(found) else Location(place=text)
         return RowArea(self._last, total is not None)
+
+    def _subtotal(self, text: str, summed: list[Location]) -> Location | None:
+        """Return the area of a total that closes only some of the table's provinces."""
+        if not (summed and self._are_totals_below and self._has_subtotals) or OF_ALL.search(text) or "ประเทศ" in text:
+            return None
+        return subtotal_area(text, summed) if len(summed) <= _MOST_IN_SUBTOTAL * self._province_count else None
+
+    @cached_property
+    def _province_count(self) -> int:
+        named = (locate(text, (PROVINCE,), ()) for at in self.layout.areas for text in self.layout.cells.texts(at))
+        return len({one.area for one in named if one.level is Level.PROVINCE})
 
     @cached_property
     def _has_subtotals(self) -> bool:
@@ -142,10 +173,20 @@ class RowAreas:
         self._last, self._parent = location, location.area or self._parent
         if location.level is Level.PROVINCE and location.area:
             self._provinces, self._district = (location.area,), None
+            self._summed[location] = None
         elif location.level in ABOVE_PROVINCE:
             self._provinces, self._district = self._all_provinces, None
         elif location.level is Level.DISTRICT and self.layout.has_tambons:
             self._district = location.area
+
+
+def _with_code(named: Location, code: str | None, *, beside: Location | None) -> Location:
+    """Let a code stand in for an unknown or misspelt name, if it lies in the area beside it."""
+    if code is None or named.is_certain or TOTAL.fullmatch(named.place or ""):
+        return named
+    area = of_code(canonical(code))
+    is_inside = beside is None or beside.level in ABOVE_PROVINCE or beside.area in (area.province, area.district)
+    return area if area.area and is_inside else named
 
 
 def _is_no_smaller(area: Location, other: Location) -> bool:

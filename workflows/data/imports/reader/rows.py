@@ -9,10 +9,13 @@ import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import replace
 from decimal import Context, Decimal
+from itertools import groupby
 from typing import Final, NamedTuple
 
 from workflows.core.thai import canonical
 from workflows.data.imports.reader.context import UNSTATED, FileContext, SheetContext
+from workflows.data.imports.reader.description import Description
+from workflows.data.imports.reader.examples import TableFacts
 from workflows.data.imports.reader.headings import (
     DIMENSION,
     GRAND_TOTAL,
@@ -41,9 +44,10 @@ from workflows.data.imports.reader.measures import (
     split_mark,
     split_unit,
 )
+from workflows.data.imports.reader.offices import with_office_parts
 from workflows.data.imports.reader.periods import NO_PERIOD, Period, combined, split_period, split_span
 from workflows.data.imports.reader.row_areas import RowArea, RowAreas
-from workflows.data.imports.reader.series import Figure, Run, Subject
+from workflows.data.imports.reader.series import OF_AREA, OF_COLUMN, OF_YEAR_PART, Figure, Run, Subject
 from workflows.imports.readers.figures import NUMBER, YEAR, Cells, Rows, unused_row
 from workflows.imports.readers.findings import Code, Finding
 from workflows.imports.readers.interpretation.interpreter import Interpreter
@@ -59,8 +63,6 @@ _AS_SHOWN: Final = Context(prec=15)
 """The digits that Excel keeps: those behind them are the noise of its arithmetic."""
 _WHOLE_YEAR: Final = re.compile(r"(?:ทั้ง|ตลอด|ราย)ปี|(?:ค่า)?เฉลี่ย.*|annual|average", re.IGNORECASE)
 _BARE_MARK: Final = re.compile(r"\d/|\**")
-_OF_COLUMN, _OF_AREA, _OF_YEAR = "column", "area_part", "year_part"
-"""The names of dimensions that have no heading."""
 _Dated = tuple[Sequence[int], Figures, Period, str, object]  # columns, heading, period, span and the key of their run
 _CONJUNCTIONS: Final = ("และ", "หรือ", "and ", "or ")
 
@@ -135,6 +137,16 @@ class _Row(NamedTuple):
     span: str
 
 
+class _Page(NamedTuple):
+    """A table, or one printed page of it, with its values and the keys of its choices."""
+
+    table: Table
+    layout: Layout
+    title: Title
+    runs: list[Run]
+    keys: list[str]
+
+
 class SheetReader:
     """Reads the tables of one sheet from top to bottom."""
 
@@ -152,12 +164,13 @@ class SheetReader:
         self._period: Period | None = None
         self._season, self._span = NO_PERIOD, ""
         self._dated: dict[object, list[_Dated]] = {}  # of the last row, which most rows repeat
+        self._subjects: dict[object, Subject] = {}
         self._marks: set[str | int] = set()
 
     def runs(self, tables: Sequence[Table]) -> Iterator[Run]:
         """Yield the values of each row."""
         read = []
-        for table in (one for one in tables if not one.of_field(OF_PROJECTS)):
+        for table in (one for one in tables if not _lists_projects(one)):
             layout = Layout(table, self._file.provinces, self._file.interpreter, for_plan=self._file.for_plan)
             if layout.figures:
                 read.append(
@@ -180,18 +193,42 @@ class SheetReader:
         titles = {text for table in tables for text in table.above}
         self._file.titles += titles
         areas = None
+        pages: list[_Page] = []
         for table, layout, rows in read:
+            self._context.keys = []
             areas = self._begin(table, layout, areas)
             self._findings += layout.findings
             self._note_issues(rows, layout)
-            for cells in join_wrapped(rows, layout, self._file.interpreter):
-                role = self._file.interpreter.chosen_role(cells.at)
-                if role is RowRole.HEADING:
-                    self._is_heading(replace(cells, texts=dict([min(cells.texts.items())])), areas, titles)
-                if role is RowRole.HEADING or (role is None and self._is_heading(cells, areas, titles)):
-                    self._roles[cells.at] = RowRole.HEADING
-                else:
-                    yield from self._of_row(cells, table, areas, role)
+            runs = list(self._of_table(table, rows, areas, titles))
+            pages.append(_Page(table, layout, self._title, runs, self._context.keys))
+        for _title, group in groupby(pages, lambda page: (page.title.lines, page.title.unit)):
+            yield from self._described(list(group))
+
+    def _of_table(self, table: Table, rows: Sequence[Cells], areas: RowAreas, titles: Collection[str]) -> Iterator[Run]:
+        for cells in join_wrapped(rows, areas.layout, self._file.interpreter):
+            role = self._file.interpreter.chosen_role(cells.at)
+            if role is RowRole.HEADING:
+                self._is_heading(replace(cells, texts=dict([min(cells.texts.items())])), areas, titles)
+            if role is RowRole.HEADING or (role is None and self._is_heading(cells, areas, titles)):
+                self._roles[cells.at] = RowRole.HEADING
+            else:
+                yield from self._of_row(cells, table, areas, role)
+
+    def _described(self, pages: Sequence[_Page]) -> list[Run]:
+        """Decide the subject and the units once for the printed pages that share a title."""
+        table, layout, title, _runs, _keys = pages[0]
+        runs = [run for page in pages for run in page.runs]
+        if not runs:
+            return []
+        description = Description(table, layout, title, self._file, self._context.key_of(table))
+        runs = description.with_units(description.with_subject(runs, self._of_sheet))
+        keys = dict.fromkeys([*description.keys, *(key for page in pages for key in page.keys)])
+        if any(run.subject.location == UNSTATED for run in runs):
+            key, runs = self._context.with_chosen_area(table, runs)
+            keys[key] = None
+        rows = (min(table.header_rows, default=1), runs[-1].at.row)
+        self._file.tables.append(TableFacts(self._sheet.name, *rows, list(keys), description.subject_key))
+        return with_office_parts(runs, self._findings, lists_offices=layout.lists_offices)
 
     def _names_area(self, text: str) -> bool:
         return locate(text, (DISTRICT, PROVINCE), self._file.provinces).is_certain
@@ -207,6 +244,7 @@ class SheetReader:
             self._group = Title()
         title = self._context.with_sheet_period(title.over(known), self._of_sheet.period, is_fiscal=layout.is_fiscal)
         self._title, self._period, self._dated = title, None, {}
+        self._context.title, self._subjects = title, {}
         self._season, self._span = _season(title.period, layout), _span(title, layout)
         stated = self._context.stated_area(table, continues=continues)
         self._file.last_table = (title, stated)
@@ -308,7 +346,7 @@ class SheetReader:
             self._dated = {when_key: list(self._dated_columns(table, layout, of_row, row.span))}
         for group, column, period, span, key in self._dated[when_key]:
             if key not in runs:
-                subject = self._subject(row, column, layout, span)
+                subject = self._known_subject(row, column, layout, span)
                 runs[key] = Run(subject._replace(unit=subject.unit or typed_unit) if typed_unit else subject, [])
             subject, figures = runs[key]
             filled = [at for at in group if not _BARE_MARK.fullmatch(cells.texts.get(at, ""))] if group[1:] else group
@@ -326,7 +364,7 @@ class SheetReader:
             own = (column.period, of_row) if group[0] in layout.year_columns else (of_row, column.period)
             period = combined(*own, self._group.period, self._season, is_fiscal=layout.is_fiscal)
             if not period.year:
-                self._period = self._period or self._context.period(table, self._title.period)
+                self._period = self._period or self._context.period(table, self._title)
                 period = combined(period, self._period, is_fiscal=layout.is_fiscal)
             span = "" if period.month or period.quarter else column.span or row_span or self._span
             yield group, column, period, span, (column.measure, column.unit, column.location, column.is_total, span)
@@ -385,7 +423,7 @@ class SheetReader:
             unit = named_unit or unit
             if name:
                 words.append((None if field == MEASURE and not _is_part(name) else layout.names[at], name))
-        words += [(_OF_AREA, area.part)] if area.part else []
+        words += [(OF_AREA, area.part)] if area.part else []
         is_total = area.is_total or any(
             (TOTAL if dimension else GRAND_TOTAL).fullmatch(text) for dimension, text in words
         )
@@ -405,21 +443,32 @@ class SheetReader:
             self._row_area = mentioned if is_elsewhere else layout.compared.get(canonical(text))
         return text
 
+    def _known_subject(self, row: _Row, column: Figures, layout: Layout, span: str) -> Subject:
+        """Build the subject once for all rows that differ only in their area."""
+        headings = (self._group.measure, self._group.unit, self._parent, self._outer)
+        key = (row.words, row.unit, row.is_total, row.source, id(column), span, headings)
+        if (subject := self._subjects.get(key)) is None:
+            subject = self._subjects[key] = self._subject(row, column, layout, span)
+        return subject._replace(location=column.location or row.location)
+
     def _subject(self, row: _Row, column: Figures, layout: Layout, span: str) -> Subject:
-        of_column = ((None, column.measure.removesuffix(column.part).strip()), (_OF_COLUMN, column.part))
+        of_column = ((None, column.measure.removesuffix(column.part).strip()), (OF_COLUMN, column.part))
         words = [*row.words, *(one for one in of_column if one[1])]
         name = " ".join(text for dimension, text in words if dimension is None)
         above = "" if name else self._group.measure or self._title.measure or ""
-        words += [(_OF_YEAR, span)] if span else []
+        words += [(OF_YEAR_PART, span)] if span else []
         # Plans match indicators by name, so a label names its series with or without a classifying title.
-        is_named = any(dimension in layout.classes and not _is_part(text) for dimension, text in row.words)
+        is_named = self._file.for_plan and any(
+            dimension in layout.classes and not _is_part(text) for dimension, text in row.words
+        )
         start = "" if is_named else above
-        texts = (text for dimension, text in words if dimension != _OF_YEAR or text not in start)
+        texts = (text for dimension, text in words if dimension != OF_YEAR_PART or text not in start)
         measure = " ".join([start, *texts]).strip()
         headings = (self._group.measure, self._title.measure, self._of_sheet.measure, self._outer)
+        label = _without_repeat(name, of_column[0][1], layout)
         return Subject(
             measure=measure or None,
-            name=_without_repeat(name, of_column[0][1], layout) or above or None,
+            name=label or above or None,
             dimensions=tuple((dimension, text) for dimension, text in words if dimension),
             unit=column.unit
             or own_unit(column.measure, row.unit or own_unit(name, self._group.unit or self._title.unit)),
@@ -428,6 +477,7 @@ class SheetReader:
             is_total=row.is_total or column.is_total or bool(column.part and TOTAL.fullmatch(column.part)),
             is_fiscal=layout.is_fiscal,
             source=row.source,
+            label=label,
         )
 
     def _value(self, cells: Cells, at: int, period: Period, unit: str | None) -> tuple[Decimal | None, str | None]:
@@ -443,6 +493,15 @@ class SheetReader:
             field = f"values.{period.text}"
             self._findings.append(Finding(code=Code.UNREADABLE, at=cells.at, field=field, text=cells.texts[at]))
         return number and _AS_SHOWN.plus(number), mark
+
+
+def _lists_projects(table: Table) -> bool:
+    """Return whether a table names projects. A column that counts them does not."""
+    cells = [row.values[at] for at in table.of_field(OF_PROJECTS) for row in table.rows if at < len(row.values)]
+    filled = [cell for cell in cells if not says_nothing(cell)]
+    return bool(table.of_field(OF_PROJECTS)) and 2 * sum(read_number(cell) is not None for cell in filled) <= len(
+        filled
+    )
 
 
 def _without_repeat(name: str, heading: str, layout: Layout) -> str:

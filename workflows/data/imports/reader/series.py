@@ -15,6 +15,8 @@ from workflows.imports.readers.findings import Code, Finding, Place
 
 SECTION: Final = "section"
 """The dimension that a title, a heading row or the name of a sheet gives."""
+OF_COLUMN, OF_AREA, OF_YEAR_PART = "column", "area_part", "year_part"
+"""The other dimensions that have no heading."""
 _MOST_DUPLICATES: Final = 10  # that are reported one by one
 
 
@@ -32,6 +34,8 @@ class Subject(NamedTuple):
     is_total: bool
     is_fiscal: bool
     source: str | None
+    label: str = ""
+    """The name as the row and the column give it. It is empty if only a title names the measure."""
 
 
 class Figure(NamedTuple):
@@ -78,6 +82,8 @@ class IndicatorLine:
     is_total: bool
     """The file labels it as a total of areas, months or a dimension."""
     source: str | None
+    label: str = ""
+    """The name without the subject of the table."""
     issue: str = ""
     figures: dict[Period, Figure] = field(default_factory=dict)
 
@@ -198,4 +204,5 @@ def _line(subject: Subject, first: Figure) -> IndicatorLine:
         is_fiscal=subject.is_fiscal,
         is_total=subject.is_total,
         source=subject.source,
+        label=subject.label,
     )

@@ -31,6 +31,10 @@ class Aspect(StrEnum):
     DECIMAL_MARK = "decimal_mark"  # point or comma
     AREA = "area"  # TH, TH-52 or another area code
     PERIOD = "period"  # 2028 or 2022-12
+    SUBJECT = "subject"  # What a table of statistics is about, as text, or none
+    UNIT = "unit"  # Subject: the unit that a table of statistics states, or none. The unit to use instead
+    OLDER_NAME = "older_name"  # Whether a table continues measures that were stored without its subject: same or new
+    STORED_FIGURES = "stored_figures"  # accept: the figures are right although they are far from the stored ones
     YEARLY_VALUE = "yearly_value"  # Subject: amounts or rates. How months become a year: sum, mean, last or skip
     DATE_ORDER = "date_order"  # dmy or mdy
     SHORT_YEARS = "short_years"  # Subject: the column's letters. buddhist (1970 means B.E. 2570) or keep
@@ -76,6 +80,8 @@ class Choice:
     source: CellRef | None = None
     options: Sequence[str] = ()
     """The values that a user can pick from. Without options, the user types the value."""
+    basis: str = ""
+    """What the title says about this choice. A correction is remembered for later tables that say the same."""
 
     @property
     def key(self) -> str:

@@ -27,6 +27,8 @@ VALUES: Final[Mapping[Aspect, Sequence[str]]] = {
     Aspect.SEVERAL_YEARS: ("undivided", "evenly", "repeated"),
     Aspect.OTHER_PROVINCES: ("skip", "read"),
     Aspect.DECIMAL_MARK: ("point", "comma"),
+    Aspect.OLDER_NAME: ("same", "new"),
+    Aspect.STORED_FIGURES: ("accept",),
     Aspect.YEARLY_VALUE: ("sum", "mean", "last", "skip"),
     Aspect.DATE_ORDER: ("dmy", "mdy"),
     Aspect.SHORT_YEARS: ("buddhist", "keep"),
@@ -75,7 +77,7 @@ def normalize(key: str, value: str) -> tuple[str, str]:
     except ValueError:
         raise InvalidChoice(key, key, tuple(Aspect)) from None
     subject = canonical(subject)
-    if re.fullmatch(r"[a-z]{1,2}[0-9]*", subject) and aspect is not Aspect.CONTEXT:
+    if re.fullmatch(r"[a-z]{1,2}[0-9]*", subject) and aspect not in (Aspect.CONTEXT, Aspect.UNIT):
         subject = subject.upper()
     if not re.fullmatch(_SUBJECTS.get(aspect, ".*"), subject):
         raise InvalidChoice(key, subject, ("column:C", "row:12"))

@@ -16,7 +16,7 @@ _YEAR: Final = re.compile(
 CALLED: Final = r"(?:(?:ประจำ)?ปี(?:งบประมาณ|งบฯ?\.?|การศึกษา|เพาะปลูก|การผลิต)?|พ\.? ?ศ\.?|ค\.? ?ศ\.?|fy|year)"
 """The words before a year."""
 _WITHIN: Final = re.compile(
-    rf"(?:(?:{CALLED}\s*){{1,3}}(?P<called>\d{{4}}|[4-9]\d)|(?<![\d,.])(?P<bare>(?:25|20|19)\d\d))(?:\.0+)?(?!\d|,\d)"
+    rf"(?:(?<!ข้าวนา)(?:{CALLED}\s*){{1,3}}(?P<called>\d{{4}}|[4-9]\d)|(?<![\d,.])(?P<bare>(?:25|20|19)\d\d))(?:\.0+)?(?!\d|,\d)"
     rf"(?:-\d\d-\d\d|/\d\d(?:\d\d)?|\s*(?:[-–—]|ถึง)\s*(?:{CALLED}\s*){{0,3}}(?P<last>\d{{4}}|\d\d)(?![\d,]))?",
     re.IGNORECASE,
 )

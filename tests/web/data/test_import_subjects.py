@@ -1,0 +1,149 @@
+"""The preview says what it understood, and the catalogue keeps different subjects apart."""
+
+import json
+
+import pytest
+from click.testing import CliRunner
+from lxml import html
+
+from tests.support.plans.data_requests import found
+from tests.support.product import Product
+from tests.web.data.test_data_import import form_of, imported, upload
+from tests.web.plans.test_plan_pages import PLANNER
+from web.cli.importing.read import command
+from workflows.data.imports import reading
+from workflows.data.imports.exporting import exported_rows
+
+
+@pytest.fixture
+def product(database_url, tmp_path):
+    product = Product(database_url, tmp_path / "data")
+    yield product
+    product.close()
+
+
+def crop(title, lampang=1234, nan=900, year=2567):
+    if not title:
+        return f"จังหวัด,ปี,ผลผลิต (ตัน)\nลำปาง,{year},{lampang}\nน่าน,{year},{nan}\n"
+    return f"{title} : ผลผลิต ปี {year}\nจังหวัด,ผลผลิต (ตัน)\nลำปาง,{lampang}\nน่าน,{nan}\n"
+
+
+def lampang(product):
+    with product.engine.reading() as read:
+        return {(row.name, row.period): row.value for row in exported_rows(read.session, area="TH-52")}
+
+
+def sentences(page):
+    return [" ".join(text.split()) for text in found(page, "//*[@data-examples]/ul/li")]
+
+
+def question(page):
+    return found(page, "//@data-sheet-question")
+
+
+def correct(user, url, form="data-examples", **choices):
+    form = html.fromstring(user.get(url).text).xpath(f"//form[@{form}]")[0]
+    entries = dict(form.form_values()) | {f"choice:{key}": value for key, value in choices.items()}
+    assert user.post(form.action, entries).status_code == 303
+    return user.get(url)
+
+
+def test_a_clean_file_opens_with_sentences_and_asks_nothing(product):
+    planner = product.browser(PLANNER)
+
+    page = planner.get(upload(planner, crop("กระเทียม")).location)
+
+    assert all(words in sentences(page)[0] for words in ("2567", "ผลผลิต (กระเทียม)", "1,234 ตัน", "B3"))
+    assert "sheet_cell=B3" in found(page, "//*[@data-examples]/ul//@href")[0]
+    assert not question(page)
+    planner.post(*form_of(page))
+    imported(planner, crop("ข้าว", 5000, 6000))
+    assert lampang(product) == {("ผลผลิต (กระเทียม)", "2024"): 1234, ("ผลผลิต (ข้าว)", "2024"): 5000}
+
+
+def test_a_correction_is_remembered_for_the_same_title_only(product):
+    planner = product.browser(PLANNER)
+    url = upload(planner, crop("กระเทียม")).location
+
+    page = correct(planner, url, subject="กระเทียมสด", period="2566", **{"unit:ตัน": "กก."})
+    assert all(words in sentences(page)[0] for words in ("2566", "ผลผลิต (กระเทียมสด)", "1,234 กก."))
+    planner.post(*form_of(page))
+    imported(planner, crop("ข้าว", 5000, 6000))
+    imported(planner, crop("กระเทียม", 1300, year=2568))
+
+    assert lampang(product) == {
+        ("ผลผลิต (กระเทียมสด)", "2023"): 1234,
+        ("ผลผลิต (กระเทียมสด)", "2025"): 1300,
+        ("ผลผลิต (ข้าว)", "2024"): 5000,
+    }
+
+
+def test_the_subject_of_an_untitled_table_is_only_offered_again(product):
+    planner = product.browser(PLANNER)
+    planner.post(*form_of(correct(planner, upload(planner, crop("")).location, subject="ข้าว")))
+
+    page = planner.get(upload(planner, crop("", 5000, 6000)).location)
+
+    assert "ข้าว" not in sentences(page)[0]
+    assert "ข้าว" in found(page, "//*[@data-remembered]")[0]
+
+
+def test_figures_far_from_the_stored_ones_are_a_question(product):
+    planner = product.browser(PLANNER)
+    imported(planner, crop(""))
+    assert not question(planner.get(upload(planner, crop("", 1250, 910)).location))
+
+    other, revised = (upload(planner, crop("", 5000, 3000)).location for _ in range(2))
+    assert question(planner.get(other)) == ["stored_figures"]
+    planner.post(*form_of(correct(planner, other, subject="ข้าว")))
+    assert lampang(product) == {("ผลผลิต", "2024"): 1234, ("ผลผลิต (ข้าว)", "2024"): 5000}
+    planner.post(*form_of(correct(planner, revised, "data-sheet-question", stored_figures="accept")))
+    assert lampang(product)["ผลผลิต", "2024"] == 5000
+
+
+def test_a_measure_with_an_older_name_is_matched_by_its_figures_or_by_the_user(product):
+    planner = product.browser(PLANNER)
+    imported(planner, crop(""))
+
+    assert found(planner.get(upload(planner, crop("กระเทียม")).location), "//*[@data-unchanged]")
+    imported(planner, crop("ข้าว", 5000, 6000))
+    url = upload(planner, crop("กระเทียม", 1300, year=2568)).location
+    assert question(planner.get(url)) == ["older_name"]
+    planner.post(*form_of(correct(planner, url, "data-sheet-question", older_name="same")))
+    imported(planner, crop("กระเทียม", 1400, year=2569))
+
+    assert lampang(product) == {
+        ("ผลผลิต", "2024"): 1234,
+        ("ผลผลิต", "2025"): 1300,
+        ("ผลผลิต", "2026"): 1400,
+        ("ผลผลิต (ข้าว)", "2024"): 5000,
+    }
+
+
+def test_a_catalogue_takes_only_its_own_rows_of_a_very_long_table(product, monkeypatch):
+    monkeypatch.setattr(reading, "MOST_ROWS_IN_FULL", 3)
+
+    imported(product.browser(PLANNER), crop("กระเทียม"))
+
+    with product.engine.reading() as read:
+        assert [row.area for row in exported_rows(read.session)] == ["TH-52"]
+
+
+def test_the_command_reports_each_inference_with_its_source(tmp_path):
+    file = tmp_path / "garlic.csv"
+    file.write_text(crop("กระเทียม"), encoding="utf-8")
+
+    output = CliRunner().invoke(command, ["indicators", str(file), "--province", "TH-52", "--json", "--language", "en"])
+
+    result = json.loads(output.stdout)
+    assert result["examples"][0] == {
+        "sheet": None,
+        "cell": "B3",
+        "what": "Lampang, B.E. 2567: ผลผลิต (กระเทียม) was 1,234 ตัน",
+    }
+    choices = {one["key"]: (one["value"], one["source"]) for one in result["interpretation"]["choices"]}
+    assert [(choices[key][0], choices[key][1]["cell"]) for key in ("subject", "period", "unit:ตัน")] == [
+        ("กระเทียม", "A1"),
+        ("2024", "A1"),
+        ("ตัน", "B2"),
+    ]

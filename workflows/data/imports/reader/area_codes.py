@@ -1,0 +1,84 @@
+"""Checks a column of area codes against the names in the same rows. Many publishers number the areas themselves."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import Final
+
+from workflows.core.thai import canonical
+from workflows.data.imports.reader.locations import Level, Location, locate, locate_region, members_of, of_code
+from workflows.imports.readers.sheets import Value, shown
+from workflows.imports.readers.values.amounts import says_nothing
+from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, TAMBON
+
+_DIGITS: Final = {Level.PROVINCE: PROVINCE, Level.DISTRICT: DISTRICT, Level.TAMBON: TAMBON}
+_MOSTLY: Final = 0.9
+
+
+@dataclass(frozen=True, slots=True)
+class CodeEvidence:
+    """What the rows of a table say about one column of numbers."""
+
+    is_official: bool
+    """Nearly all numbers are the codes of areas."""
+    names: int | None = None
+    """The column that names the areas of the same level."""
+    agreeing: int = 0
+    conflicts: Sequence[tuple[str, str]] = ()
+    """Each code that belongs to another area than the name in its row, with that name."""
+
+    @property
+    def is_confirmed(self) -> bool:
+        """Whether most names agree with their codes."""
+        return self.agreeing > len(self.conflicts)
+
+
+def code_evidence(
+    rows: Sequence[Sequence[Value]], column: int, name_levels: Mapping[int, Level], provinces: tuple[str, ...]
+) -> CodeEvidence:
+    """Compare codes with the names of their own level, or else with those of the smallest area around them."""
+    cells = {row[column] for row in rows if column < len(row)}
+    texts = {cell: canonical(shown(cell)) for cell in cells if not says_nothing(cell)}
+    areas = {cell: of_code(text) for cell, text in texts.items() if text.strip("0") and not text[-1].isalpha()}
+    levels = Counter(area.level for area in areas.values() if area.level)
+    if not levels:
+        return CodeEvidence(is_official=not areas)
+    is_official = levels.total() >= _MOSTLY * len(areas)
+    level = max(levels, key=lambda one: (levels[one], _rank(one)))
+    around = [at for at, own in name_levels.items() if _rank(own) <= _rank(level)]
+    if not around:
+        return CodeEvidence(is_official)
+    names = max(around, key=lambda at: _rank(name_levels[at]))
+    agreeing, conflicts = 0, []
+    for cell, name in dict.fromkeys((row[column], row[names]) for row in rows if max(column, names) < len(row)):
+        if cell not in areas or not areas[cell].area or says_nothing(name):
+            continue
+        named = _named(shown(name), name_levels[names], areas[cell], provinces)
+        if not named.is_certain or not named.area:
+            continue
+        if _contains(named.area, areas[cell]):
+            agreeing += 1
+        elif named.level is not Level.REGION or not agreeing:  # Publishers divide the regions in their own ways.
+            conflicts.append((areas[cell].area or "", shown(name)))
+    if name_levels[names] is Level.REGION and agreeing > len(conflicts):
+        conflicts = []
+    return CodeEvidence(is_official, names if name_levels[names] is level else None, agreeing, conflicts)
+
+
+def _named(name: str, level: Level, coded: Location, provinces: tuple[str, ...]) -> Location:
+    """Look a name up near its code first, because districts and tambons share names."""
+    if level is Level.REGION:
+        return locate_region(name)
+    levels = tuple(dict.fromkeys(_DIGITS.get(one or level, PROVINCE) for one in (level, coded.level)))
+    near = locate(name, levels, (coded.province or "",), coded.district)
+    return near if near.is_certain else locate(name, levels, provinces)
+
+
+def _contains(area: str, coded: Location) -> bool:
+    return area in (coded.area, coded.district, coded.province) or coded.province in members_of(area)
+
+
+def _rank(level: Level) -> int:
+    return [*Level].index(level)

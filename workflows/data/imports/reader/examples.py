@@ -1,0 +1,103 @@
+"""Picks a few values of each table, from which a user sees what, where and when they were taken to be."""
+
+from __future__ import annotations
+
+from bisect import bisect_right
+from collections import defaultdict
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+from itertools import islice
+from typing import Final
+
+from workflows.data.imports.reader.headings import MEASURE
+from workflows.data.imports.reader.series import Figure, IndicatorLine
+from workflows.data.imports.table import Example, TableExamples
+from workflows.imports.readers.findings import Place
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, choice_key, split_key
+
+_MOST_TABLES: Final = 12
+_IN_ONE_TABLE, _IN_EACH_TABLE = 3, 2
+_MOST_COMPARED: Final = 500  # series
+
+
+@dataclass(frozen=True, slots=True)
+class TableFacts:
+    """The rows of a table with all its printed pages, and the keys of the choices that describe it."""
+
+    sheet: str | None
+    first_row: int
+    last_row: int
+    keys: Sequence[str]
+    subject_key: str = ""
+    """The key of the subject that the file adds to the names, if it adds one."""
+
+
+def lines_by_table(lines: Sequence[IndicatorLine], tables: Sequence[TableFacts]) -> list[list[IndicatorLine]]:
+    """Return the series that have values in each table."""
+    starts: defaultdict[str | None, list[tuple[int, int]]] = defaultdict(list)
+    for index, table in sorted(enumerate(tables), key=lambda one: one[1].first_row):
+        starts[table.sheet].append((table.first_row, index))
+    found: list[list[IndicatorLine]] = [[] for _table in tables]
+    for line in lines:
+        places = {figure.at for figure in line.figures.values()} if tables[1:] else {line.at}
+        for index in {_table_at(starts[at.sheet], at) for at in places if starts[at.sheet]}:
+            found[index].append(line)
+    return found
+
+
+def examples_of(
+    lines: Sequence[IndicatorLine], tables: Sequence[TableFacts], provinces: Collection[str]
+) -> list[TableExamples]:
+    """Return examples of the first tables. They are of the user's own provinces and differ as far as possible."""
+    by_table = zip(tables, lines_by_table(lines, tables), strict=True)
+    filled = [(table, own) for table, own in by_table if any(map(_has_number, own))]
+    count = _IN_EACH_TABLE if filled[1:] else _IN_ONE_TABLE
+    return [
+        TableExamples(_keys(table), _examples(table, own, provinces, count)) for table, own in filled[:_MOST_TABLES]
+    ]
+
+
+def _has_number(line: IndicatorLine) -> bool:
+    return any(figure.value is not None for figure in line.figures.values())
+
+
+def _keys(table: TableFacts) -> list[str]:
+    """Add the key that names the measure of a sheet, which matters if nothing in the table does."""
+    has_subject = any(split_key(key)[0] is Aspect.SUBJECT for key in table.keys)
+    return [*table.keys] if has_subject else [*table.keys, choice_key(Aspect.CONTEXT, MEASURE, table.sheet)]
+
+
+def _table_at(starts: Sequence[tuple[int, int]], at: Place) -> int:
+    return starts[max(0, bisect_right(starts, at.row, key=lambda start: start[0]) - 1)][1]
+
+
+def _examples(
+    table: TableFacts, lines: Sequence[IndicatorLine], provinces: Collection[str], count: int
+) -> list[Example]:
+    def is_inside(figure: Figure) -> bool:
+        is_on_sheet = figure.at.sheet == table.sheet
+        return figure.value is not None and is_on_sheet and table.first_row <= figure.at.row <= table.last_row
+
+    own_first = sorted(lines, key=lambda line: line.location.province not in provinces)
+    left = list(islice((line for line in own_first if any(map(is_inside, line.figures.values()))), _MOST_COMPARED))
+    shown: list[IndicatorLine] = []
+    while left and len(shown) < count:
+        names, areas = {line.name for line in shown}, {line.location for line in shown}
+        likeness = [(line.name in names, line.name in names and line.location in areas) for line in left]
+        shown.append(left.pop(likeness.index(min(likeness))))
+    # The second example shows the first period, and the others the last.
+    figures = [list(filter(is_inside, line.in_order()))[0 if index == 1 else -1] for index, line in enumerate(shown)]
+    return list(map(_example, shown, figures))
+
+
+def _example(line: IndicatorLine, figure: Figure) -> Example:
+    return Example(
+        cell=CellRef(figure.at.sheet, figure.at.row, figure.column),
+        measure=line.measure or "",
+        area=line.area or "",
+        place=line.place or "",
+        period=figure.period.text,
+        is_fiscal=line.is_fiscal,
+        value=str(figure.value),
+        unit=line.unit or "",
+    )

@@ -1,0 +1,82 @@
+"""Tells the figure of a district from that of an office which serves only a part of it.
+
+The civil register, for example, lists a district's office beside the municipalities that keep their own registers.
+Yearbooks list the same municipalities as parts of their district. The province's total shows which of the two is meant.
+"""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Sequence
+from decimal import Decimal
+from typing import Final
+
+from workflows.data.imports.reader.locations import Level, Location
+from workflows.data.imports.reader.series import OF_AREA, Run
+from workflows.imports.readers.findings import Code, Finding
+from workflows.imports.readers.values.areas import full_name
+
+WITHOUT_LOCAL: Final = "ไม่รวมท้องถิ่น"
+"""The part of an area that lies outside the local governments which the table lists beside it."""
+_ROUNDING: Final = Decimal("0.001")
+_OWN_REGISTER: Final = "ท้องถิ่น"
+
+
+def with_office_parts(runs: list[Run], findings: list[Finding], *, lists_offices: bool) -> list[Run]:
+    """Mark the districts and tambons whose figures leave out a local government."""
+    locations = {run.subject.location for run in runs}
+    local = {one for one in locations if one.level is Level.LOCAL_GOVERNMENT and not one.area}
+    if not local and not lists_offices:
+        return runs
+    by_province: defaultdict[str | None, list[Run]] = defaultdict(list)
+    for run in runs:
+        by_province[run.subject.location.province].append(run)
+    with_register = {one.province for one in local if (one.place or "").startswith(_OWN_REGISTER)}
+    partial = set()
+    for province, own in by_province.items():
+        are_whole = _are_districts_whole(own, lists_offices=lists_offices)
+        is_worded = lists_offices or province in with_register
+        if province and (are_whole is False or (are_whole is None and is_worded)):
+            partial.add(province)
+    shared = {_tambon_of(one) for one in locations if one.level is Level.TAMBON and not one.area}
+    parts = {
+        one
+        for one in locations
+        if one.area and one.province in partial and (one.level is Level.DISTRICT or _tambon_of(one) in shared)
+    }
+    if first := next((run for run in runs if run.subject.location in parts), None):
+        findings.append(Finding(code=Code.PART_OF_AREA, at=first.at, text=WITHOUT_LOCAL))
+    return [_as_part(run) if run.subject.location in parts else run for run in runs]
+
+
+def _are_districts_whole(runs: Sequence[Run], *, lists_offices: bool) -> bool | None:
+    """Return whether a province's districts add up to it without its local governments. None means no evidence."""
+    sums: defaultdict[object, defaultdict[Level | None, Decimal]] = defaultdict(lambda: defaultdict(Decimal))
+    for subject, figures in runs:
+        level = subject.location.level
+        for figure in figures if level is not Level.TAMBON else ():
+            sums[subject.measure, subject.unit, figure.period][level] += figure.value or 0
+    alone = together = 0
+    for levels in sums.values():
+        whole, districts, local = levels[Level.PROVINCE], levels[Level.DISTRICT], levels[Level.LOCAL_GOVERNMENT]
+        if not whole or not districts:
+            continue
+        if whole == districts or (abs(whole - districts) <= _ROUNDING * whole < local):
+            alone += bool(local) or lists_offices
+        elif (local and abs(whole - districts - local) <= _ROUNDING * whole) or (lists_offices and districts < whole):
+            together += 1
+    return alone > together if alone or together else None
+
+
+def _tambon_of(location: Location) -> tuple[str | None, str]:
+    """Return the province and the bare name of a tambon, also of one that is listed below a local government."""
+    name = full_name(location.area).split()[0] if location.area else (location.place or " ").rpartition(" ")[2]
+    return location.province, name.removeprefix("ตำบล").removeprefix("ต.")
+
+
+def _as_part(run: Run) -> Run:
+    subject = run.subject
+    measure = subject.measure and f"{subject.measure} {WITHOUT_LOCAL}"
+    dimensions = dict(subject.dimensions)
+    dimensions[OF_AREA] = f"{dimensions.get(OF_AREA, '')} {WITHOUT_LOCAL}".strip()
+    return Run(subject._replace(measure=measure, dimensions=tuple(dimensions.items())), run.figures)

@@ -1,0 +1,73 @@
+"""Finds the subject of a table in its title, such as the crop whose area and output the columns give."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Collection, Iterable
+from typing import Final
+
+from workflows.data.imports.reader.locations import locate_region
+from workflows.imports.readers.tables import plain_heading
+from workflows.imports.readers.values.areas import is_province
+
+_QUANTITY: Final = (
+    r"(?:เนื้อที่|พื้นที่|ผลผลิต|ปริมาณ|มูลค่า|ราคา|ต้นทุน|คะแนน|น้ำหนัก|จำนวน(?=[ ,]|และ|$)"
+    r"|\b(?:(?:planted|harvested) area|area|production|output|yield|quantity|value|price)\b)"
+    r"(?:(?:การ)?(?:เพาะปลูก|ปลูก|เก็บเกี่ยว)|ให้ผล(?:ผลิต)?|ยืนต้น|กรีดได้|เสียหาย|รวม|ทั้งหมด|เฉลี่ย|ผลผลิต"
+    r"|ต่อ(?:ไร่|เนื้อที่|พื้นที่))*"
+)
+_QUANTITIES: Final = re.compile(_QUANTITY, re.IGNORECASE)
+"""What any subject can have, so that it names no measure by itself."""
+_GENERIC: Final = re.compile(
+    r"^(?:ตาราง|แสดง|แบบ(?=รายงาน|สรุป)|รายงาน|สรุป|ข้อมูล|สถิติ|ตัวชี้วัด|เครื่องชี้|จำนวน|ทั่วไป|พื้นฐาน|(?:ที่)?สำคัญ|ย้อนหลัง|ของ|ด้าน"
+    r"|(?:เพื่อ|ประกอบ)?(?:การจัดทำ)?แผน(?:พัฒนา|ปฏิบัติราชการ)|การพัฒนา(?=จังหวัด|กลุ่มจังหวัด| |$)|(?:ระดับ|กลุ่ม)?จังหวัด|ประจำปี"
+    r"|(?:และ)?ค่าเป้าหมาย|(?:statistics|data|indicators?|table|report|summary|of|on)\b|[\s:,.-])+",
+    re.IGNORECASE,
+)
+_NO_SUBJECT: Final = re.compile(r"(?:รวม|หน้า|ใหม่|แก้ไข|ล่าสุด|ดิบ|สำเนา|รายชื่อ|แผน|ชุด|ที่|ต่อ|[\d\s().-])+")
+"""What people call their sheets."""
+_DANGLING: Final = re.compile(r"(?:และ|\band\b|[\s:,])*\0(?:\0|และ|ของ|\b(?:and|of)\b|[\s:,])*")
+_IN_PROVINCE: Final = re.compile(r"(?:ของ|ใน)?(?:จังหวัด|จ\.) ?([ก-๙]+)")
+_LEVELS: Final = re.compile(r"(?:ระดับ|รวมทั้ง)ประเทศ(?:[ ,]|และ|ระดับ|ราย|ภาค|จังหวัด|อำเภอ)*")
+_SHORTEST: Final = 2  # letters
+
+
+def is_quantity(label: str) -> bool:
+    """Return whether a label says only what is measured, such as `ผลผลิต`, and not of what."""
+    return _QUANTITIES.fullmatch(label.replace(" ", "") if not label.isascii() else label) is not None
+
+
+def subject_of(lines: Iterable[str], labels: Collection[str]) -> str:
+    """Return what the lines of a title add to the labels of the table."""
+    repeated = {_stem(found[0]) for label in labels for found in _QUANTITIES.finditer(label)}
+    is_listed = any(map(is_quantity, labels))  # The title then lists quantities, also those of other tables.
+    parts = []
+    for line in lines:
+        placeless = _IN_PROVINCE.sub(_without_province, _LEVELS.sub(" ", line))
+        marked = _QUANTITIES.sub(
+            lambda found: "\0" if is_listed or _stem(found[0]) in repeated else found[0], placeless
+        )
+        text = _GENERIC.sub("", _DANGLING.sub(" ", _GENERIC.sub("", marked))).strip(" :,-")
+        if (
+            sum(map(str.isalpha, text)) >= _SHORTEST
+            and not _NO_SUBJECT.fullmatch(text)
+            and not locate_region(text).is_certain
+        ):
+            parts.append(text[1:-1] if re.fullmatch(r"\([^()]*\)", text) else text)
+    return " ".join(" ".join(dict.fromkeys(parts)).split())
+
+
+def name_with_subject(label: str, subject: str) -> str:
+    """Return the name of a measure. A label that already contains the subject needs no more."""
+    return label if plain_heading(subject) in plain_heading(label) else f"{label} ({subject})"
+
+
+def _without_province(found: re.Match[str]) -> str:
+    """Thai has no space after a name, so further words can follow it."""
+    words = found[1]
+    return next((f" {words[end:]}" for end in range(len(words), 0, -1) if is_province(words[:end])), found[0])
+
+
+def _stem(quantity: str) -> str:
+    """Titles abbreviate the headings, and use either of the two words for an area."""
+    return quantity.lower().replace("พื้นที่", "เนื้อที่")[:4] if not quantity.isascii() else quantity.lower().split()[-1]

@@ -1,0 +1,158 @@
+"""Compares a file with what its catalogue holds, so that one subject's values never enter another's series."""
+
+from __future__ import annotations
+
+from collections import defaultdict
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
+from decimal import Decimal
+from itertools import islice
+from typing import Final, NamedTuple
+
+from sqlalchemy.orm import Session
+
+from workflows.core.errors import DomainError
+from workflows.core.numbers import format_trimmed
+from workflows.data.comparison import is_jump
+from workflows.data.imports.reader import IndicatorLine, IndicatorList
+from workflows.data.imports.reader.examples import lines_by_table
+from workflows.data.imports.reader.series import Figure
+from workflows.data.matching import Matching
+from workflows.data.measures import find_measure
+from workflows.data.observations import Observation
+from workflows.data.versions import History, current_of
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, Origin, split_key
+from workflows.imports.readers.interpretation.interpreter import Interpreter
+from workflows.imports.readers.pipeline.validation import VALUES
+
+_MOST_SERIES: Final = 200  # that are compared
+_MOST_NAMES: Final = 20  # of a table, that are looked up
+_FAR_IN_PERIOD, _FAR_IN_YEARS = Decimal("1.5"), Decimal(4)  # factors
+_NEAR_YEARS: Final = 3
+_FEWEST: Final = 2  # figures that show a pattern
+
+
+class _Pair(NamedTuple):
+    """A figure of the file, and the stored number of its series for the same or a nearby period."""
+
+    line: IndicatorLine
+    figure: Figure
+    number: Decimal
+    stored: Decimal
+    is_same_period: bool
+
+    @property
+    def is_far(self) -> bool:
+        small, large = sorted((abs(self.number), abs(self.stored)))
+        return large > small * (_FAR_IN_PERIOD if self.is_same_period else _FAR_IN_YEARS) and large - small > _FEWEST
+
+
+class StoredFigures:
+    """Asks the questions that only the catalogue can raise."""
+
+    def __init__(self, session: Session, catalogue: str, default_unit: str, interpreter: Interpreter) -> None:
+        self._session, self._catalogue = session, catalogue
+        self._default_unit, self._interpreter = default_unit, interpreter
+
+    def continued_subjects(self, listed: IndicatorList) -> set[str]:
+        """Return the keys of the subjects whose tables continue measures that were stored without a subject."""
+        if not any(table.subject_key for table in listed.tables):
+            return set()
+        subjects = {choice.key: choice for choice in listed.interpretation.choices}
+        return {
+            table.subject_key
+            for table, lines in zip(listed.tables, lines_by_table(listed.lines, listed.tables), strict=True)
+            if table.subject_key and self._continues(subjects[table.subject_key], lines)
+        }
+
+    def check(self, lines: Sequence[IndicatorLine]) -> None:
+        """Ask if most figures of a measure are far from the stored ones. A tenfold change is confirmed anyway."""
+        by_name: defaultdict[object, list[_Pair]] = defaultdict(list)
+        for pair in self._pairs(lines):
+            by_name[pair.line.name, pair.line.unit].append(pair)
+        for pairs in filter(_are_far, by_name.values()):
+            unconfirmed = [pair for pair in pairs if pair.is_far and not is_jump(pair.number, pair.stored)]
+            if len(unconfirmed) >= _FEWEST:
+                line, figure, number, stored, _is_same_period = unconfirmed[0]
+                proposal = Choice(
+                    aspect=Aspect.STORED_FIGURES,
+                    value="accept",
+                    origin=Origin.ASSUMED,
+                    source=CellRef(figure.at.sheet, figure.at.row, figure.column),
+                    options=VALUES[Aspect.STORED_FIGURES],
+                )
+                numbers = {"read": format_trimmed(number), "stated": format_trimmed(stored)}
+                self._interpreter.ask(proposal, "stored_figures", text=line.name or "", **numbers)
+                return
+
+    def _continues(self, subject: Choice, lines: Sequence[IndicatorLine]) -> bool:
+        """Let the figures of shared periods decide, and ask if they cannot."""
+        renamed = [line for line in lines if line.label and line.label != line.name]
+        names = {(line.name or "", line.label, line.unit or self._default_unit): None for line in renamed}
+        older = None
+        for name, label, unit in islice(names, _MOST_NAMES):
+            if find_measure(self._session, self._catalogue, name, unit):
+                return False
+            measure = older is None and find_measure(self._session, self._catalogue, label, unit)
+            if measure and measure.archived_at is None:
+                older = {"text": name, "other": measure.name}
+        if older is None:
+            return False
+        pairs = [one for one in self._pairs(replace(line, name=line.label) for line in renamed) if one.is_same_period]
+        is_same = len(pairs) >= _FEWEST and all(pair.number == pair.stored for pair in pairs)
+        proposal = Choice(
+            aspect=Aspect.OLDER_NAME,
+            subject=split_key(subject.key)[1],
+            sheet=subject.sheet,
+            value="same" if is_same else "new",
+            source=subject.source,
+            options=VALUES[Aspect.OLDER_NAME],
+            basis=subject.basis,
+        )
+        if is_same or _are_far(pairs):
+            return self._interpreter.decide(proposal).value == "same"
+        return self._interpreter.ask(replace(proposal, origin=Origin.ASSUMED), "older_name", **older).value == "same"
+
+    def _pairs(self, lines: Iterable[IndicatorLine]) -> Iterator[_Pair]:
+        """Yield the figures that have a stored counterpart. The series of the catalogue's own area come first."""
+        dated = (line for line in lines if line.name and next(iter(line.figures), (0,))[0])
+        sample = sorted(dated, key=lambda line: line.location.province != self._catalogue)[:_MOST_SERIES]
+        try:
+            targets = Matching(self._session, self._catalogue, list(map(self._observation, sample))).targets
+        except DomainError:
+            return  # The preview reports what the catalogue would refuse.
+        history = History(self._session, {target.id for target in targets if target.id})
+        for line, target in zip(sample, targets, strict=True):
+            current = filter(None, map(current_of, history.series[target.id].values()))
+            stored = {version.period: Decimal(version.number) for version in current if version.number}
+            for figure in line.figures.values() if stored else ():
+                period = next((one for one in _nearby(figure) if one in stored), "")
+                if figure.value and period and stored[period]:
+                    yield _Pair(line, figure, figure.value, stored[period], period == figure.period.text)
+
+    def _observation(self, line: IndicatorLine) -> Observation:
+        return Observation(
+            next(iter(line.figures)).text,
+            name=line.name or "",
+            unit=line.unit or self._default_unit,
+            area=line.area or "",
+            dimensions=line.dimensions,
+            fiscal=line.is_fiscal,
+            place=line.place or "รวม",
+            within=line.location.within or "",
+        )
+
+
+def _nearby(figure: Figure) -> Iterator[str]:
+    """Yield the period of a figure, and then the same part of the years around it."""
+    period = figure.period
+    for distance in range(_NEAR_YEARS + 1):
+        yield period._replace(year=period.year - distance).text
+        yield period._replace(year=period.year + distance).text
+
+
+def _are_far(pairs: Sequence[_Pair]) -> bool:
+    """Tell whether most figures are far off. Shared periods decide if there are enough of them."""
+    shared = [pair for pair in pairs if pair.is_same_period]
+    compared = shared if len(shared) >= _FEWEST else pairs
+    return len(compared) >= _FEWEST and 2 * sum(pair.is_far for pair in compared) > len(compared)
