@@ -223,3 +223,12 @@ def test_other_provinces_are_left_out_on_request():
     found = read(f"ข้าว ปี 2567;{OUTPUT}", choices={"other_provinces": "skip"})
 
     assert (areas(found), codes(found)) == (["TH-52"], ["other_areas"])
+
+
+def test_one_correction_covers_all_pages_and_all_sheets_with_that_title():
+    table = f"#ก;ข้าว ปี 2567;{OUTPUT};จังหวัด|ผลผลิต (ตัน);ตาก|300;#ข;ข้าว ปี 2568;{OUTPUT}"
+
+    found = read(table, choices={"subject:2@ก": "ข้าวเหนียว", "period:2@ก": "2566"})
+
+    assert {line.name for line in found.lines} == {"ผลผลิต (ข้าวเหนียว)"}
+    assert [[*line.values] for line in found.lines] == [[2023, 2025], [2023, 2025], [2023]]

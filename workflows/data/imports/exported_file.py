@@ -9,8 +9,8 @@ from typing import Final
 
 from workflows.core.spreadsheets import unescape
 from workflows.data.errors import InvalidPeriod
-from workflows.data.imports.conversion import missing_reason
 from workflows.data.imports.reader.locations import of_code
+from workflows.data.imports.reader.missing_values import missing_reason
 from workflows.data.imports.reader.periods import split_period
 from workflows.data.imports.table import Cell, DataOptions, DataTable, TableSeries
 from workflows.data.periods import kind_of

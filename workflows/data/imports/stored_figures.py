@@ -58,12 +58,15 @@ class StoredFigures:
         """Return the keys of the subjects whose tables continue measures that were stored without a subject."""
         if not any(table.subject_key for table in listed.tables):
             return set()
-        subjects = {choice.key: choice for choice in listed.interpretation.choices}
-        return {
-            table.subject_key
-            for table, lines in zip(listed.tables, lines_by_table(listed.lines, listed.tables), strict=True)
-            if table.subject_key and self._continues(subjects[table.subject_key], lines)
-        }
+        choices = {choice.key: choice for choice in listed.interpretation.choices}
+        keys: defaultdict[str, list[str]] = defaultdict(list)
+        lines: defaultdict[str, list[IndicatorLine]] = defaultdict(list)
+        for table, own in zip(listed.tables, lines_by_table(listed.lines, listed.tables), strict=True):
+            if table.subject_key:  # Tables with one subject, such as a sheet for each year, are decided together.
+                keys[choices[table.subject_key].value].append(table.subject_key)
+                lines[choices[table.subject_key].value] += own
+        continued = (same for subject, same in keys.items() if self._continues(choices[same[0]], lines[subject]))
+        return {key for same in continued for key in same}
 
     def check(self, lines: Sequence[IndicatorLine]) -> None:
         """Ask if most figures of a measure are far from the stored ones. A tenfold change is confirmed anyway."""

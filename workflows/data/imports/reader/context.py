@@ -29,7 +29,7 @@ from workflows.data.imports.reader.periods import Period, combined, split_period
 from workflows.data.imports.reader.series import Run
 from workflows.imports.readers.figures import OF_PROVINCE, OF_TAMBON
 from workflows.imports.readers.findings import Place
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, Origin
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, Origin, choice_key
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import Question
 from workflows.imports.readers.non_data_rows import TOTAL, is_note
@@ -72,6 +72,8 @@ class FileContext:
         self.notes: list[str] = []
         self.titles: list[str] = []
         self.tables: list[TableFacts] = []
+        self.corrections: dict[tuple[Aspect, str], str] = {}
+        """What the user chose for a title, which also applies to the later tables with that title."""
         self.without_subject: Collection[str] = ()
         """The keys of the subjects that do not enter the names."""
         self.last_table: tuple[Title, Location | None] = (Title(), None)
@@ -165,6 +167,7 @@ class SheetContext:
     def __init__(self, sheet: Sheet, file: FileContext, *, is_only_table: bool) -> None:
         self._sheet, self._file, self._is_only_table = sheet, file, is_only_table
         self._before: Location | None = None
+        self._first_page: Table | None = None
         self.title = Title()
         self.keys: list[str] = []
         """The choices that were made for the current table."""
@@ -240,8 +243,11 @@ class SheetContext:
         """Return the period for values that have no year in their row or column. Ask if no title states one."""
         stated = title.period
         if stated.year:
-            titles = (text for text in table.above if stated.year in split_years(text)[0])
-            source = title_cell(table, next(titles, ""))
+            titled = self._first_page or table
+            titles = (
+                text for text in titled.above if split_period(text)[0].year or stated.year in split_years(text)[0]
+            )
+            source = title_cell(titled, next(titles, ""))
             if any(title.doubt):
                 options = (stated.text, title.doubt.text)
                 proposal = replace(self._choice(Aspect.PERIOD, stated.text, table, source), options=options)
@@ -285,8 +291,18 @@ class SheetContext:
         """Return how choices name a table: by its first header row, unless it is the file's only one."""
         return "" if self._is_only_table else str(_header_row(table))
 
+    def begin(self, table: Table, title: Title) -> None:
+        """Move on to a table. A further printed page of the one before it shares that one's area and period."""
+        titles = {CONTINUED.sub("", text) for text in table.above}
+        first = self._first_page
+        if not (first and first.columns == table.columns and title == self.title and titles <= {*first.above}):
+            self._first_page = table
+        self.title, self.keys = title, []
+
     def _choice(self, aspect: Aspect, value: str, table: Table, source: CellRef) -> Choice:
         subject = self.key_of(table)
+        if choice_key(aspect, subject, self._sheet.name) not in self._file.interpreter.given:
+            subject = self.key_of(self._first_page or table)
         basis = "|".join([*self.title.lines, value])
         choice = Choice(aspect=aspect, value=value, sheet=self._sheet.name, subject=subject, source=source, basis=basis)
         self.keys.append(choice.key)

@@ -92,7 +92,14 @@ class Description:
             basis="|".join([*self._title.lines, value]) if self._title.lines else "",
         )
         self.keys.append(proposal.key)
-        return self._file.interpreter.decide(proposal if value else replace(proposal, origin=Origin.ASSUMED))
+        if earlier := self._file.corrections.get((aspect, proposal.basis)):
+            proposal = replace(proposal, value=earlier, origin=Origin.USER)
+        elif not value:
+            proposal = replace(proposal, origin=Origin.ASSUMED)
+        choice = self._file.interpreter.decide(proposal)
+        if choice.origin is Origin.USER and choice.basis:
+            self._file.corrections[aspect, choice.basis] = choice.value
+        return choice
 
     def _subject_cell(self, subject: str, labels: set[str]) -> CellRef | None:
         parts = ((text, subject_of(read_titles([text]).lines, labels)) for text in self._table.above)

@@ -195,7 +195,6 @@ class SheetReader:
         areas = None
         pages: list[_Page] = []
         for table, layout, rows in read:
-            self._context.keys = []
             areas = self._begin(table, layout, areas)
             self._findings += layout.findings
             self._note_issues(rows, layout)
@@ -244,7 +243,8 @@ class SheetReader:
             self._group = Title()
         title = self._context.with_sheet_period(title.over(known), self._of_sheet.period, is_fiscal=layout.is_fiscal)
         self._title, self._period, self._dated = title, None, {}
-        self._context.title, self._subjects = title, {}
+        self._subjects = {}
+        self._context.begin(table, title)
         self._season, self._span = _season(title.period, layout), _span(title, layout)
         stated = self._context.stated_area(table, continues=continues)
         self._file.last_table = (title, stated)
