@@ -69,6 +69,19 @@ def test_a_code_that_contradicts_its_name_is_a_question(heading):
         assert (areas(found), questions(found)) == (["TH-50", "TH-51", area], [])
 
 
+@pytest.mark.parametrize(
+    ("heading", "office"), [("หน่วยงาน", "สำนักงานจังหวัด{}"), ("สพท.", "สพป.{} เขต 1"), ("หมายเหตุ", "{}")]
+)
+def test_a_code_is_checked_against_a_province_that_an_office_mentions(heading, office):
+    def table(*numbers):
+        rows = (f"{code}|{office.format(name)}|5" for code, name in zip(numbers, ("ลำปาง", "เลย"), strict=True))
+        return ";".join([f"ผู้ป่วย ปี 2567;จังหวัด|{heading}|จำนวน", *rows])
+
+    assert questions(read(table(50, 52))) == ["codes_differ"]
+    for found in (read(table(50, 52), choices={"column:A": "ignore"}), read(table(52, 42)), read(table(1, 2))):
+        assert (areas(found), questions(found)) == (["TH-52", "TH-42"], [])
+
+
 def test_unofficial_codes_without_names_are_a_question():
     assert questions(read("ผู้ป่วย ปี 2567;จังหวัด|จำนวน;1|5;2|6;52|7")) == ["codes_unknown"]
 
@@ -141,6 +154,7 @@ def test_a_footnote_does_not_split_a_series(heading, noted, row):
         ("ผลผลิต รายจังหวัด ปี 2567 (ลำไย)", "ผลผลิต (ลำไย)", "A1"),
         ("เนื้อที่และผลผลิต ปี 2567;ลำไย", "ผลผลิต (ลำไย)", "A2"),
         ("#ลำไย;เนื้อที่และผลผลิต ปี 2567", "ผลผลิต (ลำไย)", ""),
+        ("ตารางที่ 5|ลำไย|ปี 2567", "ผลผลิต (ลำไย)", "A1"),
         ("ข้าวนาปี ปี 2567", "ผลผลิต (ข้าวนาปี)", "A1"),
     ],
 )
@@ -149,6 +163,10 @@ def test_the_subject_is_part_of_the_name(titles, name, source):
 
     (subject,) = (one for one in found.interpretation.choices if one.aspect == "subject")
     assert ({line.name for line in found.lines}, subject.source.address, codes(found)) == ({name}, source, [])
+
+
+def test_a_single_heading_row_gives_the_subject():
+    assert read("ปี 2567;จังหวัด|เนื้อที่|ผลผลิต;ข้าว;ลำปาง|1|2;น่าน|5|6").lines[1].name == "ผลผลิต (ข้าว)"
 
 
 def test_indicators_with_full_names_need_no_subject():
@@ -171,6 +189,8 @@ def test_indicators_with_full_names_need_no_subject():
         ("ผลพยากรณ์ไตรมาส 2 ข้าว ปี 2568", "2025", "2025-Q2"),
         ("ข้าว ปี 2568 (มติที่ประชุม มิถุนายน 2568)", "2025", "2025-06"),
         ("ข้าว ปี 2568 มติที่ประชุม เดือนมิถุนายน 2568", "2025", "2025-06"),
+        ("ผลพยากรณ์ข้าว ปี 2568 (ไตรมาส 2)", "2025", "2025-Q2"),
+        ("ผลพยากรณ์ข้าว ปี 2568;ไตรมาส 2 เดือนมิถุนายน 2568", "2025", "2025-Q2"),
         ("#2567;ข้าว ปี 2566", "2023", "2024"),
     ],
 )
@@ -232,3 +252,13 @@ def test_one_correction_covers_all_pages_and_all_sheets_with_that_title():
 
     assert {line.name for line in found.lines} == {"ผลผลิต (ข้าวเหนียว)"}
     assert [[*line.values] for line in found.lines] == [[2023, 2025], [2023, 2025], [2023]]
+
+
+@pytest.mark.parametrize("options", [{"for_plan": True}, {"choices": {"other_provinces": "skip"}}])
+def test_the_districts_of_other_provinces_raise_no_question_if_they_are_left_out(options):
+    rows = "น่าน|รวม|9;น่าน|ปัว|2;น่าน|เวียงสา|3;น่าน|นาน้อย|4;ลำปาง|รวม|5;ลำปาง|งาว|2;ลำปาง|เถิน|3"
+
+    found = read(f"ผู้ป่วย ปี 2567;จังหวัด|อำเภอ|จำนวน;{rows}", **options)
+
+    assert areas(found) == ["TH-52", "5205", "5208"]
+    assert [(one.code, one.text) for one in found.findings] == [("other_areas", "4")]

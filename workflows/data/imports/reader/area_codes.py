@@ -8,7 +8,15 @@ from dataclasses import dataclass
 from typing import Final
 
 from workflows.core.thai import canonical
-from workflows.data.imports.reader.locations import Level, Location, locate, locate_region, members_of, of_code
+from workflows.data.imports.reader.locations import (
+    Level,
+    Location,
+    locate,
+    locate_region,
+    members_of,
+    of_code,
+    province_in,
+)
 from workflows.imports.readers.sheets import Value, shown
 from workflows.imports.readers.values.amounts import says_nothing
 from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, TAMBON
@@ -73,7 +81,8 @@ def _named(name: str, level: Level, coded: Location, provinces: tuple[str, ...])
         return locate_region(name)
     levels = tuple(dict.fromkeys(_DIGITS.get(one or level, PROVINCE) for one in (level, coded.level)))
     near = locate(name, levels, (coded.province or "",), coded.district)
-    return near if near.is_certain else locate(name, levels, provinces)
+    named = near if near.is_certain else locate(name, levels, provinces)
+    return province_in(name) if level is Level.PROVINCE and not named.area else named
 
 
 def _contains(area: str, coded: Location) -> bool:

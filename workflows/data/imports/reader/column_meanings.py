@@ -35,7 +35,7 @@ from workflows.data.imports.reader.headings import (
     Figures,
     field_of,
 )
-from workflows.data.imports.reader.locations import ABOVE_PROVINCE, Level, in_title, locate, of_code
+from workflows.data.imports.reader.locations import ABOVE_PROVINCE, Level, in_title, locate, of_code, province_in
 from workflows.data.imports.reader.measures import is_unit, shared_unit, split_mark, split_unit
 from workflows.data.imports.reader.periods import period_in_column, split_period
 from workflows.imports.readers.columns import IGNORE
@@ -217,7 +217,10 @@ class ColumnMeanings:
         if field in (REGION, LOCAL):
             fits = all(one <= _MOST_REGIONS if field == REGION else one >= _SMALLEST_CODE for one in numbers)
             return field if is_leading and fits else VALUE
-        if _CODE.search(column.heading) or _LEVELS.get(field) in self._name_levels.values():
+        has_names = _LEVELS.get(field) in self._name_levels.values() or (
+            field == OF_PROVINCE and self.offices is not None
+        )
+        if _CODE.search(column.heading) or has_names:
             return AREA_CODE
         evidence = self._evidence(at)
         has_level = field == PLACE or self._most(at, lambda text: of_code(text).level is _LEVELS[field])
@@ -251,17 +254,32 @@ class ColumnMeanings:
         return levels
 
     def _evidence(self, at: int) -> CodeEvidence:
-        return code_evidence(self._rows, at, self._name_levels, self._provinces)
+        levels = self._name_levels if self.offices is None else {self.offices: Level.PROVINCE}
+        return code_evidence(self._rows, at, levels, self._provinces)
+
+    @cached_property
+    def offices(self) -> int | None:
+        """The column whose texts mention provinces, in a table that otherwise has only their numbers."""
+        headed = (
+            at for at, one in self.columns.items() if field_of(plain_heading(one.heading)) in (OF_PROVINCE, AREA_CODE)
+        )
+        if self._name_levels or not any(map(self._has_values, headed)):
+            return None
+        texts = (at for at, one in self.columns.items() if one.field != SOURCE and not self._has_numbers(at))
+        return next((at for at in texts if self._most(at, lambda text: province_in(text).area)), None)
 
     def _check_codes(self, fields: dict[int, str]) -> None:
         """Use a column of codes only if no name contradicts it."""
         has_names = any(field in (*OF_AREAS, LOCAL) and not self._has_numbers(at) for at, field in fields.items())
+        has_names = has_names or self.offices is not None
         for at, column in self.columns.items():
             may_be_codes = column.field == OTHER and has_names and self._has_values(at) and fields[at] == IGNORE
             if fields[at] != AREA_CODE and not may_be_codes:
                 continue
             evidence = self._evidence(at)
-            if evidence.names is not None and fields[evidence.names] not in OF_AREAS:
+            if self.offices is not None:
+                evidence = replace(evidence, names=None)
+            elif evidence.names is not None and fields[evidence.names] not in OF_AREAS:
                 evidence = replace(evidence, names=None, conflicts=())
             if may_be_codes and not (evidence.is_confirmed and evidence.names is not None):
                 continue

@@ -74,6 +74,10 @@ class FileContext:
         self.tables: list[TableFacts] = []
         self.corrections: dict[tuple[Aspect, str], str] = {}
         """What the user chose for a title, which also applies to the later tables with that title."""
+        self.is_only_own = for_plan
+        """Whether the values of other provinces are left out."""
+        self.left_out: set[Location] = set()
+        self._seen: set[str] = set()
         self.without_subject: Collection[str] = ()
         """The keys of the subjects that do not enter the names."""
         self.last_table: tuple[Title, Location | None] = (Title(), None)
@@ -88,6 +92,17 @@ class FileContext:
         """Return whether an area is known to be larger than the importing unit, or outside it."""
         location = of_code(location.within) if location.within else location
         return bool(location.province or location.level in ABOVE_PROVINCE) and not self.is_own(location)
+
+    def passes_over(self, location: Location) -> bool:
+        """Return whether a row lies in another province and need not be read. Its first row is read as evidence."""
+        province = location.province
+        if not self.is_only_own or not province or province in self.provinces or location.level is Level.PROVINCE:
+            return False
+        if province not in self._seen:
+            self._seen.add(province)
+            return False
+        self.left_out.add(location)
+        return True
 
     def location(self, code: str) -> Location:
         """Return the area of a chosen code."""

@@ -43,8 +43,10 @@ class Description:
         own = labels or {name or ""}
         open_labels = {label for label in own if is_quantity(label) or not self._has_full_names}
         lines = [line for line in self._title.lines if labels or line != name]
+        groups = {run.subject.sections[1] for run in runs}
+        group = groups.pop() if len(groups) == 1 and any(map(is_quantity, labels)) else ""
         is_titled = self._title.lines != of_sheet.lines
-        subject = subject_of(lines, own) if is_titled and open_labels else ""
+        subject = subject_of([*(lines if is_titled else ()), group], own) if open_labels else ""
         if not subject and any(map(is_quantity, own)):
             subject = subject_of([line for line in of_sheet.lines if line != name], own)
         if all(name_with_subject(label, subject) == label for label in open_labels):
@@ -104,6 +106,9 @@ class Description:
     def _subject_cell(self, subject: str, labels: set[str]) -> CellRef | None:
         parts = ((text, subject_of(read_titles([text]).lines, labels)) for text in self._table.above)
         title = next((text for text, part in parts if part and part in subject), "")
+        is_in_rows = not title and subject not in (self._table.sheet.name or "")
+        if is_in_rows and self._table.rows:
+            return CellRef(self._table.sheet.name, self._table.rows[0].number)
         return title_cell(self._table, title) if subject else None
 
     def _name_cell(self, name: str) -> CellRef:

@@ -28,7 +28,7 @@ from workflows.data.imports.reader.headings import (
     read_heading,
     split_role,
 )
-from workflows.data.imports.reader.locations import OF_ALL, Location, split_area, subtotal_area
+from workflows.data.imports.reader.locations import ABOVE_PROVINCE, OF_ALL, Location, split_area, subtotal_area
 from workflows.data.imports.reader.measures import PERCENT, is_percentage, split_mark, split_unit
 from workflows.data.imports.reader.periods import (
     FISCAL,
@@ -108,6 +108,7 @@ class Layout:
         """The columns that keep their year in a row that states another, such as the year of its baseline."""
         self._settle()
         self._settle_words()
+        self.has_area_headings = any(one.location for one in self.figures.values())
         self.groups: list[list[int]] = []
         """The columns of values. Those below one merged heading form a group."""
         for at, one in self.figures.items():
@@ -205,6 +206,7 @@ class Layout:
         self.is_fiscal |= runs_from_october([one.period for one in every if not one.period.year])
         has_parts = any(one.location or one.period.month or one.period.quarter for one in every)
         has_parts = has_parts and all(TOTAL.fullmatch(one.part) for one in every if one.part)
+        has_provinces = any(one.location and one.location.province for one in every)
         units = {one.measure: one.unit for one in every if one.unit}
         with_unit = {(one.measure, one.period, one.location) for one in every if one.unit}
         for at, one in self.figures.items():
@@ -214,7 +216,8 @@ class Layout:
                 unit = PERCENT if self.cells.is_offset(at) else None
             settled = replace(one, unit=unit, period=meant.get(one.period, one.period))
             total = one.part or one.measure
-            if has_parts and TOTAL.fullmatch(total) and not (one.location or any(one.period[1:])):
+            is_part = one.location and not (has_provinces and one.location.level in ABOVE_PROVINCE)
+            if has_parts and TOTAL.fullmatch(total) and not (is_part or any(one.period[1:])):
                 measure = one.measure.removesuffix(total).strip()
                 settled = replace(settled, measure=measure, part="", beside="", is_total=True)
             self.figures[at] = settled

@@ -170,6 +170,13 @@ def in_title(text: str, provinces: tuple[str, ...]) -> Location | None:
     return of_code(NATION) if _NATION_IN_TITLE.search(text) else None
 
 
+@lru_cache(maxsize=4_096)
+def province_in(text: str) -> Location:
+    """Return the one province that the name of an office mentions, as in `สพป.ลำปาง เขต 1`."""
+    codes = {code for code in members_of(NATION) if full_name(code).removeprefix("จ.") in text}
+    return of_code(codes.pop()) if len(codes) == 1 else Location(place=text)
+
+
 def made_of(parts: Collection[Location]) -> Location | None:
     """Return the area that a total of these areas represents, if there is one."""
     provinces = {one.province for one in parts if one.province}

@@ -64,7 +64,8 @@ _EDITION: Final = re.compile(
     re.IGNORECASE,
 )
 """The words before the date on which a table was made."""
-_AFTERWORD: Final = re.compile(r"(?:: ?|\()([ก-๙][^():]*)")
+_FORECAST: Final = re.compile("พยากรณ์|คาดการณ์|ประมาณการ|forecast", re.IGNORECASE)
+_ADDITION: Final = re.compile(r"(?:: ?|\()([ก-๙][^():]*)")
 """What a title adds after saying how the table is divided, as in `รายจังหวัด (ลำไย)`."""
 _ASIDE: Final = re.compile(r"\(([^()]*)\)")
 _BASE_YEAR: Final = re.compile(
@@ -181,7 +182,7 @@ def read_titles(texts: Sequence[str]) -> Title:
     """Return what titles say; of several the measure is that of the table's own, else of the lowest."""
     measures: list[tuple[bool, bool, int, str]] = []
     unit, period, as_of, span = None, NO_PERIOD, NO_PERIOD, ""
-    afterwords: list[str] = []
+    additions: list[str] = []
     dated = _without_editions([canonical(text)[:_LONGEST] for text in texts])
     for number, text in enumerate(dated.texts):
         rest, named = split_unit(CONTINUED.sub("", text))
@@ -198,14 +199,14 @@ def read_titles(texts: Sequence[str]) -> Title:
         undated, months = split_span(_AS_OF.sub("", text))
         if months and not span:
             span, period = months, period if period.year else split_period(undated)[0]
-        afterwords += (word for division in _DIVIDED.findall(rest) for word in _AFTERWORD.findall(division))
+        additions += (word for division in _DIVIDED.findall(rest) for word in _ADDITION.findall(division))
         rest = _OF_AREA.sub(_without_area, _DIVIDED.sub("", re.sub(r"\( ?\)", "", rest))).strip(" :,-")
         is_publisher = is_office(rest) and not (called or named or _DIVIDED.search(text))
         if not _UNNAMED.fullmatch(rest) and any(map(str.isalpha, rest)) and not is_publisher and not _is_area(rest):
             measures.append((not rest.isascii(), bool(called or named), number, " ".join([*rest.split(), *base])))
     period = period if period.year else combined(period, as_of)
     is_thai, _is_marked, _number, measure = max(measures, default=(False, False, 0, None))
-    lines = tuple(dict.fromkeys([*(one[-1] for one in measures if one[0] == is_thai), *afterwords]))
+    lines = tuple(dict.fromkeys([*(one[-1] for one in measures if one[0] == is_thai), *additions]))
     return Title(measure, unit, period, span, lines, dated.doubt, dated.is_edition or any(as_of))
 
 
@@ -219,9 +220,10 @@ def _without_editions(texts: Sequence[str]) -> _Dated:
     """Remove the dates that are not the period of the values, such as the round of a forecast.
 
     A date is an edition's if words such as `ปรับปรุง` introduce it. It is in doubt if it stands apart from the year of
-    the title, among words that do not say what it is.
+    the title, either in a forecast or among words that do not say what it is.
     """
     kept, doubt, is_edition = list(texts), NO_PERIOD, False
+    is_forecast = any(_FORECAST.search(text) for text in texts if not is_note([text]))
     for number, text in enumerate(texts):
         if is_note([text]) or split_span(text)[1]:
             continue
@@ -242,8 +244,9 @@ def _without_editions(texts: Sequence[str]) -> _Dated:
                 kept[number], doubt = without_months(text), period
             elif years and period.year and period.year not in years and not any(map(FISCAL.search, texts)):
                 kept[number], doubt = rest or words, period
-            elif years and words and (start, end) in apart and "ประจำ" not in part:
-                kept[number], doubt = rest, combined(period, Period(min(years)))
+            elif years and "ประจำ" not in part and (is_forecast or (words and (start, end) in apart)):
+                kept[number] = rest if (start, end) in apart else without_months(text)
+                doubt = combined(period, Period(min(years)))
             else:
                 continue
             break

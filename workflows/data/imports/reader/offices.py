@@ -7,7 +7,7 @@ Yearbooks list the same municipalities as parts of their district. The province'
 from __future__ import annotations
 
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from decimal import Decimal
 from typing import Final
 
@@ -22,8 +22,10 @@ _ROUNDING: Final = Decimal("0.001")
 _OWN_REGISTER: Final = "ท้องถิ่น"
 
 
-def with_office_parts(runs: list[Run], findings: list[Finding], *, lists_offices: bool) -> list[Run]:
-    """Mark the districts and tambons whose figures leave out a local government."""
+def with_office_parts(
+    runs: list[Run], findings: list[Finding], incomplete: Collection[str | None], *, lists_offices: bool
+) -> list[Run]:
+    """Mark the districts and tambons whose figures leave out a local government, except in `incomplete` provinces."""
     locations = {run.subject.location for run in runs}
     local = {one for one in locations if one.level is Level.LOCAL_GOVERNMENT and not one.area}
     if not local and not lists_offices:
@@ -36,7 +38,7 @@ def with_office_parts(runs: list[Run], findings: list[Finding], *, lists_offices
     for province, own in by_province.items():
         are_whole = _are_districts_whole(own, lists_offices=lists_offices)
         is_worded = lists_offices or province in with_register
-        if province and (are_whole is False or (are_whole is None and is_worded)):
+        if province and province not in incomplete and (are_whole is False or (are_whole is None and is_worded)):
             partial.add(province)
     shared = {_tambon_of(one) for one in locations if one.level is Level.TAMBON and not one.area}
     parts = {

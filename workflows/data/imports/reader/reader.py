@@ -6,6 +6,7 @@ what it stores: the yearly values of its own area.
 
 from __future__ import annotations
 
+import re
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
@@ -20,7 +21,7 @@ from workflows.data.imports.reader.checks import check_values, is_additive
 from workflows.data.imports.reader.context import FileContext
 from workflows.data.imports.reader.examples import TableFacts
 from workflows.data.imports.reader.headings import FIELDS, ISSUE, LABELS, MEASURE, PART, field_of, is_enough
-from workflows.data.imports.reader.locations import locate
+from workflows.data.imports.reader.locations import Level, locate
 from workflows.data.imports.reader.measures import split_unit
 from workflows.data.imports.reader.missing_values import missing_reason
 from workflows.data.imports.reader.page_headers import with_whole_headers
@@ -31,7 +32,7 @@ from workflows.imports.readers.columns import Said
 from workflows.imports.readers.figures import TABLE_TITLE, figures_kind, read_figures
 from workflows.imports.readers.findings import Code, Finding
 from workflows.imports.readers.formats.format_detection import open_file
-from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, Choices, Origin
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, Choices, Origin, chosen
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import Interpretation, RowRole
 from workflows.imports.readers.non_data_rows import is_note
@@ -49,6 +50,7 @@ _MEAN_DIGITS: Final = 4
 
 _BY_HEADINGS: Final = figures_kind(field_of, is_enough, LABELS, FIELDS, MEASURE)
 _MOST_UNREADABLE: Final = 20  # cells or rows, up to which a table is read whatever it holds
+_TABLE_NUMBER: Final = re.compile(r"(?:ตาราง(?:ที่)?|table) ?\d[\d.-]*", re.IGNORECASE)
 _MOST_TITLES: Final = 5  # rows
 _SAMPLE: Final = 20  # rows
 _MAIN: Final = frozenset({"กลาง", "เหนือ", "ตะวันออกเฉียงเหนือ", "ใต้"})
@@ -69,9 +71,8 @@ def own_lines(
     rows -= {one.at for line in own for one in line.figures.values()}
     file.interpreter.roles.update(dict.fromkeys(rows, RowRole.REJECTED))
     findings[:] = [one for one in findings if one.at not in rows]
-    findings.append(
-        Finding(code=Code.OTHER_AREAS, kind=kind, text=str(len({line.area or line.place for line in others})))
-    )
+    names = {one.area or one.place for one in (*file.left_out, *(line.location for line in others))}
+    findings.append(Finding(code=Code.OTHER_AREAS, kind=kind, text=str(len(names))))
     provinces = {line.location.province for line in others}
     if not own and len(provinces) == 1 and (province := provinces.pop()):
         findings.append(Finding(code=Code.OTHER_PROVINCE, text=full_name(province)))
@@ -171,6 +172,8 @@ def read_indicators(
         opened = replace(opened, sheets=list(map(with_full_regions, opened.sheets)))
         file = FileContext(province, tuple(sorted(members or [province])), interpreter, for_plan=for_plan)
         file.without_subject = without_subject
+        wanted = chosen(interpreter.given, Aspect.OTHER_PROVINCES) or other_provinces
+        file.is_only_own = for_plan or wanted == "skip"
 
         def read_sheet(sheet: Sheet, tables: list[Table], findings: list[Finding]) -> list[Run]:
             is_only_table = len(tables) == sum(bool(one.rows) for one in opened.sheets) == 1
@@ -184,7 +187,9 @@ def read_indicators(
 
         runs, findings = read_figures(opened, interpreter, table_kind, read_sheet, kind="indicators")
         lines = build_series(file.with_default_area(runs), findings)
-        findings += check_values(lines, interpreter)
+        cut = {one.province for one in file.left_out}  # The parts of their totals were not all read.
+        whole = [one for one in lines if one.location.level is Level.PROVINCE or one.location.province not in cut]
+        findings += check_values(whole, interpreter)
         if for_plan:
             lines = yearly_lines(own_lines(lines, file, findings), interpreter, findings)
             lines = [replace(line, issue=file.issues.get(line.at, "")) for line in lines]
@@ -217,7 +222,8 @@ def _is_understood(runs: Sequence[Run], *, for_plan: bool) -> bool:
 def _skips_other_provinces(lines: Sequence[IndicatorLine], file: FileContext, proposal: str) -> bool:
     """Decide whether to keep only the importing unit's series, in a file that also has those of other provinces."""
     areas = {line.location for line in lines}
-    if not any(one.province and file.is_elsewhere(one) for one in areas) or not any(map(file.is_own, areas)):
+    is_mixed = any(one.province and file.is_elsewhere(one) for one in areas) and any(map(file.is_own, areas))
+    if not is_mixed and not file.left_out:
         return False
     aspect = Aspect.OTHER_PROVINCES
     choice = Choice(aspect=aspect, value=proposal, origin=Origin.ASSUMED, options=VALUES[aspect])
@@ -246,6 +252,7 @@ def _named(
 
 
 def _detect(sheet: Sheet) -> list[Table]:
+    sheet = _with_joined_titles(sheet)
     tables = _find_tables(sheet)
     if not tables or tables[0].span:
         return tables
@@ -254,6 +261,19 @@ def _detect(sheet: Sheet) -> list[Table]:
         return tables
     first, *others = _find_tables(completed) or tables
     return [replace(first, repeated_rows=[*first.repeated_rows, *repeated]), *others]
+
+
+def _with_joined_titles(sheet: Sheet) -> Sheet:
+    """Join a title whose number, subject and year have their own cells, so that it is not taken for headings."""
+
+    def joined(row: Row) -> Row:
+        first = row.values[0]
+        if not isinstance(first, str) or not _TABLE_NUMBER.fullmatch(first.strip()):
+            return row
+        return Row(row.number, [" ".join(shown(value) for value in row.values if value is not None)])
+
+    rows = list(map(joined, sheet.rows))
+    return sheet if rows == sheet.rows else replace(sheet, rows=rows)
 
 
 def _find_tables(sheet: Sheet) -> list[Table]:

@@ -31,7 +31,7 @@ from workflows.data.imports.reader.headings import (
     Figures,
 )
 from workflows.data.imports.reader.layout import Layout
-from workflows.data.imports.reader.locations import Level, Location, in_title, locate
+from workflows.data.imports.reader.locations import Level, Location, in_title, locate, province_in
 from workflows.data.imports.reader.measures import (
     CONTINUED,
     ESTIMATE,
@@ -227,7 +227,8 @@ class SheetReader:
             keys[key] = None
         rows = (min(table.header_rows, default=1), runs[-1].at.row)
         self._file.tables.append(TableFacts(self._sheet.name, *rows, list(keys), description.subject_key))
-        return with_office_parts(runs, self._findings, lists_offices=layout.lists_offices)
+        incomplete = {one.province for one in self._file.left_out}
+        return with_office_parts(runs, self._findings, incomplete, lists_offices=layout.lists_offices)
 
     def _names_area(self, text: str) -> bool:
         return locate(text, (DISTRICT, PROVINCE), self._file.provinces).is_certain
@@ -314,9 +315,14 @@ class SheetReader:
                 layout.of(MEASURE, DIMENSION)[:1], total
             )
         area = areas.of_total(total) if total and layout.areas else areas.of_row(labels)
+        if not layout.areas and layout.cells.offices is not None and layout.cells.offices in cells.texts:
+            area = RowArea(province_in(cells.texts[layout.cells.offices]))
         if role is RowRole.TOTAL and (area is None or area.location.level is None):
             area = areas.of_total("รวม")
         when = self._row_period(cells, labels, layout)
+        if area and not layout.has_area_headings and self._file.passes_over(area.location):
+            self._roles[cells.at] = RowRole.REJECTED
+            return
         if area is None or when is None or not (labels or total or not layout.labels):
             is_total = any(map(TOTAL.fullmatch, labels.values()))
             self._roles[cells.at] = RowRole.TOTAL if is_total else RowRole.REJECTED
