@@ -40,6 +40,7 @@ class Deployed:
     definition: ProcessDefinition
     process: Process
     model: ProcessModel
+    xml: bytes | None = None  # None for a draft
     forms: dict[str, bytes] = field(default_factory=dict)
     protected: dict[str, frozenset[str]] = field(default_factory=dict)  # by element, see `reserved.protected_at`
 
@@ -81,7 +82,7 @@ class ModelCache:
         definition = definition_view(row)
         definitions = read(row.content, row.file, self._limits)
         process = next(found for found in definitions.processes if found.id == row.key)
-        return Deployed(definition, process, build(process))
+        return Deployed(definition, process, build(process), bytes(row.content))
 
 
 def definition_view(row: AnyRow) -> ProcessDefinition:

@@ -170,9 +170,17 @@ def attempts_at(run: Run, wait_id: str) -> int:
     return run.tx.config.job_retries if said is None else max(1, said)
 
 
-def tokens(tx: Transaction, run_id: int) -> list[Token]:
+def waiting_at(tx: Transaction, definition_id: int, parts: Mapping[str, bytes]) -> list[str]:
+    """Return the elements at which a state with all these parts waits, except for call activities."""
+    state = ProcessState(dict(parts), parts.__getitem__, lambda names: {name: parts[name] for name in names})
+    model = tx.models.get(tx.connection, definition_id).model
+    process = LoadedProcess.load(model, state, context_of(tx, HandlerCalls(tx, {})))
+    return [element for token, element, kind in process.tokens() if kind != "child" and not process.is_whole(token)]
+
+
+def tokens(tx: Transaction, run_id: int, definition_id: int | None = None) -> list[Token]:
     """Return where a run stands; nothing is written."""
-    process = _look(tx, run_id, _HEAD)
+    process = _look(tx, run_id, _HEAD, definition_id)
     found = process.tokens()
     tasks = {task.wait_id: task for task in tx.connection.execute(_TASKS, {"run": run_id})}
     return [

@@ -227,7 +227,8 @@ class Deployments:
         Raises:
             ProcessNotFound: The process version does not exist.
         """
-        return self.resource(definition_id, self.get(definition_id).file)
+        deployed = self._tx.models.get(self._tx.connection, definition_id)
+        return deployed.xml or self.resource(definition_id, self.get(definition_id).file)
 
     def drawing(self, definition_id: int) -> bytes:
         """Return a version's BPMN file for display, with an automatic layout if it has none.
@@ -291,7 +292,8 @@ class Deployments:
         Raises:
             ProcessNotFound: The process version does not exist.
         """
-        definition, own = self.get(definition_id), self.bundle(definition_id)
+        definition = self._tx.models.get(self._tx.connection, definition_id).definition
+        own = self.bundle(definition_id)
         found: dict[str, bytes] = {}
         for process in executable_processes(read(own.files[own.file].content, own.file, self._limits())):
             if process.id == definition.key:

@@ -100,16 +100,22 @@ class History:
         Raises:
             InstanceNotFound: The instance does not exist.
         """
-        run = self._existing(instance_id)
-        return frozenset(self._tx.connection.execute(_ENTERED, {"run": run}).scalars())
+        run = number(instance_id, InstanceNotFound)
+        entered = frozenset(self._tx.connection.execute(_ENTERED, {"run": run}).scalars())
+        if not entered:
+            self._existing(instance_id)
+        return entered
 
     def _lines(
         self, chosen: Select[*tuple[Any, ...]], instance_id: str, limit: int, after: int, kinds: tuple[str, ...] | None
     ) -> list[HistoryEntry]:
-        values = {"run": self._existing(instance_id), "after": after, "most": bounded(self._tx, limit)}
+        values = {"run": number(instance_id, InstanceNotFound), "after": after, "most": bounded(self._tx, limit)}
         if kinds is not None:
             chosen = chosen.where(_H.kind.in_(kinds))
-        return [_entry(row) for row in self._tx.connection.execute(chosen, values)]
+        entries = [_entry(row) for row in self._tx.connection.execute(chosen, values)]
+        if not entries:
+            self._existing(instance_id)
+        return entries
 
     def _existing(self, instance_id: str) -> int:
         run = number(instance_id, InstanceNotFound)

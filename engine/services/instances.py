@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping
+from contextlib import suppress
 from dataclasses import replace
 from typing import Any, Final
 
 from sqlalchemy import Select, bindparam, func, select
 
 from engine import events
-from engine.errors import ExpressionError, InstanceNotActive, InstanceNotFound, StateConflict
+from engine.errors import ExpressionError, InstanceNotActive, InstanceNotFound, StateConflict, StateUnreadable
 from engine.execution import stepper
 from engine.execution.close_waits import close_run
 from engine.execution.event_fields import run_facts
@@ -27,17 +28,33 @@ from engine.services.ids import number
 from engine.services.pagination import bounded
 from engine.services.starting import find_version, plain_start, start_run
 from engine.states import INSTANCE_TRANSITIONS, InstanceState
-from engine.store import DefinitionRow, IncidentRow, InstanceRow
+from engine.store import DefinitionRow, IncidentRow, InstanceRow, StatePartRow
 from engine.store.incident import OPEN as OPEN_INCIDENT
+from engine.store.prepared import Prepared
 from engine.views import Instance, Token
 
 _I: Final = InstanceRow.__table__.c
 _N: Final = IncidentRow.__table__.c
 _D: Final = DefinitionRow.__table__.c
-_FIND: Final = select(InstanceRow.__table__).where(_I.id == bindparam("key"))
+_FIND: Final = Prepared(select(InstanceRow.__table__).where(_I.id == bindparam("key")))
 _BELOW: Final = select(_I.id).where(
     _I.parent_id == bindparam("run"), _I.state.in_([InstanceState.ACTIVE, InstanceState.SUSPENDED])
 )
+
+
+def _running_parts() -> Prepared:
+    """Select the stored state of a running instance and of the running instances below it."""
+    is_running = (_I.state == str(InstanceState.ACTIVE)) | (_I.state == str(InstanceState.SUSPENDED))
+    running = select(_I.id, _I.definition_id).where(is_running)
+    tree = running.where(_I.id == bindparam("key")).cte("tree", recursive=True)
+    tree = tree.union_all(running.where(_I.parent_id == tree.c.id))
+    parts = StatePartRow.__table__.c
+    return Prepared(
+        select(tree.c.id, tree.c.definition_id, parts.part, parts.data).where(parts.instance_id == tree.c.id)
+    )
+
+
+_RUNNING_PARTS: Final = _running_parts()
 
 
 class Instances:
@@ -303,7 +320,22 @@ class Instances:
         found = self._plain(key)
         if found.state not in (InstanceState.ACTIVE, InstanceState.SUSPENDED):
             return []
-        return stepper.tokens(self._tx, key)
+        return stepper.tokens(self._tx, key, found.definition_id)
+
+    def waiting_at(self, instance_id: str) -> list[tuple[str, str]]:
+        """Return where an instance and all instances that it called are waiting, with one statement.
+
+        Each entry is an instance ID and an element ID. A call activity is replaced by the entries of the called
+        instance. An instance that does not exist, has ended or has an unreadable state has no entries.
+        """
+        states: dict[tuple[int, int], dict[str, bytes]] = {}
+        for row in _RUNNING_PARTS.rows(self._tx.connection, {"key": number(instance_id, InstanceNotFound)}):
+            states.setdefault((row["id"], row["definition_id"]), {})[row["part"]] = bytes(row["data"])
+        waits: list[tuple[str, str]] = []
+        for (key, definition_id), parts in sorted(states.items()):
+            with suppress(KeyError, StateUnreadable):
+                waits += [(str(key), element) for element in stepper.waiting_at(self._tx, definition_id, parts)]
+        return waits
 
     def variables(self, instance_id: str) -> Mapping[str, object]:
         """Return an instance's process-level variables, or their final values if it has ended.
@@ -347,7 +379,7 @@ class Instances:
         return self.get(str(run.id))
 
     def _plain(self, key: int) -> Instance:
-        row: Any = self._tx.connection.execute(_FIND, {"key": key}).mappings().first()
+        row = _FIND.row(self._tx.connection, {"key": key})
         if row is None:
             raise InstanceNotFound(instance_id=str(key))
         return instance_view(row, self._tx.models.get(self._tx.connection, row["definition_id"]).definition)

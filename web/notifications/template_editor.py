@@ -46,6 +46,7 @@ from workflows.notifications.templates import (
     MESSAGE,
     WordingChanged,
     lookup_order,
+    newest_versions,
     newest_wording,
     wording_versions,
 )
@@ -100,8 +101,9 @@ def index() -> str:
     """List the texts with the version that counts."""
     with reading() as read:
         draft = _draft(read)
+        versions = newest_versions(read.session) if draft is None else _marks_in(read, draft)
         rows = [
-            (name, title, [(language, _seen(read, Asked(name, language, draft))) for language in LANGUAGES])
+            (name, title, [(language, versions.get((name, language), 0)) for language in LANGUAGES])
             for name, title in MESSAGE_TEXTS.items()
             if draft is None or name not in _NOT_OF_DRAFTS
         ]
@@ -234,10 +236,20 @@ def _draft(read: Reading) -> Draft | None:
 def _seen(read: Reading, asked: Asked) -> int:
     """Return by what a save tells later which text it was made on: the version, in a draft a mark; 0 where none is."""
     if asked.draft is not None:
-        content = read.drafts.files(asked.draft.id).get(asked.file)
-        return 0 if content is None else 1 + zlib.crc32(content) % 100_000_000
+        return _marks_in(read, asked.draft).get((asked.name, asked.language), 0)
     newest = newest_wording(read.session, asked.name, asked.language)
     return newest.version if newest is not None else 0
+
+
+def _marks_in(read: Reading, draft: Draft) -> dict[tuple[str, str], int]:
+    """Return a mark of the content of each text that a draft has, by name and language."""
+    files = read.drafts.files(draft.id)
+    texts = (Asked(name, language, draft) for name in MESSAGE_TEXTS for language in LANGUAGES)
+    return {
+        (text.name, text.language): 1 + zlib.crc32(files[text.file]) % 100_000_000
+        for text in texts
+        if text.file in files
+    }
 
 
 def _present(read: Reading, asked: Asked) -> Text:

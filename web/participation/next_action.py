@@ -21,7 +21,7 @@ from workflows.plans.editions.required_files import MINUTES
 from workflows.plans.models import Document
 from workflows.plans.paper_records.wet_signatures import secretary_of
 from workflows.plans.queries import PlanPage, StepView
-from workflows.plans.queries.rounds import ConsultationView
+from workflows.plans.queries.rounds import RoundView
 from workflows.plans.tracking.plan_status import WINDOW
 from workflows.processes.bindings.waiting import waiting_of
 
@@ -30,13 +30,13 @@ def meeting_action(read: Reading, document: Document, page: PlanPage, step: Step
     """Return the work that comes before a task, or that can be done while the public may still comment."""
     if step is None:
         is_window_open = any(pending.step == WINDOW for pending in page.pending)
-        return _answers(read, document, page.consultations[-1]) if is_window_open else None
-    if (step.process_id, step.element_id) == MINUTES and page.consultations:
-        return _invitations(read, document, page.consultations[-1])
+        return _answers(read, document, page.rounds[-1]) if is_window_open else None
+    if (step.process_id, step.element_id) == MINUTES and page.rounds:
+        return _invitations(read, document, page.rounds[-1])
     return _committee(read, document, step) if secretary_of(document) in step.groups else None
 
 
-def _invitations(read: Reading, document: Document, round_: ConsultationView) -> NextAction | None:
+def _invitations(read: Reading, document: Document, round_: RoundView) -> NextAction | None:
     if round_.meeting_date is None or round_.meeting_date <= day_of(read.now):
         return None
     unreached = sum(
@@ -51,7 +51,7 @@ def _invitations(read: Reading, document: Document, round_: ConsultationView) ->
     return _at_meeting(document, _("Send the invitations and collect the replies"), f"{date} {count}", url)
 
 
-def _answers(read: Reading, document: Document, round_: ConsultationView) -> NextAction | None:
+def _answers(read: Reading, document: Document, round_: RoundView) -> NextAction | None:
     if (register := register_of(document.plan_key, round_.round)) is None:
         return None
     opinions = tally(read.session, register.round)

@@ -13,7 +13,7 @@ from web.core.http.uploads import UploadProblem
 from web.core.permissions.route_guards import signed_in
 from web.core.task_forms.values import clean_text
 from web.core.text.typed_text import whole
-from web.plans.plan_page.page import Closing, build_view, may_draft, render_page, visible_document
+from web.plans.plan_page.page import Closing, PlanView, may_draft, render_page, visible_document
 from workflows.plans import commands
 from workflows.plans.errors import ObservationClosed, PlanNotFound
 from workflows.plans.models import Document, Observation
@@ -38,7 +38,7 @@ def close(cycle: str, unit: str, observation_id: int) -> AnyResponse:
         known = {str(number) for number in answerers_in(read.session, document).of(remark)}
         problems = _problems(closing, known)
         if problems:
-            view = build_view(read, current_user, document)
+            view = PlanView(read, current_user, document)
             page = render_page(read, document, view, tab="observations", closing=closing, problems=problems)
             return make_response(page, 422)
 
@@ -69,7 +69,7 @@ def carry(cycle: str, unit: str, observation_id: int) -> AnyResponse:
             problems = [
                 UploadProblem(f"reason-{observation_id}", _("Say why this edition does not answer the remark."))
             ]
-            view, typed = build_view(read, current_user, document), Closing(observation_id, carries=True)
+            view, typed = PlanView(read, current_user, document), Closing(observation_id, carries=True)
             page = render_page(read, document, view, tab="observations", closing=typed, problems=problems)
             return make_response(page, 422)
     transact(lambda uow: commands.carry_observation(uow, observation_id, plan_key=key, reason=reason))

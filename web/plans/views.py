@@ -22,7 +22,7 @@ from web.core.text.areas import areas_asked, cluster_name, is_within, region_nam
 from web.core.text.escalation import diagram_for_reader
 from web.core.text.labels import pending_words
 from web.plans.plan_page.overview import find_file, shown_edition
-from web.plans.plan_page.page import ALL, CONTENT_TABS, build_view, is_kept_from_drafts, render_page, visible_document
+from web.plans.plan_page.page import ALL, CONTENT_TABS, PlanView, is_kept_from_drafts, render_page, visible_document
 from web.plans.plan_page.process_instances import chosen_run, runs_of
 from web.plans.plan_page.status import due_words, waited_words
 from web.plans.plan_page.tabs import tabs_of
@@ -204,7 +204,7 @@ def plan(cycle: str, unit: str) -> str | AnyResponse:
     """Show a plan: where it stands, and the part that the URL asks for."""
     with reading() as read:
         document = visible_document(read, current_user, plan_key(cycle, unit))
-        view = build_view(read, current_user, document)
+        view = PlanView(read, current_user, document)
         asked = request.args.get("tab", "")
         tab = asked if asked in {ALL, *CONTENT_TABS, *(part.code for part in view.parts)} else ""
         if tab in CONTENT_TABS:

@@ -27,8 +27,8 @@ from workflows.core.ordering import Ordered
 def _install_processes_panels(panels: Panels) -> None:
     """Add what the task page shows about the processes that administrators have added."""
     panels.add_subjects(name_matters)
-    panels.contribute(standing_slots, order=0)
-    panels.contribute(earlier_slots, order=1)
+    panels.contribute(standing_slots, order=0, details=[])
+    panels.contribute(earlier_slots, order=1, details=["documents"])
 
 
 AREA: Final = WebArea(

@@ -9,7 +9,7 @@ import datetime as dt
 from collections.abc import Sequence
 from typing import Final
 
-from sqlalchemy import Select, select
+from sqlalchemy import Select, func, select
 from sqlalchemy.orm import Session
 
 from engine import Actor
@@ -40,6 +40,12 @@ def lookup_order(name: str) -> list[str]:
 def newest_wording(session: Session, name: str, language: str) -> Wording | None:
     """Return the newest version of a text, None where none was written."""
     return session.scalar(_versions(name, language).limit(1))
+
+
+def newest_versions(session: Session) -> dict[tuple[str, str], int]:
+    """Return the number of the newest version of every text that was written, by name and language."""
+    newest = select(Wording.name, Wording.language, func.max(Wording.version)).group_by(Wording.name, Wording.language)
+    return {(name, language): version for name, language, version in session.execute(newest)}
 
 
 def wording_versions(session: Session, name: str, language: str) -> Sequence[Wording]:

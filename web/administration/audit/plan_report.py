@@ -41,7 +41,7 @@ from web.core.composition import Reading, directory, reading
 from web.core.permissions.route_guards import requires_role
 from web.plans.plan_page.edition_panel import committee_skipped, last_resolved, sent_unresolved
 from web.plans.plan_page.history import Happening, between_decisions
-from web.plans.plan_page.page import build_view, visible_document
+from web.plans.plan_page.page import PlanView, visible_document
 from web.plans.plan_page.rejections import said_in_steps
 from workflows.organization.authority import AUDITOR
 from workflows.organization.bodies import Outcome
@@ -93,7 +93,7 @@ def report(cycle: str, unit: str) -> str:
         wanted = select(*same, func.count().label("times"), first, last).where(FileRead.document_id == document.id)
         wanted = wanted.outerjoin_from(FileRead, PlanFile, _STILL_THERE)
         readers = read.session.execute(wanted.group_by(*same).order_by(first, *same).limit(MOST_READERS + 1)).all()
-        view = build_view(read, current_user, document)
+        view = PlanView(read, current_user, document)
         if document.is_registered:
             return render_template(
                 "registration/report.html",

@@ -49,8 +49,8 @@ def export(
 
 def counts(session: Session, subject: Subject) -> dict[str, int]:
     """Count a person's own rows, table by table; tables without any are left out."""
-    found = (person_rows.counts(session, kept, person_rows.own(kept, subject)) for kept in PERSONAL)
-    return {name: number for one in found for name, number in one.items() if number}
+    found = person_rows.counts(session, ((kept, person_rows.own(kept, subject)) for kept in PERSONAL))
+    return {name: number for name, number in found.items() if number}
 
 
 def _table(session: Session, kept: Kept, subject: Subject, *, texts: bool) -> Iterator[str]:

@@ -64,12 +64,15 @@ def stands_in(session: Session, column: ColumnElement[Any], text: str) -> Column
     return func.strpos(column, text) > 0
 
 
-def counts(session: Session, kept: Kept, condition: ColumnElement[bool] | None) -> dict[str, int]:
-    """Count rows by their section in reports."""
-    if condition is None:
-        return {}
-    query = select(func.count()).select_from(table_of(kept)).where(condition)
-    return {name: session.scalar(query.where(within)) or 0 for name, within in sections(kept.table).items()}
+def counts(session: Session, conditions: Iterable[tuple[Kept, ColumnElement[bool] | None]]) -> dict[str, int]:
+    """Count the rows of several tables by their section in reports, with one statement."""
+    counted = {
+        name: select(func.count()).select_from(table_of(kept)).where(condition, within).scalar_subquery()
+        for kept, condition in conditions
+        if condition is not None
+        for name, within in sections(kept.table).items()
+    }
+    return dict(zip(counted, session.execute(select(*counted.values())).one(), strict=True)) if counted else {}
 
 
 def rows(

@@ -22,8 +22,8 @@ _FIRST_STEPS: Final = frozenset({"decide_review", "work_plan", "close_gathering"
 
 def install_panels(panels: Panels) -> None:
     """Register both contributions."""
-    panels.contribute(_year_slots, order=10)
-    panels.contribute(_plan_slots, order=10)
+    panels.contribute(_year_slots, order=10, details=[])
+    panels.contribute(_plan_slots, order=10, details=[])
 
 
 def _year_slots(read: Reading, task: Task) -> Contribution | None:

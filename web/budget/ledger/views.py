@@ -100,8 +100,8 @@ def history(year_id: int) -> str:
 
 def install_panels(panels: Panels) -> None:
     """Link a year's tasks to the pages that record their documents, or to the year."""
-    panels.contribute(_document_slots, order=10)
-    panels.contribute(_added_step_slots, order=10)
+    panels.contribute(_document_slots, order=10, details=[])
+    panels.contribute(_added_step_slots, order=10, details=[])
 
 
 def _added_step_slots(read: Reading, task: Task) -> Contribution | None:

@@ -80,7 +80,7 @@ class ChangePage:
 
 def install_panels(panels: Panels) -> None:
     """Show the change on the pages of its tasks."""
-    panels.contribute(_slots, order=0)
+    panels.contribute(_slots, order=0, details=["about", "comparison"])
     panels.add_subjects(_subjects)
 
 

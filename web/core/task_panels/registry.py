@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any, Protocol
+from typing import Any, NamedTuple, Protocol
 
 from engine import Task, TaskState
 from web.core.task_forms import Option
 from web.core.task_forms.checks import QUESTIONS
 from web.core.task_forms.widgets import Widget
-from web.core.task_panels.slots import Contribution
+from web.core.task_panels.slots import DETAILS, Contribution
 from workflows.core.form_values import rows
 
 
@@ -69,11 +69,19 @@ RowNotes = Callable[[Any, Task], Mapping[str, str]]
 """Gets the reading and the task; answers markup for rows of its form, by the `plan_key` that they have."""
 
 
+class Registration(NamedTuple):
+    """A contributor, its place among the others and the details that it adds to."""
+
+    order: int
+    contributor: Contributor
+    details: frozenset[str]
+
+
 @dataclass(slots=True)
 class Panels:
     """The registrations of one application."""
 
-    _contributors: list[tuple[int, Contributor]] = field(default_factory=list)
+    contributors: list[Registration] = field(default_factory=list)
     _subjects: list[SubjectFinder] = field(default_factory=list)
     _references: dict[str, ReferenceFinder] = field(default_factory=dict)
     _proposals: dict[str, Proposal] = field(default_factory=dict)
@@ -84,10 +92,13 @@ class Panels:
     _row_notes: list[RowNotes] = field(default_factory=list)
     _fallbacks: dict[str, Callable[[Any, Task], str | None]] = field(default_factory=dict)
 
-    def contribute(self, contributor: Contributor, *, order: int) -> None:
-        """Let a feature fill slots of the task page (`web.core.task_panels.slots`); lower orders come first."""
-        self._contributors.append((order, contributor))
-        self._contributors.sort(key=lambda entry: entry[0])
+    def contribute(self, contributor: Contributor, *, order: int, details: Collection[str] = tuple(DETAILS)) -> None:
+        """Let a feature fill slots of the task page (`web.core.task_panels.slots`); lower orders come first.
+
+        A request for one detail runs only the contributors that name it in `details`.
+        """
+        self.contributors.append(Registration(order, contributor, frozenset(details)))
+        self.contributors.sort(key=lambda entry: entry.order)
 
     def add_panel(self, maker: PanelMaker, *, order: int) -> None:
         """Show an extension's panel among the documents of a task. New code uses `contribute`."""
@@ -96,7 +107,7 @@ class Panels:
             panel = maker(reading, task)
             return Contribution("tasks/slots/legacy_panel.html", {"panel": panel}) if panel else None
 
-        self.contribute(contributor, order=order)
+        self.contribute(contributor, order=order, details=["documents"])
 
     def add_subjects(self, finder: SubjectFinder) -> None:
         """Name what business keys stand for."""
@@ -171,10 +182,10 @@ class Panels:
         found = {kind: finder(reading, task) for kind, finder in self._proposals.items()}
         return {kind: record for kind, record in found.items() if record is not None}
 
-    def of(self, reading: Any, task: Task) -> list[Contribution]:
-        """Return what the features contribute to the page of a task."""
-        made = (contributor(reading, task) for _order, contributor in self._contributors)
-        return [one for one in made if one is not None]
+    def of(self, reading: Any, task: Task, detail: str | None = None) -> list[Contribution]:
+        """Return what the features contribute to the page of a task, or to one of its details."""
+        wanted = (entry for entry in self.contributors if detail is None or detail in entry.details)
+        return [made for entry in wanted if (made := entry.contributor(reading, task)) is not None]
 
     def subjects(self, reading: Any, keys: Sequence[str], *, linked: bool = True) -> dict[str, Subject]:
         """Return what these business keys stand for, with the address of each if wanted; unknown ones are missing."""

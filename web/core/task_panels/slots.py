@@ -32,11 +32,16 @@ Body = Callable[[], str]
 
 @dataclass(frozen=True, slots=True)
 class Contribution:
-    """A template that fills slots. It gets `task`, `title` and `context`; the context is masked for partners."""
+    """A template that fills slots. It gets `task`, `title`, `context` and `load`.
+
+    `load` returns what only the body of a detail needs, so the template calls it there. Its result and the context are
+    masked for partners.
+    """
 
     template: str
     context: Mapping[str, Any] = field(default_factory=dict)
     title: str = ""
+    load: Callable[[], Mapping[str, Any]] = dict
 
 
 class Action(NamedTuple):
@@ -146,6 +151,7 @@ def fill_slots(
     calls = (slots.summary, slots.fact, slots.concern, slots.action, slots.attachments, slots.wait, slots.detail)
     variables: dict[str, Any] = {"task": task, "slots": slots, **{call.__name__: call for call in calls}, **shared}
     current_app.update_template_context(variables)
-    for one in contributions:
-        current_app.jinja_env.get_template(one.template).render(variables, context=one.context, title=one.title)
+    for contribution in contributions:
+        template = current_app.jinja_env.get_template(contribution.template)
+        template.render(variables, context=contribution.context, title=contribution.title, load=contribution.load)
     return slots

@@ -20,6 +20,7 @@ from web.core.permissions.visibility import sight
 from web.core.text.areas import area_name, region_name
 from web.core.text.translated_names import translated
 from workflows.deadlines.analytics import Selection, filter_choices, visible_processes
+from workflows.deadlines.impact.diagrams import definitions
 from workflows.organization.geography import clusters
 from workflows.organization.name_order import name_order
 
@@ -59,8 +60,9 @@ def read_filters(read: Reading) -> Filters:
     """Read the request. A process or version that the user cannot choose gives 404."""
     seen, query = sight(), request.args
     own = "cluster-plan" if seen.home in clusters() else "provincial-plan"
-    default = (read.deployments.find(process_id=own, limit=1) or read.deployments.find(limit=1) or abort(404))[0].key
-    offered = {key: read.deployments.latest(key) for key in dict.fromkeys((default, *visible_processes(read, seen)))}
+    latest = {definition.key: definition for definition in definitions(read)}
+    default = own if own in latest else next(iter(latest), None) or abort(404)
+    offered = {key: latest[key] for key in dict.fromkeys((default, *visible_processes(read, seen))) if key in latest}
     process = query.get("process") or default
     if process not in offered:
         if not process.isprintable() or not may_open(current_app, "processes.index", present_user()):

@@ -32,8 +32,8 @@ def saved(meeting_id: int, message: str = "") -> Response:
 
 def install_panels(panels: Panels) -> None:
     """Show a meeting on the pages of its own tasks, and of those that it resolves."""
-    panels.contribute(resolution_slots, order=1)
-    panels.contribute(_slots, order=10)
+    panels.contribute(resolution_slots, order=1, details=["about"])
+    panels.contribute(_slots, order=10, details=[])
 
 
 def _slots(read: Reading, task: Task) -> Contribution | None:

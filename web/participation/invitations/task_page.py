@@ -34,7 +34,7 @@ _START = "v:began_at:time"
 
 def install_panels(panels: Panels) -> None:
     """Register the contributions to the task for the minutes."""
-    panels.contribute(_slots, order=2)
+    panels.contribute(_slots, order=2, details=[])
     panels.add_news(*MINUTES, _current_invitees)
     panels.add_inputs(*MINUTES, _checked_in)
 

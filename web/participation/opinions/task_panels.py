@@ -35,7 +35,7 @@ from workflows.participation.opinions.process.guards import GATED
 from workflows.participation.opinions.process.unanswered_check import tally
 from workflows.participation.opinions.process.waivers import goes_unpublished
 from workflows.participation.opinions.public_queries import PublicRound, as_public, sealed_hash
-from workflows.participation.opinions.rounds import Round, find_round_of_run, round_of
+from workflows.participation.opinions.rounds import Round, find_round_of_task, round_of
 from workflows.plans.access.masked_variables import masked_variables
 from workflows.plans.content.public_editions import sealed_files
 from workflows.plans.editions.lifecycle import find_document, last_edition
@@ -61,9 +61,9 @@ class LostTopics(NamedTuple):
 
 def install_panels(panels: Panels) -> None:
     """Offer to the task page what this room knows of a task."""
-    panels.contribute(register_slots, order=1)
-    panels.contribute(books_slots, order=1)
-    panels.contribute(lambda _read, _task: Contribution("opinions/slots/lost_effects.html"), order=1)
+    panels.contribute(register_slots, order=1, details=[])
+    panels.contribute(books_slots, order=1, details=[])
+    panels.contribute(lambda _read, _task: Contribution("opinions/slots/lost_effects.html"), order=1, details=[])
     panels.add_news(*MEETING, lambda _read, _task: {"least_window": composition().settings.least_window_days})
 
 
@@ -88,7 +88,7 @@ def _edition_to_publish(read: Reading, task: Task) -> tuple[Document, int | None
         return None
     if (task.process_id, task.element_id) == (MINUTES[0], INVITING):
         opens_window = "last_day" in mapping(task.variables.get("meeting"))
-        round_ = find_round_of_run(read.session, task.instance_id) if opens_window else None
+        round_ = find_round_of_task(read.session, task) if opens_window else None
         return (round_.document, round_.consultation.edition_number) if round_ else None
     document = find_document(read.session, task.business_key or "") if task.element_id == SIGNING else None
     if document is None or document.is_action_plan:
@@ -108,7 +108,7 @@ def register_slots(read: Reading, task: Task) -> Contribution | None:
     """How far the answers are and what is left."""
     step = (task.process_id, task.element_id)
     key = text(task.variables, "round") if task.process_id == ANSWERS_OF_AN_OFFICE else ""
-    if step in _IN_A_ROUND and (round_ := find_round_of_run(read.session, task.instance_id)):
+    if step in _IN_A_ROUND and (round_ := find_round_of_task(read.session, task)):
         key = round_.key
     elif task.element_id in GATED and task.ended_at is None:
         key = _holding_up(read, task.business_key or "")

@@ -22,7 +22,7 @@ from workflows.participation.partnerships.tasks import COMMITMENT
 
 def install_panels(panels: Panels) -> None:
     """Register the contributions."""
-    panels.contribute(_slots, order=0)
+    panels.contribute(_slots, order=0, details=["about", "documents"])
     add_project_section("partnerships/_section.html", _section)
 
 

@@ -7,7 +7,6 @@ from typing import Final
 
 from flask import Blueprint, abort, flash, redirect, render_template, request, url_for
 from flask_babel import gettext as _
-from sqlalchemy import select
 from werkzeug.wrappers import Response
 
 from engine import Task, TaskFilter
@@ -21,6 +20,7 @@ from web.processes.tasks.form_drafts.store import StaleDraft, find_draft, save_d
 from web.processes.tasks.page import read_form
 from workflows.core.form_values import mapping, rows, text
 from workflows.core.thai import tidy
+from workflows.participation.opinions.rounds import find_round_of_task
 from workflows.participation.stakeholders.coverage import Names, coverage_of, previous_consultation
 from workflows.participation.stakeholders.errors import InviteesFixed, StakeholderChanged
 from workflows.participation.stakeholders.permissions import ParticipationAccess
@@ -42,7 +42,7 @@ def add_routes(blueprint: Blueprint) -> None:
 def install_panels(panels: Panels) -> None:
     """Suggest the register as it is now, and tell the planner and the signer who is missing."""
     panels.add_news(*MEETING, _suggested)
-    panels.contribute(_slots, order=40)
+    panels.contribute(_slots, order=40, details=[])
 
 
 @signed_in
@@ -138,9 +138,8 @@ def _invited(read: Reading, task: Task) -> dict[str, str]:
 
 
 def _consultation(read: Reading, task: Task) -> tuple[Consultation, str] | None:
-    wanted = select(Consultation, Document.unit).join(Document).order_by(Consultation.id.desc()).limit(1)
-    found = read.session.execute(wanted.where(Consultation.process_instance_id == int(task.instance_id))).first()
-    return (found[0], found[1]) if found and task.ended_at is None else None
+    round_ = find_round_of_task(read.session, task) if task.ended_at is None else None
+    return (round_.consultation, round_.document.unit) if round_ else None
 
 
 def _suggested(read: Reading, task: Task) -> dict[str, object]:

@@ -39,7 +39,7 @@ _REPORT: Final = "รายงานผลการสำรวจจากร�
 
 def install_panels(panels: Panels) -> None:
     """Register the task's links, proposed answers and report."""
-    panels.contribute(_slots, order=10)
+    panels.contribute(_slots, order=10, details=[])
     panels.add_news(*_STEP, _answers)
     panels.add_follow_up(*_STEP, _attach_report)
 

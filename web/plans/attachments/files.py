@@ -37,7 +37,7 @@ from web.plans.attachments.integrity_alerts import alarm
 from web.plans.attachments.personal_data import start_check
 from web.plans.attachments.read_permissions import readable_file
 from web.plans.attachments.upload_notices import told_readers, told_still_open
-from web.plans.plan_page.page import build_view, may_draft, render_page, visible_document
+from web.plans.plan_page.page import PlanView, may_draft, render_page, visible_document
 from workflows.core.files.errors import FileRefused
 from workflows.core.files.kinds import PDF
 from workflows.plans import commands
@@ -231,7 +231,7 @@ def _accepted(key: str, uploaded: Sequence[Uploaded], replaced: str) -> AnyRespo
         )
     told = " ".join([told, *(_told_namesake(one) for one in uploaded if one.replaced or one.doubles)])
     with reading() as read:
-        view = build_view(read, current_user, visible_document(read, current_user, key))
+        view = PlanView(read, current_user, visible_document(read, current_user, key))
     told = f"{told} {told_readers(view.page, uploaded[-1].file_id)}"
     still_open = told_still_open(view.page, {one.file_id for one in uploaded}, replaced)
     if not request.headers.get("HX-Request"):
@@ -265,7 +265,7 @@ def _refused(key: str, wanted: Wanted, problems: Sequence[UploadProblem], *, sta
     else:
         with reading() as read:
             document = visible_document(read, current_user, key)
-            view = build_view(read, current_user, document)
+            view = PlanView(read, current_user, document)
             page = render_page(read, document, view, tab="documents", wanted=wanted, problems=problems)
         answer = make_response(page, status)
     if status == HTTPStatus.SERVICE_UNAVAILABLE:
@@ -283,7 +283,7 @@ def _part(
 ) -> str:
     with reading() as read:
         offered = write_shown(offered_of(read.session, key))  # before the list, which is then no older than it
-        view = build_view(read, current_user, visible_document(read, current_user, key))
+        view = PlanView(read, current_user, visible_document(read, current_user, key))
         return render_template(
             "plans/_documents.html",
             offered=offered,

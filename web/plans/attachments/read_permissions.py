@@ -5,7 +5,7 @@ from __future__ import annotations
 from flask_login import current_user
 
 from web.core.composition import Reading
-from web.plans.plan_page.page import in_hand, is_kept_from_drafts, visible_document
+from web.plans.plan_page.page import in_hand, is_kept_from_drafts, visible, visible_document
 from workflows.plans.access.edition_access import Reader, readable, reader_of, reads_file
 from workflows.plans.content.storage import sealing
 from workflows.plans.editions.files import get_file
@@ -25,12 +25,22 @@ def readable_file(read: Reading, key: str, file_id: int) -> tuple[Document, Plan
     file = get_file(read.session, file_id)
     if file.document_id != document.id:
         raise PlanNotFound(f"Expected a file of {document.plan_key}, but {file_id} is another's.", file=file_id)
+    ensure_readable(read, document, file)
+    return document, file
+
+
+def ensure_readable(read: Reading, document: Document, file: PlanFile) -> None:
+    """Check that the signed-in person may read a file of a plan.
+
+    Raises:
+        PlanNotFound: The plan or the file is not for them.
+    """
+    visible(read, current_user, document)
     reader = _reader(document, of_edition=file.edition_id is not None)
     if not readable(read.session, document, reader, lambda: in_hand(read, current_user, document)).has(file.edition_id):
-        raise PlanNotFound(f"Expected a file that was sent on, but {file_id} is a working copy.", file=file_id)
+        raise PlanNotFound(f"Expected a file that was sent on, but {file.id} is a working copy.", file=file.id)
     if not reads_file(reader, file.role, withheld=file.withheld):
-        raise PlanNotFound(f"Expected a file for partners, but {file_id} is withheld from them.", file=file_id)
-    return document, file
+        raise PlanNotFound(f"Expected a file for partners, but {file.id} is withheld from them.", file=file.id)
 
 
 def readable_content(read: Reading, cycle: str, unit: str, file_id: int) -> tuple[Document, PlanFile]:

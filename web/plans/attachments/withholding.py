@@ -15,7 +15,7 @@ from web.core.http.uploads import UploadProblem
 from web.core.permissions.route_guards import signed_in
 from web.core.task_forms.values import clean_text
 from web.core.text.typed_text import whole
-from web.plans.plan_page.page import build_view, may_draft, render_page, visible_document
+from web.plans.plan_page.page import PlanView, may_draft, render_page, visible_document
 from workflows.plans.access.withheld_files import set_withheld, withholdable
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.schedule.cycles import plan_key
@@ -37,7 +37,7 @@ def change(cycle: str, unit: str, file_id: int) -> AnyResponse:
         reason = whole(clean_text(request.form.get("reason", "")), LONGEST_REASON)
         if not reason:
             problems = [UploadProblem(f"withhold-{file_id}", _("Enter a short reason."))]
-            view = build_view(read, current_user, document)
+            view = PlanView(read, current_user, document)
             return make_response(render_page(read, document, view, tab="documents", problems=problems), 422)
 
     def act(uow: UnitOfWork) -> None:

@@ -6,13 +6,14 @@ asks once for confirmation if a consent passes over pinned remarks, or if an ans
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from functools import partial
 from typing import Final
 
 from flask import url_for
 from flask_babel import gettext as _
+from sqlalchemy.orm import Session
 
 from engine import Task
 from web.core.composition import Reading, composition, reading_at_hand
@@ -55,7 +56,7 @@ from workflows.plans.content.projects.budget_totals import unread_amounts
 from workflows.plans.content.queries import unseen_parts
 from workflows.plans.content.storage.images import damage_with_images
 from workflows.plans.content.storage.outdated_books import old_books
-from workflows.plans.content.storage.sealing import files_of_content
+from workflows.plans.content.storage.sealing import bytes_of, files_of_content
 from workflows.plans.editions.lifecycle import find_document, find_edition, has_content
 from workflows.plans.editions.required_files import (
     INVITING,
@@ -106,7 +107,8 @@ class InTheWay:
 
 def install_panels(panels: Panels) -> None:
     """Offer to the task page what this room knows of a task."""
-    panels.contribute(content_slots, order=2)
+    panels.contribute(content_slots, order=2, details=["proof", "remarks"])
+    panels.contribute(content_links, order=2, details=["comparison", "documents"])
     for element in ("screen", "regional_review", "policy_resolution", "cabinet_resolution"):
         panels.add_news(REVIEW, element, about_pins)
     for step in SENDING_STEPS:
@@ -166,40 +168,54 @@ def findings_in_the_way(task: Task, number: int | None) -> InTheWay | None:
 
 def content_slots(read: Reading, task: Task) -> Contribution | None:
     """The content on which a task decides, above its form: of one plan what was set aside, of several the ways."""
-    if task.ended_at is not None or not task.business_key or has_content(read.session, task.business_key) is False:
-        return None
-    editions = editions_before(read.session, task)
-    files = files_of_content(read.session, editions) if editions else {}
-    seen = contents_seen_before(read, task) if files else {}
-    plans = []
-    for key, file in files.items():
-        try:
-            document, _file = readable_file(read, key, file.id)
-        except PlanNotFound:
-            continue
-        body = pinning_body(task)
-        compare = partial(url_for, "findings.compare", **place_of(key), file_id=file.id)
-        number = editions[key]
-        found = _found(read, task, document, file, number) if len(editions) == 1 else _seal(read, file)
-        if "holds" in found:
-            found |= _compared(read, document, file, seen.get(key))
+    plans, body = [], pinning_body(task)
+    for document, file, number, is_only in _decided_contents(read, task):
+        key = document.plan_key
         plans.append(
             {
                 "title": translated(document.title),
                 "summary": summary_address(key, file.id),
-                "compare": compare,
-                "changed": compare(since=seen.get(key)),
-                "projects": url_for("project_search.index", **place_of(key), whose="all"),
                 "old_books": old_books(read.session, file),
                 "pinning": url_for("findings.pins", task_id=task.id, plan=key) if body else "",
-                "pins": pending(read.session, document, editions[key], body) if body else (),
+                "pins": pending(read.session, document, number, body) if body else (),
                 "edition": number,
-                **found,
+                "compared": partial(_compared, read, task, document, file),
+                **(_found(read, task, document, file, number) if is_only else _seal(read, file)),
             }
         )
-    if not plans:
-        return None
-    return Contribution("findings/slots/content.html", {"plans": plans})
+    return Contribution("findings/slots/content.html", {"plans": plans}) if plans else None
+
+
+def content_links(read: Reading, task: Task) -> Contribution | None:
+    """The links to the content on which a task decides, and its comparison with an earlier edition."""
+    plans = [
+        {
+            "title": translated(document.title),
+            "is_only": is_only,
+            "summary": partial(summary_address, document.plan_key, file.id),
+            "projects": partial(url_for, "project_search.index", **place_of(document.plan_key), whose="all"),
+            "compare": partial(url_for, "findings.compare", **place_of(document.plan_key), file_id=file.id),
+            "seen": partial(_seen_before, read, task, document),
+            "compared": partial(_compared, read, task, document, file),
+            "since_seen": partial(_since_seen, read, document, file),
+        }
+        for document, file, _number, is_only in _decided_contents(read, task)
+        if not _is_broken(read, file, is_only=is_only)
+    ]
+    return Contribution("findings/slots/content_links.html", {"plans": plans}) if plans else None
+
+
+def _decided_contents(read: Reading, task: Task) -> Iterator[tuple[Document, PlanFile, int, bool]]:
+    """Yield each plan and content file that the user may read, its edition, and whether the task has no other plan."""
+    if task.ended_at is not None or not task.business_key or has_content(read.session, task.business_key) is False:
+        return
+    editions = editions_before(read.session, task)
+    for key, file in files_of_content(read.session, editions).items():
+        try:
+            document, _file = readable_file(read, key, file.id)
+        except PlanNotFound:
+            continue
+        yield document, file, editions[key], len(editions) == 1
 
 
 _examined = once_per_reading(examined)
@@ -236,13 +252,21 @@ def _found(read: Reading, task: Task, document: Document, file: PlanFile, number
     }
 
 
-def _compared(read: Reading, document: Document, file: PlanFile, seen: int | None) -> dict[str, object]:
+def _seen_before(read: Reading, task: Task, document: Document) -> int | None:
+    return contents_seen_before(read, task).get(document.plan_key)
+
+
+def _since_seen(read: Reading, document: Document, file: PlanFile) -> str:
+    """Return the key of the comparison with what the user opened last, if that was another content."""
+    look = Sides(read, document, read.session.get_one(Edition, file.edition_id), file).look
+    return SEEN if look is not None and look.sha256 != file.sha256 else ""
+
+
+def _compared(read: Reading, task: Task, document: Document, file: PlanFile) -> dict[str, object]:
     """Return the one comparison: with the edition that the body has seen, or else with last year's plan."""
     edition = read.session.get_one(Edition, file.edition_id)
-    sides = Sides(read, document, edition, file)
+    sides, seen = Sides(read, document, edition, file), _seen_before(read, task, document)
     found: dict[str, object] = {"proposed": proposed_of(read, document, edition)}
-    if sides.look is not None and sides.look.sha256 != file.sha256:
-        found["since_seen"] = SEEN
     if seen is not None:
         found |= {"seen": seen, "changes": differences_between(document.plan_key, seen, edition.number)}
     elif (last := sides.of(announced_last(read.session, document))) and (own := readable_bytes(read, edition)):
@@ -253,8 +277,23 @@ def _compared(read: Reading, document: Document, file: PlanFile, seen: int | Non
     return found
 
 
+def _is_broken(read: Reading, file: PlanFile, *, is_only: bool) -> bool:
+    if not is_only:
+        return _has_damage(read.session, file.sha256)
+    try:
+        bytes_of(read.session, file)
+    except SealBroken:
+        return True
+    return False
+
+
+@once_per_reading
+def _has_damage(session: Session, sha256: str) -> bool:
+    return damage_with_images(session, composition().files, sha256) is not None
+
+
 def _seal(read: Reading, file: PlanFile) -> dict[str, object]:
-    is_broken = damage_with_images(read.session, composition().files, file.sha256) is not None
+    is_broken = _has_damage(read.session, file.sha256)
     if is_broken:
         alarm(file)
     return {"is_broken": is_broken}

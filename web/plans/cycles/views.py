@@ -40,6 +40,7 @@ from workflows.plans.queries import (
     next_dues,
     tally,
 )
+from workflows.plans.queries.board import tallies
 from workflows.plans.schedule.cycle_permissions import is_own_cycle, may_open_cycle
 from workflows.plans.schedule.cycles import find_cycle, get_cycle
 from workflows.plans.states import CycleState, Level, is_action_key
@@ -88,7 +89,7 @@ def index() -> str:
         found = cycles(read.session, sight=sight(), limit=MOST_LISTED)
         running = [cycle.code for cycle in found if cycle.state == CycleState.ISSUED]
         dues = next_dues(read.session, running, now=read.now)
-        counts = {code: tally(read_board(read, code).rows) for code in running}
+        counts = tallies(read.session, running, now=read.now, working_days=directory().working_days, sight=sight())
         listed = [Listed(cycle, counts.get(cycle.code), dues.get(cycle.code)) for cycle in found]
         return render_template(
             "cycles/index.html",

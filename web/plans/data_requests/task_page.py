@@ -93,8 +93,8 @@ def install_panels(panels: Panels) -> None:
     """Register the two widgets and the summary of the answers."""
     panels.add_widget("measure_choice", _choice)
     panels.add_widget("data_grid", grid_of)
-    panels.contribute(_summary, order=10)
-    panels.contribute(_added_step_slots, order=10)
+    panels.contribute(_summary, order=10, details=["documents"])
+    panels.contribute(_added_step_slots, order=10, details=[])
     panels.add_subjects(_subjects)
 
 

@@ -13,8 +13,8 @@ from web.plans.documents.views import blueprint
 
 def install_panels(panels: Panels) -> None:
     """Tell above the form of a decision that its papers are still to come, and offer the letters of a task."""
-    panels.contribute(waiting_slots, order=1)
-    panels.contribute(letters_slots, order=9)
+    panels.contribute(waiting_slots, order=1, details=[])
+    panels.contribute(letters_slots, order=9, details=["documents"])
 
 
 __all__ = ["blueprint", "install_panels"]

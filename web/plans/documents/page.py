@@ -136,7 +136,8 @@ def waiting_slots(read: Reading, task: Task) -> Contribution | None:
     file = file_of(read.session, edition) if edition is not None else None
     if document is None or file is None:
         return None
-    shelf = shelf_of(read.session, document.plan_key.rpartition("/")[0], document.unit, file.id)
-    if not shelf.state or shelf.state in SETTLED:
+    printing = read.session.get(Printing, file.id)
+    if printing is None or printing.state in SETTLED:
         return None
+    shelf = shelf_of(read.session, document.plan_key.rpartition("/")[0], document.unit, file.id)
     return Contribution("papers/slots/waiting.html", {"shelf": shelf})

@@ -34,7 +34,7 @@ class Other:
 
 def register(panels: Panels) -> None:
     """Register all of it."""
-    panels.contribute(agenda_slots, order=2)
+    panels.contribute(agenda_slots, order=2, details=[])
     for element in agendas.WITH_AGENDA:
         if element != agendas.CIRCULAR:
             panels.add_news(REVIEW, element, _as_it_stands)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Final
 
 from flask import render_template, request, url_for
@@ -30,7 +31,7 @@ from workflows.plans.documents.official_letters.printing import letters_of_task,
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
 from workflows.plans.editions.lifecycle import find_document, get_document
 from workflows.plans.editions.required_files import INVITING, MEETING, MINUTES
-from workflows.plans.models import Step
+from workflows.plans.models import Document, Step
 from workflows.plans.queries.letters import Called, called_in, invitation_signed_in
 from workflows.plans.queries.rounds import ConsultationView
 from workflows.plans.rules.paper_source import is_before_adoption
@@ -88,6 +89,15 @@ def letter_slots(read: Reading, task: Task) -> Contribution | None:
     for row in rows(planned.get("invitations")):
         if name := text(row, "name"):
             invited.setdefault(name, text(row, "sector"))  # who stands there twice is invited once
+    context = {"hides_names": is_partner(document), "count": len(invited), "note": text(planned, "comment")}
+    load = partial(_letter, read, task, document, called, invited)
+    return Contribution("plans/slots/letter.html", context, str(_("Invitation letter")), load)
+
+
+def _letter(
+    read: Reading, task: Task, document: Document, called: Called, invited: dict[str, str]
+) -> dict[str, object]:
+    """Return the context of `plans/_letter.html`."""
     sent = next((letter for letter in letters_of_task(read, document, task) if letter.is_signed_online), None)
     signed = sent.given if sent else given_in(read, task) or {}
     signed = {} if signed.get("outcome") == Outcome.RETURN else signed
@@ -96,7 +106,7 @@ def letter_slots(read: Reading, task: Task) -> Contribution | None:
     at = task.ended_at or read.now
     it = Occasion(kind=LetterKind.INVITATION, document=document, task=task, given=signed, by=None, at=at)
     said, blocks = wording_of(read, it)
-    context = {
+    return {
         "spoken": _WRITTEN_IN,
         "number": said["เลขที่"] if text(signed, "document_number") else "",
         "dated": called.dated if signed else None,
@@ -108,9 +118,7 @@ def letter_slots(read: Reading, task: Task) -> Contribution | None:
         "hides_names": is_partner(document),
         "count": len(invited),
         "sectors": {sector: [name for name, its in invited.items() if its == sector] for sector in Sector},
-        "note": text(planned, "comment"),
     }
-    return Contribution("plans/slots/letter.html", context, str(_("Invitation letter")))
 
 
 def posting_slots(read: Reading, task: Task) -> Contribution | None:

@@ -4,13 +4,15 @@ from __future__ import annotations
 
 from typing import Final
 
-from flask import g, get_template_attribute
+from flask import get_template_attribute
 from flask_login import current_user
+from sqlalchemy.orm import Session
 
 from engine import Task, TaskState
 from web.core.composition import Reading
 from web.core.permissions.visibility import sight
 from web.core.task_panels.slots import Contribution
+from workflows.core.database.read_cache import once_per_reading
 from workflows.organization.bodies import Body, Outcome
 from workflows.organization.roles import split_group
 from workflows.plans.access.visibility import seen_plans
@@ -70,20 +72,18 @@ def _has_rows(task: Task) -> bool:
 
 
 def _dossiers(read: Reading, task: Task) -> list[Dossier]:
-    known: dict[tuple[Reading, str], list[Dossier]] = g.setdefault("dossiers_of_tasks", {})
-    if (read, task.id) not in known:
-        known[read, task.id] = _read_dossiers(read, task)
-    return known[read, task.id]
-
-
-def _read_dossiers(read: Reading, task: Task) -> list[Dossier]:
-    editions = {shown.plan_key: shown.edition for shown in shown_by(read.session, task)}
-    seen = seen_plans(read.session, sight(), editions)
-    if not seen:
-        return []
+    editions = ((shown.plan_key, shown.edition) for shown in shown_by(read.session, task))
     capacity = None if task.process_id == REVIEW else current_user.actor.capacity  # an added step may ask a partner
-    before = {key: editions[key] for key in seen}
-    return dossiers_of(read.session, before, deciding_body(task), checks_of(read, seen), capacity)
+    return _read_dossiers(read.session, read, tuple(editions), deciding_body(task), capacity)
+
+
+@once_per_reading
+def _read_dossiers(
+    session: Session, read: Reading, editions: tuple[tuple[str, int], ...], body: str, capacity: str | None
+) -> list[Dossier]:
+    seen = seen_plans(session, sight(), dict(editions))
+    before = {key: number for key, number in editions if key in seen}
+    return dossiers_of(session, before, body, checks_of(read, seen), capacity) if seen else []
 
 
 def _answer(read: Reading, dossier: Dossier) -> dict[str, str]:

@@ -7,7 +7,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Final
 
-from flask import g, url_for
+from flask import url_for
 from flask_babel import gettext as _
 from flask_login import current_user
 from sqlalchemy import func, select
@@ -30,9 +30,10 @@ from web.plans.panels.remarks import remarks_slots
 from web.plans.panels.review_dossiers import deciding_body
 from web.plans.plan_page.edition_panel import Decided, decided_in
 from web.plans.plan_page.forecast import safe_date_of
-from web.plans.plan_page.page import PlanView, build_view, visible_document
+from web.plans.plan_page.page import PlanView, visible_document
 from web.plans.working_copy import place_of
 from workflows.core.calendar import day_of
+from workflows.core.database.read_cache import once_per_reading
 from workflows.core.form_values import mapping, text
 from workflows.organization.bodies import Outcome
 from workflows.participation.opinions.rounds import find_round_of_run
@@ -80,22 +81,22 @@ def register(panels: Panels) -> None:
     for process_id in ("provincial-plan", "cluster-plan", "action-plan"):
         panels.add_news(process_id, ANSWERS_POSTPONEMENT, _answering_now)
         panels.add_news(process_id, ANSWERS_REJECTION, _answering_now)
-    panels.contribute(draft_slots, order=1)
-    panels.contribute(answered_slots, order=1)
-    panels.contribute(decided_slots, order=3)
-    panels.contribute(returned_slots, order=5)
-    panels.contribute(invitation_slots, order=6)
-    panels.contribute(accepted_slots, order=6)
-    panels.contribute(written_slots, order=6)
-    panels.contribute(late_inputs_slots, order=6)
-    panels.contribute(passed_date_slots, order=6)
-    panels.contribute(asked_slots, order=7)
-    panels.contribute(owing_slots, order=7)
-    panels.contribute(inputs_slots, order=8)
-    panels.contribute(standing_slots, order=10)
-    panels.contribute(documents_slots, order=20)
-    panels.contribute(remarks_slots, order=30)
-    panels.contribute(safe_date_slots, order=40)
+    panels.contribute(draft_slots, order=1, details=[])
+    panels.contribute(answered_slots, order=1, details=["remarks"])
+    panels.contribute(decided_slots, order=3, details=["documents", "proof"])
+    panels.contribute(returned_slots, order=5, details=[])
+    panels.contribute(invitation_slots, order=6, details=[])
+    panels.contribute(accepted_slots, order=6, details=["remarks"])
+    panels.contribute(written_slots, order=6, details=["remarks"])
+    panels.contribute(late_inputs_slots, order=6, details=["documents"])
+    panels.contribute(passed_date_slots, order=6, details=[])
+    panels.contribute(asked_slots, order=7, details=["documents"])
+    panels.contribute(owing_slots, order=7, details=[])
+    panels.contribute(inputs_slots, order=8, details=["documents"])
+    panels.contribute(standing_slots, order=10, details=["diagram"])
+    panels.contribute(documents_slots, order=20, details=["documents"])
+    panels.contribute(remarks_slots, order=30, details=["remarks"])
+    panels.contribute(safe_date_slots, order=40, details=["about"])
 
 
 def _files_to_choose(read: Reading, task: Task) -> Sequence[Option]:
@@ -311,7 +312,7 @@ def late_inputs_slots(read: Reading, task: Task) -> Contribution | None:
     view = _view(read, task)
     if view is None or not view.page.inputs:
         return None
-    return taken_in_slots(read, task, view.page, _editions(read, task).get(view.page.summary.plan_key))
+    return taken_in_slots(read, task, view.page, editions_before(read.session, task).get(view.page.summary.plan_key))
 
 
 def standing_slots(read: Reading, task: Task) -> Contribution | None:
@@ -352,7 +353,6 @@ def documents_slots(read: Reading, task: Task) -> Contribution | None:
     context = {
         "view": view,
         "limit": composition().settings.upload_limit,
-        "wanted": view.usual_upload(task.element_id),
         "is_writing": (task.process_id, task.element_id) in SENDING_STEPS,
         "back": url_for("tasks.show", task_id=task.id, detail="documents"),
     }
@@ -360,35 +360,29 @@ def documents_slots(read: Reading, task: Task) -> Contribution | None:
 
 
 def _decided(read: Reading, task: Task, view: PlanView) -> Decided | None:
-    number = _editions(read, task).get(view.page.summary.plan_key)
+    number = editions_before(read.session, task).get(view.page.summary.plan_key)
     return decided_in(view.page, task, number) if number is not None else None
-
-
-def _editions(read: Reading, task: Task) -> Mapping[str, int]:
-    known: dict[str, Mapping[str, int]] = g.setdefault("editions_before_task", {})
-    if task.id not in known:
-        known[task.id] = editions_before(read.session, task)
-    return known[task.id]
 
 
 def _view(read: Reading, task: Task) -> PlanView | None:
     """Return the plan that a task is about, when the person sees it; assembled once for all panels of the page."""
-    known: dict[str, PlanView | None] = g.setdefault("plans_beside_task", {})
-    if task.id not in known:
-        key = _plan_of(read, task)
-        try:
-            document = visible_document(read, current_user, key) if key else None
-        except PlanNotFound:
-            document = None
-        known[task.id] = build_view(read, current_user, document) if document is not None else None
-    return known[task.id]
+    key = _plan_of(read, task)
+    return _view_of(read.session, read, key) if key else None
+
+
+@once_per_reading
+def _view_of(_session: Session, read: Reading, plan_key: str) -> PlanView | None:
+    try:
+        return PlanView(read, current_user, visible_document(read, current_user, plan_key))
+    except PlanNotFound:
+        return None
 
 
 def _plan_of(read: Reading, task: Task) -> str:
     """Return the key of the plan: the task's own, or in the national review the only one that it is about."""
     if task.business_key and find_document(read.session, task.business_key) is not None:
         return task.business_key
-    before = _editions(read, task)
+    before = editions_before(read.session, task)
     return text(mapping(task.variables.get("plan")), "plan_key") or (next(iter(before)) if len(before) == 1 else "")
 
 

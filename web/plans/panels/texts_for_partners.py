@@ -43,7 +43,7 @@ _READ: Final = {
 
 def register(panels: Panels) -> None:
     """Register all of it."""
-    panels.contribute(_readers, order=40)
+    panels.contribute(_readers, order=40, details=[])
     for step in _READ:
         panels.add_news(*step, _names_now)
 

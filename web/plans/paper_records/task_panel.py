@@ -31,7 +31,7 @@ _COLLECTING: Final = "close_collection"
 
 def install_panels(panels: Panels) -> None:
     """Register the link."""
-    panels.contribute(_slots, order=0)
+    panels.contribute(_slots, order=0, details=["about"])
 
 
 def _slots(read: Reading, task: Task) -> Contribution | None:

@@ -29,6 +29,6 @@ def usual_kind(page: PlanPage, step: str) -> FileRole:
                 return report
     if draft is None or not any(file.role == FileRole.PLAN and not file.copied for file in draft.files):
         return FileRole.PLAN
-    has_met = any(one.held_on for one in page.consultations)
+    has_met = any(one.held_on for one in page.rounds)
     missing = (role for role in FileRole if role in draft.missing)
     return next((role for role in missing if has_met or role not in NAMING_PEOPLE), FileRole.PLAN)

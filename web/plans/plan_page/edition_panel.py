@@ -56,7 +56,7 @@ def decided_in(page: PlanPage, task: Task, number: int) -> Decided:
     passed_over = _skipped_last(decisions, number) if leaves_the_unit else None
     resolution = last if last and (last.edition != number or (passed_over and not last.consents)) else None
     explained = [one for one in _last_way(sendings) if one.missing or (one.reason and resolution is not None)]
-    if edition is not None and not edition.missing and task.element_id == SIGNING and ended is None:
+    if task.element_id == SIGNING and ended is None and edition is not None and not edition.missing:
         explained = [sending for sending in explained if sending.element_id != COMMITTEE]
     signed = last_word([one for one in decisions if one.edition == number], SIGNERS)
     is_unsigned = signed is not None and signed.outcome == Outcome.SKIPPED and task.element_id != SIGNING
@@ -160,7 +160,7 @@ def _unchanged(page: PlanPage, task: Task) -> SendingView | None:
 
 def _unamended(page: PlanPage, task: Task, number: int) -> int:
     """Return, to the unit's own deciders, how many opinions were accepted in closed rounds on an edition's draft."""
-    if task.business_key != page.summary.plan_key:
+    if task.business_key != page.summary.plan_key or not any(round_.closed_at for round_ in page.rounds):
         return 0
     closed = (one for one in page.consultations if one.closed_at is not None and one.closed_at <= task.created_at)
     same = with_the_draft_of(number, ((one.number, file) for one in page.editions for file in one.files))

@@ -23,7 +23,8 @@ class _OpenTask(NamedTuple):
 
 def safe_date_of(read: Reading, task: Task) -> SafeDate | None:
     """Return the latest safe date of an open task, or None if no milestone depends on it."""
-    return task_safe_dates(read, [_OpenTask(task.id, task.instance_id, task.element_id)]).get(task.id)
+    open_task = _OpenTask(task.id, task.instance_id, task.element_id)
+    return task_safe_dates(read, [open_task], {int(task.instance_id): task.variables}).get(task.id)
 
 
 def outlook_values(read: Reading, document: Document, *, is_kept: bool, with_pace: bool) -> dict[str, object]:

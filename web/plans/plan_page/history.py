@@ -13,7 +13,7 @@ from web.core.text.formatting import long_date, short_date
 from web.core.text.translated_names import translated
 from workflows.organization.bodies import Outcome
 from workflows.plans.editions.required_files import SIGNINGS
-from workflows.plans.queries import DueView, HandedIn, LeftOutView, PlanPage
+from workflows.plans.queries import DueView, HandedIn, LeftOutView, PlanPage, StepView
 from workflows.plans.queries.registers import SendingView
 from workflows.plans.queries.rejection_answers import ANSWERS
 from workflows.plans.queries.review.circulars import Circular
@@ -67,7 +67,7 @@ def history_of(
     """Return what has happened, the latest first; `answers` are word and reason of steps, by task."""
     decided = [*_circulars(page, circulars), *_decisions(page), *_left_out(page)]
     sent = _submissions(page, submissions)
-    steps = [*_steps(page, answers, checks), *of_runs, *_repairs(page)]
+    steps = [*_steps(page, page.steps, answers, checks), *of_runs, *_repairs(page)]
     found = [*decided, *_inputs(page), *steps, *_editions(page), *sent, *_moved_dates(calendar)]
     away = {(one.done_at, one.actor): substitutions[one.task_id] for one in page.steps if one.task_id in substitutions}
     found = [replace(one, for_whom=away[key]) if (key := (one.at, one.actor)) in away else one for one in found]
@@ -80,8 +80,8 @@ def between_decisions(
     page: PlanPage, circulars: Sequence[Circular], answers: Mapping[str, tuple[str, str]]
 ) -> list[Happening]:
     """Return the unit's answers to rejections and postponements, and the circulars, oldest first."""
-    answering = replace(page, steps=tuple(step for step in page.steps if step.element_id in ANSWERS))
-    return sorted([*_steps(answering, answers), *_circulars(page, circulars)], key=lambda happening: happening.at)
+    answering = [step for step in page.steps if step.element_id in ANSWERS]
+    return sorted([*_steps(page, answering, answers), *_circulars(page, circulars)], key=lambda happening: happening.at)
 
 
 def _decisions(page: PlanPage) -> Iterator[Happening]:
@@ -162,12 +162,14 @@ def _left_out(page: PlanPage) -> Iterator[Happening]:
             )  # fmt: skip
 
 
-def _steps(page: PlanPage, answers: Mapping[str, tuple[str, str]], checks: Sequence[Check] = ()) -> Iterator[Happening]:
+def _steps(
+    page: PlanPage, steps: Sequence[StepView], answers: Mapping[str, tuple[str, str]], checks: Sequence[Check] = ()
+) -> Iterator[Happening]:
     # Deciding is a step too: it was done in the transaction that recorded the decision, and is told once.
     told = {(decision.at, decision.actor, decision.paper_id) for decision in page.decisions}
     sent = {(sending.at, sending.actor, sending.element_id): sending for sending in page.sendings}
     checked = {one.task_id: one for one in checks}
-    for step in page.steps:
+    for step in steps:
         if step.state != StepState.DONE or step.done_at is None or (step.done_at, step.actor, step.paper_id) in told:
             continue
         sending = sent.get((step.done_at, step.actor or "", step.element_id))

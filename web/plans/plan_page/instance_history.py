@@ -37,7 +37,7 @@ CANCELLED: Final = "task_cancelled"
 
 def told_by_runs(read: Reading, document: Document, page: PlanPage, reader: Reader) -> list[Happening]:
     """Return withheld files, the changes of kept files, reopened steps and migrations; of each the latest first."""
-    runs = {str(one) for one in (page.summary.instance_id, *(one.instance_id for one in page.consultations)) if one}
+    runs = {str(one) for one in (page.summary.instance_id, *(one.instance_id for one in page.rounds)) if one}
     touched = sorted(read.history.latest_of(runs, kinds=(REOPENED, KEPT_CHANGED, MIGRATED)))
     kinds = (DONE, REOPENED, KEPT_CHANGED, MIGRATED, UNDONE, CANCELLED)
     lines = [line for run in touched for line in read_lines(read, run, kinds)]

@@ -70,7 +70,7 @@ def unnumbered_letters(page: PlanPage) -> Iterator[StepView]:
         if step.outcome == Outcome.SKIPPED or (step.state == StepState.DONE and step.outcome != Outcome.RETURN)
     }
     lacking = [] if page.submission_number or page.announced_on else list(SIGNINGS)
-    if any(round_.meeting_date and not (round_.letter_number or round_.held_on) for round_ in page.consultations[-1:]):
+    if any(round_.meeting_date and not (round_.letter_number or round_.held_on) for round_ in page.rounds[-1:]):
         lacking.append(INVITING)
     for element_id in lacking:
         step = signed.get(element_id)

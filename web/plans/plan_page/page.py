@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Callable, Collection, Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
-from functools import cache, partial
+from functools import cache, cached_property, partial
 
 from flask import render_template
 from flask_login import current_user
+from sqlalchemy.orm import Session
 
 from engine import Task, TaskFilter
 from web.core.composition import Reading, composition, directory
@@ -45,13 +46,14 @@ from web.plans.plan_page.status import (
 from web.plans.plan_page.submitted_edition import AtTheCentre, at_the_centre
 from web.plans.plan_page.tabs import Part, parts_of
 from web.plans.plan_page.vacant_positions import vacant_in
-from web.processes.tasks.assignees import waited_for, whom
+from web.processes.tasks.assignees import read_positions, waited_for, whom
 from workflows.core.calendar import day_of
+from workflows.core.database.read_cache import once_per_reading
 from workflows.core.form_values import number
 from workflows.organization.authority import is_head_of
 from workflows.organization.roles import split_group
 from workflows.plans.access.edition_access import Reader, reader_of
-from workflows.plans.access.visibility import sees_plan
+from workflows.plans.access.visibility import sees_document
 from workflows.plans.data_requests.agency_files import sent_to
 from workflows.plans.documents.official_letters.facts import printed_number
 from workflows.plans.documents.rendering.letter_kinds import LetterKind
@@ -62,7 +64,7 @@ from workflows.plans.editions.task_edition import editions_before
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.handover.file_copies import edition_in_force
 from workflows.plans.models import Document
-from workflows.plans.queries import DueView, HandedIn, ObservationView, PlanPage, handed_in, plan_page
+from workflows.plans.queries import DueView, HandedIn, ObservationView, PlanPage, handed_in
 from workflows.plans.queries.cycle import calendar_of
 from workflows.plans.queries.path import StageState
 from workflows.plans.queries.phases import Phase, phases_of
@@ -70,7 +72,7 @@ from workflows.plans.queries.reader_view import read_by
 from workflows.plans.queries.registers import EditionView, SendingView, input_from
 from workflows.plans.queries.review.circulars import circulars_to
 from workflows.plans.queries.review.custom_step_results import checks_of
-from workflows.plans.queries.rounds import ConsultationView
+from workflows.plans.queries.rounds import RoundView
 from workflows.plans.review.answering_editions import answerers_in
 from workflows.plans.states import (
     FINAL_STATES,
@@ -112,30 +114,86 @@ class LiesWith:
     whom: str
 
 
-@dataclass(slots=True)
 class PlanView:
-    """Everything that the templates of a plan show."""
+    """Everything that the templates show of a plan to one user. Each part is read at its first use."""
 
-    page: PlanPage
-    submissions: Sequence[HandedIn]
-    now: dt.datetime
-    sentence: str
-    waits: list[Wait]
-    dates: tuple[DueView, ...]  # of the cycle's calendar, as they hold for this unit
-    parts: list[Part]
-    hides_editions: bool  # some are not for this reader yet
-    may_draft: bool
-    may_copy: bool  # no draft is begun, and there is an edition to begin it with
-    may_see_readers: bool
-    is_own: bool  # the reader is of the unit that makes it
-    reads_working_copy: bool
-    is_closed: bool
-    names: NamesThen
-    title_of: Callable[[str], str]
-    capacity_of: Callable[[str], str]
-    signed_as: Callable[[SendingView], str]
-    lies_with: LiesWith | None = None  # for those who write the plan
-    is_answering: bool = False  # for them too: the same edition comes to a body again
+    def __init__(self, read: Reading, user: SignedIn, document: Document) -> None:
+        self._read, self._user, self._document = read, user, document
+        session, people, capacity = read.session, directory(), user.actor.capacity
+        hides_drafts = is_kept_from_drafts(user, document)
+        self._whole = PlanPage(session, document, now=read.now, working_days=people.working_days)
+        editions_in_hand = partial(in_hand, read, user, document)
+        self.page = read_by(session, document, self._whole, capacity, editions_in_hand, hides_drafts=hides_drafts)
+        self.now = read.now
+        self.may_draft = may_draft(user, document)
+        self.may_see_readers = may_see_readers(user, document)
+        self.is_own = reader_of(capacity, document) is Reader.OWN
+        self.reads_working_copy = self.is_own and not hides_drafts
+        self.is_closed = document.state in FINAL_STATES
+        self.title_of = cache(partial(people.group_title, session))
+        self.capacity_of = cache(partial(people.capacity_title, session))
+        self.signed_as = partial(sent_as, read)
+
+    @cached_property
+    def submissions(self) -> list[HandedIn]:
+        """Each time that the plan was handed in, with the number of its letter as it is printed."""
+        session, document = self._read.session, self._document
+        return [
+            replace(sent, letter=printed_number(session, document, LetterKind.SUBMISSION, sent.letter, sent.at))
+            for sent in handed_in(self._read, self.page)
+        ]
+
+    @cached_property
+    def waits(self) -> list[Wait]:
+        """What the plan waits for, the most urgent first."""
+        return _waits(self._read, self._user, self._document, self.page)
+
+    @cached_property
+    def sentence(self) -> str:
+        """The sentence that says where the plan stands."""
+        return sentence_of(self.page, self.waits, now=self.now)
+
+    @cached_property
+    def dates(self) -> tuple[DueView, ...]:
+        """The dates of the cycle's calendar as they hold for this unit."""
+        document = self._document
+        return as_read(self._read, document, calendar_of(self._read.session, document.cycle_id, document.unit))
+
+    @cached_property
+    def parts(self) -> list[Part]:
+        """The parts of the page that have an address of their own."""
+        return parts_of(self.page, len(self.waits))
+
+    @cached_property
+    def hides_editions(self) -> bool:
+        """Whether some editions are not for this reader yet."""
+        return len(self.page.editions) < len(self._whole.editions)
+
+    @cached_property
+    def may_copy(self) -> bool:
+        """Whether no draft is begun, and the user can begin one as a copy of an edition."""
+        return self.may_draft and _has_model(self._read, self._document, self.page)
+
+    @cached_property
+    def names(self) -> NamesThen:
+        """The names of everybody who has acted on the plan."""
+        return directory().names_then(self._read.session, _people(self.page, self.dates))
+
+    @cached_property
+    def uploaders(self) -> NamesThen:
+        """The names of those who uploaded its files, for lists that need no other name."""
+        files = [*self.page.files, *(file for edition in self.page.editions for file in edition.files)]
+        return directory().names_then(self._read.session, sorted({file.uploaded_by for file in files}))
+
+    @cached_property
+    def lies_with(self) -> LiesWith | None:
+        """Who is about to decide on an edition. Only those who write the plan are told."""
+        return _lies_with(self._read, _tasks_of(self._read, self._document)) if self.may_draft else None
+
+    @cached_property
+    def is_answering(self) -> bool:
+        """Whether the writers answer a body that will then see the same edition again."""
+        return self.may_draft and is_answering(self._read.session, self._document)
 
     def sent_without(self, edition: int) -> list[SendingView]:
         """Return where an edition went on without files, with the reason."""
@@ -149,7 +207,7 @@ class PlanView:
         """Return what the upload proposes, beside the task of a step or on the plan's page."""
         return Wanted(FileRole.ATTACHMENT if self.is_answering else usual_kind(self.page, step), step=step)
 
-    @property
+    @cached_property
     def next_step(self) -> Wait | None:
         """The most urgent step of the main line."""
         return next(iter(headline_waits(self.waits)), None)
@@ -170,9 +228,9 @@ class PlanView:
         return str(STAGE_LABELS.get(phase.code) or translated(phase.name))
 
     @property
-    def meeting_today(self) -> ConsultationView | None:
+    def meeting_today(self) -> RoundView | None:
         """The round whose meeting is today and has no minutes yet."""
-        awaited = (round_ for round_ in self.page.consultations[-1:] if not (round_.held_on or round_.closed_at))
+        awaited = (round_ for round_ in self.page.rounds[-1:] if not (round_.held_on or round_.closed_at))
         return next((round_ for round_ in awaited if round_.meeting_date == day_of(self.now)), None)
 
     @property
@@ -230,7 +288,7 @@ class PlanView:
             return 1
         return newest.number if newest.state == EditionState.DRAFT else newest.number + 1
 
-    @property
+    @cached_property
     def current_stage(self) -> str:
         """The code of the stage that is shown large; empty before the first and after the last."""
         current = [stage.code for stage in self.page.stages if stage.state is StageState.CURRENT]
@@ -251,7 +309,7 @@ def visible_document(read: Reading, user: SignedIn, plan_key: str) -> Document:
 
 def visible(read: Reading, user: SignedIn, document: Document) -> Document:
     """Return the same of a plan that is at hand."""
-    if not (sees_plan(read.session, sight_of(user), document.cycle_id, document.unit) or in_hand(read, user, document)):
+    if not (sees_document(read.session, sight_of(user), document) or in_hand(read, user, document)):
         key = document.plan_key
         raise PlanNotFound(f"Expected a plan {key!r} that this person sees, but it is another's.", plan=key)
     return document
@@ -259,10 +317,25 @@ def visible(read: Reading, user: SignedIn, document: Document) -> Document:
 
 def in_hand(read: Reading, user: SignedIn, document: Document) -> frozenset[int]:
     """Return the numbers of the editions that lie before this person's open tasks of a plan."""
-    tasks = read.tasks.find(TaskFilter(business_key=document.plan_key), limit=MOST_TASKS)
-    own = (read.tasks.get(task.id) for task in tasks if task.is_offered_to(user.person_id, user.actor.groups))
-    named = (editions_before(read.session, task).get(document.plan_key) for task in own)
+    return _in_hand(read.session, read, document, user.person_id, user.actor.groups)
+
+
+@once_per_reading
+def _in_hand(
+    session: Session, read: Reading, document: Document, person: str, groups: frozenset[str]
+) -> frozenset[int]:
+    own = (read.tasks.get(task.id) for task in _tasks_of(read, document) if task.is_offered_to(person, groups))
+    named = (editions_before(session, task).get(document.plan_key) for task in own)
     return frozenset(number for number in named if number is not None)
+
+
+def _tasks_of(read: Reading, document: Document) -> list[Task]:
+    return _open_tasks(read.session, read, document.plan_key)
+
+
+@once_per_reading
+def _open_tasks(_session: Session, read: Reading, plan_key: str) -> list[Task]:
+    return read.tasks.find(TaskFilter(business_key=plan_key), limit=MOST_TASKS)
 
 
 def may_draft(user: SignedIn, document: Document) -> bool:
@@ -287,20 +360,14 @@ def sent_as(read: Reading, sending: SendingView) -> str:
     return " ".join(signature_of(read.session, sending.actor, sending.capacity, sending.at).posts)
 
 
-def build_view(read: Reading, user: SignedIn, document: Document) -> PlanView:
-    """Return what the page of a plan shows to somebody who may see it."""
-    session, people = read.session, directory()
-    whole = plan_page(session, document.plan_key, now=read.now, working_days=people.working_days)
-    page = read_by(session, document, whole, user.actor.capacity, lambda: in_hand(read, user, document))
-    if is_kept := is_kept_from_drafts(user, document):
-        page = replace(page, editions=tuple(one for one in page.editions if one.state != EditionState.DRAFT))
-
+def _waits(read: Reading, user: SignedIn, document: Document, page: PlanPage) -> list[Wait]:
     def days(start: dt.datetime, end: dt.datetime) -> int:
-        return people.working_days(session, start, end, document.unit)
+        return directory().working_days(read.session, start, end, document.unit)
 
-    title_of = cache(lambda group: people.group_title(session, group))
-    tasks = read.tasks.find(TaskFilter(business_key=document.plan_key), limit=MOST_TASKS)
+    tasks = _tasks_of(read, document)
     doable = {task.id for task in tasks if task.is_offered_to(user.person_id, user.actor.groups)}
+    members = (f"province_strategy@{row.province}" for row in page.inputs)
+    read_positions(read, {*members, *(group for wait in (*page.waiting, *page.pending) for group in wait.groups)})
     asked = cache(lambda group: waited_for(read, group, tasks))  # says which position is vacant, and who acts
     named = [task for task in tasks if task.assignee and not hides_giver(task)]
     # One task stands for all those of its step, which may be more than `tasks` holds.
@@ -311,33 +378,7 @@ def build_view(read: Reading, user: SignedIn, document: Document) -> PlanView:
     side_steps = {(task.process_id, task.element_id) for task in examples if task.id in side_ids}
     side_steps |= _early_closings(page, read.now)
     onlooker = Onlooker(read.now, asked, days, _holders(read, named), doable, side_steps)
-    dates = as_read(read, document, calendar_of(session, document.cycle_id, document.unit))
-    waits = pressing_first([*waits_of(page.waiting, onlooker), *owed_waits(page, onlooker)], onlooker.now)
-    return PlanView(
-        page=page,
-        submissions=[
-            replace(one, letter=printed_number(session, document, LetterKind.SUBMISSION, one.letter, one.at))
-            for one in handed_in(read, page)
-        ],
-        now=read.now,
-        sentence=sentence_of(page, waits, now=read.now),
-        waits=waits,
-        dates=dates,
-        parts=parts_of(page, len(waits)),
-        lies_with=_lies_with(read, tasks) if may_draft(user, document) else None,
-        is_answering=may_draft(user, document) and is_answering(session, document),
-        hides_editions=len(page.editions) < len(whole.editions),
-        may_draft=may_draft(user, document),
-        may_copy=may_draft(user, document) and _has_model(read, document, page),
-        may_see_readers=may_see_readers(user, document),
-        is_own=reader_of(user.actor.capacity, document) is Reader.OWN,
-        reads_working_copy=reader_of(user.actor.capacity, document) is Reader.OWN and not is_kept,
-        is_closed=document.state in FINAL_STATES,
-        names=people.names_then(session, _people(page, dates)),
-        title_of=title_of,
-        capacity_of=cache(lambda capacity: people.capacity_title(session, capacity)),
-        signed_as=partial(sent_as, read),
-    )
+    return pressing_first([*waits_of(page.waiting, onlooker), *owed_waits(page, onlooker)], onlooker.now)
 
 
 def render_page(
@@ -359,8 +400,9 @@ def render_page(
     sections = {part.code: part.section for part in view.parts} | {code: code for code in CONTENT_TABS}
     shown = [entry for entry in view.parts if tab in (ALL, entry.code)]
     codes = {entry.code for entry in shown}
+    is_overview = sections.get(tab, "overview") == "overview"
     runs = runs_of(read, document) if "diagram" in codes else []
-    circulars = circulars_to(read, view.page.summary.instance_id)
+    circulars = circulars_to(read, view.page.summary.instance_id) if document.submitted_at else ()
     happenings = []
     if "history" in codes:
         answers = said_in_steps(read, view.page)
@@ -369,7 +411,7 @@ def render_page(
         reader = reader_of(current_user.actor.capacity, document)
         if lines := told_by_runs(read, document, view.page, reader):  # the register names nobody of them
             more = directory().names_then(read.session, sorted({one.actor for one in lines}))
-            view = replace(view, names=NamesThen({**view.names.people, **more.people}))
+            view.names = NamesThen({**view.names.people, **more.people})
         happenings = history_of(
             view.page,
             view.dates,
@@ -416,7 +458,9 @@ def render_page(
         beside=False,
         back="",
         **of_edition,
-        **outlook_values(read, document, is_kept=view.page.is_kept, with_pace="dates" in codes),
+        **(
+            outlook_values(read, document, is_kept=view.page.is_kept, with_pace="dates" in codes) if is_overview else {}
+        ),
     )
 
 

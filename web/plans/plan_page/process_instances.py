@@ -2,14 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Sequence
+from functools import cached_property
 
 from flask import url_for
 
 from engine import Instance, InstanceState, TaskFilter
 from web.core.composition import Reading
-from web.core.display.diagrams import Step, standing_of, steps_of
+from web.core.display.diagrams import Standing, Step, standing_of, steps_of
 from web.core.display.stages import LabelledStage, labelled_stages
 from web.core.permissions.route_guards import opens
 from web.core.text.translated_names import translated
@@ -19,51 +19,44 @@ from workflows.plans.rules.paper_source import RECORD_LETTER
 MOST_RUNS = 50
 
 
-@dataclass(frozen=True, slots=True)
 class Run:
-    """One process, as its diagram and its list of steps show it."""
+    """One process instance, as its diagram and its list of steps show it. Only the chosen one reads its position."""
 
-    id: str
-    name: str
-    definition_id: int
-    is_running: bool
-    tokens: list[dict[str, object]]
-    here: frozenset[str]
-    done: list[str]
-    skipped: Mapping[str, str]
-    steps: tuple[Step, ...]
-    stages: Sequence[LabelledStage]
+    def __init__(self, read: Reading, instance: Instance) -> None:
+        self._read, self._instance = read, instance
+        self._process = read.deployments.process(instance.definition_id)
+        self.id, self.definition_id = instance.id, instance.definition_id
+        self.name = translated(self._process.name or "") or instance.process_id
+        self.is_running = instance.state is InstanceState.ACTIVE
+
+    @cached_property
+    def standing(self) -> Standing:
+        """Where the instance stands, and what it has done or skipped."""
+        return standing_of(self._read, self.id)
+
+    @property
+    def steps(self) -> tuple[Step, ...]:
+        """The steps of its diagram."""
+        return steps_of(self._read.deployments.xml(self.definition_id), self._instance.process_id)
+
+    @property
+    def stages(self) -> Sequence[LabelledStage]:
+        """The stages of its diagram."""
+        return labelled_stages(self._process)
 
 
 def runs_of(read: Reading, document: Document) -> list[Run]:
     """Return the plan's own process first, then those it called, the newest first; none before it has begun."""
     if document.process_instance_id is None:
         return []
-    own = read.instances.get(str(document.process_instance_id))
-    called = [run for run in read.instances.find(root_id=own.root_id, limit=MOST_RUNS) if run.parent_id == own.id]
-    return [_run(read, instance) for instance in (own, *called)]
+    own_id = str(document.process_instance_id)
+    instances = (*read.instances.get_many([own_id]).values(), *read.instances.find(parent_id=own_id, limit=MOST_RUNS))
+    return [Run(read, instance) for instance in instances]
 
 
 def chosen_run(runs: Sequence[Run], wanted: str) -> Run | None:
     """Return the run that the address names, else the plan's own."""
     return next((run for run in runs if run.id == wanted), runs[0] if runs else None)
-
-
-def _run(read: Reading, instance: Instance) -> Run:
-    standing = standing_of(read, instance.id)
-    definition = read.deployments.get(instance.definition_id)
-    return Run(
-        id=instance.id,
-        name=translated(definition.name) or definition.key,
-        definition_id=instance.definition_id,
-        is_running=instance.state is InstanceState.ACTIVE,
-        tokens=standing.marks,
-        here=standing.here,
-        done=standing.done,
-        skipped=standing.skipped,
-        steps=steps_of(read.deployments.xml(instance.definition_id), instance.process_id),
-        stages=labelled_stages(read.deployments.process(instance.definition_id)),
-    )
 
 
 def repair_url(read: Reading, document: Document) -> str:

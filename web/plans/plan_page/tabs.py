@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
 
@@ -21,7 +22,12 @@ class Part:
     code: str
     name: LazyString
     section: str  # the tab that contains it
-    count: int | str | None = None
+    find_count: Callable[[], int | str | None] = lambda: None
+
+    @property
+    def count(self) -> int | str | None:
+        """The number of its entries. It is read only for the parts that the page links to."""
+        return self.find_count()
 
 
 def tabs_of(plan_key: str, *, reads_working_copy: bool) -> list[tuple[str, str, str]]:
@@ -39,26 +45,38 @@ def tabs_of(plan_key: str, *, reads_working_copy: bool) -> list[tuple[str, str, 
 
 def parts_of(page: PlanPage, waits: int = 0) -> list[Part]:
     """Return the parts, each with the number of its entries."""
-    files = sum(len(edition.files) for edition in page.editions) + len(page.files)
-    remarks = sum(1 for remark in page.observations if remark.state == ObservationState.OPEN)
-    opinions = sum(sum(consultation.answers.values()) for consultation in page.consultations)
+
+    def files() -> int:
+        return sum(len(edition.files) for edition in page.editions) + len(page.files)
+
+    def remarks() -> int:
+        return sum(remark.state == ObservationState.OPEN for remark in page.observations)
+
+    def opinions() -> int:
+        return sum(sum(consultation.answers.values()) for consultation in page.consultations)
+
     is_cluster = page.summary.level == Level.CLUSTER
-    of_provinces = {row.province: row.received_at for row in page.inputs}  # one may have sent addenda too
-    came = list(of_provinces.values()) if is_cluster else [row.returned_at for row in page.owed]
-    if any(stage.paper for stage in page.stages if stage.code == ("cluster_inputs" if is_cluster else "data_returns")):
-        came = []  # collected before adoption: the count is unknown
-    sent = _("%(sent)s/%(asked)s sent", sent=sum(at is not None for at in came), asked=len(came)) if came else None
     is_action_plan = is_action_key(page.summary.plan_key)
     parts = [
         Part("documents", _l("Editions and files"), "documents", files),
-        *([Part("tasks", _l("Open tasks"), "overview", waits)] if waits else []),
+        *([Part("tasks", _l("Open tasks"), "overview", lambda: waits)] if waits else []),
         Part("history", _l("History"), "overview"),
         Part("consultations", _l("Consultation"), "opinions", opinions),
         Part("observations", _l("Remarks"), "overview" if is_action_plan else "opinions", remarks),
-        Part("data", _l("Provincial input") if is_cluster else _l("Data requests"), "overview", sent),
+        Part("data", _l("Provincial input") if is_cluster else _l("Data requests"), "overview", partial(_sent, page)),
         Part("diagram", _l("Diagram"), "overview"),
         Part("dates", _l("Due dates"), "overview"),
         Part("proof", _l("Evidence"), "documents"),
     ]
     unused = {"consultations", "data"} if is_action_plan else set()
     return [part for part in parts if part.code not in unused]
+
+
+def _sent(page: PlanPage) -> str | None:
+    """Return how many of the offices or provinces that were asked have replied."""
+    is_cluster = page.summary.level == Level.CLUSTER
+    if any(stage.paper for stage in page.stages if stage.code == ("cluster_inputs" if is_cluster else "data_returns")):
+        return None  # collected before adoption: the count is unknown
+    of_provinces = {row.province: row.received_at for row in page.inputs}  # one may have sent addenda too
+    came = list(of_provinces.values()) if is_cluster else [row.returned_at for row in page.owed]
+    return _("%(sent)s/%(asked)s sent", sent=sum(at is not None for at in came), asked=len(came)) if came else None

@@ -8,6 +8,7 @@ from flask import Blueprint, render_template, request
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
+from sqlalchemy import select
 from typing_extensions import override
 from werkzeug.datastructures import FileStorage
 from werkzeug.wrappers import Response
@@ -30,8 +31,8 @@ from workflows.core.files.store import OPAQUE, StoredFile
 from workflows.core.thai import tidy
 from workflows.imports.errors import QuestionsOpen
 from workflows.organization.approvals.commands import Attachment
+from workflows.organization.models import Unit
 from workflows.organization.roles import ADMINISTRATOR
-from workflows.organization.units import get_unit
 from workflows.plans.content.imports.lines import FILE_KINDS
 from workflows.plans.content.objects.codec import clean
 from workflows.plans.registration.commands import LONGEST_LETTER, RegisterPlan
@@ -92,7 +93,7 @@ class RegistrationForm(ApprovalForm):
 
     def __init__(self, read: Reading, earlier: RegisterPlan | None = None) -> None:
         codes = units_for(read, current_user.actor)
-        units = sorted((get_unit(read.session, code) for code in codes), key=lambda unit: unit.name_order)
+        units = sorted(read.session.scalars(select(Unit).where(Unit.code.in_(codes))), key=lambda unit: unit.name_order)
         super().__init__({"unit": units[0].code if len(units) == 1 else request.args.get("unit")})
         self.change("unit", choices={unit.code: translated(unit.name_th) for unit in units})
         documents = [registration.document for registration in registered_for(read.session, codes)]

@@ -14,8 +14,8 @@ from web.plans.writing.views import blueprint
 
 def install_panels(panels: Panels) -> None:
     """Lead from the task of an office to its part, and tell the plan's writers which are still out."""
-    panels.contribute(part_slots, order=2)
-    panels.contribute(open_parts_slots, order=5)
+    panels.contribute(part_slots, order=2, details=[])
+    panels.contribute(open_parts_slots, order=5, details=[])
 
 
 __all__ = ["blueprint", "install_panels"]

@@ -66,10 +66,23 @@ def whom(read: Reading, positions: Sequence[str]) -> str:
     return ", ".join(told_positions(able, _titles(read, able[:NAMED])))
 
 
+def read_positions(read: Reading, positions: Collection[str]) -> None:
+    """Read who is in many positions at once, so that `waited_for` and `whom` need no statement for each."""
+    filled(read.session, positions, read.now)
+    holders = holders_of_any(read.session, [position for position in positions if _is_sole(position)], read.now)
+    if any(holder.order for holder in holders):
+        away(read.session, {holder.person for holder in holders}, read.now)
+    directory().group_titles(read.session, positions)
+
+
+def _is_sole(position: str) -> bool:
+    role = ROLES.get(split_group(position)[0])
+    return role is not None and role.sole
+
+
 def waited_for(read: Reading, position: str, tasks: Sequence[Task]) -> str:
     """Name a position that some tasks wait for; while its one holder is away or lacking, whoever can act instead."""
-    role = ROLES.get(split_group(position)[0])
-    there = holders_of_any(read.session, [position], read.now) if role is not None and role.sole else []
+    there = holders_of_any(read.session, [position], read.now) if _is_sole(position) else []
     absent = away(read.session, {one.person for one in there}, read.now) if any(one.order for one in there) else {}
     present = [one for one in there if one.person not in absent]
     if not present or any(one.order is None for one in present):

@@ -5,7 +5,8 @@ from __future__ import annotations
 import datetime as dt
 import secrets
 from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import replace
+from functools import cached_property
 
 import structlog
 from flask import url_for
@@ -50,78 +51,305 @@ from workflows.core.calendar import late_from
 from workflows.deadlines.due_dates import is_paused
 from workflows.deadlines.due_dates.queries import when_they_came
 from workflows.organization.authority import OwnWork
-from workflows.organization.positions.capacities import holders_of_any
+from workflows.organization.positions.capacities import Holder, holders_of_any
 from workflows.organization.roles import unit_of
 from workflows.plans.access.edition_access import Reader, reader_of
 from workflows.plans.access.masked_variables import masked_variables
+from workflows.plans.access.partner_masking import Veil
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.editions.required_files import MINUTES
 from workflows.plans.handover.shown_content import Shown, offered_of, shown_by, write_shown
+from workflows.plans.records import (
+    STEPS,
+)
 
 log = structlog.get_logger("web.tasks")
 Typed = Mapping[str, Sequence[str]]
 
 
-@dataclass(slots=True)
 class TaskPageView:
-    """Everything that the task template shows."""
+    """Everything that the task template shows. Each part is read at its first use, so the reading must stay open."""
 
-    task: Task
-    now: dt.datetime
-    subject: Subject | None
-    working_days: int | None
-    came: dt.datetime
-    holder: str
-    completed_by: str
-    is_open: bool
-    is_mine: bool
-    acting: str  # by which order, or for whom, the holder acts
-    is_paused: bool  # an order lets its time stand still
-    can_claim: bool
-    can_release: bool
-    refused: str  # why somebody whose work it is may not do it now
-    seat: Capacity | None  # in which of their other positions they may
-    step: Step | None
-    form: BoundForm | None
-    form_problem: bool
-    once: str
-    draft_version: int
-    guide_url: str
-    handing: Lookup | None  # to whom it can be given, where it can
-    is_alone: bool  # nobody else may do it
-    back: Mapping[str, str]  # the list from which the task was opened
-    back_fields: Markup
-    slots: Slots = field(default_factory=Slots)
-    shown: tuple[Shown, ...] = ()  # the editions on which it decides
-    offered: tuple[Shown, ...] = ()  # those of which it sends one on
-    newer: NewerDraft | None = None  # than the edition on which it decides
-    sent_base: str | None = None  # of the page that was sent, while what another window has saved is not in it
-    lacking: Lacking | None = None  # what an edition that it sends on still needs
-    will_not_sign: str = ""  # what it sends on, in another position of the same person
-    can_take_back: bool = False  # what this person has finished
-    looked_at: str = ""  # the mark of the page that was sent: it holds until its reader is told of a change
-    conflict: str = ""
-    in_the_way: Sequence[str] = ()  # why the task was not finished
-    kept: list[tuple[str, str]] = field(default_factory=list)
-    answers: Answers | None = None  # with what it was finished, for whoever does such work, and the plan's unit
-    recorded: RecordedInTask | None = None  # what a body has decided in it
-    withdrawn: str = ""  # why it is no longer needed
-    recourse: Sequence[str] = ()  # what can be done where it was skipped
-    matter: str = ""  # its number
-    earlier: Earlier | None = None  # what the reader had typed when this step was withdrawn
-    draft: Draft | None = None  # with which the form begins
-    others_draft: OthersDraft | None = None  # with which it does not
-    minutes: Task | None = None  # those that led to it, while the reader can take them back
+    def __init__(
+        self,
+        read: Reading,
+        user: SignedIn,
+        task: Task,
+        *,
+        back: Mapping[str, str],
+        bound: BoundForm | None = None,
+        chosen: Mapping[str, str] | None = None,
+    ) -> None:
+        read.prepare_reads()
+        self._read, self._user, self._bound, self._chosen = read, user, bound, chosen
+        self._does_it = task.is_offered_to(user.person_id, user.actor.groups) or task.assignee == user.person_id
+        self.task, self.now = task, read.now
+        self.is_open = task.state in {TaskState.CREATED, TaskState.ASSIGNED}
+        self.is_done = task.state is TaskState.COMPLETED
+        self._has_it = self.is_open and task.assignee == user.person_id
+        self.once = secrets.token_urlsafe(16)
+        self.back = back  # the list from which the task was opened
+        self.back_fields = back_fields(back)
+        self.slots = Slots()
+        # The views set these after a submission that did not complete the task.
+        self.sent_base: str | None = None  # of the page that was sent, which lacks what another window has saved
+        self.looked_at = ""  # the mark of the page that was sent: it holds until its reader is told of a change
+        self.conflict = ""
+        self.in_the_way: Sequence[str] = ()  # why the task was not finished
+
+    def contributions(self, detail: str | None = None) -> list[Contribution]:
+        """Return what fills the slots of the whole page, or of one detail."""
+        read, task, veil = self._read, self.task, self._veil
+        found = composition().panels.of(read, task, detail)
+        if veil is not None and not self._does_it:  # Beside a partner's own work, each feature masks what it must.
+            found = [_masked(contribution, veil) for contribution in found]
+        if detail is None and self.lacking:
+            found.append(Contribution("tasks/slots/edition.html"))
+        return [*found, own_slots(read, task, veil)]
+
+    @cached_property
+    def _veil(self) -> Veil | None:
+        """The mask for the texts that a partner reads."""
+        return veil_for(self._read, self.task.business_key)
+
+    @cached_property
+    def _hides_giver(self) -> bool:
+        """Whether a partner is looking at another office's opinion."""
+        return is_anothers_opinion(self.task) and self._veil is not None
+
+    @cached_property
+    def _refusal(self) -> EngineError | None:
+        """Why the user may not do the open task."""
+        if not self.is_open:
+            return None
+        if not self._does_it:
+            return own_work_elsewhere(self._read, self.task, self._user)
+        return self._read.tasks.refusal("complete" if self._has_it else "claim", self.task, self._user.actor)
 
     @property
     def can_act(self) -> bool:
-        """Tell whether the reader may fill in and submit the form, with or without having claimed the task."""
-        return self.is_mine or self.can_claim
+        """Whether the user may fill in and submit the form, with or without having claimed the task."""
+        return self.is_open and self._does_it and self._refusal is None
 
     @property
-    def is_done(self) -> bool:
-        """Tell whether somebody has finished the task."""
-        return self.task.state is TaskState.COMPLETED
+    def is_mine(self) -> bool:
+        """Whether the user has claimed the task and may do it."""
+        return self._has_it and self.can_act
+
+    @property
+    def can_claim(self) -> bool:
+        """Whether the user may claim the task."""
+        return self.can_act and not self._has_it
+
+    @property
+    def can_release(self) -> bool:
+        """Whether the user may give the task back to its group."""
+        return self.is_mine
+
+    @cached_property
+    def seat(self) -> Capacity | None:
+        """The other position in which the user may do the task."""
+        return _other_seat(self._user, self.task, self._refusal)
+
+    @cached_property
+    def refused(self) -> str:
+        """In words, why somebody whose work it is may not do it now."""
+        return _refusal(self._read, self.task, self._refusal, self.seat) if self._refusal is not None else ""
+
+    @cached_property
+    def _drafts(self) -> tuple[Draft | None, OthersDraft | None]:
+        """The saved input. Somebody who only waits for the task reads no unfinished text."""
+        return _drafts(self._read, self.task, self._user) if self._does_it else (None, None)
+
+    @property
+    def draft(self) -> Draft | None:
+        """The draft with which the form begins."""
+        return self._drafts[0]
+
+    @property
+    def others_draft(self) -> OthersDraft | None:
+        """A colleague's draft, which is only offered."""
+        return self._drafts[1]
+
+    @cached_property
+    def draft_version(self) -> int:
+        """The version of the draft that the page knows."""
+        return self.draft.version if self.draft else 0
+
+    @cached_property
+    def kept(self) -> list[tuple[str, str]]:
+        """What the user had typed and what was not recorded."""
+        is_own = self.draft is not None and self.draft.person_id == self._user.person_id
+        return _kept(self._read, self.task, self.draft) if self.draft and is_own else []
+
+    @cached_property
+    def _earlier(self) -> Earlier | None:
+        """What the user had typed when this step was withdrawn before."""
+        return earlier_draft(self._read, self.task, self._user.person_id) if self.is_open and self._does_it else None
+
+    @cached_property
+    def earlier(self) -> Earlier | None:
+        """The same, with the rows that the form could not take over."""
+        if self._earlier is not None and self.form is not None:
+            self._earlier.left = left_behind(self.form, self._earlier)
+        return self._earlier
+
+    @cached_property
+    def _form_or_problem(self) -> tuple[BoundForm | None, bool]:
+        """The form, and whether it could not be read."""
+        read, task, form = self._read, self.task, self._bound
+        if form is None and self.is_open and (self._does_it or self._veil is None):  # Others' forms begin with names.
+            try:
+                form = _open_form(read, task, self.draft, self._chosen, self._earlier, masked=not self._does_it)
+            except FormSchemaError:
+                log.exception("form_unreadable", form_id=task.form_id, definition_id=task.definition_id)
+                return None, True
+        if form is not None and self.is_open:
+            _note_rows(read, task, form)
+        return form, False
+
+    @property
+    def form(self) -> BoundForm | None:
+        """The form with what is typed in it."""
+        return self._form_or_problem[0]
+
+    @property
+    def form_problem(self) -> bool:
+        """Whether the stored form cannot be read."""
+        return self._form_or_problem[1]
+
+    @cached_property
+    def subject(self) -> Subject | None:
+        """What the task is about."""
+        key = self.task.business_key
+        return composition().panels.subjects(self._read, [key]).get(key) if key else None
+
+    @cached_property
+    def came(self) -> dt.datetime:
+        """When the task arrived."""
+        return when_they_came(self._read.session, [self.task])[self.task.id]
+
+    @cached_property
+    def working_days(self) -> int | None:
+        """The working days that are left, or by which the task is late."""
+        count_days = directory().day_counter(self._read.session, self.now)
+        return count_days(late_from(self.task.due_at, self.came), unit_of(self.task.candidate_groups))
+
+    @cached_property
+    def holder(self) -> str:
+        """In words, who has the task."""
+        return holders_of(self._read, [self.task], reader=self._user)[self.task.id]
+
+    @cached_property
+    def completed_by(self) -> str:
+        """The name of whoever completed the task."""
+        if self._hides_giver:
+            return an_invited_office()
+        person = self.task.completed_by
+        return directory().names_then(self._read.session, [person] if person else []).at(person, self.task.ended_at)
+
+    @cached_property
+    def _able(self) -> list[Holder]:
+        """Who may act in one of the open task's positions."""
+        return holders_of_any(self._read.session, self.task.candidate_groups, self.now) if self.is_open else []
+
+    @cached_property
+    def acting(self) -> str:
+        """By which order, or for whom, the holder acts."""
+        return acting_words(self._read, self.task, self._able) if self.task.assignee and not self._hides_giver else ""
+
+    @cached_property
+    def is_alone(self) -> bool:
+        """Whether nobody else may do the task."""
+        return {*self.task.candidate_users, *(holder.person for holder in self._able)} <= {self._user.person_id}
+
+    @cached_property
+    def handing(self) -> Lookup | None:
+        """The colleagues to whom the user can give the task."""
+        return Lookup(colleagues(self._read, self.task, self._user)) if self.can_act else None
+
+    @cached_property
+    def is_paused(self) -> bool:
+        """Whether an order has stopped the deadline."""
+        return self.is_open and self.task.due_at is None and is_paused(self._read.session, self.task.id)
+
+    @cached_property
+    def step(self) -> Step | None:
+        """The task's step in its diagram."""
+        return _step(self._read, self.task)
+
+    @cached_property
+    def guide_url(self) -> str:
+        """The address of the help for this step."""
+        return guide_url(self.task.process_id, self.task.element_id)
+
+    @cached_property
+    def shown(self) -> tuple[Shown, ...]:
+        """The editions on which the task decides."""
+        return shown_by(self._read.session, self.task) if self.is_open else ()
+
+    @cached_property
+    def _sends(self) -> bool:
+        """Whether the user chooses an edition and sends it on."""
+        return self.can_act and not self.shown and edition_choice(self.form) is not None
+
+    @cached_property
+    def offered(self) -> tuple[Shown, ...]:
+        """The editions of which the user sends one on."""
+        return offered_of(self._read.session, self.task.business_key or "") if self._sends else ()
+
+    @cached_property
+    def newer(self) -> NewerDraft | None:
+        """A draft that is newer than the edition on which the task decides."""
+        return newer_beside(self._read, self.task, self.shown) if self.can_act else None
+
+    @cached_property
+    def lacking(self) -> Lacking | None:
+        """What the edition still needs before it goes on."""
+        return lacking_of(self._read, self.task, self.form) if self.can_act else None
+
+    @cached_property
+    def will_not_sign(self) -> str:
+        """The warning that the user cannot sign, in another position, what they send on here."""
+        return before_own_work(self._read, self.task, self._user) if self._sends else ""
+
+    @cached_property
+    def can_take_back(self) -> bool:
+        """Whether the user can reopen the task that they completed."""
+        return _can_take_back(self._read, self._user, self.task)
+
+    @cached_property
+    def recorded(self) -> RecordedInTask | None:
+        """What a body has decided in the task."""
+        return recorded_of(self._read, self._user, self.task) if self._does_it else None
+
+    @cached_property
+    def answers(self) -> Answers | None:
+        """With what the task was completed, for whoever does such work and for the plan's unit."""
+        if self.recorded or not (self._does_it or _reads_answers(self._read, self._user, self.task)):
+            return None
+        return _answers(self._read, self.task, masked=not self._does_it)
+
+    @cached_property
+    def minutes(self) -> Task | None:
+        """The minutes that led to this task, while the user can reopen them."""
+        return _minutes_to_correct(self._read, self._user, self.task) if self.is_open and self._does_it else None
+
+    @cached_property
+    def withdrawn(self) -> str:
+        """Why the task is no longer needed."""
+        words = why_withdrawn(self._read, self.task)
+        return self._veil.over(words) if words and self._veil else words
+
+    @cached_property
+    def recourse(self) -> Sequence[str]:
+        """What can be done if the task was skipped."""
+        return after_a_skip(self._read, self.task)
+
+    @cached_property
+    def matter(self) -> str:
+        """The number of its case."""
+        return matter_numbers(self._read, [self.task]).get(self.task.id, "")
 
     @property
     def mark(self) -> str:
@@ -171,98 +399,20 @@ def build_page(
     opened: Collection[str] = (),
 ) -> TaskPageView:
     """Return what the page shows; `bound` is a form that has just been refused, `chosen` are records by kind."""
-    read.prepare_reads()
-    does_it = task.is_offered_to(user.person_id, user.actor.groups) or task.assignee == user.person_id
-    # Who only waits for it reads no unfinished text.
-    draft, others_draft = _drafts(read, task, user) if does_it else (None, None)
-    form, problem = bound, False
-    is_open = task.state in {TaskState.CREATED, TaskState.ASSIGNED}
-    has_it = is_open and task.assignee == user.person_id
-    refused = read.tasks.refusal("complete" if has_it else "claim", task, user.actor) if is_open and does_it else None
-    refused = own_work_elsewhere(read, task, user) if is_open and not does_it else refused
-    can_act = is_open and does_it and refused is None
-    is_mine = has_it and can_act
-    seat = _other_seat(user, task, refused)
-    earlier = earlier_draft(read, task, user.person_id) if is_open and does_it else None
-    veil = veil_for(read, task.business_key)
-    hides_giver = veil is not None and is_anothers_opinion(task)
-    if form is None and is_open and (does_it or veil is None):  # the forms of others begin with names
-        try:
-            form = _open_form(read, task, draft, chosen, earlier, masked=not does_it)
-        except FormSchemaError:
-            log.exception("form_unreadable", form_id=task.form_id, definition_id=task.definition_id)
-            problem = True
-    if form is not None and is_open:
-        _note_rows(read, task, form)
-        if earlier is not None:
-            earlier.left = left_behind(form, earlier)
-    recorded = recorded_of(read, user, task) if does_it else None
-    able = (
-        holders_of_any(read.session, task.candidate_groups, read.now) if is_open and (task.assignee or opened) else []
-    )
-    names = directory().names_then(read.session, [task.completed_by] if task.completed_by else [])
-    # Read before the contributions: what changes in between is then refused, and does not pass unseen.
-    shown = shown_by(read.session, task) if is_open else ()
-    newer = newer_beside(read, task, shown) if can_act else None
-    sends = can_act and not shown and edition_choice(form) is not None
-    offered = offered_of(read.session, task.business_key or "") if sends else ()
-    came = when_they_came(read.session, [task])[task.id]
-    contributions = composition().panels.of(read, task)
-    withdrawn = why_withdrawn(read, task)
-    if veil is not None:  # what stands beside their own work is for them, or was veiled by its room
-        contributions, withdrawn = contributions if does_it else veil.through(contributions), veil.over(withdrawn)
-    page = TaskPageView(
-        task=task,
-        now=read.now,
-        subject=composition().panels.subjects(read, [task.business_key]).get(task.business_key)
-        if task.business_key
-        else None,
-        working_days=directory().day_counter(read.session, read.now)(
-            late_from(task.due_at, came), unit_of(task.candidate_groups)
-        ),
-        came=came,
-        holder=holders_of(read, [task], reader=user)[task.id],
-        completed_by=an_invited_office() if hides_giver else names.at(task.completed_by, task.ended_at),
-        is_open=is_open,
-        is_mine=is_mine,
-        acting="" if hides_giver else acting_words(read, task, able),
-        is_paused=is_open and task.due_at is None and is_paused(read.session, task.id),
-        can_claim=can_act and not has_it,
-        can_release=is_mine,
-        refused=_refusal(read, task, refused, seat) if refused is not None else "",
-        seat=seat,
-        step=_step(read, task),
-        form=form,
-        form_problem=problem,
-        once=secrets.token_urlsafe(16),
-        draft_version=draft.version if draft else 0,
-        guide_url=guide_url(task.process_id, task.element_id),
-        handing=Lookup(colleagues(read, task, user)) if can_act else None,
-        is_alone={*task.candidate_users, *(one.person for one in able)} <= {user.person_id},
-        back=back,
-        back_fields=back_fields(back),
-        shown=shown,
-        offered=offered,
-        newer=newer,
-        lacking=lacking_of(read, task, form) if can_act else None,
-        will_not_sign=before_own_work(read, task, user) if sends else "",
-        can_take_back=_can_take_back(read, user, task),
-        answers=_answers(read, task, masked=not does_it)
-        if not recorded and (does_it or _reads_answers(read, user, task))
-        else None,
-        recorded=recorded,
-        kept=_kept(read, task, draft) if draft and draft.person_id == user.person_id else [],
-        earlier=earlier,
-        draft=draft,
-        others_draft=others_draft,
-        minutes=_minutes_to_correct(read, user, task) if is_open and does_it else None,
-        withdrawn=withdrawn,
-        recourse=after_a_skip(read, task),
-        matter=matter_numbers(read, [task]).get(task.id, ""),
-    )
-    edition = [Contribution("tasks/slots/edition.html")] if page.lacking else []
-    page.slots = fill_slots(task, [*contributions, *edition, own_slots(read, task, veil)], opened=opened, page=page)
+    page = TaskPageView(read, user, task, back=back, bound=bound, chosen=chosen)
+    page.slots = fill_slots(task, page.contributions(), opened=opened, page=page)
     return page
+
+
+def build_detail(read: Reading, user: SignedIn, task: Task, name: str, *, back: Mapping[str, str]) -> TaskPageView:
+    """Return a page on which only one detail is filled. Features that do not add to it are not run."""
+    page = TaskPageView(read, user, task, back=back)
+    page.slots = fill_slots(task, page.contributions(name), opened=[name], page=page, only_detail=name)
+    return page
+
+
+def _masked(contribution: Contribution, veil: Veil) -> Contribution:
+    return replace(veil.through(contribution), load=lambda: veil.through(dict(contribution.load())))
 
 
 def _drafts(read: Reading, task: Task, user: SignedIn) -> tuple[Draft | None, OthersDraft | None]:
@@ -319,7 +469,9 @@ def _can_take_back(read: Reading, user: SignedIn, task: Task) -> bool:
 
 def _minutes_to_correct(read: Reading, user: SignedIn, task: Task) -> Task | None:
     process_id, element_id = MINUTES
-    if task.process_id != process_id:
+    plan = find_document(read.session, task.business_key or "") if task.process_id == process_id else None
+    steps = STEPS.of(read.session, plan.id) if plan else ()
+    if not any(step.element_id == element_id and step.actor == user.person_id for step in steps):
         return None
     done = TaskFilter(instance_id=task.instance_id, element_id=element_id, state=TaskState.COMPLETED)
     return next((one for one in read.tasks.find(done, order="ended", limit=1) if _can_take_back(read, user, one)), None)

@@ -37,6 +37,7 @@ from web.processes.tasks.inbox_page.rows import row_writer
 from web.processes.tasks.inbox_page.submitted_plans import plans_above
 from web.processes.tasks.page import (
     TaskPageView,
+    build_detail,
     build_page,
 )
 from web.processes.tasks.return_url import back_asked, to_task
@@ -136,10 +137,11 @@ def show(task_id: str) -> str:
                 raise
             return render_template("tasks/other_position.html", task=task, position=position)
         query, detail = request.args, request.args.get("detail", "")
+        if detail in DETAILS and request.headers.get("HX-Target") == f"detail-{detail}":
+            page = build_detail(read, present_user(), task, detail, back=back_asked(query))
+            return render_template("tasks/_detail.html", page=page, task=task, name=detail)
         opened = [name for name in DETAILS if detail in {name, "all"}]
         page = build_page(read, present_user(), task, back=back_asked(query), chosen=_chosen(query), opened=opened)
-        if detail in DETAILS and request.headers.get("HX-Target") == f"detail-{detail}":
-            return render_template("tasks/_detail.html", page=page, task=task, name=detail)
         return _render(read, page)
 
 

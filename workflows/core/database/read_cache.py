@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Collection, Mapping
 from functools import wraps
 from typing import Concatenate, ParamSpec, TypeVar
 
@@ -10,6 +10,12 @@ from sqlalchemy.orm import Session
 
 P = ParamSpec("P")
 T = TypeVar("T")
+Key = TypeVar("Key")
+
+
+def is_reading(session: Session) -> bool:
+    """Tell whether a transaction is read-only, so that all its queries see the data of one moment."""
+    return bool(session.info.get("read_only"))
 
 
 def once_per_reading(
@@ -22,7 +28,7 @@ def once_per_reading(
 
     @wraps(query)
     def cached(session: Session, /, *arguments: P.args, **options: P.kwargs) -> T:
-        if not session.info.get("read_only"):
+        if not is_reading(session):
             return query(session, *arguments, **options)
         results: dict[object, T] = session.info.setdefault(query, {})
         key = (arguments, *options.items())
@@ -38,6 +44,27 @@ def once_per_reading(
 def last_per_reading(query: Callable[Concatenate[Session, P], T]) -> Callable[Concatenate[Session, P], T]:
     """Cache like `once_per_reading`, but keep only the last result, because each is large."""
     return once_per_reading(query, keep_all=False)
+
+
+def once_per_key(
+    query: Callable[Concatenate[Session, Collection[Key], P], Mapping[Key, T]],
+) -> Callable[Concatenate[Session, Collection[Key], P], dict[Key, T]]:
+    """Cache a query for many keys like `once_per_reading`, and run it only for the keys that are new.
+
+    A page that asks for all its keys first can then look them up one at a time without further statements.
+    """
+
+    @wraps(query)
+    def cached(session: Session, keys: Collection[Key], /, *arguments: P.args, **options: P.kwargs) -> dict[Key, T]:
+        caches: dict[object, tuple[set[Key], dict[Key, T]]]
+        caches = session.info.setdefault(query, {}) if is_reading(session) else {}
+        asked, results = caches.setdefault((arguments, *options.items()), (set(), {}))
+        if new_keys := [key for key in dict.fromkeys(keys) if key not in asked]:
+            results.update(query(session, new_keys, *arguments, **options))
+            asked.update(new_keys)
+        return {key: results[key] for key in keys if key in results}
+
+    return cached
 
 
 @once_per_reading

@@ -6,10 +6,9 @@ import datetime as dt
 from collections.abc import Callable, Collection, Mapping
 from contextlib import suppress
 from functools import partial
-from itertools import takewhile
+from itertools import chain, takewhile
 from typing import Any, Final
 
-from sqlalchemy import select
 from sqlalchemy.orm import Session
 from typing_extensions import override
 
@@ -21,7 +20,10 @@ from workflows.deadlines.impact.results import NotCalculable, Reason
 from workflows.deadlines.impact.statutory import expected_results
 from workflows.organization.geography import areas_or_nation, cluster_of
 from workflows.organization.structure.calendar_areas import areas_of
-from workflows.plans.models import Cycle, CycleDue
+from workflows.plans.models import Cycle
+from workflows.plans.records import (
+    CYCLE_DUES,
+)
 from workflows.plans.rules.steps import steps_of
 from workflows.plans.schedule.cycles import USUAL_NOTICE_DAYS, plan_key
 from workflows.plans.schedule.due_dates import CycleDueDates
@@ -41,7 +43,7 @@ class CycleCalendars:
 
     def __init__(self, session: Session, cycle_ids: Collection[int]) -> None:
         self._days: dict[tuple[int, str], dict[str, tuple[dt.date, bool]]] = {}
-        for row in session.scalars(select(CycleDue).where(CycleDue.cycle_id.in_(cycle_ids))):
+        for row in chain.from_iterable(CYCLE_DUES.of_each(session, cycle_ids).values()):
             self._days.setdefault((row.cycle_id, row.unit), {})[row.step] = day_of(row.due), row.due != row.original_due
 
     def of(self, cycle_id: int, unit: str) -> CycleDays:

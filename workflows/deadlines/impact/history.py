@@ -25,6 +25,11 @@ class History:
         self._processes: set[str] = set()
         self._spreads: dict[tuple[str, str], Spread] = {}
 
+    @property
+    def is_used(self) -> bool:
+        """Whether observed durations can influence a schedule."""
+        return self._sight is not None
+
     def durations(self, nodes: Collection[Node], basis: Basis) -> Observed:
         """Return the working days of those tasks that have enough history."""
         if basis is Basis.DUE or self._sight is None:

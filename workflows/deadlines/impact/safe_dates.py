@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Collection, Hashable, Iterable, Iterator
-from typing import Any, Final, Protocol
+from collections.abc import Collection, Hashable, Iterable, Mapping
+from typing import Final, NamedTuple, Protocol
 
-from sqlalchemy import Row, bindparam, or_, select
+from sqlalchemy import bindparam, select
+from sqlalchemy.orm import Session
 
-from engine import Base, Element, InstanceState, Process, StateUnreadable, UnitOfWork
+from engine import Cache, Element, Process, UnitOfWork, Variables
 from workflows.core.calendar import day_of, read_calendar
+from workflows.core.database.read_cache import is_reading, once_per_reading, shared_row
 from workflows.core.form_values import day, mapping
 from workflows.deadlines.impact.context import Context, CycleCalendars
 from workflows.deadlines.impact.critical_path import Timing
@@ -22,19 +24,22 @@ from workflows.organization.assignees import CYCLES
 from workflows.organization.geography import NATION
 from workflows.organization.structure.calendar_areas import areas_of
 from workflows.plans.access.visibility import Sight
-from workflows.plans.models import Cycle, Document
+from workflows.plans.editions.lifecycle import find_document, find_documents
+from workflows.plans.models import Cycle
 from workflows.plans.schedule.due_dates import NOTICE_OF, UNAFFECTED_BY_RETURN
 from workflows.plans.schedule.imposed_dates import dates_to_be_back
+from workflows.plans.tracking.callers import with_callers
 from workflows.processes.calendar_steps import CALENDAR_NAMES
 
-_INSTANCE: Final = Base.metadata.tables["bpm_process_instance"].c
-_BATCH: Final = 64  # for a much longer list of IDs, PostgreSQL may scan the whole table
-_RUNNING: Final = (InstanceState.ACTIVE, InstanceState.SUSPENDED)
-_INSTANCES: Final = select(*_INSTANCE["id", "definition_id", "business_key", "parent_id", "parent_element_id"]).where(
-    _INSTANCE.id.in_(bindparam("ids"))
-)
-_PLANS: Final = select(Document).where(Document.plan_key.in_(bindparam("keys")))
-_CYCLES: Final = select(Cycle).where(or_(Cycle.code.in_(bindparam("keys")), Cycle.id.in_(bindparam("ids"))))
+_CYCLES: Final = select(Cycle).where(Cycle.code.in_(bindparam("keys")))
+_calculated: Final = Cache[Hashable, "_Calculation"](256)
+"""Recent results by everything that they depend on, so an entry cannot become stale."""
+
+
+class _Calculation(NamedTuple):
+    dates: list[SafeDate]
+    depends_on_unit: bool
+    inputs: object  # Holds the objects whose identity is in the key, so that no others can get it.
 
 
 class OpenTask(Protocol):
@@ -67,10 +72,10 @@ def plan_past_pace(read: UnitOfWork, plan_key: str, sight: Sight) -> dict[tuple[
 
 
 def _plan_dates(read: UnitOfWork, plan_key: str, history: History) -> list[SafeDate]:
-    root = read.session.scalar(select(Document.process_instance_id).where(Document.plan_key == plan_key))
-    if root is None:
+    plan = find_document(read.session, plan_key)
+    if plan is None or plan.process_instance_id is None:
         return []
-    waits = list(dict.fromkeys(_waits(read, str(root))))
+    waits = _waits(read.session, read, plan.process_instance_id)
     plans = _RunningPlans(read, {instance for instance, _element in waits}, history)
     found: dict[tuple[str, str], SafeDate] = {}
     for wait in waits:
@@ -81,27 +86,33 @@ def _plan_dates(read: UnitOfWork, plan_key: str, history: History) -> list[SafeD
     return sorted(found.values(), key=lambda date: (date.latest, not date.is_open))
 
 
-def task_safe_dates(read: UnitOfWork, items: Iterable[OpenTask]) -> dict[str, SafeDate]:
-    """Return the latest safe dates of open tasks by task ID. A task on which no cycle date depends is left out."""
+def task_safe_dates(
+    read: UnitOfWork, items: Iterable[OpenTask], variables: Mapping[int, Variables] | None = None
+) -> dict[str, SafeDate]:
+    """Return the latest safe dates of open tasks by task ID. A task on which no cycle date depends is left out.
+
+    `variables` are those of instances that the caller has already read.
+    """
     waits = {item.task_id: (int(item.instance_id), item.element_id) for item in items}
     if not waits:
         return {}
     plans = _RunningPlans(read, {instance for instance, _element in waits.values()}, History(read, None))
+    plans.variables.update(variables or {})
     dates = {wait: date for wait in dict.fromkeys(waits.values()) for date in plans.dates_from(*wait) if date.is_open}
     return {task: dates[wait] for task, wait in waits.items() if wait in dates}
 
 
-def _waits(read: UnitOfWork, instance_id: str) -> Iterator[tuple[int, str]]:
-    """Yield the instance and element of everything for which an instance and its called instances wait."""
-    try:
-        tokens = [token for token in read.instances.tokens(instance_id) if not token.whole]
-    except (KeyError, StateUnreadable):  # A plan's page must open even if its stored state is missing or unreadable.
-        return
-    yield from ((int(instance_id), token.element_id) for token in tokens if token.kind != "child")
-    if any(token.kind == "child" for token in tokens):
-        for child in read.instances.find(parent_id=instance_id):
-            if child.state in _RUNNING:
-                yield from _waits(read, child.id)
+@once_per_reading
+def _waits(_session: Session, read: UnitOfWork, instance_id: int) -> list[tuple[int, str]]:
+    """Return the instance and element of everything for which an instance and its called instances wait."""
+    return [
+        (int(instance), element) for instance, element in dict.fromkeys(read.instances.waiting_at(str(instance_id)))
+    ]
+
+
+@once_per_reading
+def _variables(_session: Session, read: UnitOfWork, instance_id: int) -> Variables:
+    return read.instances.variables(str(instance_id))
 
 
 def _overdue_work(nodes: Collection[Node], context: Context) -> dict[tuple[str, str], int]:
@@ -124,22 +135,20 @@ class _RunningPlans:
     def __init__(self, read: UnitOfWork, instance_ids: Collection[int], history: History) -> None:
         self._read, self._library, session = read, Library(read), read.session
         self._today, self._history = day_of(read.now), history
-        self._instances: dict[int, Row[Any]] = {}
-        pending = set(instance_ids)
-        while batch := sorted(pending)[:_BATCH]:
-            rows = session.execute(_INSTANCES, {"ids": batch}).all()
-            self._instances |= {row.id: row for row in rows}
-            pending.difference_update(batch)
-            pending |= {row.parent_id for row in rows if row.parent_id} - self._instances.keys()
+        self._instances = with_callers(session, instance_ids)
         versions = {row.definition_id for row in self._instances.values()}
         self._processes = {version: read.deployments.process(version) for version in versions}
         keys = {row.business_key for row in self._instances.values() if row.business_key}
-        self._plans = {one.plan_key: one for one in session.scalars(_PLANS, {"keys": list(keys)})}
-        cycle_ids = list({plan.cycle_id for plan in self._plans.values()})
-        self._cycles = list(session.scalars(_CYCLES, {"keys": list(keys), "ids": cycle_ids}))
+        self._plans = find_documents(session, keys)
+        of_plans = [
+            shared_row(session, Cycle, cycle_id) for cycle_id in {plan.cycle_id for plan in self._plans.values()}
+        ]
+        other_keys = keys - self._plans.keys() - {cycle.code for cycle in of_plans}
+        self._cycles = [*of_plans, *(session.scalars(_CYCLES, {"keys": list(other_keys)}) if other_keys else ())]
         self._calendars = CycleCalendars(session, [cycle.id for cycle in self._cycles])
-        self._returns = dates_to_be_back(session, list(self._plans))
+        self._returns = dates_to_be_back(session, [key for key, plan in self._plans.items() if plan.submitted_at])
         self._shared: dict[Hashable, list[SafeDate]] = {}
+        self.variables: dict[int, Variables] = {}
 
     def dates_from(self, instance_id: int, element_id: str) -> list[SafeDate]:
         """Return the safe dates of the task at which an instance waits and of all tasks after it."""
@@ -154,30 +163,40 @@ class _RunningPlans:
         if back:
             days |= {step: (back, True) for step in days if step not in UNAFFECTED_BY_RETURN}
         is_resubmission = plan is not None and plan.submitted_at is not None
-        days_off = read_calendar(session, areas_of(session, unit)).days_off
+        calendar = read_calendar(session, areas_of(session, unit))
         place = tuple((id(process), element) for process, element in position)
         meeting = self._meeting_day(instance_id, position[-1][0].elements[element_id])
-        situation = (place, cycle.id, tuple(days.items()), days_off, is_resubmission, back, meeting)
+        situation = (place, cycle.id, tuple(days.items()), calendar.days_off, is_resubmission, back, meeting)
         if situation in self._shared:
             return self._shared[situation]
-        context = Context(session, unit, self._today, days, cycle, by_letter=False)
-        milestones = context.deadlines
-        ahead = {step: date for step, date in milestones.items() if date >= self._today}
-        if is_resubmission:  # The plan has already met or missed the dates on its way to the first submission.
-            binding = UNAFFECTED_BY_RETURN | ({"submission"} if back or "submission" in ahead else set())
-            milestones, ahead = {step: date for step, date in milestones.items() if step in binding}, {}
-        if meeting:  # The invitation already names the day, so the notice period counts back from that.
-            milestones = milestones | {"consultation": min(meeting, milestones.get("consultation", meeting))}
-        dates = self._calculate(position, context, milestones, ahead)
-        if not context.depends_on_unit:
-            self._shared[situation] = dates
-        return dates
+
+        def calculate() -> _Calculation:
+            context = Context(session, unit, self._today, days, cycle, by_letter=False)
+            milestones = context.deadlines
+            ahead = {step: date for step, date in milestones.items() if date >= self._today}
+            if is_resubmission:  # The plan has already met or missed the dates on its way to the first submission.
+                binding = UNAFFECTED_BY_RETURN | ({"submission"} if back or "submission" in ahead else set())
+                milestones, ahead = {step: date for step, date in milestones.items() if step in binding}, {}
+            if meeting:  # The invitation already names the day, so the notice period counts back from that.
+                milestones = milestones | {"consultation": min(meeting, milestones.get("consultation", meeting))}
+            dates = self._calculate(position, context, milestones, ahead)
+            return _Calculation(dates, context.depends_on_unit, (position, calendar))
+
+        if self._history.is_used or not is_reading(session):
+            calculation = calculate()
+        else:
+            rules = (cycle.code, cycle.kind, cycle.notice_days, self._instances[instance_id].newest_definition_id)
+            calculation = _calculated.get_or_load((situation, unit, self._today, id(calendar), rules), calculate)
+        if not calculation.depends_on_unit:
+            self._shared[situation] = calculation.dates
+        return calculation.dates
 
     def _meeting_day(self, instance_id: int, element: Element) -> dt.date | None:
         """Return the day of the meeting of which an open task gives notice."""
         if not any(one.target == NOTICE_OF for one in element.inputs):
             return None
-        return day(mapping(self._read.instances.variables(str(instance_id)).get("meeting")), "date")
+        variables = self.variables.get(instance_id) or _variables(self._read.session, self._read, instance_id)
+        return day(mapping(variables.get("meeting")), "date")
 
     def _calculate(
         self, position: Position, context: Context, milestones: dict[str, dt.date], task_dates: dict[str, dt.date]
@@ -216,5 +235,6 @@ class _RunningPlans:
             while element is not None:
                 position.insert(0, (process, element.id))
                 element = process.elements.get(element.scope)
-            key, element_id, row = row.business_key or "", row.parent_element_id, self._instances.get(row.parent_id)
+            key, element_id = row.business_key or "", row.parent_element_id or ""
+            row = self._instances.get(row.parent_id or 0)
         return position, key

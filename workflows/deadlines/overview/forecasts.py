@@ -9,14 +9,18 @@ from itertools import pairwise
 from typing import Any, Final
 from weakref import WeakKeyDictionary
 
-from sqlalchemy import ColumnElement, Engine, Row, func, select
+from sqlalchemy import ColumnElement, Engine, Row, bindparam, func, select
 from sqlalchemy.orm import Session
 
 from workflows.core.calendar import DaysOff, day_of
+from workflows.core.database.read_cache import shared_row
 from workflows.deadlines.overview.duration_estimates import Durations
 from workflows.deadlines.overview.forecast_dates import Outlook, outlook_of_path, outlook_of_step
 from workflows.deadlines.overview.worklist import WorkItem
 from workflows.plans.models import Document, PaperKind, PaperRecord, Step
+from workflows.plans.records import (
+    STEPS,
+)
 from workflows.plans.rules.plan_types import DEVELOPMENT_PLAN
 from workflows.plans.rules.steps import STAGES
 from workflows.plans.states import FINAL_STATES, Level, StepState, is_action_key
@@ -33,6 +37,20 @@ _D: Final = Document.__table__.c
 # Work done before adoption is entered at once, so its steps and its plan say nothing about durations.
 _EARLIER_WORK: Final = select(PaperRecord.id).where(PaperRecord.kind == PaperKind.BEFORE_ADOPTION)
 _BEFORE_ADOPTION: Final = _EARLIER_WORK.where(PaperRecord.id == _S.paper_id).exists()
+_OF_LEVEL: Final = (
+    select(_D.id, _D.state, _D.announced_on, _D.submitted_at)
+    .where(_D.level == bindparam("level"), _D.opened_at.is_not(None), DEVELOPMENT_PLAN)
+    .where(~_EARLIER_WORK.where(PaperRecord.document_id == _D.id).exists())
+    .limit(ENDED_LOOKED_AT)
+)
+_HAS_ENDED: Final = _D.state.in_(sorted(FINAL_STATES))
+_ENDED_PLANS: Final = _OF_LEVEL.where(_HAS_ENDED).order_by(_D.id.desc())
+_OPEN_PLANS: Final = _OF_LEVEL.where(~_HAS_ENDED, _D.id > bindparam("after")).order_by(_D.id)
+_STAGES_BEGUN: Final = (
+    select(_S.document_id, _S.stage, func.min(_S.opened_at))
+    .where(_S.document_id.in_(bindparam("plans", expanding=True)))
+    .group_by(_S.document_id, _S.stage)
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,10 +86,11 @@ def forecast_plan(session: Session, document_id: int, *, now: dt.datetime, days_
     A stage lasts from its beginning to that of the next one, with all that was sent back and waited for between; one
     that a plan passed by took no time. What stages last is learnt from the latest plans of the same level.
     """
-    plan = session.execute(select(_D.level, _D.state, _D.plan_key).where(_D.id == document_id)).one()
-    begun = _begun(session, [document_id]).get(document_id)
-    if not begun or plan.state in FINAL_STATES or is_action_key(plan.plan_key):
+    plan = shared_row(session, Document, document_id)
+    if plan.state in FINAL_STATES or is_action_key(plan.plan_key):
         return None
+    newest_first = sorted(STEPS.of(session, document_id), key=lambda step: step.opened_at, reverse=True)
+    begun = {step.stage: step.opened_at for step in newest_first} | _review_begun(plan)
     codes = [stage.code for stage in STAGES[Level(plan.level)] if stage.code != _ASIDE]
     reached = [code for code in codes if code in begun]
     if not reached:
@@ -124,7 +143,7 @@ def _passages(
     plans = {row.id: row for row in _latest_plans(session, level)}
     ended: dict[str, list[int]] = {code: [] for code in codes}
     still_open: dict[str, list[int]] = {code: [] for code in codes}
-    for document_id, begun in _begun(session, list(plans)).items():
+    for document_id, begun in _begun(session, list(plans.values())).items():
         reached = [code for code in codes if code in begun]
         if not reached:
             continue
@@ -143,28 +162,19 @@ def _passages(
 
 def _latest_plans(session: Session, level: str) -> list[Row[Any]]:
     """Return the latest ended plans of a level, and those that were begun since."""
-    of_level = select(_D.id, _D.state, _D.announced_on).where(_D.level == level, _D.opened_at.is_not(None))
-    of_level = of_level.where(DEVELOPMENT_PLAN, ~_EARLIER_WORK.where(PaperRecord.document_id == _D.id).exists())
-    over = _D.state.in_(sorted(FINAL_STATES))
     connection = session.connection()
-    ended = connection.execute(of_level.where(over).order_by(_D.id.desc()).limit(ENDED_LOOKED_AT)).all()
-    if not ended:
-        return []
-    since = of_level.where(~over, _D.id > ended[-1].id).order_by(_D.id).limit(ENDED_LOOKED_AT)
-    return [*ended, *connection.execute(since)]
+    ended = connection.execute(_ENDED_PLANS, {"level": level}).all()
+    return [*ended, *connection.execute(_OPEN_PLANS, {"level": level, "after": ended[-1].id})] if ended else []
 
 
-def _begun(session: Session, documents: Sequence[int]) -> dict[int, dict[str, dt.datetime]]:
-    """Return when the stages of plans began; the national review begins when a plan is handed in."""
-    found: dict[int, dict[str, dt.datetime]] = {}
-    steps = (
-        select(_S.document_id, _S.stage, func.min(_S.opened_at))
-        .where(_S.document_id.in_(documents))
-        .group_by(_S.document_id, _S.stage)
-    )
-    for document_id, stage, at in session.connection().execute(steps):
-        found.setdefault(document_id, {})[stage] = at
-    handed_in = select(_D.id, _D.submitted_at).where(_D.id.in_(documents), _D.submitted_at.is_not(None))
-    for document_id, at in session.connection().execute(handed_in):
-        found.setdefault(document_id, {})["review"] = at
-    return found
+def _begun(session: Session, plans: Sequence[Row[Any]]) -> dict[int, dict[str, dt.datetime]]:
+    """Return when the stages of plans began."""
+    found: dict[int, dict[str, dt.datetime]] = {plan.id: {} for plan in plans}
+    for document_id, stage, at in session.connection().execute(_STAGES_BEGUN, {"plans": list(found)}) if plans else ():
+        found[document_id][stage] = at
+    return {plan.id: found[plan.id] | _review_begun(plan) for plan in plans}
+
+
+def _review_begun(plan: Document | Row[Any]) -> dict[str, dt.datetime]:
+    """Return the beginning of the national review, which is when the plan was handed in."""
+    return {"review": plan.submitted_at} if plan.submitted_at else {}

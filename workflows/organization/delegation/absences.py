@@ -10,6 +10,7 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, InstanceNotActive, Prepared, TaskNotActive
+from workflows.core.database.read_cache import once_per_key
 from workflows.core.jobs.scheduled import TimedDuty
 from workflows.organization.authority import Authority
 from workflows.organization.errors import AbsenceRefused, UnknownRecord
@@ -214,6 +215,7 @@ def absences_in(session: Session, positions: Collection[str], at: dt.datetime) -
     return list(session.scalars(theirs.order_by(Absence.valid_from.desc(), Absence.id).limit(_AT_ONCE)))[::-1]
 
 
+@once_per_key
 def away(session: Session, person_ids: Collection[str], at: dt.datetime) -> dict[str, str]:
     """Return who of these persons is away at a moment, each with who does their work."""
     found = select(Absence.person_id, Absence.substitute_id).where(

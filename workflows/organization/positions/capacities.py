@@ -11,6 +11,7 @@ from sqlalchemy import ColumnElement, Executable, Select, Text, bindparam, cast,
 from sqlalchemy.orm import Session
 
 from engine import SYSTEM, Actor, Prepared, PreparedOfSome, UtcDateTime
+from workflows.core.database.read_cache import once_per_key
 from workflows.organization.models import Absence, ActingOrder, At, Holding, Person, covers
 from workflows.organization.positions.acting_orders import ActingKind
 from workflows.organization.units import RENAMED, hear_of_names
@@ -108,7 +109,9 @@ def capacities_of(session: Session, person_id: str, at: dt.datetime) -> list[Hol
 
 def capacities_of_any(session: Session, person_ids: Collection[str], at: dt.datetime) -> list[Holder]:
     """Return the capacities of these persons at a moment, all own positions before those by order."""
-    return _holders(session, _OF_PEOPLE, person_ids, at)
+    session.flush()
+    rows = session.connection().execute(_OF_PEOPLE, {"keys": sorted(set(person_ids)), "at": at})
+    return _in_order([dict(row) for row in rows.mappings()])
 
 
 def holders_of(session: Session, group: str, at: dt.datetime) -> list[Holder]:
@@ -118,13 +121,12 @@ def holders_of(session: Session, group: str, at: dt.datetime) -> list[Holder]:
 
 def holders_of_any(session: Session, groups: Collection[str], at: dt.datetime) -> list[Holder]:
     """Return who may act in one of these positions at a moment."""
-    return _holders(session, _IN_POSITIONS, groups, at) if groups else []
+    return _in_order([dict(row) for rows in _in_positions(session, groups, at).values() for row in rows])
 
 
 def filled(session: Session, groups: Collection[str], at: dt.datetime) -> frozenset[str]:
     """Return those of some positions in which somebody may act at a moment."""
-    session.flush()
-    return frozenset(row["position"] for row in _FILLED.rows(session.connection(), set(groups), {"at": at}))
+    return frozenset(_filled(session, groups, at))
 
 
 def may_act_in(session: Session, person_id: str, groups: Collection[str], at: dt.datetime) -> bool:
@@ -143,6 +145,7 @@ def active_among(session: Session, person_ids: Collection[str], at: dt.datetime)
     return set(session.scalars(wanted)) if person_ids else set()
 
 
+@once_per_key
 def names_of(session: Session, person_ids: Collection[str]) -> Mapping[str, str]:
     """Return the names of persons; unknown ones are missing."""
     if not person_ids:
@@ -151,10 +154,19 @@ def names_of(session: Session, person_ids: Collection[str]) -> Mapping[str, str]
     return {row["id"]: row["name"] for row in _NAMES.rows(session.connection(), set(person_ids))}
 
 
-def _holders(session: Session, question: Executable, keys: Collection[str], at: dt.datetime) -> list[Holder]:
+@once_per_key
+def _in_positions(session: Session, groups: Collection[str], at: dt.datetime) -> dict[str, list[dict[str, Any]]]:
     session.flush()
-    rows = session.connection().execute(question, {"keys": sorted(set(keys)), "at": at})
-    return _in_order([dict(row) for row in rows.mappings()])
+    found: dict[str, list[dict[str, Any]]] = {}
+    for row in _IN_POSITIONS.rows(session.connection(), sorted(groups), {"at": at}):
+        found.setdefault(row["position"], []).append(row)
+    return found
+
+
+@once_per_key
+def _filled(session: Session, groups: Collection[str], at: dt.datetime) -> dict[str, bool]:
+    session.flush()
+    return {row["position"]: True for row in _FILLED.rows(session.connection(), groups, {"at": at})}
 
 
 def _in_order(rows: list[dict[str, Any]]) -> list[Holder]:
@@ -220,4 +232,6 @@ _FILLED: Final = PreparedOfSome(
 )  # fmt: skip
 _CAPACITIES: Final = Prepared(_capacities(Person.id == bindparam("person"), Person.id == bindparam("person"), RENAMED))
 _OF_PEOPLE: Final = _capacities(Person.id.in_(bindparam("keys")), Person.id.in_(bindparam("keys")))
-_IN_POSITIONS: Final = _capacities(ActingOrder.position.in_(bindparam("keys")), Holding.position.in_(bindparam("keys")))
+_IN_POSITIONS: Final = PreparedOfSome(
+    lambda positions: _capacities(ActingOrder.position.in_(positions), Holding.position.in_(positions))
+)

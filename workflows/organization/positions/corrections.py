@@ -7,10 +7,11 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from sqlalchemy import bindparam, select
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
-from engine import Actor
+from engine import Actor, PreparedOfSome
+from workflows.core.database.read_cache import once_per_key
 from workflows.organization.models import Correction, Holding, Person, Unit
 
 UNTOLD: Final = frozenset({"email"})
@@ -21,11 +22,13 @@ ERASED: Final = "[บุคคล "
 
 FOR_AUDITORS: Final = "audit:"
 """How `what` begins where it names no column, but a change that auditors read (`term_history.py`)."""
-_NAMES: Final = (
-    select(Person.id, Person.name, Correction.recorded_at, Correction.before)
-    .outerjoin(Correction, (Correction.person_id == Person.id) & (Correction.what == "name"))
-    .where(Person.id.in_(bindparam("people")))
-    .order_by(Correction.id)
+_NAMES: Final = PreparedOfSome(
+    lambda people: (
+        select(Person.id, Person.name, Correction.recorded_at, Correction.before)
+        .outerjoin(Correction, (Correction.person_id == Person.id) & (Correction.what == "name"))
+        .where(Person.id.in_(people))
+        .order_by(Correction.id)
+    )
 )
 
 
@@ -96,12 +99,15 @@ class Called:
         return next((name for until, name in self.earlier if moment < until), self.name)
 
 
+@once_per_key
 def called(session: Session, person_ids: Collection[str]) -> dict[str, Called]:
     """Return the names of people with their earlier ones, by one question; of who was anonymised there are none."""
     if not person_ids:
         return {}
     found: dict[str, Called] = {}
-    for person, name, until, before in session.execute(_NAMES, {"people": list(person_ids)}):
+    session.flush()
+    for row in _NAMES.rows(session.connection(), person_ids):
+        person, name, until, before = row.values()
         earlier = found[person].earlier if person in found else ()
         found[person] = Called(name, (*earlier, (until, before)) if before and not name.startswith(ERASED) else ())
     return found

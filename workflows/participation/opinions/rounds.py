@@ -9,13 +9,18 @@ from typing import TYPE_CHECKING, Final
 from sqlalchemy import bindparam, select
 from sqlalchemy.orm import Session
 
+from engine import Task
+from workflows.core.database.read_cache import is_reading
 from workflows.core.personal_data.masking import STAFF, Profile
 from workflows.participation.opinions.errors import AnswersFinal
 from workflows.participation.opinions.models import OpinionAct
 from workflows.plans.content.storage.working_copy import POLICY
-from workflows.plans.editions.lifecycle import drafters_of
+from workflows.plans.editions.lifecycle import drafters_of, find_document
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Consultation, Document
+from workflows.plans.records import (
+    consultations,
+)
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
@@ -82,6 +87,9 @@ def all_rounds(session: Session) -> list[Round]:
 
 def round_of(session: Session, consultation_id: int) -> Round:
     """Return the round that a row refers to."""
+    if is_reading(session):  # The page has usually read the round and its plan already.
+        consultation = session.get_one(Consultation, consultation_id)
+        return Round(consultation, session.get_one(Document, consultation.document_id))
     return Round(*session.execute(_ROUNDS.where(Consultation.id == consultation_id)).one())
 
 
@@ -90,6 +98,14 @@ def find_round_of_run(session: Session, instance_id: str) -> Round | None:
     wanted = _ROUNDS.where(Consultation.process_instance_id == int(instance_id))
     found = session.execute(wanted.order_by(Consultation.id.desc()).limit(1)).first()
     return Round(*found) if found else None
+
+
+def find_round_of_task(session: Session, task: Task) -> Round | None:
+    """Return `find_round_of_run` for a task's instance, from the records that its page shares."""
+    plan = find_document(session, task.business_key or "")
+    rounds = reversed(consultations(session, plan.id)) if plan else ()
+    found = next((round_ for round_ in rounds if round_.process_instance_id == int(task.instance_id)), None)
+    return Round(found, plan) if plan and found else None
 
 
 def lock(session: Session, round_: Round, *, shared: bool = False) -> None:

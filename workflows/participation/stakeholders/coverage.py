@@ -23,8 +23,12 @@ from workflows.participation.stakeholders.classification import (
 )
 from workflows.participation.stakeholders.queries import Stakeholder, provinces_of, stakeholders
 from workflows.participation.stakeholders.quotas import quotas_of
-from workflows.plans.consultation.consultations import invitations_of
-from workflows.plans.models import Consultation, Cycle, Document, Invitation
+from workflows.plans.models import Consultation, Cycle, Document
+from workflows.plans.records import (
+    INVITATIONS,
+    ROUNDS,
+    UNIT_PLANS,
+)
 from workflows.plans.states import Sector, uninvited
 
 
@@ -92,24 +96,18 @@ class Names:
 
 def previous_consultation(session: Session, consultation: Consultation) -> Consultation | None:
     """Return the unit's latest held round with invitees on a plan of an earlier fiscal year."""
-    document = session.get_one(Document, consultation.document_id)
-    held = (
-        select(Consultation)
-        .join(Document)
-        .join(Cycle, Cycle.id == Document.cycle_id)
-        .where(
-            Document.unit == document.unit,
-            Cycle.fiscal_year < _year_of(session, consultation),
-            Consultation.held_on.is_not(None),
-            select(Invitation.id).where(Invitation.consultation_id == Consultation.id).exists(),
-        )
-    )
-    return session.scalar(held.order_by(Cycle.fiscal_year.desc(), Consultation.id.desc()).limit(1))
+    document, year = session.get_one(Document, consultation.document_id), _year_of(session, consultation)
+    earlier = {
+        plan.id: cycle.fiscal_year for plan, cycle in UNIT_PLANS.of(session, document.unit) if cycle.fiscal_year < year
+    }
+    records = (record for records in ROUNDS.of_each(session, earlier).values() for record in records)
+    held = (record.consultation for record in records if record.consultation.held_on and record.invited_at)
+    return max(held, key=lambda round_: (earlier[round_.document_id], round_.id), default=None)
 
 
 def coverage_of(session: Session, names: Names, invited: Mapping[str, str], previous: Consultation | None) -> Coverage:
     """Check invitees, given as sectors by name. Only a province must invite every public body."""
-    earlier = {one.name: one.sector for one in invitations_of(session, previous)} if previous else {}
+    earlier = {one.name: one.sector for one in INVITATIONS.of(session, previous.id)} if previous else {}
     now, before = names.tally(invited), names.tally(earlier)
     registered = names.tally({one.name: one.sector for one in names.entries})
     quotas, present = quotas_of(session, names.unit), set(map(names.identity, invited))

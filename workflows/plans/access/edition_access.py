@@ -5,13 +5,14 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Iterable
 from dataclasses import dataclass
 from enum import Enum
-from typing import TYPE_CHECKING, Final, NamedTuple, Protocol
+from typing import TYPE_CHECKING, Final, Protocol
 
-from sqlalchemy import bindparam, func, select
-
-from engine import Prepared
 from workflows.organization.roles import UnitKind, find_role, split_group
-from workflows.plans.models import Consultation, Document, Edition, PlanFile
+from workflows.plans.models import Document, PlanFile
+from workflows.plans.records import (
+    EDITIONS,
+    consultations,
+)
 from workflows.plans.states import NAMING_PEOPLE, WITHHOLDABLE, EditionState
 
 if TYPE_CHECKING:
@@ -133,25 +134,10 @@ class Reached:
         return Stage.CONSULTED if self.consulted is not None else Stage.WORKING
 
 
-class _Edition(NamedTuple):
-    id: int
-    number: int
-    state: str
-    sealed_at: dt.datetime | None
-
-
-_CONSULTED: Final = Prepared(
-    select(func.min(Consultation.edition_number).label("first")).where(Consultation.document_id == bindparam("plan"))
-)
-_EDITIONS: Final = Prepared(
-    select(Edition.id, Edition.number, Edition.state, Edition.sealed_at).where(Edition.document_id == bindparam("plan"))
-)
-
-
 def reached(session: Session, document: Document) -> Reached:
     """Return how far the editions of a plan have come."""
-    session.flush()
-    return Reached(_CONSULTED.scalar(session.connection(), {"plan": document.id}), document.submitted_at)
+    numbers = (round_.edition_number for round_ in consultations(session, document.id))
+    return Reached(min((number for number in numbers if number is not None), default=None), document.submitted_at)
 
 
 @dataclass(frozen=True, slots=True)
@@ -168,8 +154,10 @@ class Readable:
 
 def readable(session: Session, document: Document, reader: Reader, in_hand: Callable[[], Collection[int]]) -> Readable:
     """Return what somebody reads; `in_hand` answers the editions before their open tasks, read once sent on."""
+    found = EDITIONS.of(session, document.id)
+    if all(reader in readers for readers in READS.values()):
+        return Readable({edition.id: edition.number for edition in found}, whole=True)
     far = reached(session, document)
-    found = [_Edition(**row) for row in _EDITIONS.rows(session.connection(), {"plan": document.id})]
     editions = {one.id: one.number for one in found if reader in READS[far.stage_of(one)]}
     whole = reader in READS[far.stage_of_plan()]
     more = [one for one in found if far.stage_of(one) is not Stage.WORKING and not (whole and one.id in editions)]

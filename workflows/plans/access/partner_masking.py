@@ -10,6 +10,7 @@ from typing import Any, Final, TypeVar, cast
 from sqlalchemy import select, union
 from sqlalchemy.orm import Session
 
+from workflows.core.database.read_cache import once_per_reading
 from workflows.core.personal_data.masking import PLAN_TEXT
 from workflows.core.personal_data.patterns import NO_PERSON, WORD_ENDS
 from workflows.core.thai import tidy
@@ -85,6 +86,7 @@ def names_on_record(session: Session, document_id: int) -> list[str]:
     return list(session.scalars(union(invited.where(Invitation.unit.is_(None)), came, spoke, wrote).limit(_MOST)))
 
 
+@once_per_reading
 def veil_of(session: Session, document_id: int) -> Veil:
     """Return what is laid over the texts of a plan for its partners."""
     return Veil(names_on_record(session, document_id))

@@ -11,6 +11,8 @@ from sqlalchemy import BindParameter, ColumnElement, Select, Text, bindparam, ca
 from sqlalchemy.orm import Session, aliased
 
 from engine import Prepared, Withheld
+from workflows.core.database.read_cache import is_reading, once_per_reading
+from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.models import Consultation, Cycle, CycleUnit, Document, Invitation
 from workflows.plans.states import Level
 
@@ -48,6 +50,13 @@ class Sight:
         return {} if self.is_national else {"home": self.home} | ({} if self.upward else {"seat": self.seat})
 
 
+def sees_document(session: Session, sight: Sight, document: Document) -> bool:
+    """Tell whether a plan may be seen. Its own unit and the nation always see it, which needs no query."""
+    is_own = sight.is_national or sight.home == document.unit
+    return is_own or sees_plan(session, sight, document.cycle_id, document.unit)
+
+
+@once_per_reading
 def sees_plan(session: Session, sight: Sight, cycle_id: int, unit: str) -> bool:
     """Tell whether the plan of a unit in a cycle may be seen."""
     if not sight.home:
@@ -68,6 +77,9 @@ def seen_plans(session: Session, sight: Sight, plan_keys: Collection[str]) -> se
     """Return those of the plans that may be seen."""
     if not plan_keys or not sight.home:
         return set()
+    if len(plan_keys) == 1 and is_reading(session):  # A page about one plan has read it already.
+        document = find_document(session, next(iter(plan_keys)))
+        return {document.plan_key} if document and sees_document(session, sight, document) else set()
     session.flush()
     wanted = _seen(national=sight.is_national, upward=sight.upward)
     return {key for (key,) in session.connection().execute(wanted, {"keys": list(plan_keys), **sight.places})}

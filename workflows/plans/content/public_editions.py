@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Final
 
-from sqlalchemy import bindparam, select
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import Cache
@@ -12,20 +12,14 @@ from workflows.plans.content.live.withdrawals import without_withdrawn
 from workflows.plans.content.objects.rows import from_file
 from workflows.plans.content.objects.tree import Content
 from workflows.plans.content.storage.sealing import sealed_bytes
-from workflows.plans.models import Cycle, Document, Edition, PlanFile
+from workflows.plans.editions.lifecycle import files_of, find_edition
+from workflows.plans.models import Cycle, Document, PlanFile
 from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
 from workflows.plans.states import DocumentState, EditionState, FileRole
 
 _MOST_BYTES: Final = 8_000_000
 """The size of the cache, in bytes of content files."""
 _contents: Final = Cache[str, tuple[int, Content]](_MOST_BYTES, weigh=lambda one: one[0])
-_SEALED_FILES: Final = (
-    select(PlanFile)
-    .join(Edition, Edition.id == PlanFile.edition_id)
-    .where(Edition.document_id == bindparam("document"), Edition.number == bindparam("number"))
-    .where(Edition.state != EditionState.DRAFT, PlanFile.role == bindparam("role"))
-    .order_by(PlanFile.id)
-)
 
 
 def find_sealed(session: Session, document: Document, number: int | None) -> Content | None:
@@ -46,6 +40,9 @@ def announced_action_plans(session: Session, unit: str) -> dict[str, Document]:
 
 def sealed_files(session: Session, document: Document, number: int | None, role: FileRole) -> list[PlanFile]:
     """Return the files of one role in a sealed edition that the public may read."""
-    found = session.scalars(_SEALED_FILES, {"document": document.id, "number": number, "role": role})
+    edition = find_edition(session, document, number) if number is not None else None
+    if edition is None or edition.state == EditionState.DRAFT:
+        return []
+    found = (file for file in files_of(session, edition) if file.role == role)
     # A spreadsheet filed as the plan is more likely a list of people.
     return [file for file in found if not file.withheld and "spreadsheet" not in file.media_type]

@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING, Final
 
-from sqlalchemy import ColumnElement, select
+from sqlalchemy import ColumnElement, bindparam, select
 from sqlalchemy.orm import Session
 
 from engine import Actor, NotAuthorized
@@ -50,11 +50,15 @@ def working_copy(read: UnitOfWork, plan_key: str, *only: ColumnElement[bool]) ->
     return copy_of(read.session, _own(read, plan_key), *only)
 
 
+_ANY_UNSEEN: Final = (
+    select(ContentObject.uid).where(ContentObject.document_id == bindparam("plan"), ContentObject.unseen).limit(1)
+)
+
+
 def unseen_parts(read: UnitOfWork, plan_key: str) -> int:
     """Count the objects outside of projects that came from last year's plan, and that nobody has looked at yet."""
     session, document = read.session, _own(read, plan_key)
-    any_unseen = select(ContentObject.uid).where(ContentObject.document_id == document.id, ContentObject.unseen)
-    if session.scalar(any_unseen.limit(1)) is None:
+    if session.scalar(_ANY_UNSEEN, {"plan": document.id}) is None:
         return 0
     return sum(one.unseen for one in content_of(session, document).beside_projects)
 

@@ -6,18 +6,16 @@ from collections.abc import Iterable
 from enum import StrEnum
 from typing import Final
 
-from sqlalchemy import bindparam, func, select
+from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from workflows.organization.bodies import SIGNERS, Body, Outcome
 from workflows.plans.models import STANDS, Decision, Document, Edition
-from workflows.plans.states import NATIONAL, DocumentState
-
-_OUTCOMES: Final = (
-    select(Decision.edition_number, Decision.body, Decision.outcome)
-    .where(Decision.document_id == bindparam("plan"))
-    .order_by(Decision.id)
+from workflows.plans.records import (
+    DECISIONS,
+    standing_decisions,
 )
+from workflows.plans.states import NATIONAL, DocumentState
 
 
 class Verdict(StrEnum):
@@ -46,9 +44,10 @@ _BY_OUTCOME: Final = {
 def verdicts_on(session: Session, document: Document, editions: Iterable[Edition]) -> dict[int, Verdict]:
     """Return the last word on each of some editions of a plan, by number."""
     found = {edition.number: Verdict(edition.state) for edition in editions}
-    for number, body, outcome in session.execute(_OUTCOMES, {"plan": document.id}):
+    for decision in DECISIONS.of(session, document.id):
+        number, body, outcome = decision.edition_number, decision.body, decision.outcome
         passed_screening = body == Body.CENTRAL_TEAM and outcome not in _BY_OUTCOME  # which is no resolution
-        if number in found and not passed_screening:
+        if number is not None and number in found and not passed_screening:
             found[number] = _BY_OUTCOME.get(Outcome(outcome), Verdict.DECIDED)
     return found
 
@@ -62,10 +61,10 @@ def signature_on(session: Session, document: Document, edition: int | None) -> D
 
 def unanswered_returns(session: Session, document: Document, edition: int) -> list[Decision]:
     """Return each body's last word on the editions before one, where that was to return the plan; the newest first."""
-    before = (Decision.document_id == document.id, Decision.edition_number < edition, STANDS)
-    last = select(func.max(Decision.id)).where(*before).group_by(Decision.body)
-    returned = select(Decision).where(Decision.id.in_(last), Decision.outcome == Outcome.RETURN)
-    return list(session.scalars(returned.order_by(Decision.id.desc())))
+    before = (row for row in standing_decisions(session, document.id) if 0 < (row.edition_number or 0) < edition)
+    last_words = {decision.body: decision for decision in before}.values()
+    returns = (decision for decision in last_words if decision.outcome == Outcome.RETURN)
+    return sorted(returns, key=lambda decision: decision.id, reverse=True)
 
 
 def last_outcomes(
@@ -88,5 +87,5 @@ def last_outcomes(
 
 def last_rejection(session: Session, document: Document) -> Decision | None:
     """Return the decision by which a body has last not approved a plan."""
-    said = select(Decision).where(Decision.document_id == document.id, Decision.outcome == Outcome.REJECT)
-    return session.scalar(said.order_by(Decision.id.desc()).limit(1))
+    decisions = reversed(DECISIONS.of(session, document.id))
+    return next((decision for decision in decisions if decision.outcome == Outcome.REJECT), None)

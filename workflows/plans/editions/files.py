@@ -10,6 +10,7 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from engine import Actor
+from workflows.core.database.read_cache import is_reading
 from workflows.core.files.errors import FileRefused
 from workflows.core.files.kinds import KIND_OF_TYPE
 from workflows.core.files.names import clean_name
@@ -193,7 +194,11 @@ def get_file(session: Session, file_id: int) -> PlanFile:
     Raises:
         PlanNotFound: There is none.
     """
-    file = session.scalar(select(PlanFile).where(PlanFile.id == file_id))
+    file = (
+        session.get(PlanFile, file_id)
+        if is_reading(session)
+        else session.scalar(select(PlanFile).filter_by(id=file_id))
+    )
     if file is None:
         raise PlanNotFound(f"Expected a file {file_id}, but there is none.", file=file_id)
     return file

@@ -12,12 +12,14 @@ from dataclasses import dataclass
 from functools import cached_property
 from typing import Final
 
-from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.core.database.read_cache import once_per_reading
 from workflows.core.hooks import Hook
 from workflows.plans.models import Consultation
+from workflows.plans.records import (
+    ROUNDS,
+)
 from workflows.plans.states import FileRole
 
 
@@ -82,8 +84,8 @@ class GeneratedMinutes:
 
     @cached_property
     def _consultations(self) -> Sequence[Consultation]:
-        wanted = select(Consultation).where(Consultation.document_id.in_(self._document_ids))
-        return self._session.scalars(wanted.order_by(Consultation.round.desc())).all()
+        rounds = ROUNDS.of_each(self._session, self._document_ids)
+        return [record.consultation for records in rounds.values() for record in reversed(records)]
 
     @cached_property
     def _committee_meetings(self) -> Sequence[CommitteeMeeting]:

@@ -5,20 +5,24 @@ from __future__ import annotations
 import datetime as dt
 import hashlib
 from collections.abc import Collection, Sequence
-from typing import Final
+from typing import Any, Final
 
-from sqlalchemy import bindparam, func, select
+from sqlalchemy import Row, bindparam, func, select
 from sqlalchemy.orm import Session
 
 from engine import Actor, Prepared
-from workflows.core.database.read_cache import once_per_reading
+from workflows.core.database.read_cache import is_reading, once_per_key, once_per_reading
 from workflows.core.form_values import day, mapping, text
 from workflows.organization.bodies import Body
 from workflows.organization.structure.installation_scope import adopt
 from workflows.plans.editions.generated_files import write_out
 from workflows.plans.editions.printed_documents import order_papers
 from workflows.plans.errors import EditionFrozen, PlanClosed, PlanNotFound
-from workflows.plans.models import Document, Edition, PlanFile
+from workflows.plans.models import Cycle, CycleUnit, Document, Edition, PlanFile
+from workflows.plans.records import (
+    EDITIONS,
+    FILES,
+)
 from workflows.plans.states import FINAL_STATES, DocumentState, EditionState, FileRole, Level
 
 _HAS_CONTENT: Final = (
@@ -33,18 +37,39 @@ _LAST: Final = Prepared(
     .order_by(Edition.number.desc())
     .limit(1)
 )
+_WITH_CYCLES: Final = (
+    select(Document, _HAS_CONTENT.label("content"), Cycle, CycleUnit)
+    .join(Cycle, Cycle.id == Document.cycle_id)
+    .outerjoin(CycleUnit, (CycleUnit.cycle_id == Document.cycle_id) & (CycleUnit.unit == Document.unit))
+    .where(Document.plan_key.in_(bindparam("keys")))
+)
 _WITH_CONTENT: Final = "plans_with_content"
-_EDITION: Final = select(Edition).where(Edition.document_id == bindparam("plan"), Edition.number == bindparam("number"))
-_FILES: Final = select(PlanFile).where(PlanFile.edition_id == bindparam("edition")).order_by(PlanFile.id)
 
 
 @once_per_reading
 def find_document(session: Session, plan_key: str) -> Document | None:
     """Return a plan by its key, None where there is none; asked of every task, also of those that belong to no plan."""
+    if is_reading(session):
+        return find_documents(session, [plan_key]).get(plan_key)
     session.flush()
     found = _OF_KEY.row(session.connection(), {"key": plan_key})
     session.info.setdefault(_WITH_CONTENT, {})[plan_key] = None if found is None else bool(found["content"])
     return None if found is None else session.get(Document, found["id"])
+
+
+def find_documents(session: Session, plan_keys: Collection[str]) -> dict[str, Document]:
+    """Return plans by their keys, with one statement. Keys of anything else are left out."""
+    rows = _with_cycles(session, [key for key in plan_keys if "/" in key])
+    with_content = session.info.setdefault(_WITH_CONTENT, {})
+    for key in plan_keys:
+        with_content[key] = bool(rows[key].content) if key in rows else None
+    return {key: row[0] for key, row in rows.items()}
+
+
+@once_per_key
+def _with_cycles(session: Session, plan_keys: Collection[str]) -> dict[str, Row[Any]]:
+    """Load plans with their cycles and units, which `Session.get` then finds without a statement."""
+    return {row[0].plan_key: row for row in session.execute(_WITH_CYCLES, {"keys": list(plan_keys)})}
 
 
 def has_content(session: Session, plan_key: str) -> bool | None:
@@ -114,18 +139,18 @@ def committee_of(document: Document) -> Body:
     return Body.PROVINCE_COMMITTEE if document.level == Level.PROVINCE else Body.CLUSTER_COMMITTEE
 
 
-@once_per_reading
 def find_edition(session: Session, document: Document, number: int) -> Edition | None:
     """Return an edition by its number, None where there is none."""
-    return session.scalar(_EDITION, {"plan": document.id, "number": number})
+    return next((edition for edition in EDITIONS.of(session, document.id) if edition.number == number), None)
 
 
 def last_edition(session: Session, document: Document) -> Edition | None:
     """Return the edition with the highest number, None where there is none yet."""
-    editions = select(Edition).where(Edition.document_id == document.id)
-    return session.scalar(editions.order_by(Edition.number.desc()).limit(1))
+    editions = EDITIONS.of(session, document.id)
+    return editions[-1] if editions else None
 
 
+@once_per_reading
 def last_number(session: Session, document: Document) -> tuple[int, bool]:
     """Return the number of that edition, 0 where there is none, and whether it is a draft."""
     session.flush()
@@ -145,16 +170,16 @@ def get_edition(session: Session, document: Document, number: int) -> Edition:
     return found
 
 
-@once_per_reading
 def newest_draft(session: Session, document: Document) -> int | None:
     """Return the number of the edition at work; None where there is none, or nothing is in it yet."""
-    filled = select(PlanFile.id).where(PlanFile.edition_id == Edition.id).exists()
-    return session.scalar(
-        select(Edition.number)
-        .where(Edition.document_id == document.id, Edition.state == EditionState.DRAFT, filled)
-        .order_by(Edition.number.desc())
-        .limit(1)
-    )
+    return max((draft.number for draft in drafts_with_files(session, document.id)), default=None)
+
+
+def drafts_with_files(session: Session, plan_id: int) -> list[Edition]:
+    """Return the drafts of a plan that are not empty, the oldest first."""
+    drafts = [edition for edition in EDITIONS.of(session, plan_id) if edition.state == EditionState.DRAFT]
+    filled = {file.edition_id for file in FILES.of(session, plan_id)} if drafts else set()
+    return [draft for draft in drafts if draft.id in filled]
 
 
 def add_edition(session: Session, document: Document, *, actor: Actor, now: dt.datetime, note: str = "") -> Edition:
@@ -221,10 +246,9 @@ def files_changed(session: Session, edition: Edition, *, now: dt.datetime) -> No
     session.flush()
 
 
-@once_per_reading
 def files_of(session: Session, edition: Edition) -> Sequence[PlanFile]:
     """Return the files of an edition in the order in which they came."""
-    return session.scalars(_FILES, {"edition": edition.id}).all()
+    return [file for file in FILES.of(session, edition.document_id) if file.edition_id == edition.id]
 
 
 def hash_of(files: Sequence[PlanFile]) -> str:

@@ -8,7 +8,7 @@ from typing import Final, Protocol
 
 from sqlalchemy.orm import Session
 
-from workflows.core.database.read_cache import once_per_reading
+from workflows.core.database.read_cache import once_per_key
 from workflows.core.hooks import Hook
 from workflows.plans.models import PlanFile
 from workflows.plans.states import FileRole
@@ -59,13 +59,13 @@ def printed_from(session: Session, files: Iterable[PlanFile]) -> list[Mapping[st
 
 def stand_ins(session: Session, files: Iterable[PlanFile]) -> StandIns:
     """Return what files of any editions count as, too."""
-    printed = _printed(files)
-    return _stand_ins(session, *printed) if printed else {}
+    return {file.id: roles for file, roles in _stand_ins(session, _printed(files)).items()}
 
 
-@once_per_reading
-def _stand_ins(session: Session, *files: PlanFile) -> StandIns:
-    return CONTENT_PRINTER.get().stand_for(session, files)
+@once_per_key
+def _stand_ins(session: Session, files: Collection[PlanFile]) -> dict[PlanFile, Collection[FileRole]]:
+    roles = CONTENT_PRINTER.get().stand_for(session, list(files))
+    return {file: roles[file.id] for file in files if file.id in roles}
 
 
 def roles_among(files: Iterable[PlanFile], also: StandIns) -> set[str]:

@@ -8,10 +8,10 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Final, NamedTuple
 
-from sqlalchemy import bindparam, func, or_, select
+from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
-from engine import Actor
+from engine import Actor, Prepared
 from workflows.core.database.read_cache import once_per_reading
 from workflows.core.errors import DomainError
 from workflows.organization.assignees import ACTION_PLAN
@@ -19,13 +19,9 @@ from workflows.organization.safeguards.last_administrator import take_turns
 from workflows.organization.safeguards.two_person_rule import guard
 from workflows.plans.editions.generated_minutes import generated_minutes
 from workflows.plans.editions.printed_documents import roles_among, stand_ins
-from workflows.plans.models import Document, Edition, EnclosureRule, PlanFile
+from workflows.plans.models import Document, Edition, EnclosureRule
+from workflows.plans.records import FILES
 from workflows.plans.states import NAMING_PEOPLE, UPLOADED, FileRole, Level
-
-_FILES: Final = select(PlanFile).where(
-    PlanFile.document_id == bindparam("plan"),
-    or_(PlanFile.edition_id.is_(None), PlanFile.edition_id == bindparam("edition")),
-)
 
 
 class Demand(StrEnum):
@@ -118,25 +114,29 @@ class EnclosuresMissing(DomainError):
         self.missing, self.level = dict(missing), level
 
 
-_CHANGED: Final = select(EnclosureRule).where(
-    EnclosureRule.id.in_(
-        select(func.max(EnclosureRule.id))
-        .where(EnclosureRule.process_id == bindparam("process"), EnclosureRule.element_id == bindparam("element"))
-        .group_by(EnclosureRule.role)
-    )
+_LATEST: Final = select(func.max(EnclosureRule.id)).group_by(
+    EnclosureRule.process_id, EnclosureRule.element_id, EnclosureRule.role
 )
+_CHANGED: Final = Prepared(select(EnclosureRule.__table__).where(EnclosureRule.id.in_(_LATEST)))
 
 
 @once_per_reading
+def _changed_rules(session: Session) -> dict[tuple[str, str, str], Rule]:
+    """Return what administrators have set, by process, element and kind of file."""
+    session.flush()
+    return {
+        (row["process_id"], row["element_id"], row["role"]): Rule(
+            Demand(row["demand"]), row["actor"], row["at"], row["request_id"]
+        )
+        for row in _CHANGED.rows(session.connection(), {})
+    }
+
+
 def rules_of(session: Session, step: SendingStep) -> dict[FileRole, Rule]:
     """Return what a step asks for, by kind of file."""
-    here = {"process": step.process_id, "element": step.element_id}
-    changed = {row.role: row for row in session.scalars(_CHANGED, here)}
-    shipped = _SHIPPED.get(step, {})
+    changed, shipped = _changed_rules(session), _SHIPPED.get(step, {})
     return {
-        role: Rule(Demand(changed[role].demand), changed[role].actor, changed[role].at, changed[role].request_id)
-        if role in changed
-        else Rule(shipped.get(role, Demand.FREE))
+        role: changed.get((step.process_id, step.element_id, role)) or Rule(shipped.get(role, Demand.FREE))
         for role in UPLOADED
     }
 
@@ -179,15 +179,17 @@ def change_rule(
     return True
 
 
-@once_per_reading
 def missing_at(
     session: Session, step: SendingStep, document: Document, edition: Edition | None
 ) -> dict[FileRole, Demand]:
     """Return what a step asks for and an edition lacks; what is with the plan as a whole counts for each."""
-    files = session.scalars(_FILES, {"plan": document.id, "edition": edition.id if edition else None}).all()
+    asked = {role: rule.demand for role, rule in rules_of(session, step).items() if rule.demand is not Demand.FREE}
+    if not asked:
+        return {}
+    places = {None, edition.id if edition else None}
+    files = [file for file in FILES.of(session, document.id) if file.edition_id in places]
     there = roles_among(files, stand_ins(session, files))
-    asked = {role: rule.demand for role, rule in rules_of(session, step).items()}
-    absent = [role for role, demand in asked.items() if demand is not Demand.FREE and role not in there]
+    absent = [role for role in asked if role not in there]
     minutes = generated_minutes(session, document.id)
     return {
         role: asked[role] for role in minutes.still_missing(absent, document.id, edition.number if edition else None)

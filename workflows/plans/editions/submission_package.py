@@ -4,9 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Final
 
-from sqlalchemy import bindparam, select
 from sqlalchemy.orm import Session
 
 from workflows.plans.editions.generated_minutes import generated_minutes
@@ -14,6 +12,9 @@ from workflows.plans.editions.lifecycle import files_of
 from workflows.plans.editions.printed_documents import StandIns, roles_among, stand_ins
 from workflows.plans.editions.required_files import Demand, rules_of, signing_of
 from workflows.plans.models import Document, Edition, PlanFile
+from workflows.plans.records import (
+    FILES,
+)
 from workflows.plans.states import NAMING_PEOPLE, FileRole, Level
 
 _NAMES = {
@@ -29,11 +30,6 @@ _OF_A_CLUSTER = _NAMES | {FileRole.FORMS: "แบบ กจ.1 และแบบ
 SIGNED_LETTER = "หนังสือนำส่งที่ลงนามแล้ว"
 ALSO_OF_THE_PLAN = frozenset({*NAMING_PEOPLE, FileRole.SURVEY})
 """Members that may hang on the plan as a whole instead of on one edition."""
-_OF_WHOLE_PLAN: Final = (
-    select(PlanFile)
-    .where(PlanFile.document_id == bindparam("plan"), PlanFile.edition_id.is_(None))
-    .order_by(PlanFile.id)
-)
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,7 +43,7 @@ class Package:
 
 def kept_with(session: Session, document: Document) -> Sequence[PlanFile]:
     """Return the files of the plan as a whole in the order in which they came."""
-    return session.scalars(_OF_WHOLE_PLAN, {"plan": document.id}).all()
+    return [file for file in FILES.of(session, document.id) if file.edition_id is None]
 
 
 def asked_in_package(session: Session, document: Document) -> tuple[FileRole, ...]:

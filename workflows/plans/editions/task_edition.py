@@ -6,14 +6,19 @@ import datetime as dt
 from collections.abc import Mapping
 from typing import Final
 
-from sqlalchemy import func, select
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import Task
+from workflows.core.database.read_cache import once_per_reading
 from workflows.core.form_values import mapping, number, rows, text
 from workflows.plans.editions.lifecycle import drafters_of, find_document, last_number
 from workflows.plans.editions.required_files import RESOLVING
-from workflows.plans.models import Cycle, Decision, Document, Edition, Sending
+from workflows.plans.models import Cycle, Decision, Document
+from workflows.plans.records import (
+    EDITIONS,
+    SENDINGS,
+)
 
 _MOST_PLANS: Final = 200  # of one meeting: all provinces and clusters are fewer
 
@@ -31,9 +36,10 @@ def editions_before(session: Session, task: Task) -> dict[str, int]:
     elif task.ended_at is None:
         listed = _named(task, own)
     elif own is None:
-        listed = _decided(session, task)
+        listed = _decided(session, task.id, task.business_key, task.ended_at, task.completed_by)
     else:
-        listed = _decided(session, task) or {own.plan_key: sent_until(session, own, task.ended_at)}
+        decided = _decided(session, task.id, task.business_key, task.ended_at, task.completed_by)
+        listed = decided or {own.plan_key: sent_until(session, own, task.ended_at)}
     return {key: edition for key, edition in listed.items() if key and edition is not None}
 
 
@@ -47,15 +53,18 @@ def _named(task: Task, own: Document | None) -> Mapping[str, int | None]:
     return {text(row, "plan_key"): number(row, "edition") for row in rows(known.get("plans"))}
 
 
-def _decided(session: Session, task: Task) -> Mapping[str, int | None]:
+@once_per_reading
+def _decided(
+    session: Session, task_id: str, key: str | None, ended_at: dt.datetime, person: str | None
+) -> Mapping[str, int | None]:
     """Return the decisions of a task, which keeps no variables; those that name no task by their moment and person."""
-    of_cycle = select(Cycle.id).where(Cycle.code == task.business_key)
-    then = (Decision.at == task.ended_at) & (Decision.actor == task.completed_by)
+    of_cycle = select(Cycle.id).where(Cycle.code == key)
+    then = (Decision.at == ended_at) & (Decision.actor == person)
     found = session.execute(
         select(Document.plan_key, Decision.edition_number)
         .join(Decision, Decision.document_id == Document.id)
-        .where((Document.plan_key == task.business_key) | Document.cycle_id.in_(of_cycle))
-        .where((Decision.task_id == task.id) | (Decision.task_id.is_(None) & then))
+        .where((Document.plan_key == key) | Document.cycle_id.in_(of_cycle))
+        .where((Decision.task_id == task_id) | (Decision.task_id.is_(None) & then))
         .order_by(Decision.id)
         .limit(_MOST_PLANS)
     )
@@ -65,7 +74,11 @@ def _decided(session: Session, task: Task) -> Mapping[str, int | None]:
 def sent_until(session: Session, document: Document, moment: dt.datetime) -> int | None:
     """Return the number of the edition that had been sent on last at a moment."""
     if document.is_action_plan:
-        sealed = (Edition.document_id == document.id, Edition.sealed_at <= moment)
-        return session.scalar(select(func.max(Edition.number)).where(*sealed))
-    sent = select(Sending.edition_number).where(Sending.document_id == document.id, Sending.at <= moment)
-    return session.scalar(sent.order_by(Sending.id.desc()).limit(1))
+        sealed = (
+            edition
+            for edition in EDITIONS.of(session, document.id)
+            if edition.sealed_at and edition.sealed_at <= moment
+        )
+        return max((edition.number for edition in sealed), default=None)
+    sendings = reversed(SENDINGS.of(session, document.id))
+    return next((sending.edition_number for sending in sendings if sending.at <= moment), None)

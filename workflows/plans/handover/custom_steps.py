@@ -4,19 +4,20 @@ from __future__ import annotations
 
 from typing import Final
 
-from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.organization.bodies import Outcome
 from workflows.plans.editions.lifecycle import drafters_of
 from workflows.plans.editions.required_files import AMENDING, DECIDING, SENDING_STEPS
 from workflows.plans.models import Document, Step
+from workflows.plans.records import (
+    STEPS,
+)
 from workflows.plans.states import StepState
 from workflows.processes.definitions import stages
 
 _WRITING: Final = frozenset(SENDING_STEPS) - {AMENDING}
 _PROCESSES: Final = frozenset(step.process_id for step in SENDING_STEPS)
-_LATEST: Final = 200  # steps: far more than lie between two sendings
 
 
 def is_added(process_id: str, element_id: str) -> bool:
@@ -35,10 +36,9 @@ def is_sent_back(session: Session, document: Document) -> bool:
 
     It has where its outcome is a return, and, whatever its answers are called, where it led straight to the writers.
     """
-    path = select(Step).where(Step.document_id == document.id).order_by(Step.id.desc()).limit(_LATEST)
     following: Step | None = None
     is_back = False
-    for step in session.scalars(path.execution_options(populate_existing=True)).all():
+    for step in reversed(STEPS.of(session, document.id)):
         if step.state == StepState.DONE:
             if (step.process_id, step.element_id) in SENDING_STEPS:
                 return is_back

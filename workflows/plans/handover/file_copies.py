@@ -10,7 +10,6 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import Actor, UnitOfWork
-from workflows.core.database.read_cache import once_per_reading
 from workflows.core.hooks import Hook
 from workflows.plans.access.edition_access import Reader, reads_file
 from workflows.plans.editions.generated_files import refresh_copies
@@ -18,7 +17,10 @@ from workflows.plans.editions.lifecycle import add_edition, files_changed, files
 from workflows.plans.editions.submission_package import ALSO_OF_THE_PLAN
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Cycle, Document, Edition, PlanFile
-from workflows.plans.rules.plan_types import in_family
+from workflows.plans.records import (
+    EDITIONS,
+)
+from workflows.plans.rules.plan_types import plans_of_family
 from workflows.plans.states import UPLOADED, CycleKind, DocumentState, EditionState
 
 DRAFT_LISTENER: Final = Hook[Callable[[UnitOfWork, Document], None]]("draft listener")
@@ -73,19 +75,19 @@ def edition_in_force(session: Session, document: Document) -> Edition | None:
     return announced_last(session, document) if is_revision else None
 
 
-@once_per_reading
 def announced_last(session: Session, document: Document) -> Edition | None:
     """Return the edition of the same family that the unit announced last in another cycle, if any."""
-    cycle = session.get_one(Cycle, document.cycle_id)
-    return session.scalar(
-        select(Edition)
-        .join(Document, Document.id == Edition.document_id)
-        .join(Cycle, Cycle.id == Document.cycle_id)
-        .where(Document.unit == document.unit, Document.state == DocumentState.ANNOUNCED, Document.id != document.id)
-        .where(Cycle.fiscal_year <= cycle.fiscal_year, Edition.state == EditionState.DECIDED, in_family(cycle.kind))
-        .order_by(Cycle.fiscal_year.desc(), Cycle.id.desc(), Edition.number.desc())
-        .limit(1)
-    )
+    own = session.get_one(Cycle, document.cycle_id)
+    for earlier, cycle in reversed(plans_of_family(session, document.unit, own.kind)):
+        if (
+            earlier.state == DocumentState.ANNOUNCED
+            and earlier.id != document.id
+            and cycle.fiscal_year <= own.fiscal_year
+        ):
+            decided = [edition for edition in EDITIONS.of(session, earlier.id) if edition.state == EditionState.DECIDED]
+            if decided:
+                return decided[-1]
+    return None
 
 
 def counterpart(session: Session, edition: Edition, file: PlanFile) -> PlanFile | None:

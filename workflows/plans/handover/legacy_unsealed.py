@@ -40,7 +40,7 @@ def _drafts_beside_decisions(session: Session) -> list[tuple[str, int, int]]:
     return [
         (task, key, edition)
         for task, key, edition, plan in found
-        if session.scalar(sent_by_writers(session.get_one(Document, plan)).limit(1)) is not None
+        if sent_by_writers(session, session.get_one(Document, plan))
     ]
 
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from typing import Final
 
-from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 import engine
@@ -19,7 +18,10 @@ from workflows.plans.editions.required_files import (
     missing_at,
     signing_of,
 )
-from workflows.plans.models import Document, Edition, Sending
+from workflows.plans.models import Document, Edition
+from workflows.plans.records import (
+    SENDINGS,
+)
 from workflows.plans.rules.steps import CORRECTING
 from workflows.plans.states import FileRole
 
@@ -64,8 +66,8 @@ def carried_reason(session: Session, document: Document, edition: Edition) -> st
     missing = files_to_explain(session, document, edition)
     if not missing:
         return ""
-    handovers = select(Sending).where(Sending.document_id == document.id, Sending.element_id != SIGNING)
-    last = session.scalar(handovers.order_by(Sending.id.desc()).limit(1))
+    sendings = reversed(SENDINGS.of(session, document.id))
+    last = next((sending for sending in sendings if sending.element_id != SIGNING), None)
     if last is None or last.edition_number != edition.number:
         return ""
     return last.reason if set(last.missing.split(",")).issuperset(missing) else ""

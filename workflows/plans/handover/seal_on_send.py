@@ -4,20 +4,18 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Collection, Iterator, Sequence
-from typing import Final
 
-from sqlalchemy import Select, bindparam, or_, select
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 import engine
-from workflows.core.database.read_cache import once_per_reading
 from workflows.core.errors import DomainError
 from workflows.core.files.errors import FileRefused
 from workflows.core.form_values import points_of, text
 from workflows.organization.bodies import Outcome
 from workflows.plans.editions.duplicate_files import NamedTwice, named_twice
 from workflows.plans.editions.generated_files import objections_to
-from workflows.plans.editions.lifecycle import files_of, find_edition, has_content, hold, seal
+from workflows.plans.editions.lifecycle import drafts_with_files, files_of, find_edition, has_content, hold, seal
 from workflows.plans.editions.required_files import (
     MEETING,
     SENDING_STEPS,
@@ -30,28 +28,15 @@ from workflows.plans.editions.required_files import (
 from workflows.plans.errors import NothingSent, ReasonRequired
 from workflows.plans.handover.custom_steps import is_sent_back
 from workflows.plans.handover.omitted_files import OMISSION_REASON, carried_reason, explained_files
-from workflows.plans.models import STANDS, Decision, Document, Edition, Observation, PlanFile, Sending, Step
+from workflows.plans.models import Decision, Document, Edition, Observation, Sending, Step
+from workflows.plans.records import (
+    EDITIONS,
+    SENDINGS,
+    STEPS,
+    standing_decisions,
+)
 from workflows.plans.signing.document_evidence import SENT, papers_of
 from workflows.plans.states import DocumentState, EditionState, FileRole, StepState, Subject
-
-_NEWER_DRAFT: Final = (
-    select(Edition.number)
-    .where(Edition.document_id == bindparam("plan"), Edition.number > bindparam("number"))
-    .where(Edition.state == EditionState.DRAFT, Edition.hash != bindparam("hash"))
-    .where(select(PlanFile.id).where(PlanFile.edition_id == Edition.id).exists())
-    .order_by(Edition.number.desc())
-    .limit(1)
-)
-_SENT_LAST: Final = (
-    select(Sending.edition_number).where(Sending.document_id == bindparam("plan")).order_by(Sending.id.desc()).limit(1)
-)
-_LAST_RETURN: Final = (
-    select(Decision)
-    .where(Decision.document_id == bindparam("plan"), Decision.outcome.in_((Outcome.RETURN, Outcome.REJECT)))
-    .where(Decision.subject == Subject.PLAN, STANDS)
-    .order_by(Decision.id.desc())
-    .limit(1)
-)
 
 
 def send_on(
@@ -129,10 +114,10 @@ def reason_asked(session: Session, document: Document, edition: Edition) -> Reas
     return None
 
 
-@once_per_reading
 def left_behind(session: Session, edition: Edition) -> int | None:
     """Return the number of a newer draft that holds other files than an edition; None where there is none."""
-    return session.scalar(_NEWER_DRAFT, {"plan": edition.document_id, "number": edition.number, "hash": edition.hash})
+    newer = (draft for draft in drafts_with_files(session, edition.document_id) if draft.number > edition.number)
+    return max((draft.number for draft in newer if draft.hash != edition.hash), default=None)
 
 
 def has_newer_draft(session: Session, document: Document, number: int | None) -> bool:
@@ -175,7 +160,7 @@ def _keep(
     missing: Collection[FileRole] = (),
 ) -> None:
     seal(session, edition, EditionState.SUBMITTED, now=now)
-    last = session.scalar(_LAST_RETURN, {"plan": document.id})
+    last = next(_returns(session, document), None)
     session.add(
         Sending(
             document_id=document.id,
@@ -195,14 +180,13 @@ def _keep(
     engine.attest(session, SENT, papers_of(session, document, edition), by=engine.Actor(event.actor, event.capacity))
 
 
-@once_per_reading
 def sent_last(session: Session, document: Document) -> int | None:
     """Return the number of the edition that was sent on last: the one on which a body decides now."""
-    sent = session.scalar(_SENT_LAST, {"plan": document.id})
-    if sent is not None and not document.is_action_plan:  # there, a return or deferral seals an edition too
-        return sent
-    sealed = (Edition.document_id == document.id, Edition.state != EditionState.DRAFT)
-    return session.scalar(select(Edition.number).where(*sealed).order_by(Edition.number.desc()).limit(1))
+    # In an action plan, a return or deferral seals an edition too.
+    if not document.is_action_plan and (sendings := SENDINGS.of(session, document.id)):
+        return sendings[-1].edition_number
+    sealed = (edition for edition in EDITIONS.of(session, document.id) if edition.state != EditionState.DRAFT)
+    return max((edition.number for edition in sealed), default=None)
 
 
 def ensure_sent(session: Session, document: Document) -> None:
@@ -211,26 +195,34 @@ def ensure_sent(session: Session, document: Document) -> None:
     Raises:
         NothingSent: No edition is sealed, and none went on before editions were.
     """
-    if sent_last(session, document) is None and session.scalar(sent_by_writers(document).limit(1)) is None:
+    if sent_last(session, document) is None and not sent_by_writers(session, document):
         raise NothingSent
 
 
 def returned(session: Session, document: Document, edition: Edition) -> Decision | None:
     """Return the last decision by which a body has returned an edition, or not approved it; None where none has."""
-    return session.scalar(_LAST_RETURN.where(Decision.edition_number == edition.number), {"plan": document.id})
+    return next(
+        (decision for decision in _returns(session, document) if decision.edition_number == edition.number), None
+    )
 
 
-@once_per_reading
 def standing_return(session: Session, document: Document) -> Decision | None:
     """Return the decision that sent a plan back, until its writers have sent an edition on again."""
-    last = session.scalar(_LAST_RETURN, {"plan": document.id})
+    last = next(_returns(session, document), None)
     if last is None or (last.outcome == Outcome.REJECT and document.state != DocumentState.RETURNED):
         return None  # a unit that objects, or lets its plan end, sends nothing
-    sent = select(Sending.id).where(Sending.document_id == document.id, Sending.answers == last.id).limit(1)
+    if any(sending.answers == last.id for sending in SENDINGS.of(session, document.id)):
+        return None
     # Before sendings were kept, the path says that it went on.
-    done = sent_by_writers(document).where(Step.done_at > last.at)
-    went_on = session.scalar(sent) or session.scalar(done.limit(1))
+    went_on = any(step.done_at and step.done_at > last.at for step in sent_by_writers(session, document))
     return None if went_on else last
+
+
+def _returns(session: Session, document: Document) -> Iterator[Decision]:
+    """Yield the decisions that returned or rejected a plan and were not corrected, the newest first."""
+    for decision in reversed(standing_decisions(session, document.id)):
+        if decision.subject == Subject.PLAN and decision.outcome in (Outcome.RETURN, Outcome.REJECT):
+            yield decision
 
 
 def remarks_of(session: Session, decision: Decision) -> Sequence[str]:
@@ -242,14 +234,14 @@ def remarks_of(session: Session, decision: Decision) -> Sequence[str]:
 
 def _is_a_returned_copy(session: Session, document: Document, edition: Edition) -> bool:
     """Tell whether it holds the very files that were returned: copied, or uploaded once more."""
-    return session.scalar(_LAST_RETURN.where(Decision.edition_hash == edition.hash), {"plan": document.id}) is not None
+    return any(decision.edition_hash == edition.hash for decision in _returns(session, document))
 
 
 def _reason(event: engine.events.TaskCompleted) -> str:
     return (event.comment or "").strip() or text(event.variables, "comment")
 
 
-def sent_by_writers(document: Document) -> Select[int]:
-    """Select the steps by which those who write a plan have sent an edition on."""
-    steps = ((Step.process_id == one.process_id) & (Step.element_id == one.element_id) for one in SENDING_STEPS)
-    return select(Step.id).where(Step.document_id == document.id, Step.state == StepState.DONE, or_(*steps))
+def sent_by_writers(session: Session, document: Document) -> list[Step]:
+    """Return the steps by which those who write a plan have sent an edition on."""
+    done = (step for step in STEPS.of(session, document.id) if step.state == StepState.DONE)
+    return [step for step in done if (step.process_id, step.element_id) in SENDING_STEPS]

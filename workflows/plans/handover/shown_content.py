@@ -6,33 +6,29 @@ import datetime as dt
 from collections import defaultdict
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
+from itertools import chain
 from typing import Final
 
-from sqlalchemy import bindparam, select
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import Task
 from workflows.core.database.read_cache import once_per_reading
 from workflows.core.errors import DomainError
 from workflows.plans.access.edition_access import read_by
-from workflows.plans.editions.lifecycle import files_of, find_document, find_edition, hash_of, hold
+from workflows.plans.editions.lifecycle import files_of, find_document, find_documents, find_edition, hash_of, hold
 from workflows.plans.editions.submission_package import kept_with
 from workflows.plans.editions.task_edition import editions_before
 from workflows.plans.models import Document, Edition, PlanFile
+from workflows.plans.records import (
+    EDITIONS,
+    FILES,
+)
 from workflows.plans.states import EditionState, FileRole
 
 _PARTS: Final = 4
 _SHORT: Final = 16  # of the hash of one file: the page of a national meeting carries those of all plans
 _MOST_EDITIONS: Final = 200
-_OF_PLANS: Final = (
-    select(Document.plan_key, Edition)
-    .join(Edition, Edition.document_id == Document.id)
-    .where(Document.plan_key.in_(bindparam("keys")))
-)
-_FILES: Final = select(PlanFile).where(
-    PlanFile.document_id.in_(bindparam("plans")),
-    PlanFile.edition_id.is_(None) | PlanFile.edition_id.in_(bindparam("editions")),
-)
 
 
 @dataclass(frozen=True, slots=True)
@@ -87,8 +83,8 @@ def _shown(session: Session, *numbers: tuple[str, int]) -> tuple[Shown, ...]:
 
 def offered_of(session: Session, plan_key: str) -> tuple[Shown, ...]:
     """Return the editions among which those who write a plan choose the one that they send on."""
-    wanted = select(Edition).join(Document, Document.id == Edition.document_id).where(Document.plan_key == plan_key)
-    newest = session.scalars(wanted.order_by(Edition.number.desc()).limit(_MOST_EDITIONS))
+    document = find_document(session, plan_key)
+    newest = EDITIONS.of(session, document.id)[::-1][:_MOST_EDITIONS] if document else ()
     return _as_shown(session, [(plan_key, edition) for edition in newest])
 
 
@@ -153,21 +149,24 @@ def read_shown(written: str) -> tuple[Shown, ...]:
 
 
 def _editions(session: Session, named: Mapping[str, int]) -> dict[str, Edition]:
-    """Return editions by plan, in the order in which they are named; one question for any number of them."""
-    if not named:
-        return {}
-    found = session.execute(_OF_PLANS, {"keys": list(named)})
-    editions = {key: edition for key, edition in found if edition.number == named[key]}
-    return {key: editions[key] for key in named if key in editions}
+    """Return editions by plan, in the order in which they are named."""
+    documents = find_documents(session, named)
+    editions = EDITIONS.of_each(session, [document.id for document in documents.values()])
+    return {
+        key: edition
+        for key, document in documents.items()
+        for edition in editions[document.id]
+        if edition.number == named[key]
+    }
 
 
 def _as_shown(session: Session, editions: Collection[tuple[str, Edition]]) -> tuple[Shown, ...]:
     """Return editions of plans with their files as they stand; one question for any number of them."""
     if not editions:
         return ()
-    plans, ids = [one.document_id for _key, one in editions], [one.id for _key, one in editions]
+    plan_ids = {edition.document_id for _key, edition in editions}
     files: defaultdict[tuple[int, int | None], list[PlanFile]] = defaultdict(list)
-    for file in session.scalars(_FILES, {"plans": plans, "editions": ids}):
+    for file in chain.from_iterable(FILES.of_each(session, plan_ids).values()):
         files[file.document_id, file.edition_id].append(file)
     shown = []
     for key, one in editions:

@@ -4,15 +4,16 @@ from __future__ import annotations
 
 import datetime as dt
 from collections import Counter
-from collections.abc import Iterable, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum
 from typing import Final
 
-from sqlalchemy import select
+from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
 from workflows.core.calendar import came_late, late_from
+from workflows.core.database.read_cache import shared_row
 from workflows.plans.access.visibility import NATION, Sight
 from workflows.plans.models import Cycle, CycleUnit, Document
 from workflows.plans.queries.board_facts import Facts, Finished, read_facts
@@ -135,21 +136,50 @@ def board(
         PlanNotFound: There is no such cycle.
     """
     cycle = get_cycle(session, cycle_code)
-    wanted = select(CycleUnit).where(CycleUnit.cycle_id == cycle.id, (sight or Sight(NATION)).of_units())
+    wanted = [(sight or Sight(NATION)).of_units()]
     if region is not None:
-        wanted = wanted.where(CycleUnit.region == region)
+        wanted.append(CycleUnit.region == region)
     if cluster is not None:
-        wanted = wanted.where((CycleUnit.cluster == cluster) | (CycleUnit.unit == cluster))
-    units = session.scalars(wanted.order_by(CycleUnit.unit)).all()
-    facts = read_facts(session, cycle, now, working_days, [unit.unit for unit in units])
-    rows = [_row(facts, unit, with_added=True) for unit in units]
+        wanted.append((CycleUnit.cluster == cluster) | (CycleUnit.unit == cluster))
+    rows = _rows_of(session, [cycle], wanted, now=now, working_days=working_days)[cycle.code]
     rows.sort(key=lambda row: (row.region, row.cluster or "", row.level))
     return Board(cycle.code, board_stages(cycle.kind), tuple(rows))
 
 
-def row_of(session: Session, cycle: Cycle, unit: CycleUnit, *, now: dt.datetime, working_days: WorkingDays) -> BoardRow:
-    """Return what the board says of one unit; the page of its plan says the same, and gives added steps a stage."""
-    return _row(read_facts(session, cycle, now, working_days, [unit.unit]), unit, with_added=False)
+def tallies(
+    session: Session, cycle_codes: Collection[str], *, now: dt.datetime, working_days: WorkingDays, sight: Sight
+) -> dict[str, dict[Standing, int]]:
+    """Count the visible units of several cycles by how they stand, with as many statements as for one cycle."""
+    if not cycle_codes:
+        return {}
+    cycles = session.scalars(select(Cycle).where(Cycle.code.in_(cycle_codes))).all()
+    rows = _rows_of(session, cycles, [sight.of_units()], now=now, working_days=working_days)
+    return {code: tally(rows_of_cycle) for code, rows_of_cycle in rows.items()}
+
+
+def _rows_of(
+    session: Session,
+    cycles: Sequence[Cycle],
+    wanted: Sequence[ColumnElement[bool]],
+    *,
+    now: dt.datetime,
+    working_days: WorkingDays,
+) -> dict[str, list[BoardRow]]:
+    of_unit = (Document.cycle_id == CycleUnit.cycle_id) & (Document.unit == CycleUnit.unit)
+    units = select(CycleUnit, Document).outerjoin(Document, of_unit).order_by(CycleUnit.unit)
+    found = session.execute(units.where(CycleUnit.cycle_id.in_([cycle.id for cycle in cycles]), *wanted)).all()
+    facts = read_facts(session, cycles, now, working_days, [plan for _unit, plan in found if plan is not None])
+    return {
+        cycle.code: [_row(facts[cycle.id], unit, with_added=True) for unit, _plan in found if unit.cycle_id == cycle.id]
+        for cycle in cycles
+    }
+
+
+def row_of(session: Session, document: Document, *, now: dt.datetime, working_days: WorkingDays) -> BoardRow:
+    """Return what the board says of one plan; the plan's page says the same, and gives added steps a stage."""
+    cycle = shared_row(session, Cycle, document.cycle_id)
+    unit = shared_row(session, CycleUnit, (document.cycle_id, document.unit))
+    return _row(read_facts(session, [cycle], now, working_days, [document])[cycle.id], unit, with_added=False)
 
 
 def tally(rows: Iterable[BoardRow]) -> dict[Standing, int]:

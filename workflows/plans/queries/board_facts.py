@@ -14,7 +14,7 @@ from sqlalchemy.orm import Session, aliased
 
 from workflows.core.calendar import came_late, late_from, moment_of
 from workflows.organization.bodies import Body, Outcome
-from workflows.plans.models import Cycle, CycleDue, CycleUnit, Decision, Document, PaperKind, Step
+from workflows.plans.models import Cycle, CycleUnit, Decision, Document, PaperKind, Step
 from workflows.plans.queries.provenance import Provenance, provenance_in
 from workflows.plans.queries.skipped_decisions import (
     CONSULTATION,
@@ -23,26 +23,21 @@ from workflows.plans.queries.skipped_decisions import (
     left_out_by_stage,
     left_out_under,
 )
+from workflows.plans.records import (
+    CYCLE_DUES,
+    DECISIONS,
+    STEPS,
+)
 from workflows.plans.rules.steps import ANSWERS_REJECTION
 from workflows.plans.states import NATIONAL, Level, StepState, Subject
 from workflows.plans.tracking.plan_status import WITH_SKIPS, Pending, pending_of, standings_of
 from workflows.plans.tracking.progress import WorkingDays
 from workflows.plans.tracking.skipped_reviews import skipped_decisions
 
-_PLANS: Final = select(Document).where(Document.cycle_id == bindparam("cycle"), Document.unit.in_(bindparam("units")))
-_DUES: Final = select(CycleDue.step, CycleDue.unit, CycleDue.due).where(CycleDue.cycle_id == bindparam("cycle"))
-_ON_REVISING: Final = (Decision.subject == Subject.REVIEW) & (Decision.body != Body.CENTRAL_TEAM)
-_DECISIONS: Final = (
-    select(Decision.document_id, Decision.at, Decision.outcome, Decision.body, Decision.comment)
-    .add_columns(Decision.meeting_date, Decision.paper_id)
-    .where(Decision.document_id.in_(bindparam("plans")))
-    .where(or_(Decision.body == Body.CABINET, _ON_REVISING, Decision.outcome == Outcome.REJECT))
-    .order_by(Decision.id)  # the latest counts
-)
 _CLUSTERS: Final = (
     select(CycleUnit, Document.inputs_closed_at)
     .outerjoin(Document, (Document.cycle_id == CycleUnit.cycle_id) & (Document.unit == CycleUnit.unit))
-    .where(CycleUnit.cycle_id == bindparam("cycle"), CycleUnit.level == Level.CLUSTER)
+    .where(CycleUnit.cycle_id.in_(bindparam("cycles")), CycleUnit.level == Level.CLUSTER)
 )
 
 
@@ -110,48 +105,64 @@ class Facts:
 
 
 def read_facts(
-    session: Session, cycle: Cycle, now: dt.datetime, working_days: WorkingDays, units: Sequence[str]
-) -> Facts:
-    """Read what the board says of these units, in the same few questions however many they are."""
-    documents = session.scalars(_PLANS, {"cycle": cycle.id, "units": list(units)}).all()
-    ids = [document.id for document in documents]
-    decided = session.execute(_DECISIONS, {"plans": ids}).all()
-    revising = {one.document_id: one.outcome for one in decided if one.body != Body.CABINET}
-    clusters = session.execute(_CLUSTERS, {"cycle": cycle.id}).all()
-    finished, from_paper = _finished(session, cycle, ids)
+    session: Session,
+    cycles: Sequence[Cycle],
+    now: dt.datetime,
+    working_days: WorkingDays,
+    documents: Sequence[Document],
+) -> dict[int, Facts]:
+    """Read what the boards say of these plans, by cycle, with the same few statements however many there are."""
+    ids, cycle_ids = [document.id for document in documents], [cycle.id for cycle in cycles]
+    decided = [row for rows in DECISIONS.of_each(session, ids).values() for row in rows if _is_on_the_board(row)]
+    revising = {row.document_id or 0: row.outcome for row in decided if row.body != Body.CABINET}
+    clusters = session.execute(_CLUSTERS, {"cycles": cycle_ids}).all()
+    finished, from_paper = _finished(session, cycle_ids, ids)
     papers = provenance_in(session, from_paper)
     if papers:
         finished |= _by_real_dates(session, finished, papers, working_days)
-    return Facts(
-        session=session,
-        cycle=cycle,
-        now=now,
-        working_days=working_days,
-        documents={document.unit: document for document in documents},
-        standings=standings_of(session, documents),
-        pending=pending_of(session, documents, now),
-        finished=finished,
-        dues={(step, unit): due for step, unit, due in session.execute(_DUES, {"cycle": cycle.id})},
-        reviewed={
-            one.document_id: (
-                moment_of(one.meeting_date, dt.time()) if one.paper_id else one.at,
-                papers.get(one.paper_id),
-            )
-            for one in decided
-            if one.body == Body.CABINET
-        },
-        rejected={one.document_id: (one.body, one.comment) for one in decided if one.outcome == Outcome.REJECT},
-        closed=frozenset(cluster.unit for cluster, closed_at in clusters if closed_at is not None),
-        kept=frozenset(document for document, outcome in revising.items() if outcome == Outcome.NO_CHANGE),
-        clusters={cluster.unit: cluster for cluster, _closed_at in clusters},
-    )
+    standings, pending = standings_of(session, documents), pending_of(session, documents, now)
+    dues = CYCLE_DUES.of_each(session, cycle_ids)
+    reviewed = {
+        row.document_id or 0: (
+            moment_of(row.meeting_date, dt.time()) if row.paper_id and row.meeting_date else row.at,
+            papers.get(row.paper_id or 0),
+        )
+        for row in decided
+        if row.body == Body.CABINET
+    }
+    return {
+        cycle.id: Facts(
+            session=session,
+            cycle=cycle,
+            now=now,
+            working_days=working_days,
+            documents={document.unit: document for document in documents if document.cycle_id == cycle.id},
+            standings=standings,
+            pending=pending,
+            finished=finished,
+            dues={(row.step, row.unit): row.due for row in dues[cycle.id]},
+            reviewed=reviewed,
+            rejected={
+                row.document_id or 0: (row.body, row.comment) for row in decided if row.outcome == Outcome.REJECT
+            },
+            closed=frozenset(unit.unit for unit, closed_at in clusters if closed_at and unit.cycle_id == cycle.id),
+            kept=frozenset(document for document, outcome in revising.items() if outcome == Outcome.NO_CHANGE),
+            clusters={unit.unit: unit for unit, _closed_at in clusters if unit.cycle_id == cycle.id},
+        )
+        for cycle in cycles
+    }
+
+
+def _is_on_the_board(decision: Decision) -> bool:
+    is_on_revising = decision.subject == Subject.REVIEW and decision.body != Body.CENTRAL_TEAM
+    return decision.body == Body.CABINET or is_on_revising or decision.outcome == Outcome.REJECT
 
 
 @cache
 def _of_finished() -> Executable:
     """Select what the finished tasks of each plan and stage come to: a unit may have many of a stage."""
     documents: BindParameter[int] = bindparam("documents", expanding=True)
-    of_plans = (Step.cycle_id == bindparam("cycle"), Step.document_id.in_(documents))
+    of_plans = (Step.cycle_id.in_(bindparam("cycles")), Step.document_id.in_(documents))
     done_too = aliased(Step)
     made_up = exists().where(  # it was done after all, or others have done the same
         done_too.document_id == Step.document_id,
@@ -186,10 +197,10 @@ def _of_finished() -> Executable:
 
 
 def _finished(
-    session: Session, cycle: Cycle, documents: Sequence[int]
+    session: Session, cycles: Sequence[int], documents: Sequence[int]
 ) -> tuple[dict[tuple[int, str], Finished], set[int]]:
     """Return the finished stages, and the ids of the plans that have steps from paper."""
-    rows = session.execute(_of_finished(), {"cycle": cycle.id, "documents": documents})
+    rows = session.execute(_of_finished(), {"cycles": cycles, "documents": documents})
     found = sorted(rows, key=lambda row: row.missing)  # the last one counts
     return {
         (document_id, stage): Finished(name, late or 0, bool(is_missing), bool(missed), took)
@@ -205,9 +216,10 @@ def _by_real_dates(
 ) -> dict[tuple[int, str], Finished]:
     """Return the stages that have paper records, with lateness counted to the date on the paper."""
     plans, stages = {one.document_id for one in papers.values()}, {one.stage for one in papers.values()}
-    done = select(Step).where(Step.document_id.in_(plans), Step.stage.in_(stages), Step.state == StepState.DONE)
+    done = (step for steps in STEPS.of_each(session, plans).values() for step in steps if step.state == StepState.DONE)
+    counted = (step for step in done if step.stage in stages and step.element_id != ANSWERS_REJECTION)
     steps: dict[tuple[int | None, str], list[Step]] = defaultdict(list)
-    for step in session.scalars(done.where(Step.element_id != ANSWERS_REJECTION).order_by(Step.done_at, Step.id)):
+    for step in sorted(counted, key=lambda step: (step.done_at or step.opened_at, step.id)):
         steps[step.document_id, step.stage].append(step)
     found = {}
     for key, latest in {(one.document_id, one.stage): one for one in papers.values()}.items():

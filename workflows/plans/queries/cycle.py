@@ -16,6 +16,9 @@ from workflows.plans.models import Cycle, CycleDue, CycleReissue, CycleUnit, Dec
 from workflows.plans.queries.path import StepView, step_view
 from workflows.plans.queries.registers import DecisionView, decision_views
 from workflows.plans.queries.skipped_decisions import left_out_in
+from workflows.plans.records import (
+    CYCLE_DUES,
+)
 from workflows.plans.rules.steps import steps_of
 from workflows.plans.schedule.cycles import get_cycle
 from workflows.plans.states import CycleState, Level, StepState, Subject
@@ -23,7 +26,6 @@ from workflows.plans.tracking.progress import WorkingDays
 from workflows.processes.calendar_steps import CALENDAR_NAMES, EVERY_STEP
 
 MOST_CYCLES = 50
-_DUES: Final = select(CycleDue).where(CycleDue.cycle_id == bindparam("cycle"))
 _REISSUES: Final = (
     select(CycleReissue)
     .join(CycleDue, CycleDue.id == CycleReissue.due_id)
@@ -215,7 +217,7 @@ def _calendar(session: Session, cycle: Cycle) -> tuple[DueView, ...]:
     reissues: dict[int, list[CycleReissue]] = {}
     for row in session.scalars(_REISSUES, {"cycle": cycle.id}):
         reissues.setdefault(row.due_id, []).append(row)
-    dues = session.scalars(_DUES, {"cycle": cycle.id}).all()
+    dues = CYCLE_DUES.of(session, cycle.id)
     return tuple(
         DueView(
             step=due.step,

@@ -13,7 +13,11 @@ from engine import PreparedOfSome
 from workflows.plans.access.edition_access import read_by
 from workflows.plans.editions.edition_status import Verdict, verdicts_on
 from workflows.plans.editions.lifecycle import find_document
-from workflows.plans.models import Cycle, CycleUnit, Document, Edition, PlanFile
+from workflows.plans.models import Cycle, CycleUnit, Document
+from workflows.plans.records import (
+    EDITIONS,
+    FILES,
+)
 from workflows.plans.states import WRITTEN, Level
 
 _VERDICT_NAMES = {
@@ -78,12 +82,8 @@ def edition_choices(session: Session, plan_key: str) -> list[tuple[int, str]]:
     document = find_document(session, plan_key)
     if document is None:
         return []
-    found = session.scalars(
-        select(Edition)
-        .where(Edition.document_id == document.id)
-        .where(select(PlanFile.id).where(PlanFile.edition_id == Edition.id).exists())
-        .order_by(Edition.number.desc())
-    ).all()
+    filled = {file.edition_id for file in FILES.of(session, document.id)}
+    found = [edition for edition in reversed(EDITIONS.of(session, document.id)) if edition.id in filled]
     verdicts = verdicts_on(session, document, found)
     return [
         (edition.number, f"ฉบับที่ {edition.number} · {_VERDICT_NAMES[verdicts[edition.number]]}") for edition in found
@@ -95,6 +95,5 @@ def file_choices(session: Session, plan_key: str, capacity: str | None = None) -
     document = find_document(session, plan_key)
     if document is None:
         return []
-    brought = select(PlanFile).where(PlanFile.document_id == document.id, PlanFile.role.not_in(WRITTEN))
-    found = session.scalars(brought.order_by(PlanFile.id.desc()))
+    found = (file for file in reversed(FILES.of(session, document.id)) if file.role not in WRITTEN)
     return [(file.id, file.name) for file in read_by(capacity, document, found)]

@@ -5,22 +5,14 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Collection
 from dataclasses import dataclass
-from typing import Final
 
-from sqlalchemy import bindparam, func, select
 from sqlalchemy.orm import Session
 
 from workflows.core.calendar import day_of
-from workflows.plans.models import Consultation, Cycle, Document, Invitation
-
-_INVITED_AT: Final = (
-    select(func.min(Invitation.invited_at)).where(Invitation.consultation_id == Consultation.id).scalar_subquery()
-)
-_ROUNDS: Final = (
-    select(Consultation, _INVITED_AT, Cycle.notice_days)
-    .join(Document, Document.id == Consultation.document_id)
-    .join(Cycle, Cycle.id == Document.cycle_id)
-    .where(Consultation.document_id.in_(bindparam("plans")), _INVITED_AT.is_not(None))
+from workflows.core.database.read_cache import shared_row
+from workflows.plans.models import Cycle, Document
+from workflows.plans.records import (
+    ROUNDS,
 )
 
 
@@ -51,11 +43,13 @@ class MeetingNotice:
 
 def notices_of(session: Session, document_ids: Collection[int]) -> dict[int, MeetingNotice]:
     """Return by consultation the notice of each round of these plans to which somebody was invited."""
-    return {
-        one.id: MeetingNotice(day_of(invited_at), one.meeting_date, one.held_on, asked)
-        for one, invited_at, asked in session.execute(_ROUNDS, {"plans": list(document_ids)})
-        if one.meeting_date is not None
-    }
+    notices = {}
+    for plan_id, records in ROUNDS.of_each(session, document_ids).items():
+        for round_, invited_at, *_figures in records:
+            if invited_at is not None and round_.meeting_date is not None:
+                asked = shared_row(session, Cycle, shared_row(session, Document, plan_id).cycle_id).notice_days
+                notices[round_.id] = MeetingNotice(day_of(invited_at), round_.meeting_date, round_.held_on, asked)
+    return notices
 
 
 def notice_if_signed(session: Session, document: Document, meeting_date: dt.date, now: dt.datetime) -> MeetingNotice:

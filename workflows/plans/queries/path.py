@@ -6,19 +6,22 @@ import datetime as dt
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum
-from typing import Final
 
-from sqlalchemy import bindparam, select
 from sqlalchemy.orm import Session
 
 from workflows.core.calendar import came_late, day_of, end_of, late_from, moment_of
-from workflows.organization.bodies import Body, Outcome
+from workflows.organization.bodies import Body
+from workflows.plans.editions.edition_status import last_rejection
 from workflows.plans.editions.required_files import SIGNING
-from workflows.plans.models import Cycle, CycleDue, Decision, Document, Step
+from workflows.plans.models import Cycle, Decision, Document, Step
 from workflows.plans.queries.board import ACTIVE, BoardCell, CellState
 from workflows.plans.queries.board_facts import days_late
 from workflows.plans.queries.provenance import Provenance
 from workflows.plans.queries.skipped_decisions import LeftOutView
+from workflows.plans.records import (
+    CYCLE_DUES,
+    DECISIONS,
+)
 from workflows.plans.rules.steps import ANSWERS_POSTPONEMENT, ANSWERS_REJECTION, STAGE_NAMES, Stage, shown_in, stages_of
 from workflows.plans.schedule.imposed_dates import last_return
 from workflows.plans.states import FINAL_STATES, DocumentState, Level, StepState
@@ -32,12 +35,6 @@ _WAY_BACK = {"draft": True, "consultation": False, "committee": False, "submissi
 """The stages from a return to the next submission, and whether every returned plan goes through them."""
 _LATE = frozenset({CellState.LATE, CellState.DONE_LATE})
 _GONE_AGAIN = frozenset({"committee", "submission", REVIEW})
-
-_DUES: Final = (
-    select(CycleDue)
-    .where(CycleDue.cycle_id == bindparam("cycle"), CycleDue.unit.in_(bindparam("units")))
-    .order_by(CycleDue.unit)  # the unit's own date comes after that of all, and counts
-)
 
 
 class StageState(StrEnum):
@@ -147,8 +144,8 @@ def path_of(
         cycle.kind,
         feeds_cluster=INPUTS in cells and cells[INPUTS].state is not CellState.NONE,
     )
-    rows = session.scalars(_DUES, {"cycle": cycle.id, "units": ["", document.unit]})
-    dues = {row.step: row for row in rows}
+    rows = CYCLE_DUES.of(session, cycle.id)
+    dues = {row.step: row for unit in ("", document.unit) for row in rows if row.unit == unit}
     found = []
     for stage in stages:
         cell = cells[stage.code]
@@ -356,12 +353,7 @@ def _review(session: Session, document: Document, cell: BoardCell) -> _Standing:
         return _Standing(StageState.REJECTED, document.submitted_at, rejection=_rejection(session, document))
     if document.state != DocumentState.APPROVED and document.state not in FINAL_STATES:
         return _Standing(StageState.UPCOMING)
-    decided = session.scalar(
-        select(Decision)
-        .where(Decision.document_id == document.id, Decision.body == Body.CABINET)
-        .order_by(Decision.id.desc())
-        .limit(1)
-    )
+    decided = next((row for row in reversed(DECISIONS.of(session, document.id)) if row.body == Body.CABINET), None)
     if decided is not None:
         state = StageState.LEFT_OUT if cell.state is CellState.LEFT_OUT else StageState.DONE
         at = moment_of(decided.meeting_date, dt.time()) if decided.paper_id and decided.meeting_date else decided.at
@@ -370,8 +362,7 @@ def _review(session: Session, document: Document, cell: BoardCell) -> _Standing:
 
 
 def _rejection(session: Session, document: Document) -> Rejection | None:
-    said = select(Decision).where(Decision.document_id == document.id, Decision.outcome == Outcome.REJECT)
-    last = session.scalar(said.order_by(Decision.id.desc()).limit(1))
+    last = last_rejection(session, document)
     return Rejection(last.body, last.meeting_date or day_of(last.at), last.comment) if last is not None else None
 
 

@@ -5,16 +5,16 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from typing import Final
+from functools import cached_property
 
-from sqlalchemy import bindparam, select
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.core.database.read_cache import shared_row
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.editions.required_files import SIGNINGS
-from workflows.plans.models import Cycle, CycleUnit, Document, Step
-from workflows.plans.queries.board import row_of
+from workflows.plans.models import Cycle, CycleUnit, Document
+from workflows.plans.queries.board import BoardRow, row_of
 from workflows.plans.queries.cycle import calendar_of
 from workflows.plans.queries.omissions import Unconsulted, why_unconsulted
 from workflows.plans.queries.path import StageView, StepView, next_stage, path_of, step_view, with_added
@@ -37,14 +37,15 @@ from workflows.plans.queries.registers import (
     sendings_of,
 )
 from workflows.plans.queries.remarks import ObservationView, RemarksOfPlan, observations, remarks_in
-from workflows.plans.queries.rounds import ConsultationView, consultations_of
+from workflows.plans.queries.rounds import ConsultationView, RoundView, consultations_of, rounds_of
 from workflows.plans.queries.skipped_decisions import LeftOutView, left_out_of
+from workflows.plans.records import (
+    STEPS,
+)
 from workflows.plans.rules.steps import stages_of
-from workflows.plans.states import DocumentState, Level, StepState
+from workflows.plans.states import CycleKind, DocumentState, Level, StepState
 from workflows.plans.tracking.plan_status import RESOLVED, SET_BACK, WITH_SKIPS, Pending, standings_of
 from workflows.plans.tracking.progress import WorkingDays
-
-_STEPS: Final = select(Step).where(Step.document_id == bindparam("plan")).order_by(Step.opened_at, Step.id)
 
 
 @dataclass(frozen=True, slots=True)
@@ -84,37 +85,159 @@ class PlanSummary:
         return f"จังหวัด{self.unit_name}" if self.level == Level.PROVINCE else self.unit_name
 
 
-@dataclass(frozen=True, slots=True)
 class PlanPage:
-    """All that the page of a plan shows."""
+    """The facts of one plan as plain records. Each is read at its first use, so the session must still be open."""
 
-    summary: PlanSummary
-    cycle_name: str
-    stages: tuple[StageView, ...]
-    waiting: tuple[StepView, ...]
-    pending: tuple[Pending, ...]
-    next_stage: StageView | None
-    steps: tuple[StepView, ...]
-    editions: tuple[EditionView, ...]
-    files: tuple[FileView, ...]
-    decisions: tuple[DecisionView, ...]
-    left_out: tuple[LeftOutView, ...]
-    observations: tuple[ObservationView, ...]
-    remarks: RemarksOfPlan  # those of them that concern this plan
-    consultations: tuple[ConsultationView, ...]
-    unconsulted: Unconsulted  # says something only where there is no round
-    owed: tuple[OwedView, ...]
-    inputs: tuple[InputView, ...]
-    kept_inputs: tuple[InputView, ...]  # by earlier plans, for this one
-    inputs_closed_at: dt.datetime | None
-    sendings: tuple[SendingView, ...]
-    returned: ReturnView | None
-    is_kept: bool  # its committee has resolved not to revise it
-    submitted_at: dt.datetime | None
-    submission_number: str | None
-    announced_on: dt.date | None
-    url: str | None
-    emenscr_code: str | None
+    def __init__(self, session: Session, document: Document, *, now: dt.datetime, working_days: WorkingDays) -> None:
+        self._session, self._document = session, document
+        self._now, self._working_days = now, working_days
+        self._cycle = shared_row(session, Cycle, document.cycle_id)
+        self._unit = shared_row(session, CycleUnit, (document.cycle_id, document.unit))
+        self.cycle_name = self._cycle.name
+        self.inputs_closed_at = document.inputs_closed_at
+        self.submitted_at = document.submitted_at
+        self.submission_number = document.submission_number
+        self.announced_on = document.announced_on
+        self.url = document.url
+        self.emenscr_code = document.emenscr_code
+
+    @cached_property
+    def summary(self) -> PlanSummary:
+        """The plan as lists show it."""
+        standing = standings_of(self._session, [self._document])[self._document.id]
+        return summary_of(self._document, self._cycle, self._unit, standing)
+
+    @cached_property
+    def steps(self) -> tuple[StepView, ...]:
+        """Its tasks in the order in which they opened."""
+        session, document = self._session, self._document
+        rows = sorted(STEPS.of(session, document.id), key=lambda step: step.opened_at)
+        papers = provenance_in(session, {document.id for step in rows if step.paper_id})
+        with_papers = ((step, papers.get(step.paper_id or 0)) for step in rows)
+        return tuple(
+            step_view(session, step, document.unit, now=self._now, working_days=self._working_days, paper=paper)
+            for step, paper in with_papers
+            if not is_implied(step, paper)
+        )
+
+    @cached_property
+    def waiting(self) -> tuple[StepView, ...]:
+        """Its open tasks."""
+        return tuple(step for step in self.steps if step.state == StepState.OPEN)
+
+    @cached_property
+    def _row(self) -> BoardRow:
+        """Its row on the board of the cycle."""
+        return row_of(self._session, self._document, now=self._now, working_days=self._working_days)
+
+    @cached_property
+    def _shipped_stages(self) -> tuple[StageView, ...]:
+        """Its stages without those of added steps."""
+        session, cycle, unit = self._session, self._cycle, self._unit
+        cells = {cell.stage: cell for cell in self._row.cells}
+        stages = path_of(session, cycle, self._document, self.steps, cells=cells, is_kept=self.is_kept)
+        if not unit.joining:
+            return stages
+        # The first dates of a unit that joined later are those that it found.
+        first = {due.step: due.original_due for due in calendar_of(session, cycle.id, unit.unit)}
+        of_stage = {
+            stage.code: first.get(stage.due_step)
+            for stage in stages_of(Level(unit.level), cycle.kind, feeds_cluster=True)
+        }
+        return tuple(replace(stage, original_due=of_stage[stage.code]) for stage in stages)
+
+    @cached_property
+    def stages(self) -> tuple[StageView, ...]:
+        """Its stages in their order."""
+        return with_added(self._shipped_stages, self.steps)
+
+    @cached_property
+    def next_stage(self) -> StageView | None:
+        """The stage that follows."""
+        return next_stage(self._shipped_stages, self.steps)
+
+    @cached_property
+    def pending(self) -> tuple[Pending, ...]:
+        """What it waits for, the most urgent first."""
+        return self._row.pending
+
+    @cached_property
+    def is_kept(self) -> bool:
+        """Whether its committee has resolved not to revise it."""
+        return self._row.is_kept
+
+    @cached_property
+    def editions(self) -> tuple[EditionView, ...]:
+        """Its editions, the newest first."""
+        return editions_of(self._session, self._document)
+
+    @cached_property
+    def files(self) -> tuple[FileView, ...]:
+        """The files that belong to no edition."""
+        return files_of_plan(self._session, self._document)
+
+    @cached_property
+    def decisions(self) -> tuple[DecisionView, ...]:
+        """The decisions on it, the oldest first."""
+        return decisions_of(self._session, self._document)
+
+    @cached_property
+    def sendings(self) -> tuple[SendingView, ...]:
+        """Each time that an edition was sent on, the oldest first."""
+        return sendings_of(self._session, self._document)
+
+    @cached_property
+    def returned(self) -> ReturnView | None:
+        """Why it is back with its writers, if it is."""
+        return returned_to(self._session, self._document)
+
+    @cached_property
+    def left_out(self) -> tuple[LeftOutView, ...]:
+        """The steps that were skipped."""
+        return left_out_of(self._session, self._document)
+
+    @cached_property
+    def observations(self) -> tuple[ObservationView, ...]:
+        """The remarks on all development plans of its unit."""
+        kind = CycleKind.NEW_PLAN if self._document.is_action_plan else self._cycle.kind
+        return observations(self._session, self._document.unit, kind=kind)
+
+    @cached_property
+    def remarks(self) -> RemarksOfPlan:
+        """The remarks that concern this plan."""
+        return remarks_in(self._session, [self._document.plan_key])[0]
+
+    @cached_property
+    def rounds(self) -> tuple[RoundView, ...]:
+        """The dates of its consultations."""
+        return rounds_of(self._session, self._document)
+
+    @cached_property
+    def consultations(self) -> tuple[ConsultationView, ...]:
+        """Its consultations with their participants and opinions."""
+        return consultations_of(self._session, self._document)
+
+    @cached_property
+    def unconsulted(self) -> Unconsulted:
+        """Why no consultation was held. This has a meaning only for a plan without rounds."""
+        if self.is_kept:
+            return Unconsulted.NONE_HELD
+        return why_unconsulted(self._session, [self._document])[self._document.id]
+
+    @cached_property
+    def owed(self) -> tuple[OwedView, ...]:
+        """The offices that were asked for data."""
+        return owed_to(self._session, self._document)
+
+    @cached_property
+    def inputs(self) -> tuple[InputView, ...]:
+        """What the provinces have sent to a cluster's plan."""
+        return inputs_to(self._session, self._document) if self._document.level == Level.CLUSTER else ()
+
+    @cached_property
+    def kept_inputs(self) -> tuple[InputView, ...]:
+        """The inputs that a cluster's earlier plans have kept for this one."""
+        return kept_for(self._session, self._document) if self._document.level == Level.CLUSTER else ()
 
     @property
     def sent_at(self) -> dt.datetime | None:
@@ -143,63 +266,18 @@ def plan_summaries(
 
 
 def plan_page(session: Session, plan_key: str, *, now: dt.datetime, working_days: WorkingDays) -> PlanPage:
-    """Return the page of a plan.
+    """Return the facts of a plan with all of them read, for callers that use them after the transaction.
 
     Raises:
         PlanNotFound: There is none with this key.
     """
-    document = get_document(session, plan_key)
-    cycle = shared_row(session, Cycle, document.cycle_id)
-    unit = shared_row(session, CycleUnit, (document.cycle_id, document.unit))
-    found = session.scalars(_STEPS, {"plan": document.id}).all()
-    papers = provenance_in(session, {document.id for step in found if step.paper_id})
-    steps = tuple(
-        step_view(
-            session, step, document.unit, now=now, working_days=working_days, paper=papers.get(step.paper_id or 0)
-        )
-        for step in found
-        if not is_implied(step, papers.get(step.paper_id or 0))
-    )
-    left_out = left_out_of(session, document)
-    row = row_of(session, cycle, unit, now=now, working_days=working_days)
-    cells = {one.stage: one for one in row.cells}
-    stages = path_of(session, cycle, document, steps, cells=cells, is_kept=row.is_kept)
-    if unit.joining:  # its first dates are those that it found
-        first = {due.step: due.original_due for due in calendar_of(session, cycle.id, unit.unit)}
-        of_stage = {
-            stage.code: first.get(stage.due_step)
-            for stage in stages_of(Level(unit.level), cycle.kind, feeds_cluster=True)
-        }
-        stages = tuple(replace(stage, original_due=of_stage[stage.code]) for stage in stages)
-    return PlanPage(
-        summary=summary_of(document, cycle, unit, row.plan_state),
-        cycle_name=cycle.name,
-        stages=with_added(stages, steps),
-        waiting=tuple(step for step in steps if step.state == StepState.OPEN),
-        pending=row.pending,
-        next_stage=next_stage(stages, steps),
-        steps=steps,
-        editions=editions_of(session, document),
-        files=files_of_plan(session, document),
-        decisions=decisions_of(session, document),
-        left_out=left_out,
-        observations=observations(session, document.unit),
-        remarks=remarks_in(session, [plan_key])[0],
-        consultations=consultations_of(session, document),
-        unconsulted=Unconsulted.NONE_HELD if row.is_kept else why_unconsulted(session, [document])[document.id],
-        owed=owed_to(session, document),
-        inputs=inputs_to(session, document) if document.level == Level.CLUSTER else (),
-        kept_inputs=kept_for(session, document) if document.level == Level.CLUSTER else (),
-        inputs_closed_at=document.inputs_closed_at,
-        sendings=sendings_of(session, document),
-        returned=returned_to(session, document),
-        is_kept=row.is_kept,
-        submitted_at=document.submitted_at,
-        submission_number=document.submission_number,
-        announced_on=document.announced_on,
-        url=document.url,
-        emenscr_code=document.emenscr_code,
-    )
+    page = PlanPage(session, get_document(session, plan_key), now=now, working_days=working_days)
+    for name, member in vars(PlanPage).items():
+        if isinstance(member, cached_property):
+            getattr(page, name)
+    for edition in page.editions:
+        edition.find_missing()
+    return page
 
 
 def summary_of(document: Document, cycle: Cycle, unit: CycleUnit, standing: str) -> PlanSummary:

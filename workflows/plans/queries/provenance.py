@@ -8,12 +8,14 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
+from typing import Final
 
 from sqlalchemy import ColumnElement, select
 from sqlalchemy.orm import Session
 
 from engine import HistoryEntry
 from workflows.core.calendar import moment_of
+from workflows.core.database.registers import Register
 from workflows.core.form_values import mapping, number, text
 from workflows.organization.approvals.models import ApprovalFile
 from workflows.plans.editions.required_files import AMENDING, INVITING, MEETING
@@ -53,6 +55,13 @@ class Provenance:
         return due is not None and not self.is_before_adoption and self.happened_at > due
 
 
+def _of_plans(session: Session, document_ids: Collection[int]) -> list[tuple[int, Provenance]]:
+    return [(paper.document_id, paper) for paper in _read(session, PaperRecord.document_id.in_(document_ids)).values()]
+
+
+_PAPERS: Final = Register(_of_plans)
+
+
 def is_implied(step: Step, paper: Provenance | None) -> bool:
     """Tell whether a step only led to a meeting before adoption. The minutes do not say when it was done."""
     leads_up = step.element_id in {MEETING.element_id, INVITING, AMENDING.element_id}
@@ -61,7 +70,8 @@ def is_implied(step: Step, paper: Provenance | None) -> bool:
 
 def provenance_in(session: Session, document_ids: Collection[int]) -> dict[int, Provenance]:
     """Return the records of some plans by id, oldest first."""
-    return _read(session, PaperRecord.document_id.in_(document_ids)) if document_ids else {}
+    papers = [paper for papers in _PAPERS.of_each(session, document_ids).values() for paper in papers]
+    return {paper.id: paper for paper in sorted(papers, key=lambda paper: paper.id)}
 
 
 def provenance_around(session: Session, paper_id: int) -> dict[int, Provenance]:

@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import replace
+from functools import cached_property
+from typing import Any, cast
 
 from sqlalchemy.orm import Session
 
@@ -14,8 +16,10 @@ from workflows.plans.access.edition_access import (
     KNOWS_SPEAKERS,
     READS,
     Reached,
+    Readable,
     Reader,
     Stage,
+    reached,
     readable,
     reader_of,
     reads_file,
@@ -26,28 +30,86 @@ from workflows.plans.models import Document
 from workflows.plans.queries.consultation_opinions import for_a_partner
 from workflows.plans.queries.path import StepView
 from workflows.plans.queries.plan import PlanPage
-from workflows.plans.queries.registers import FileView, OwedView
+from workflows.plans.queries.registers import EditionView, FileView, OwedView
 from workflows.plans.queries.rounds import ConsultationView
+from workflows.plans.states import EditionState
 
 
 def read_by(
-    session: Session, document: Document, page: PlanPage, capacity: str, in_hand: Callable[[], Collection[int]]
+    session: Session,
+    document: Document,
+    page: PlanPage,
+    capacity: str,
+    in_hand: Callable[[], Collection[int]],
+    *,
+    hides_drafts: bool = False,
 ) -> PlanPage:
-    """Return the page of a plan without what is not read in this position; `in_hand` is that of `readable`."""
-    reader, (_role, seat) = reader_of(capacity, document), split_group(split_capacity(capacity)[0])
-    if reader is Reader.OWN:
-        return _with_what_partners_read(page)
-    open_now = readable(session, document, reader, in_hand)
-    owed = tuple(row if reader in KNOWS_MATERIAL or row.unit == seat else _without_data(row) for row in page.owed)
-    if reader not in KNOWS_SPEAKERS:
-        page = veil_of(session, document.id).through(_without_speakers(page, split_capacity(capacity)[0]))
-    editions = (edition for edition in page.editions if edition.number in open_now.editions.values())
-    return replace(
-        page,
-        editions=tuple(replace(edition, files=_files(edition.files, reader)) for edition in editions),
-        files=_files(page.files, reader) if open_now.whole else (),
-        owed=owed,
-    )
+    """Return the facts of a plan without what is not read in this position; `in_hand` is that of `readable`."""
+    return cast("PlanPage", _ReaderView(session, document, page, capacity, in_hand, hides_drafts=hides_drafts))
+
+
+class _ReaderView:
+    """Stands in for a `PlanPage`. It filters and masks each fact at its first use, so no fact can bypass the mask."""
+
+    def __init__(
+        self,
+        session: Session,
+        document: Document,
+        page: PlanPage,
+        capacity: str,
+        in_hand: Callable[[], Collection[int]],
+        *,
+        hides_drafts: bool,
+    ) -> None:
+        self._session, self._document, self._whole = session, document, page
+        self._in_hand, self._hides_drafts = in_hand, hides_drafts
+        self._reader, self._position = reader_of(capacity, document), split_capacity(capacity)[0]
+
+    def __getattr__(self, name: str) -> Any:
+        fact = self._filtered(name, getattr(self._whole, name))
+        if self._reader not in KNOWS_SPEAKERS:
+            fact = veil_of(self._session, self._document.id).through(self._without_speakers(name, fact))
+        setattr(self, name, fact)
+        return fact
+
+    def _filtered(self, name: str, fact: Any) -> Any:
+        if name == "editions":
+            return tuple(self._editions(fact))
+        if name == "files" and self._reader is Reader.OWN:
+            return _marked(fact, self._reached.stage_of_plan()) if fact else ()
+        if name == "files":
+            return _files(fact, self._reader) if self._readable.whole else ()
+        if name == "owed" and self._reader not in KNOWS_MATERIAL:
+            seat = split_group(self._position)[1]
+            return tuple(row if row.unit == seat else _without_data(row) for row in fact)
+        return fact
+
+    def _editions(self, editions: Sequence[EditionView]) -> Iterator[EditionView]:
+        for edition in editions:
+            if self._hides_drafts and edition.state == EditionState.DRAFT:
+                continue
+            if self._reader is Reader.OWN:
+                is_passed = edition.number < (self._reached.consulted or 0)
+                yield replace(
+                    edition, files=_marked(edition.files, self._reached.stage_of(edition), is_passed=is_passed)
+                )
+            elif edition.number in self._readable.editions.values():
+                yield replace(edition, files=_files(edition.files, self._reader))
+
+    def _without_speakers(self, name: str, fact: Any) -> Any:
+        if name == "consultations":
+            return tuple(_without_names(consultation, self._position) for consultation in fact)
+        if name in {"steps", "waiting"}:
+            return tuple(_without_giver(step, self._position) for step in fact)
+        return fact
+
+    @cached_property
+    def _reached(self) -> Reached:
+        return reached(self._session, self._document)
+
+    @cached_property
+    def _readable(self) -> Readable:
+        return readable(self._session, self._document, self._reader, self._in_hand)
 
 
 def _files(files: Sequence[FileView], reader: Reader) -> tuple[FileView, ...]:
@@ -60,30 +122,12 @@ def _files(files: Sequence[FileView], reader: Reader) -> tuple[FileView, ...]:
     )
 
 
-def _with_what_partners_read(page: PlanPage) -> PlanPage:
-    consulted = min((one.edition for one in page.consultations if one.edition is not None), default=None)
-    far = Reached(consulted, page.submitted_at)
-
-    def marked(files: Sequence[FileView], stage: Stage, *, is_passed: bool = False) -> tuple[FileView, ...]:
-        when = "now" if Reader.PARTNER in READS[stage] else "submitted" if is_passed else "later"
-        return tuple(
-            replace(one, partners=when if reads_file(Reader.PARTNER, one.role, withheld=one.withheld) else "never")
-            for one in files
-        )
-
-    editions = tuple(
-        replace(one, files=marked(one.files, far.stage_of(one), is_passed=one.number < (consulted or 0)))
-        for one in page.editions
-    )
-    return replace(page, editions=editions, files=marked(page.files, far.stage_of_plan()))
-
-
-def _without_speakers(page: PlanPage, position: str) -> PlanPage:
-    return replace(
-        page,
-        consultations=tuple(_without_names(one, position) for one in page.consultations),
-        steps=tuple(_without_giver(one, position) for one in page.steps),
-        waiting=tuple(_without_giver(one, position) for one in page.waiting),
+def _marked(files: Sequence[FileView], stage: Stage, *, is_passed: bool = False) -> tuple[FileView, ...]:
+    """Tell the plan's own unit from when partners read each file."""
+    when = "now" if Reader.PARTNER in READS[stage] else "submitted" if is_passed else "later"
+    return tuple(
+        replace(file, partners=when if reads_file(Reader.PARTNER, file.role, withheld=file.withheld) else "never")
+        for file in files
     )
 
 

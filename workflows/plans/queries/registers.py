@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Collection, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Callable, Collection, Sequence
+from dataclasses import dataclass, field, replace
+from functools import cache, partial
 from typing import Final
 
-from sqlalchemy import bindparam, select
+from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.core.database.read_cache import once_per_reading
+from workflows.core.database.registers import Register, plain_register
 from workflows.core.form_values import points_of
 from workflows.organization.bodies import Body, Outcome
 from workflows.organization.name_order import name_order
@@ -19,6 +21,7 @@ from workflows.plans.editions.duplicate_files import rival_books
 from workflows.plans.editions.edition_status import Verdict, verdicts_on
 from workflows.plans.editions.files import Upload, sealed_until, with_successors
 from workflows.plans.editions.generated_minutes import generated_minutes
+from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.editions.printed_documents import stand_ins
 from workflows.plans.editions.submission_package import asked_in_package, kept_with, missing_of
 from workflows.plans.handover.seal_on_send import remarks_of, standing_return
@@ -31,16 +34,22 @@ from workflows.plans.models import (
     Document,
     Edition,
     PlanFile,
-    Sending,
 )
 from workflows.plans.queries.skipped_decisions import LeftOutView, instead_of, left_out_of
-from workflows.plans.rules.plan_types import in_family, kind_of
+from workflows.plans.records import (
+    DECISIONS,
+    EDITIONS,
+    FILES,
+    SENDINGS,
+)
+from workflows.plans.rules.plan_types import plans_of_family
+from workflows.plans.schedule.cycles import plan_key
 from workflows.plans.states import AGAINST, DocumentState, FileRole, InputState, Subject
 
 _YEARS_BACK = 10
-_EDITIONS: Final = select(Edition).where(Edition.document_id == bindparam("plan")).order_by(Edition.number.desc())
-_FILES: Final = select(PlanFile).where(PlanFile.document_id == bindparam("plan")).order_by(PlanFile.id)
-_DECISIONS: Final = select(Decision).where(Decision.document_id == bindparam("plan")).order_by(Decision.id)
+_DATA_RETURNS: Final[Register[int, DataReturn]] = plain_register(
+    select(DataReturn.__table__).order_by(DataReturn.unit), DataReturn.document_id
+)
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,7 +71,7 @@ class FileView(Upload):
 
 @dataclass(frozen=True, slots=True)
 class EditionView:
-    """One edition with its files; `missing` are the members of the package that it lacks."""
+    """One edition with its files."""
 
     number: int
     state: str
@@ -73,9 +82,14 @@ class EditionView:
     created_by: str
     capacity: str
     files: tuple[FileView, ...]
-    missing: tuple[FileRole, ...]
+    find_missing: Callable[[], tuple[FileRole, ...]] = field(compare=False)
     rival_books: tuple[str, ...] = ()  # the names of its plan books, where one may have been meant to replace another
     sealed_at: dt.datetime | None = None
+
+    @property
+    def missing(self) -> tuple[FileRole, ...]:
+        """The members of the package that the edition lacks. They are looked up at the first use."""
+        return self.find_missing()
 
 
 @dataclass(frozen=True, slots=True)
@@ -193,12 +207,15 @@ def last_word(decisions: Sequence[DecisionView], bodies: Collection[str]) -> Dec
 
 def editions_of(session: Session, document: Document) -> tuple[EditionView, ...]:
     """Return the editions, newest first."""
-    found = session.scalars(_EDITIONS, {"plan": document.id}).all()
-    files = session.scalars(_FILES, {"plan": document.id}).all()
+    found, files = EDITIONS.of(session, document.id)[::-1], FILES.of(session, document.id)
     numbers = {edition.id: edition.number for edition in found}
-    verdicts, asked = verdicts_on(session, document, found), asked_in_package(session, document)
-    also = stand_ins(session, files)
-    minutes = generated_minutes(session, document.id)
+    verdicts = verdicts_on(session, document, found)
+
+    def missing_in(edition: Edition) -> tuple[FileRole, ...]:
+        own = (file for file in files if file.edition_id in {edition.id, None})
+        absent = missing_of(asked_in_package(session, document), own, stand_ins(session, files))
+        return generated_minutes(session, document.id).still_missing(absent, document.id, edition.number)
+
     return tuple(
         EditionView(
             number=edition.number,
@@ -211,11 +228,7 @@ def editions_of(session: Session, document: Document) -> tuple[EditionView, ...]
             created_by=edition.created_by,
             capacity=edition.capacity,
             files=tuple(_file(file, numbers) for file in files if file.edition_id == edition.id),
-            missing=minutes.still_missing(
-                missing_of(asked, (file for file in files if file.edition_id in {edition.id, None}), also),
-                document.id,
-                edition.number,
-            ),
+            find_missing=cache(partial(missing_in, edition)),
             rival_books=rival_books(file for file in files if file.edition_id == edition.id),
         )
         for edition in found
@@ -234,8 +247,9 @@ def files_of_plan(session: Session, document: Document) -> tuple[FileView, ...]:
 
 def decisions_of(session: Session, document: Document) -> tuple[DecisionView, ...]:
     """Return the decisions on a plan, oldest first."""
-    found = session.scalars(_DECISIONS, {"plan": document.id})
-    return decision_views(found.all(), left_out_of(session, document))
+    decisions = DECISIONS.of(session, document.id)
+    has_skips = any(decision.outcome == Outcome.SKIPPED for decision in decisions)
+    return decision_views(decisions, left_out_of(session, document) if has_skips else ())
 
 
 def decision_views(found: Sequence[Decision], left_out: tuple[LeftOutView, ...] = ()) -> tuple[DecisionView, ...]:
@@ -253,7 +267,7 @@ def decision_views(found: Sequence[Decision], left_out: tuple[LeftOutView, ...] 
 
 def sendings_of(session: Session, document: Document) -> tuple[SendingView, ...]:
     """Return when which edition was sent on, oldest first."""
-    found = session.scalars(select(Sending).where(Sending.document_id == document.id).order_by(Sending.id))
+    found = SENDINGS.of(session, document.id)
     return tuple(
         SendingView(
             row.edition_number, row.edition_hash, row.element_id, tuple(filter(None, row.missing.split(","))),
@@ -286,15 +300,14 @@ def returned_to(session: Session, document: Document) -> ReturnView | None:
 @once_per_reading
 def owed_to(session: Session, document: Document) -> tuple[OwedView, ...]:
     """Return who was asked for data; who has not answered comes first."""
-    found = session.scalars(
-        select(DataReturn).where(DataReturn.document_id == document.id).order_by(DataReturn.unit)
-    ).all()
+    found = _DATA_RETURNS.of(session, document.id)
     views = [
         OwedView(row.unit, row.name, row.returned_at, row.summary, row.needs, row.source, row.paper_id) for row in found
     ]
     return tuple(sorted(views, key=lambda view: (view.returned_at is not None, name_order(view.name))))
 
 
+@once_per_reading
 def inputs_to(session: Session, document: Document) -> tuple[InputView, ...]:
     """Return the inputs to a cluster plan; member provinces that sent nothing are named with an empty moment."""
     home, closed = session.get(CycleUnit, (document.cycle_id, document.unit)), document.inputs_closed_at
@@ -338,25 +351,18 @@ def input_from(session: Session, province: Document) -> InputView | None:
     member = session.get(CycleUnit, (province.cycle_id, province.unit))
     if member is None or member.cluster is None:
         return None
-    cluster = session.scalar(
-        select(Document).where(Document.cycle_id == province.cycle_id, Document.unit == member.cluster)
-    )
+    cluster = find_document(session, plan_key(session.get_one(Cycle, province.cycle_id).code, member.cluster))
     sent = inputs_to(session, cluster) if cluster is not None else ()
     return next((row for row in sent if row.province == province.unit), None)
 
 
 def kept_for(session: Session, document: Document) -> tuple[InputView, ...]:
     """Return the inputs that earlier plans of a cluster have kept, since the last one that was announced."""
-    year = select(Cycle.fiscal_year).where(Cycle.id == document.cycle_id).scalar_subquery()
-    earlier = session.scalars(
-        select(Document)
-        .join(Cycle, Cycle.id == Document.cycle_id)
-        .where(Document.unit == document.unit, Cycle.fiscal_year < year, in_family(kind_of(session, document)))
-        .order_by(Cycle.fiscal_year.desc(), Cycle.id.desc())
-        .limit(_YEARS_BACK)
-    )
+    own = session.get_one(Cycle, document.cycle_id)
+    family = reversed(plans_of_family(session, document.unit, own.kind))
+    earlier = [plan for plan, cycle in family if cycle.fiscal_year < own.fiscal_year]
     kept: list[InputView] = []
-    for plan in earlier.all():
+    for plan in earlier[:_YEARS_BACK]:
         kept += [row for row in inputs_to(session, plan) if row.state == InputState.CARRIED_OVER]
         if plan.state == DocumentState.ANNOUNCED:
             break

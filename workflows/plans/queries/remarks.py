@@ -8,27 +8,30 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum
 from functools import cache
-from typing import Final
+from typing import Any, Final
 
 from sqlalchemy import ColumnElement, Select, bindparam, func, or_, select
 from sqlalchemy.orm import Session
 
-from workflows.core.database.read_cache import once_per_reading
+from workflows.core.database.read_cache import once_per_reading, shared_row
+from workflows.core.database.registers import Register, plain_register
 from workflows.core.form_values import points_of
 from workflows.organization.bodies import Outcome
+from workflows.plans.editions.lifecycle import find_documents
 from workflows.plans.models import STANDS, Carrying, Cycle, Decision, Document, Observation
-from workflows.plans.rules.plan_types import in_family, remarks_in_family
+from workflows.plans.rules.plan_types import families_of, remarks_in_family
 from workflows.plans.states import FINAL_STATES, CarriedBy, CycleKind, CycleState, ObservationState
 from workflows.plans.tracking.carried_remarks import PROMISED_IN
 
 MOST_OF_A_UNIT: Final = 500
 """So many remarks are read for each unit, the open ones first."""
 
-_PLANS: Final = (
-    select(Document, Cycle.fiscal_year, Cycle.kind)
+_CARRYINGS: Final[Register[str, Any]] = plain_register(
+    select(Carrying.observation_id, Carrying.document_id, Cycle.fiscal_year, Carrying.why, Carrying.reason, Carrying.at)
+    .join(Document, Document.id == Carrying.document_id)
     .join(Cycle, Cycle.id == Document.cycle_id)
-    .where(Document.plan_key.in_(bindparam("keys")))
-    .order_by(Document.level, Document.unit)
+    .order_by(Carrying.id),
+    Document.unit,
 )
 _IS_OPEN: Final = Observation.state == ObservationState.OPEN
 _CONCERNS_PLANS: Final = or_(
@@ -142,8 +145,8 @@ def observations(
     session: Session, unit: str, *, kind: str = CycleKind.NEW_PLAN, only_open: bool = False
 ) -> tuple[ObservationView, ...]:
     """Return the remarks on a unit's plans of one family over the years, the open ones first."""
-    which = [_IS_OPEN] if only_open else []
-    return tuple(sorted(_read(session, [unit], kind, *which), key=lambda one: one.state != ObservationState.OPEN))
+    remarks = _read(session, [unit], kind, _IS_OPEN) if only_open else _of_unit(session, unit, kind)
+    return tuple(sorted(remarks, key=lambda remark: remark.state != ObservationState.OPEN))
 
 
 def remarks_in(session: Session, plan_keys: Collection[str]) -> list[RemarksOfPlan]:
@@ -152,15 +155,27 @@ def remarks_in(session: Session, plan_keys: Collection[str]) -> list[RemarksOfPl
 
 
 @once_per_reading
+def _of_unit(session: Session, unit: str, kind: str) -> list[ObservationView]:
+    return _read(session, [unit], kind)
+
+
+@once_per_reading
 def _remarks_in(session: Session, *plan_keys: str) -> list[RemarksOfPlan]:
-    plans = session.execute(_PLANS, {"keys": plan_keys}).all()
-    ids = [document.id for document, _year, _kind in plans]
+    documents = sorted(find_documents(session, plan_keys).values(), key=lambda plan: (plan.level, plan.unit))
+    plans = [(document, shared_row(session, Cycle, document.cycle_id)) for document in documents]
     by_unit: dict[tuple[str, str], list[ObservationView]] = defaultdict(list)
-    for kind in {row.kind for row in plans}:
-        units = {row.Document.unit for row in plans if row.kind == kind}
-        for remark in _read(session, units, kind, _CONCERNS_PLANS, plan_ids=ids):
+    for kind in {cycle.kind for _document, cycle in plans}:
+        for remark in _concerning(session, [document for document, cycle in plans if cycle.kind == kind], kind):
             by_unit[remark.unit, kind].append(remark)
-    return [_of_plan(document, year, by_unit[document.unit, kind]) for document, year, kind in plans]
+    return [_of_plan(document, cycle.fiscal_year, by_unit[document.unit, cycle.kind]) for document, cycle in plans]
+
+
+def _concerning(session: Session, documents: Sequence[Document], kind: str) -> list[ObservationView]:
+    """Return at least the remarks that concern some plans. One plan shares the list of its unit, if that is whole."""
+    if len(documents) == 1 and len(remarks := _of_unit(session, documents[0].unit, kind)) < MOST_OF_A_UNIT:
+        return remarks
+    units = {document.unit for document in documents}
+    return _read(session, units, kind, _CONCERNS_PLANS, plan_ids=[document.id for document in documents])
 
 
 def _of_plan(document: Document, year: int, remarks: Sequence[ObservationView]) -> RemarksOfPlan:
@@ -207,14 +222,10 @@ def _read(
     found = _as_written([(row, written or "") for row, written, _outcome in rows])
     if not found:
         return []
-    plans: dict[str, list[tuple[str, Cycle]]] = defaultdict(list)
-    for unit, state, cycle in session.execute(
-        select(Document.unit, Document.state, Cycle)
-        .join(Cycle, Cycle.id == Document.cycle_id)
-        .where(Document.unit.in_(units), in_family(kind))
-        .order_by(Cycle.fiscal_year, Cycle.id)
-    ):
-        plans[unit].append((state, cycle))
+    plans = {
+        unit: [(plan.document.state, plan.cycle) for plan in family]
+        for unit, family in families_of(session, units, kind).items()
+    }
     carried = _carried(session, units)
     postponed = {row.id: row.document_id for row, _written, outcome in rows if outcome == Outcome.DEFER}
     meetings = _meetings(session, set(postponed.values())) if postponed else {}
@@ -262,14 +273,9 @@ def _as_written(rows: Sequence[tuple[Observation, str]]) -> list[Observation]:
 
 def _carried(session: Session, units: Collection[str]) -> dict[int, list[CarryingView]]:
     found: dict[int, list[CarryingView]] = defaultdict(list)
-    for row, year in session.execute(
-        select(Carrying, Cycle.fiscal_year)
-        .join(Document, Document.id == Carrying.document_id)
-        .join(Cycle, Cycle.id == Document.cycle_id)
-        .where(Document.unit.in_(units))
-        .order_by(Carrying.id)
-    ):
-        found[row.observation_id].append(CarryingView(row.document_id, year, row.why, row.reason, row.at))
+    for rows in _CARRYINGS.of_each(session, units).values():
+        for observation_id, *carrying in rows:
+            found[observation_id].append(CarryingView(*carrying))
     return found
 
 

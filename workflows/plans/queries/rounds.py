@@ -6,12 +6,13 @@ import datetime as dt
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import Final
+from typing import Any, Final, NamedTuple
 
-from sqlalchemy import bindparam, func, select
+from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from workflows.core.calendar import day_of
+from workflows.core.database.registers import Register, mapped_register
 from workflows.core.personal_data.masking import STAFF
 from workflows.organization.name_order import name_order
 from workflows.plans.consultation.consultations import offices_among
@@ -27,17 +28,34 @@ from workflows.plans.models import (
 from workflows.plans.queries.consultation_opinions import FROM_TASKS, OpinionView, spoken_in
 from workflows.plans.queries.notice_period import MeetingNotice, notices_of
 from workflows.plans.queries.skipped_decisions import RoundLeftOut, left_out_of_rounds
+from workflows.plans.records import (
+    ATTENDANCE,
+    INVITATIONS,
+    ROUNDS,
+    consultations,
+)
 from workflows.plans.states import Presence, Sector
 
-_ROUNDS: Final = select(Consultation).where(Consultation.document_id == bindparam("plan")).order_by(Consultation.round)
-_INVITED: Final = select(Invitation).where(Invitation.consultation_id == bindparam("round")).order_by(Invitation.id)
-_ATTENDED: Final = select(Attendance).where(Attendance.consultation_id == bindparam("round")).order_by(Attendance.id)
-_COUNTS: Final = (
+_ANSWER_COUNTS: Final = (
     select(Opinion.disposition, func.count(), func.count().filter(FROM_TASKS, IS_IN))
-    .where(Opinion.consultation_id == bindparam("round"), IS_COUNTED)
-    .group_by(Opinion.disposition)
+    .where(IS_COUNTED)
+    .group_by(Opinion.consultation_id, Opinion.disposition)
     .order_by(Opinion.disposition)
 )
+
+
+class AnswerCount(NamedTuple):
+    """How many opinions of a round have one kind of answer."""
+
+    disposition: str | None
+    opinions: int
+    spoken: int  # those of them that came from tasks
+
+
+ANSWER_COUNTS: Final[Register[int, AnswerCount]] = mapped_register(
+    _ANSWER_COUNTS, Opinion.consultation_id, lambda row: AnswerCount._make(row[:-1])
+)
+"""By the ID of a round, the number of its opinions for each kind of answer."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,23 +80,30 @@ class PartyView:
 
 
 @dataclass(frozen=True, slots=True)
-class ConsultationView:
-    """One round of consultation."""
+class RoundView:
+    """The dates of one round of consultation."""
 
     id: int
     round: int
     instance_id: str | None
-    edition: int | None
-    amended: int | None
     meeting_date: dt.date | None
     held_on: dt.date | None
     opinions_until: dt.date | None  # the end that the public site shows
+    letter_number: str
+    closed_at: dt.datetime | None
+    paper_id: int | None  # held before adoption: attendance and opinions are in its evidence
+
+
+@dataclass(frozen=True, slots=True)
+class ConsultationView(RoundView):
+    """One round of consultation, with its participants and opinions."""
+
+    edition: int | None
+    amended: int | None
     place: str
     channel: str
-    letter_number: str
     summary: str
     opened_at: dt.datetime
-    closed_at: dt.datetime | None
     sectors: tuple[SectorCount, ...]
     parties: tuple[PartyView, ...]
     opinions: tuple[OpinionView, ...]  # the first page of those from tasks
@@ -89,45 +114,74 @@ class ConsultationView:
     is_published: bool
     left_out: RoundLeftOut
     notice: MeetingNotice | None = None
-    paper_id: int | None = None  # held before adoption: attendance and opinions are in its evidence
+
+
+def rounds_of(session: Session, document: Document) -> tuple[RoundView, ...]:
+    """Return the dates of a plan's rounds, without reading their participants and opinions."""
+    return tuple(RoundView(**_dates_of(row)) for row in consultations(session, document.id))
 
 
 def consultations_of(session: Session, document: Document) -> tuple[ConsultationView, ...]:
     """Return the rounds of consultation on a plan with their registers."""
-    found = session.scalars(_ROUNDS, {"plan": document.id}).all()
-    notices = notices_of(session, [document.id]) if found else {}
-    left_out = left_out_of_rounds(session, found)
-    return tuple(_consultation(session, row, notices.get(row.id), left_out[row.id]) for row in found)
+    records = ROUNDS.of(session, document.id)
+    notices = notices_of(session, [document.id])
+    left_out = left_out_of_rounds(session, [record.consultation for record in records])
+    invited = INVITATIONS.of_each(session, [record.consultation.id for record in records if record.invited_at])
+    attended = ATTENDANCE.of_each(session, [record.consultation.id for record in records if record.has_attendance])
+    counts = ANSWER_COUNTS.of_each(session, [record.consultation.id for record in records if record.has_opinions])
+    return tuple(
+        _consultation(
+            session,
+            row,
+            notices.get(row.id),
+            left_out[row.id],
+            asked=invited.get(row.id, ()),
+            noted=attended.get(row.id, ()),
+            counted=counts.get(row.id, ()),
+        )
+        for row, *_figures in records
+    )
+
+
+def _dates_of(row: Consultation) -> dict[str, Any]:
+    """Return the fields of `RoundView`."""
+    return {
+        "id": row.id,
+        "round": row.round,
+        "instance_id": None if row.process_instance_id is None else str(row.process_instance_id),
+        "meeting_date": row.meeting_date,
+        "held_on": row.held_on,
+        "opinions_until": day_of(row.window_closes_at) if row.window_closes_at else row.held_on,
+        "letter_number": row.letter_number,
+        "closed_at": row.closed_at,
+        "paper_id": row.paper_id,
+    }
 
 
 def _consultation(
-    session: Session, row: Consultation, notice: MeetingNotice | None, left_out: RoundLeftOut
+    session: Session,
+    row: Consultation,
+    notice: MeetingNotice | None,
+    left_out: RoundLeftOut,
+    *,
+    asked: Sequence[Invitation],
+    noted: Sequence[Attendance],
+    counted: Sequence[AnswerCount],
 ) -> ConsultationView:
-    asked = session.scalars(_INVITED, {"round": row.id}).all()
-    noted = session.scalars(_ATTENDED, {"round": row.id}).all()
     invited = Counter(one.sector for one in asked)
     came = Counter(one.sector for one in noted if one.presence != Presence.ABSENT)
     uninvited = Counter(one.sector for one in noted if one.invitation_id is None)
-    counted = session.execute(_COUNTS, {"round": row.id}).all()
-    spoken = sum(one[2] for one in counted)
+    spoken = sum(count.spoken for count in counted)
     offices = offices_among(asked)
     return ConsultationView(
-        id=row.id,
-        round=row.round,
-        instance_id=None if row.process_instance_id is None else str(row.process_instance_id),
+        **_dates_of(row),
         edition=row.edition_number,
         amended=row.amended_number,
-        meeting_date=row.meeting_date,
-        held_on=row.held_on,
-        opinions_until=day_of(row.window_closes_at) if row.window_closes_at else row.held_on,
         place=row.place,
         channel=row.channel,
-        letter_number=row.letter_number,
         summary=STAFF.mask(row.summary),
         opened_at=row.opened_at,
-        closed_at=row.closed_at,
         notice=notice,
-        paper_id=row.paper_id,
         left_out=left_out,
         sectors=tuple(
             SectorCount(sector, invited[sector], came[sector], uninvited[sector])

@@ -7,10 +7,11 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from typing import Final
 
-from sqlalchemy import BindParameter, ColumnElement, Select, bindparam, exists, or_, select
+from sqlalchemy import BindParameter, Select, exists, select
 from sqlalchemy.orm import Session
 
-from workflows.core.database.read_cache import once_per_reading
+from workflows.core.database.read_cache import shared_row
+from workflows.core.database.registers import Register, plain_register
 from workflows.organization.bodies import Outcome
 from workflows.plans.models import Consultation, Cycle, Decision, Document, LeftOutStep, Step
 from workflows.plans.rules.paper_source import RECORD_LETTER
@@ -20,11 +21,8 @@ CONSULTING: Final = "consult"  # the step of a plan that calls its consultation
 CONSULTATION: Final = "consultation"  # its stage
 _MEETING: Final = "hold_meeting"
 _OF_A_ROUND: Final = frozenset({"sign_invitation", _MEETING, "answer", "publish_answers"})  # what the law asks for
-_CYCLE_CODE: Final = select(Cycle.code).where(Cycle.id == bindparam("cycle")).scalar_subquery()
-_OF_PLAN: Final = (
-    select(LeftOutStep)
-    .where(or_(LeftOutStep.business_key == bindparam("key"), LeftOutStep.business_key == _CYCLE_CODE))
-    .order_by(LeftOutStep.id)
+_SKIPS: Final[Register[str, LeftOutStep]] = plain_register(
+    select(LeftOutStep.__table__).order_by(LeftOutStep.id), LeftOutStep.business_key
 )
 
 
@@ -51,38 +49,34 @@ class RoundLeftOut:
     whole: LeftOutView | None = None
 
 
-@once_per_reading
 def left_out_of(session: Session, document: Document) -> tuple[LeftOutView, ...]:
     """Return what a plan has gone on without, the oldest first; also where the cycle did so for all plans."""
-    return tuple(map(view_of, session.scalars(_OF_PLAN, {"key": document.plan_key, "cycle": document.cycle_id})))
+    return left_out_under(session, _keys_of(session, document))
 
 
 def left_out_in(session: Session, cycle: Cycle) -> tuple[LeftOutView, ...]:
     """Return what a cycle itself has gone on without."""
-    return _read(session, LeftOutStep.business_key == cycle.code)
+    return left_out_under(session, [cycle.code])
 
 
 def left_out_under(session: Session, keys: Collection[str]) -> tuple[LeftOutView, ...]:
     """Return what the plans and cycles with these keys have gone on without."""
-    return _read(session, LeftOutStep.business_key.in_(keys))
+    rows = [row for rows in _SKIPS.of_each(session, keys).values() for row in rows]
+    return tuple(map(view_of, sorted(rows, key=lambda row: row.id)))
 
 
 def consultations_left_out(session: Session, plan_keys: Collection[str]) -> dict[str, tuple[LeftOutView, ...]]:
     """Return the whole consultations that some plans have gone on without, by their keys."""
-    return left_out_by_key(session, plan_keys, LeftOutStep.element_id == CONSULTING)
+    found = {
+        key: tuple(skip for skip in skips if skip.element_id == CONSULTING)
+        for key, skips in left_out_by_key(session, plan_keys).items()
+    }
+    return {key: skips for key, skips in found.items() if skips}
 
 
-def left_out_by_key(
-    session: Session, keys: Collection[str], *only: ColumnElement[bool]
-) -> dict[str, tuple[LeftOutView, ...]]:
+def left_out_by_key(session: Session, keys: Collection[str]) -> dict[str, tuple[LeftOutView, ...]]:
     """Return what some plans and cycles have gone on without, by their keys."""
-    if not keys:
-        return {}
-    wanted = select(LeftOutStep).where(LeftOutStep.business_key.in_(keys), *only)
-    found: dict[str, tuple[LeftOutView, ...]] = {}
-    for row in session.scalars(wanted.order_by(LeftOutStep.id)):
-        found[row.business_key] = (*found.get(row.business_key, ()), view_of(row))
-    return found
+    return {key: tuple(map(view_of, rows)) for key, rows in _SKIPS.of_each(session, keys).items() if rows}
 
 
 def left_out_by_stage(
@@ -144,7 +138,8 @@ def instead_of_one(session: Session, decision_id: int) -> LeftOutView | None:
 
 def left_out_of_rounds(session: Session, rounds: Sequence[Consultation]) -> dict[int, RoundLeftOut]:
     """Return what each of some rounds of consultation has gone without, by its id."""
-    found = _of_plans(session, *{one.document_id for one in rounds}) if rounds else ()
+    plans = [shared_row(session, Document, plan_id) for plan_id in {round_.document_id for round_ in rounds}]
+    found = left_out_under(session, {key for plan in plans for key in _keys_of(session, plan)})
     told = {}
     for one in rounds:
         own = tuple(step for step in found if str(step.run) == str(one.process_instance_id))
@@ -155,13 +150,9 @@ def left_out_of_rounds(session: Session, rounds: Sequence[Consultation]) -> dict
     return told
 
 
-@once_per_reading
-def _of_plans(session: Session, *ids: int) -> tuple[LeftOutView, ...]:
-    return _read(session, LeftOutStep.business_key.in_(select(Document.plan_key).where(Document.id.in_(ids))))
-
-
-def _read(session: Session, wanted: ColumnElement[bool]) -> tuple[LeftOutView, ...]:
-    return tuple(map(view_of, session.scalars(select(LeftOutStep).where(wanted).order_by(LeftOutStep.id))))
+def _keys_of(session: Session, document: Document) -> tuple[str, str]:
+    """Return the business keys under which the skips of a plan are recorded."""
+    return document.plan_key, shared_row(session, Cycle, document.cycle_id).code
 
 
 def view_of(row: LeftOutStep) -> LeftOutView:

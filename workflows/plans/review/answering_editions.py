@@ -10,10 +10,16 @@ from dataclasses import dataclass
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
+from workflows.core.database.read_cache import shared_row
 from workflows.organization.bodies import Outcome
 from workflows.plans.editions.edition_status import Verdict, verdicts_on
-from workflows.plans.models import Cycle, Decision, Document, Edition, Observation
+from workflows.plans.models import Cycle, Document, Observation
 from workflows.plans.queries.remarks import ObservationView
+from workflows.plans.records import (
+    DECISIONS,
+    EDITIONS,
+    UNIT_PLANS,
+)
 from workflows.plans.states import FINAL_STATES, DocumentState
 
 
@@ -37,14 +43,14 @@ class Answerers:
 
 def answerers_in(session: Session, document: Document) -> Answerers:
     """Return the editions of a plan that can answer; a draft does not once the plan has left its writers."""
-    editions = session.scalars(select(Edition).where(Edition.document_id == document.id)).all()
+    editions = EDITIONS.of(session, document.id)
     unfit = {Verdict.RETURNED, Verdict.REJECTED}
     if document.state in {DocumentState.SUBMITTED, DocumentState.APPROVED, *FINAL_STATES}:
         unfit.add(Verdict.DRAFT)
     fit = [number for number, verdict in verdicts_on(session, document, editions).items() if verdict not in unfit]
-    year = select(Cycle.fiscal_year).where(Cycle.id == document.cycle_id).scalar_subquery()
-    plans = select(Document.id).join(Cycle, Cycle.id == Document.cycle_id).where(Document.unit == document.unit)
-    later = session.scalars(plans.where(Cycle.fiscal_year > year))
-    made = select(Observation.id).join(Decision, Decision.id == Observation.decision_id)
-    postponed = session.scalars(made.where(Observation.document_id == document.id, Decision.outcome == Outcome.DEFER))
+    year = shared_row(session, Cycle, document.cycle_id).fiscal_year
+    later = (plan.id for plan, cycle in UNIT_PLANS.of(session, document.unit) if cycle.fiscal_year > year)
+    deferrals = [decision.id for decision in DECISIONS.of(session, document.id) if decision.outcome == Outcome.DEFER]
+    made = select(Observation.id).where(Observation.document_id == document.id, Observation.decision_id.in_(deferrals))
+    postponed = session.scalars(made) if deferrals else ()
     return Answerers(document.id, tuple(sorted(fit, reverse=True)), frozenset(later), frozenset(postponed))

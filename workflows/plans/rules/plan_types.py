@@ -6,6 +6,7 @@ or that adds up projects over plans, must therefore stay within one family.
 
 from __future__ import annotations
 
+from collections.abc import Collection
 from typing import Final
 
 from sqlalchemy import ColumnElement, select
@@ -13,6 +14,10 @@ from sqlalchemy.orm import Session
 
 from workflows.core.database.read_cache import shared_row
 from workflows.plans.models import Cycle, Document, Observation
+from workflows.plans.records import (
+    UNIT_PLANS,
+    UnitPlan,
+)
 from workflows.plans.states import CycleKind
 
 
@@ -31,6 +36,20 @@ def remarks_in_family(kind: str) -> ColumnElement[bool]:
     """Return the same condition for an `Observation`, by the plan on which it was made."""
     plan = select(Document.id).where(Document.id == Observation.document_id, plans_in_family(kind))
     return plan.correlate(Observation).exists()
+
+
+def plans_of_family(session: Session, unit: str, kind: str) -> list[UnitPlan]:
+    """Return a unit's plans that belong to the same family as cycles of a kind, the oldest first."""
+    return families_of(session, [unit], kind)[unit]
+
+
+def families_of(session: Session, units: Collection[str], kind: str) -> dict[str, list[UnitPlan]]:
+    """Return `plans_of_family` for several units, with one statement."""
+    is_annual = kind == CycleKind.ACTION_PLAN
+    return {
+        unit: [plan for plan in plans if (plan.cycle.kind == CycleKind.ACTION_PLAN) == is_annual]
+        for unit, plans in UNIT_PLANS.of_each(session, units).items()
+    }
 
 
 def kind_of(session: Session, document: Document) -> str:

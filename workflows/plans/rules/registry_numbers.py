@@ -6,7 +6,10 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import Final
 
+from sqlalchemy.orm import Session
+
 from engine import HistoryEntry, UnitOfWork
+from workflows.core.database.read_cache import once_per_reading
 from workflows.core.form_values import mapping, text
 
 LETTER_NUMBERED: Final = "letter_numbered"
@@ -16,6 +19,11 @@ _MAX_ENTRIES: Final = 1_000
 
 def numbered_completions(read: UnitOfWork, instance_id: str, *more_kinds: str) -> list[HistoryEntry]:
     """Return the task completions of an instance with their letter numbers, the latest first."""
+    return _completions(read.session, read, instance_id, *more_kinds)
+
+
+@once_per_reading
+def _completions(_session: Session, read: UnitOfWork, instance_id: str, *more_kinds: str) -> list[HistoryEntry]:
     kinds = ("task_completed", LETTER_NUMBERED, *more_kinds)
     return with_numbers(read.history.latest(instance_id, limit=_MAX_ENTRIES, kinds=kinds))
 

@@ -11,6 +11,9 @@ from sqlalchemy.orm import Session
 
 from workflows.organization.bodies import Outcome
 from workflows.plans.models import STANDS, Cycle, Decision, Document
+from workflows.plans.records import (
+    standing_decisions,
+)
 from workflows.plans.states import NATIONAL, DocumentState
 
 _RETURN_DATES: Final = (
@@ -29,19 +32,14 @@ def date_to_be_back(session: Session, plan_key: str) -> dt.date | None:
 
 def dates_to_be_back(session: Session, plan_keys: Collection[str]) -> dict[str, dt.date | None]:
     """Return `date_to_be_back` for several plans. The latest decision on each plan counts."""
-    rows = session.execute(_RETURN_DATES, {"keys": list(plan_keys)})
+    rows = session.execute(_RETURN_DATES, {"keys": list(plan_keys)}) if plan_keys else ()
     return {row.plan_key: row.fix_by for row in rows}
 
 
 def last_return(session: Session, document: Document) -> Decision | None:
     """Return the last decision by which a national body has returned a plan."""
-    return session.scalar(
-        select(Decision)
-        .where(Decision.document_id == document.id, Decision.outcome == Outcome.RETURN)
-        .where(Decision.body.in_(sorted(NATIONAL)), STANDS)
-        .order_by(Decision.id.desc())
-        .limit(1)
-    )
+    returns = (row for row in reversed(standing_decisions(session, document.id)) if row.outcome == Outcome.RETURN)
+    return next((decision for decision in returns if decision.body in NATIONAL), None)
 
 
 def last_day_of_notice(session: Session, cycle: str, meeting: dt.date) -> dt.date | None:

@@ -10,10 +10,14 @@ from sqlalchemy import ColumnElement, Select, SQLColumnExpression, Text, bindpar
 from sqlalchemy.orm import Session
 
 from engine import Task
+from workflows.core.database.read_cache import once_per_reading
 from workflows.organization.bodies import Body
 from workflows.organization.safeguards.barred_signers import signs
 from workflows.plans.editions.lifecycle import drafters_of
 from workflows.plans.models import Document, Edition, PlanFile, Sending, Step
+from workflows.plans.records import (
+    UNIT_PLANS,
+)
 from workflows.plans.states import FINAL_STATES, StepState
 from workflows.plans.tracking.progress import PLAN_OF_TASK
 
@@ -22,9 +26,10 @@ ChangedBy = Callable[[ColumnElement[str]], ColumnElement[bool]]
 WRITING: Final = ("draft", "consolidate", "consultation", "ranking")
 """The stages in which the office that drafts writes what is signed next."""
 
+_PLAN: Final = bindparam("plan", type_=Document.id.type)
 _LAST_WRITER: Final = (
     select(Step.actor)
-    .where(Step.document_id == bindparam("plan"), Step.state == StepState.DONE, Step.stage.in_(WRITING))
+    .where(Step.document_id == _PLAN, Step.state == StepState.DONE, Step.stage.in_(WRITING))
     .where(Step.groups == bindparam("drafters"))
     .order_by(Step.done_at.desc(), Step.id.desc())
     .limit(1)
@@ -50,24 +55,25 @@ def wrote(session: Session, task: Task, person: str, *, changed_by: ChangedBy) -
 
 def authors_among(session: Session, unit: str, people: Collection[str], *, changed_by: ChangedBy) -> dict[str, str]:
     """Return those of some people who have written a running plan of a unit, each with its title."""
-    running = select(Document).where(Document.unit == unit, Document.state.not_in(FINAL_STATES))
-    plans = session.scalars(running.order_by(Document.id)).all()
+    running = (plan for plan, _cycle in UNIT_PLANS.of(session, unit) if plan.state not in FINAL_STATES)
+    plans = sorted(running, key=lambda plan: plan.id)
     return {one: plan.title for plan in plans for one in people if _has_written(session, plan, one, changed_by)}
 
 
+@once_per_reading
 def _has_written(session: Session, document: Document, person: str, changed_by: ChangedBy) -> bool:
-    if session.scalar(_LAST_WRITER, {"plan": document.id, "drafters": drafters_of(document)}) == person:
-        return True
-    return session.scalar(_written_edition(changed_by), {"plan": document.id, "person": person}) is not None
+    values = {"plan": document.id, "drafters": drafters_of(document), "person": person}
+    return bool(session.scalar(_is_author(changed_by), values))
 
 
 @cache
-def _written_edition(changed_by: ChangedBy) -> Select[int]:
-    plan, person = bindparam("plan", type_=Document.id.type), bindparam("person", type_=Text())
+def _is_author(changed_by: ChangedBy) -> Select[bool]:
+    plan, person = _PLAN, bindparam("person", type_=Text())
     newest = select(func.max(Edition.number)).where(Edition.document_id == plan)
     sent = select(Sending.edition_number).where(Sending.document_id == plan).order_by(Sending.id.desc()).limit(1)
     meant = Edition.number.in_([newest.correlate(None).scalar_subquery(), sent.scalar_subquery()])
     added = select(PlanFile.id).where(PlanFile.edition_id == Edition.id, PlanFile.uploaded_by == person)
     began = (Edition.created_by == person) & as_author(Edition.capacity)
     written = began | added.where(as_author(PlanFile.capacity)).exists() | changed_by(person)
-    return select(Edition.id).where(Edition.document_id == plan, meant, written).limit(1)
+    wrote_edition = select(Edition.id).where(Edition.document_id == plan, meant, written).exists()
+    return select((_LAST_WRITER.scalar_subquery() == person) | wrote_edition)

@@ -3,16 +3,18 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator
-from functools import cache
 from typing import Final
 
-from engine import ElementKind, EventKind, Instance, Process, Task, UnitOfWork, walk_from
+from engine import Cache, ElementKind, EventKind, Process, Task, UnitOfWork, walk_from
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.rules.paper_source import RECORD_LETTER
+from workflows.plans.tracking.callers import with_callers
 from workflows.processes.deploy_rules.paths import Ways
 
 _PLAN_PROCESSES: Final = frozenset({"provincial-plan", "cluster-plan", "action-plan"})
 _FINAL_ACTIONS: Final = frozenset({"plan.announce", "plan.keep_unchanged", "plan.end"})
+_side_elements: Final = Cache[int, tuple[Process, set[str]]](64)
+"""By the identity of a process model. Each entry holds its model, so that no other object can get that identity."""
 
 
 def side_elements(process: Process) -> set[str]:
@@ -27,20 +29,21 @@ def side_elements(process: Process) -> set[str]:
 
 def side_task_ids(read: UnitOfWork, tasks: Collection[Task]) -> set[str]:
     """Return the side tasks among tasks of plans. A called process takes the place of its call activity."""
-    side_in = cache(lambda definition_id: side_elements(read.deployments.process(definition_id)))
-    instances = _with_callers(read, {task.instance_id for task in tasks if task.process_id not in _PLAN_PROCESSES})
+    called = {int(task.instance_id) for task in tasks if task.process_id not in _PLAN_PROCESSES}
+    instances = with_callers(read.session, called)
 
-    def is_side(owner: Task | Instance, instance_id: str, element_id: str | None) -> bool:
-        if element_id in side_in(owner.definition_id):
+    def is_side(definition_id: int, instance_id: int, element_id: str | None) -> bool:
+        process = read.deployments.process(definition_id)
+        if element_id in _side_elements.get_or_load(id(process), lambda: (process, side_elements(process)))[1]:
             return True
         # The letter with the review's result is recorded in a process of its own, for which the plan waits.
-        if owner.process_id in {*_PLAN_PROCESSES, RECORD_LETTER[0]}:
+        if process.id in {*_PLAN_PROCESSES, RECORD_LETTER[0]}:
             return False
         instance = instances[instance_id]
-        caller = instances.get(instance.parent_id or "")
-        return caller is None or is_side(caller, caller.id, instance.parent_element_id)
+        caller = instances.get(instance.parent_id or 0)
+        return caller is None or is_side(caller.definition_id, caller.id, instance.parent_element_id)
 
-    return {task.id for task in tasks if is_side(task, task.instance_id, task.element_id)}
+    return {task.id for task in tasks if is_side(task.definition_id, int(task.instance_id), task.element_id)}
 
 
 def is_side_task(read: UnitOfWork, task: Task) -> bool:
@@ -67,13 +70,3 @@ def _optional_branches(ways: Ways) -> Iterator[str]:
             for branch in branches:
                 if deciding and deciding.isdisjoint(branch):
                     yield from branch
-
-
-def _with_callers(read: UnitOfWork, instance_ids: set[str]) -> dict[str, Instance]:
-    instances: dict[str, Instance] = {}
-    while instance_ids:
-        found = read.instances.get_many(instance_ids)
-        instances |= found
-        called = (instance for instance in found.values() if instance.process_id not in _PLAN_PROCESSES)
-        instance_ids = {instance.parent_id for instance in called if instance.parent_id} - instances.keys()
-    return instances

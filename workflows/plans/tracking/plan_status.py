@@ -27,6 +27,9 @@ from workflows.core.calendar import came_late, how_pressing, late_from
 from workflows.organization.bodies import Outcome
 from workflows.plans.editions.edition_status import last_outcomes
 from workflows.plans.models import STANDS, Consultation, CycleDue, CycleUnit, Decision, Document, Step
+from workflows.plans.records import (
+    CYCLE_DUES,
+)
 from workflows.plans.rules.paper_source import RECORD_LETTER
 from workflows.plans.rules.steps import ANSWERS_REJECTION, shown_in
 from workflows.plans.states import FINAL_STATES, NATIONAL, DocumentState, Level, ReviewStage, StepState
@@ -239,8 +242,8 @@ def _owed(session: Session, documents: Sequence[Document]) -> Iterator[tuple[int
     cycles = {one.cycle_id for one in (*sent, *taking)}
     if not cycles:
         return
-    dates = select(CycleDue.cycle_id, CycleDue.step, CycleDue.unit, CycleDue.due).where(CycleDue.cycle_id.in_(cycles))
-    dues = {(cycle, step, unit): due for cycle, step, unit, due in session.execute(dates)}
+    dates = (row for rows in CYCLE_DUES.of_each(session, cycles).values() for row in rows)
+    dues = {(row.cycle_id, row.step, row.unit): row.due for row in dates}
 
     def due_of(plan: Document, step: str) -> dt.datetime | None:
         return dues.get((plan.cycle_id, step, plan.unit)) or dues.get((plan.cycle_id, step, ""))

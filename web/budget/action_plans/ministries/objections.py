@@ -146,7 +146,7 @@ def record_reply(document_id: int, agency_plan_id: int) -> Answer:
 
 def install_panels(panels: Panels) -> None:
     """Register the contribution to task pages."""
-    panels.contribute(_slots, order=6)
+    panels.contribute(_slots, order=6, details=[])
 
 
 def _slots(read: Reading, task: Task) -> Contribution | None:

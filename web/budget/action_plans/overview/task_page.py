@@ -19,7 +19,7 @@ from workflows.plans.states import StepState
 
 def install_panels(panels: Panels) -> None:
     """Register the panel."""
-    panels.contribute(_collection, order=6)
+    panels.contribute(_collection, order=6, details=[])
 
 
 def _collection(read: Reading, task: Task) -> Contribution | None:

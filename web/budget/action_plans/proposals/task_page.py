@@ -20,7 +20,7 @@ from workflows.plans.states import is_action_key
 
 def install_panels(panels: Panels) -> None:
     """Register the panel."""
-    panels.contribute(_proposals, order=10)
+    panels.contribute(_proposals, order=10, details=["about"])
 
 
 def _proposals(read: Reading, task: Task) -> Contribution | None:

@@ -23,7 +23,7 @@ _TEMPLATE = "action_plans/ranking/slots/list.html"
 
 def install_panels(panels: Panels) -> None:
     """Add the list to task pages."""
-    panels.contribute(_slots, order=5)
+    panels.contribute(_slots, order=5, details=["documents"])
 
 
 def _slots(read: Reading, task: Task) -> Contribution | None:

@@ -107,7 +107,7 @@ blueprint.add_app_template_global(rule_form)
 
 def install_panels(panels: Panels) -> None:
     """Add the counts of results to the tasks of action plans."""
-    panels.contribute(task_slots, order=20)
+    panels.contribute(task_slots, order=20, details=[])
 
 
 @blueprint.get("/checks")

@@ -245,7 +245,7 @@ def for_reader(typed: str, document: Document) -> str:
 
 def install_panels(panels: Panels) -> None:
     """Register the contribution to task pages."""
-    panels.contribute(_slots, order=6)
+    panels.contribute(_slots, order=6, details=[])
 
 
 def _slots(read: Reading, task: Task) -> Contribution | None:

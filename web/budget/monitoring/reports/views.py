@@ -73,7 +73,7 @@ def install_panels(panels: Panels) -> None:
     """Supply the form of the report task, and the reports for the steps that an office added."""
     panels.add_widget("progress_report", widget_of)
     panels.add_fallback(PROGRESS_REPORT, _record_url)
-    panels.contribute(_added_step_slots, order=10)
+    panels.contribute(_added_step_slots, order=10, details=["documents"])
 
 
 def _added_step_slots(read: Reading, task: Task) -> Contribution | None:

@@ -134,7 +134,7 @@ def _fundable(read: Reading, signal: Signal, year: BudgetYear) -> dict[int, str]
 
 def install_panels(panels: Panels) -> None:
     """Show a task the evidence on the items that it was given."""
-    panels.contribute(_task_slots, order=10)
+    panels.contribute(_task_slots, order=10, details=["proof"])
 
 
 def _task_slots(read: Reading, task: Task) -> Contribution | None:

@@ -43,8 +43,8 @@ _MAX_EXIF: Final = 2**16
 def install_panels(panels: Panels) -> None:
     """Supply the form of the check task and the facts of the follow-up task."""
     panels.add_widget("completion_checks", task_page.widget_of)
-    panels.contribute(task_page.follow_up_slots, order=10)
-    panels.contribute(task_page.added_step_slots, order=10)
+    panels.contribute(task_page.follow_up_slots, order=10, details=[])
+    panels.contribute(task_page.added_step_slots, order=10, details=[])
 
 
 @blueprint.get("/projects/<int:project_id>/visits/new")

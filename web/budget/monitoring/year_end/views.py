@@ -179,7 +179,7 @@ def release(year_id: int, project_id: int) -> ResponseReturnValue:
 
 def install_panels(panels: Panels) -> None:
     """Link the year-end tasks to the list."""
-    panels.contribute(_slots, order=10)
+    panels.contribute(_slots, order=10, details=[])
 
 
 def _ask(form: Form, command: Callable[[UnitOfWork], None], back: str, title: str, lead: str) -> ResponseReturnValue:

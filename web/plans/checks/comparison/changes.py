@@ -11,11 +11,11 @@ from typing import Final, NamedTuple
 from flask import g, url_for
 from flask_babel import gettext as _
 from flask_login import current_user
-from sqlalchemy import select
 
+from engine import Cache
 from web.core.composition import Reading, reading_at_hand
 from web.core.text.plan_content import ACT_WORDS, KINDS
-from web.plans.attachments.read_permissions import readable_file
+from web.plans.attachments.read_permissions import ensure_readable
 from web.plans.checks.blueprint import blueprint
 from web.plans.checks.comparison.redlines import Redline, redlines
 from web.plans.checks.comparison.summaries import sentences
@@ -23,6 +23,7 @@ from web.plans.editions.object_descriptions import name_of, told
 from web.plans.editions.page import address_in
 from web.plans.plan_page.page import may_draft
 from web.plans.working_copy import content_address, place_of
+from workflows.core.database.read_cache import shared_row
 from workflows.plans.access.edition_access import Reader, reader_of
 from workflows.plans.content.diff.comparison import Change, asked_for, done_to, has_other_years
 from workflows.plans.content.diff.file_comparison import Compared, side_by_side
@@ -35,15 +36,17 @@ from workflows.plans.content.storage.working_copy import Act
 from workflows.plans.editions.edition_status import unanswered_returns
 from workflows.plans.editions.lifecycle import find_edition, get_document, last_edition
 from workflows.plans.errors import PlanNotFound
-from workflows.plans.models import Decision, Document, Edition, Observation
+from workflows.plans.models import Decision, Document, Edition
 from workflows.plans.queries.remarks import ObservationView, observations
-from workflows.plans.rules.plan_types import kind_of, remarks_in_family
+from workflows.plans.rules.plan_types import kind_of
 from workflows.plans.states import FINAL_STATES
 from workflows.plans.tracking.carried_remarks import PROMISED_IN
 
 MOST: Final = 6
 """Lines of a list that has to fit one sheet."""
 _AT_HAND: Final = 4  # contents of one request: an agenda goes from plan to plan
+_COMPARED_BYTES: Final = 4_000_000
+_comparisons: Final = Cache[tuple[bytes, bytes], tuple[int, Compared]](_COMPARED_BYTES, weigh=lambda entry: entry[0])
 
 blueprint.add_app_template_global(ACT_WORDS.get, "act_words")
 
@@ -125,9 +128,9 @@ def differences(
     old, new = compared.old, Opened(compared.new, file_id)
     listed = compared.changes[:MOST] if shown is None else shown
     first = [became(old, new, one.item.uid, one.act, is_moved=one.is_moved) for one in listed]
-    about = select(Observation.about).where(Observation.unit == document.unit, Observation.about.is_not(None))
-    about = about.where(remarks_in_family(kind_of(read.session, document)))
-    pinned = set(read.session.scalars(about.distinct())) if first and _reads_remarks(document) else set()
+    reads_remarks = first and _reads_remarks(document)
+    remarks = observations(read.session, document.unit, kind=kind_of(read.session, document)) if reads_remarks else ()
+    pinned = {remark.about for remark in remarks}
     remarked = {one.uid for one in first if one.uid in old.items and pinned & {it.uid for it in old.within(one.uid)}}
     unread = unread_amounts(old), unread_amounts(new.content)
     told = sentences(compared)
@@ -135,9 +138,8 @@ def differences(
 
 
 def compared_once(old: bytes, new: bytes) -> Compared:
-    """Compare two files; the parts of a page may ask for the same pair."""
-    compares: Callable[[bytes, bytes], Compared] = g.setdefault("compares", lru_cache(_AT_HAND)(side_by_side))
-    return compares(old, new)
+    """Compare two files. The result depends only on their bytes, so recent ones are kept."""
+    return _comparisons.get_or_load((old, new), lambda: (len(old) + len(new), side_by_side(old, new)))[1]
 
 
 def readable_bytes(read: Reading, edition: Edition | None) -> Written | None:
@@ -145,7 +147,8 @@ def readable_bytes(read: Reading, edition: Edition | None) -> Written | None:
     if edition is None or (file := file_of(read.session, edition)) is None:
         return None
     try:
-        document, _file = readable_file(read, read.session.get_one(Document, edition.document_id).plan_key, file.id)
+        document = shared_row(read.session, Document, edition.document_id)
+        ensure_readable(read, document, file)
         return Written(document, file.id, bytes_of(read.session, file))
     except (PlanNotFound, SealBroken):
         return None

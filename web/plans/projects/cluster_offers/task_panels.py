@@ -45,8 +45,8 @@ _SETTLING: Final = "settle_addendum"
 def install_panels(panels: Panels) -> None:
     """Register all of it."""
     panels.add_news(*_INPUT, _offered_now)
-    panels.contribute(offering_slots, order=2)
-    panels.contribute(waiting_slots, order=5)
+    panels.contribute(offering_slots, order=2, details=[])
+    panels.contribute(waiting_slots, order=5, details=[])
 
 
 def offering_slots(read: Reading, task: Task) -> Contribution | None:

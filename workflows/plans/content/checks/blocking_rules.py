@@ -10,6 +10,7 @@ from sqlalchemy import func, select
 from sqlalchemy.orm import Session
 
 from engine import Actor, Prepared, UnitOfWork
+from workflows.core.database.read_cache import once_per_reading
 from workflows.core.errors import DomainError
 from workflows.organization.safeguards.last_administrator import take_turns
 from workflows.organization.safeguards.two_person_rule import guard
@@ -70,6 +71,7 @@ def rules_at(session: Session, step: SendingStep) -> dict[Gap, Rule]:
     return _rules(step, _changed(session))
 
 
+@once_per_reading
 def _changed(session: Session) -> dict[tuple[str, str, str], Rule]:
     """Return what administrators have set, by process, element and kind of finding."""
     session.flush()

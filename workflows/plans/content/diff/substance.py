@@ -6,7 +6,6 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
 from typing import Final
 
-from sqlalchemy import bindparam, func, select
 from sqlalchemy.orm import Session
 
 from engine import fold
@@ -23,20 +22,16 @@ from workflows.plans.content.storage.sealing import file_of
 from workflows.plans.content.storage.working_copy import Act
 from workflows.plans.editions.lifecycle import find_edition, get_edition
 from workflows.plans.handover.file_copies import edition_in_force
-from workflows.plans.models import STANDS, Consultation, Decision, Document, Edition
+from workflows.plans.models import Document, Edition
+from workflows.plans.records import (
+    EDITIONS,
+    consultations,
+    standing_decisions,
+)
 from workflows.plans.states import CONSENTING, EditionState, Subject
 
 MEASURED: Final = frozenset({Kind.TARGET, Kind.ISSUE, Kind.GUIDELINE})
 """What the indicators of the plan itself stand below; others are data, or a project's own."""
-
-_LAST_APPROVED: Final = (
-    select(Decision.edition_number)
-    .where(Decision.document_id == bindparam("plan"), Decision.subject == Subject.PLAN)
-    .where(Decision.body.in_((DecidingBody.PROVINCE_COMMITTEE, DecidingBody.CLUSTER_COMMITTEE)))
-    .where(Decision.outcome.in_(CONSENTING - {Outcome.SKIPPED}), STANDS)
-    .order_by(func.coalesce(Decision.corrects, Decision.id).desc())
-    .limit(1)
-)
 
 
 @dataclass(frozen=True, slots=True)
@@ -114,10 +109,8 @@ def _table_rows(content: Content, uid: str) -> list[list[str]]:
 
 def consulted_on(session: Session, document: Document) -> list[int]:
     """Return the numbers of the editions on which a meeting was held, round by round."""
-    held = select(Consultation.edition_number).where(
-        Consultation.document_id == document.id, Consultation.held_on.is_not(None)
-    )
-    return [number for number in session.scalars(held.order_by(Consultation.round)) if number]
+    held = (round_ for round_ in consultations(session, document.id) if round_.held_on is not None)
+    return [round_.edition_number for round_ in held if round_.edition_number]
 
 
 def heard_last(session: Session, document: Document, number: int) -> Edition | None:
@@ -129,13 +122,21 @@ def heard_last(session: Session, document: Document, number: int) -> Edition | N
         return find_edition(session, document, heard[-1])
     if (in_force := edition_in_force(session, document)) is not None and file_of(session, in_force) is not None:
         return in_force
-    sent = select(Edition).where(Edition.document_id == document.id, Edition.state != EditionState.DRAFT)
-    return session.scalar(sent.where(Edition.number < number).order_by(Edition.number).limit(1))
+    sent = (edition for edition in EDITIONS.of(session, document.id) if edition.state != EditionState.DRAFT)
+    return next((edition for edition in sent if edition.number < number), None)
 
 
 def approved_by_committee(session: Session, document: Document) -> int | None:
     """Return the number of the edition that the unit's committee approved last."""
-    return session.scalar(_LAST_APPROVED, {"plan": document.id})
+    approvals = [
+        decision
+        for decision in standing_decisions(session, document.id)
+        if decision.subject == Subject.PLAN
+        and decision.body in (DecidingBody.PROVINCE_COMMITTEE, DecidingBody.CLUSTER_COMMITTEE)
+        and decision.outcome in CONSENTING - {Outcome.SKIPPED}
+    ]
+    last = max(approvals, key=lambda decision: decision.corrects or decision.id, default=None)
+    return last.edition_number if last else None
 
 
 def baselines_of(session: Session, document: Document, edition: Edition) -> list[Baseline]:

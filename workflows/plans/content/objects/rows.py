@@ -14,6 +14,7 @@ from sqlalchemy import ColumnElement, bindparam, select
 from sqlalchemy.orm import Session
 
 from engine import Cache, Prepared
+from workflows.core.database.read_cache import once_per_reading
 from workflows.core.fiscal_years import to_common_year
 from workflows.plans.content.models import ContentObject
 from workflows.plans.content.objects.codec import dumps, encoded, plain, read
@@ -80,6 +81,7 @@ class Placed(Node, Protocol):
 P = TypeVar("P", bound=Placed)
 
 
+@once_per_reading
 def frame_of(session: Session, document: Document) -> Frame:
     """Return whose plan it is, and for which years."""
     session.flush()

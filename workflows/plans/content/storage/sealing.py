@@ -10,7 +10,7 @@ from typing import Any, Final
 from sqlalchemy import LargeBinary, bindparam, cast, select
 from sqlalchemy.orm import Session
 
-from engine import Actor
+from engine import Actor, Cache, Prepared
 from workflows.core.database.read_cache import last_per_reading, once_per_reading
 from workflows.core.files.integrity import Damage
 from workflows.core.hooks import Hook
@@ -19,8 +19,12 @@ from workflows.plans.content.models import ContentFile, ContentObject
 from workflows.plans.content.objects.rows import as_file, frame_of, stored_rows
 from workflows.plans.content.objects.tree import Frame
 from workflows.plans.content.objects.values import Kind
-from workflows.plans.editions.lifecycle import files_changed
+from workflows.plans.editions.lifecycle import files_changed, files_of, find_documents
 from workflows.plans.models import Document, Edition, PlanFile
+from workflows.plans.records import (
+    EDITIONS,
+    FILES,
+)
 from workflows.plans.states import EditionState, FileRole, is_action_key
 
 NAME: Final = "เนื้อหาแผน.json"
@@ -34,13 +38,12 @@ LIVE_BLOCK_RESOLVER: Final = Hook[Resolver]("live block resolver")
 Checker = Callable[[Session, Frame, Sequence[ContentObject]], object]
 ACTION_PLAN_CHECKER: Final = Hook[Checker]("action plan checker")
 """Evaluates an action plan's decision tables for its content file."""
-_CONTENT_FILES: Final = (
-    select(Document.plan_key, Edition.number, PlanFile)
-    .join(Edition, Edition.document_id == Document.id)
-    .join(PlanFile, PlanFile.edition_id == Edition.id)
-    .where(Document.plan_key.in_(bindparam("keys")), PlanFile.role == FileRole.CONTENT)
-    .order_by(Document.plan_key)
-)
+
+
+_OF_HASH: Final = ContentFile.sha256 == bindparam("sha256")
+_SEALED_TEXT: Final = Prepared(select(ContentFile.body).where(_OF_HASH))
+_SEALED_BYTES: Final = Prepared(select(cast(ContentFile.body, LargeBinary).label("body")).where(_OF_HASH))
+_FILES_PER_READING: Final = 4  # A page compares a few editions, but an agenda goes through many plans.
 
 
 def has_live_blocks(row: ContentObject) -> bool:
@@ -56,23 +59,32 @@ def draft_file(session: Session, frame: Frame, rows: Sequence[ContentObject], at
     )
 
 
-@once_per_reading
 def file_of(session: Session, edition: Edition) -> PlanFile | None:
     """Return the file of an edition that is its content; None where it has none."""
-    return session.scalar(select(PlanFile).where(PlanFile.edition_id == edition.id, PlanFile.role == FileRole.CONTENT))
+    return next((file for file in files_of(session, edition) if file.role == FileRole.CONTENT), None)
 
 
 def files_of_content(session: Session, editions: Mapping[str, int]) -> dict[str, PlanFile]:
     """Return the same of one edition each of several plans, by their keys; those without content are missing."""
-    found = session.execute(_CONTENT_FILES, {"keys": list(editions)})
-    return {key: file for key, number, file in found if editions[key] == number}
+    documents = find_documents(session, sorted(editions))
+    plan_ids = [document.id for document in documents.values()]
+    all_editions, all_files = EDITIONS.of_each(session, plan_ids), FILES.of_each(session, plan_ids)
+    return {
+        key: file
+        for key, document in documents.items()
+        for edition, file in _with_content(all_editions[document.id], all_files[document.id])
+        if edition.number == editions[key]
+    }
 
 
 def contents_of(session: Session, document: Document) -> list[tuple[Edition, PlanFile]]:
     """Return the editions of a plan that have content, each with that file, the oldest first."""
-    wanted = select(Edition, PlanFile).join(PlanFile, PlanFile.edition_id == Edition.id)
-    wanted = wanted.where(Edition.document_id == document.id, PlanFile.role == FileRole.CONTENT)
-    return [(edition, file) for edition, file in session.execute(wanted.order_by(Edition.number))]
+    return _with_content(EDITIONS.of(session, document.id), FILES.of(session, document.id))
+
+
+def _with_content(editions: Sequence[Edition], files: Sequence[PlanFile]) -> list[tuple[Edition, PlanFile]]:
+    contents = {file.edition_id: file for file in files if file.role == FileRole.CONTENT}
+    return [(edition, contents[edition.id]) for edition in editions if edition.id in contents]
 
 
 def name_in_draft(session: Session, draft: Edition, written: bytes | None, *, actor: Actor, now: dt.datetime) -> None:
@@ -128,9 +140,19 @@ def damage_of_sealed(session: Session, sha256: str) -> Damage | None:
 
 def sealed_bytes(session: Session, sha256: str) -> bytes:
     """Return sealed content by its hash; raises SealBroken where it is gone or another."""
+    return _checked_files(session).get_or_load(sha256, lambda: _read_sealed(session, sha256))
+
+
+@once_per_reading
+def _checked_files(_session: Session) -> Cache[str, bytes]:
+    """Return the files whose hash this transaction has checked. Every other transaction checks them again."""
+    return Cache(_FILES_PER_READING)
+
+
+def _read_sealed(session: Session, sha256: str) -> bytes:
+    session.flush()
     is_sqlite = session.connection().dialect.name == "sqlite"  # it hands out a text's bytes, in a tenth of the time
-    column = cast(ContentFile.body, LargeBinary) if is_sqlite else ContentFile.body
-    body: Any = session.scalar(select(column).where(ContentFile.sha256 == sha256))
+    body: Any = (_SEALED_BYTES if is_sqlite else _SEALED_TEXT).scalar(session.connection(), {"sha256": sha256})
     written: bytes | None = body.encode() if isinstance(body, str) else body
     if written is None or hashlib.sha256(written).hexdigest() != sha256:
         raise SealBroken(sha256=sha256, damage=Damage.GONE if written is None else Damage.ALTERED)

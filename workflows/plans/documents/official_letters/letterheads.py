@@ -7,10 +7,10 @@ from collections.abc import Mapping
 from dataclasses import replace
 from typing import TYPE_CHECKING, Final
 
-from sqlalchemy import select
+from sqlalchemy import case, select
 from sqlalchemy.orm import Session
 
-from workflows.core.database.read_cache import once_per_reading
+from workflows.core.database.read_cache import once_per_reading, shared_row
 from workflows.core.files.image_size import size_of
 from workflows.organization.models import Unit
 from workflows.organization.positions.titles import position_title
@@ -42,11 +42,10 @@ def letterhead_of(session: Session, document: Document, at: dt.datetime) -> Lett
 @once_per_reading
 def unit_letterhead(session: Session, unit: str, at: dt.datetime) -> Letterhead:
     """Return a unit's letterhead at a moment, or else its first one, or else the default."""
-    own = select(Letterhead).where(Letterhead.unit == unit).limit(1)
-    then = session.scalar(own.where(Letterhead.at <= at).order_by(Letterhead.id.desc()))
-    if found := then or session.scalar(own.order_by(Letterhead.id)):
+    newest_then_first = case((Letterhead.at <= at, -Letterhead.id), else_=Letterhead.id)
+    if found := session.scalar(select(Letterhead).where(Letterhead.unit == unit).order_by(newest_then_first).limit(1)):
         return found
-    owner = session.get_one(Unit, unit)
+    owner = shared_row(session, Unit, unit)
     usual = {
         "address": f"ศาลากลาง{owner.name_th}" if owner.kind == Level.PROVINCE else owner.name_th,
         "owner": position_title(session, planner_of(unit)),

@@ -11,14 +11,19 @@ from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import bindparam, select
 
+from workflows.plans.editions.lifecycle import find_documents
 from workflows.plans.handover.custom_steps import has_returned, is_added
-from workflows.plans.models import Document, Sending, Step
+from workflows.plans.models import Document, Step
+from workflows.plans.records import (
+    SENDINGS,
+    STEPS,
+)
 from workflows.plans.states import StepState
 
 if TYPE_CHECKING:
     from engine import UnitOfWork
 
-_MOST: Final = 1000  # steps of a plan, and lines of a run
+_MOST: Final = 1000  # lines of a run
 _DONE_STEPS: Final = (
     select(Document.id, Step.process_id, Step.element_id)
     .join(Step, Step.document_id == Document.id)
@@ -45,19 +50,22 @@ class Check:
 
 def checks_of(read: UnitOfWork, plan_keys: Collection[str]) -> Mapping[str, list[Check]]:
     """Return them by plan, the oldest first; one question where no step was added."""
-    steps = read.session.execute(_DONE_STEPS, {"keys": list(plan_keys)})
-    plan_ids = {plan_id for plan_id, process, element in steps if is_added(process, element)}
-    checked = (read.session.get_one(Document, plan_id) for plan_id in sorted(plan_ids))
-    return defaultdict(list, {document.plan_key: _of_plan(read, document) for document in checked})
+    documents = {document.id: document for document in find_documents(read.session, plan_keys).values()}
+    if len(documents) == 1:  # The page of one plan has read its steps anyway. An agenda would read thousands.
+        (plan_id,) = documents
+        done = (step for step in STEPS.of(read.session, plan_id) if step.state == StepState.DONE)
+        steps = [(plan_id, step.process_id, step.element_id) for step in done]
+    else:
+        steps = list(read.session.execute(_DONE_STEPS, {"keys": list(plan_keys)}).tuples())
+    checked = sorted({plan_id for plan_id, process, element in steps if is_added(process, element)})
+    return defaultdict(list, {documents[plan_id].plan_key: _of_plan(read, documents[plan_id]) for plan_id in checked})
 
 
 def _of_plan(read: UnitOfWork, document: Document) -> list[Check]:
-    path = select(Step).where(Step.document_id == document.id).order_by(Step.id.desc()).limit(_MOST)
-    steps = read.session.scalars(path.execution_options(populate_existing=True)).all()[::-1]
+    steps = STEPS.of(read.session, document.id)
     done = [pair for pair in zip_longest(steps, steps[1:]) if is_added(pair[0].process_id, pair[0].element_id)]
     said = _said_in(read, [step.task_id for step, _following in done])
-    sent = select(Sending).where(Sending.document_id == document.id).order_by(Sending.id).limit(_MOST)
-    sendings = read.session.scalars(sent).all()
+    sendings = SENDINGS.of(read.session, document.id)
     found = []
     for step, following in done:
         details = said.get(step.task_id, {})

@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections import Counter, defaultdict
-from collections.abc import Collection, Mapping, Sequence
-from dataclasses import dataclass
+from collections import defaultdict
+from collections.abc import Callable, Collection, Mapping, Sequence
+from dataclasses import dataclass, field
+from functools import cache, partial
 from typing import Final, NamedTuple
 
 from sqlalchemy import select
@@ -18,8 +19,9 @@ from workflows.plans.access.partner_masking import veil_of
 from workflows.plans.editions.duplicate_files import rival_books
 from workflows.plans.editions.files import Upload, upload_of, with_successors
 from workflows.plans.editions.generated_minutes import generated_minutes
-from workflows.plans.editions.lifecycle import signer_of
+from workflows.plans.editions.lifecycle import find_documents, signer_of
 from workflows.plans.editions.printed_documents import stand_ins
+from workflows.plans.editions.required_files import COMMITTEE, INVITING
 from workflows.plans.editions.submission_package import asked_in_package, missing_of
 from workflows.plans.models import (
     Cycle,
@@ -31,9 +33,9 @@ from workflows.plans.models import (
 from workflows.plans.queries.notice_period import MeetingNotice, notices_of
 from workflows.plans.queries.omissions import Unconsulted, why_unconsulted
 from workflows.plans.queries.registers import DecisionView, decision_views, last_word
-from workflows.plans.queries.review import dossier_statements as statements
 from workflows.plans.queries.review.changes_since import Answer, LaterFile, answers_since, later_files
 from workflows.plans.queries.review.custom_step_results import Check
+from workflows.plans.queries.rounds import ANSWER_COUNTS
 from workflows.plans.queries.skipped_decisions import (
     LeftOutView,
     RoundLeftOut,
@@ -41,11 +43,18 @@ from workflows.plans.queries.skipped_decisions import (
     left_out_by_key,
     left_out_of_rounds,
 )
+from workflows.plans.records import (
+    DECISIONS,
+    EDITIONS,
+    FILES,
+    ROUNDS,
+    SENDINGS,
+)
 from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
 from workflows.plans.states import DocumentState, FileRole, Subject
 
 MOST_OF_A_PLAN: Final = 500
-"""So many rows of a register are read for each plan."""
+"""At most this many decisions on the criteria of a cycle are read."""
 _ONE_OF_A_KIND: Final = (FileRole.PLAN, FileRole.FORMS, FileRole.MINUTES, FileRole.SURVEY)
 """Where one file of such a kind went and one came, it was replaced, whatever they are called."""
 
@@ -122,8 +131,13 @@ class Dossier:
     heard: tuple[Heard, ...]
     unheard: tuple[LeftOutView, ...]  # consultations that were skipped before any round had begun
     rival_books: tuple[str, ...]  # the names of its plan books, where one may have been meant to replace another
-    missing: tuple[FileRole, ...]  # the members of the package that it lacks
+    find_missing: Callable[[], tuple[FileRole, ...]] = field(compare=False)
     unconsulted: Unconsulted  # says something only where there is no round
+
+    @property
+    def missing(self) -> tuple[FileRole, ...]:
+        """The members of the package that the edition lacks. They are looked up at the first use."""
+        return self.find_missing()
 
     @property
     def course(self) -> list[DecisionView | Check]:
@@ -174,19 +188,24 @@ def dossiers_of(
     capacity: str | None = None,
 ) -> list[Dossier]:
     """Return the plans of which these editions stand before a body, with the files that are read in its capacity."""
-    documents = session.scalars(select(Document).where(Document.plan_key.in_(editions))).all()
+    documents = sorted(find_documents(session, editions).values(), key=lambda document: document.id)
     ids = [document.id for document in documents]
     files, versions, heard = _files(session, ids), _decisions(session, ids), _heard(session, ids)
-    said: dict[int, list[Sending]] = defaultdict(list)
-    for sending in session.scalars(statements.SENDINGS, _parameters(ids)):
-        said[sending.document_id].append(sending)
+    sendings = SENDINGS.of_each(session, ids)
     unheard = consultations_left_out(session, [one.plan_key for one in documents if not heard[one.id]])
-    unconsulted, left_out = why_unconsulted(session, documents), _left_out(session, documents, versions)
-    asked = {level: asked_in_package(session, one) for level, one in {one.level: one for one in documents}.items()}
-    from_invitation = [one.id for one in documents if _begins_at_invitation(one, body, versions[one.id])]
+    without_rounds = [document for document in documents if not heard[document.id]]
+    unconsulted = why_unconsulted(session, without_rounds) if without_rounds else {}
+    left_out = _left_out(session, documents, versions)
+    from_invitation = [one for one in documents if _begins_at_invitation(one, body, versions[one.id])]
     invited = _invited(session, from_invitation, body) if from_invitation else {}
-    also = stand_ins(session, (file for one in documents for file in files[one.id][editions[one.plan_key]]))
-    minutes = generated_minutes(session, *ids)
+    decided_files = [file for document in documents for file in files[document.id][editions[document.plan_key]]]
+    also, minutes = cache(partial(stand_ins, session, decided_files)), generated_minutes(session, *ids)
+
+    def missing_in(document: Document) -> tuple[FileRole, ...]:
+        number, own = editions[document.plan_key], files[document.id]
+        absent = missing_of(asked_in_package(session, document), [*own[number], *own[None]], also())
+        return minutes.still_missing(absent, document.id, number)
+
     found = []
     for document in documents:
         number, own = editions[document.plan_key], files[document.id]
@@ -208,14 +227,12 @@ def dossiers_of(
                 checks=checked,
                 changes=_changes(read, number, decisions, [*invited.get(document.id, ()), *looks], body),
                 later=later_files(read[None], decisions, versions[document.id], body),
-                said=answers_since(said[document.id], decisions, number, body),
+                said=answers_since(list(filter(_has_note, sendings[document.id])), decisions, number, body),
                 heard=tuple(heard[document.id]),
                 unheard=unheard.get(document.plan_key, ()),
                 rival_books=rival_books(own[number]),
-                missing=minutes.still_missing(
-                    missing_of(asked[document.level], [*own[number], *own[None]], also), document.id, number
-                ),
-                unconsulted=unconsulted[document.id],
+                find_missing=cache(partial(missing_in, document)),
+                unconsulted=unconsulted.get(document.id, Unconsulted.NOT_YET),
             )
         )
         if capacity is not None and reader_of(capacity, document) not in KNOWS_SPEAKERS:
@@ -249,22 +266,26 @@ def _named(file: PlanFile, document: Document, superseded_by: tuple[Upload, ...]
     )
 
 
-def _parameters(ids: Sequence[int]) -> dict[str, object]:
-    return {"plans": ids, "limit": MOST_OF_A_PLAN * len(ids)}
+def _has_note(sending: Sending) -> bool:
+    """Tell whether a sending has a note. The committee's reason for missing files is shown with those files."""
+    return bool(sending.reason) and not (sending.element_id == COMMITTEE and sending.missing)
 
 
 def _files(session: Session, ids: Sequence[int]) -> dict[int, dict[int | None, list[PlanFile]]]:
     found: dict[int, dict[int | None, list[PlanFile]]] = defaultdict(lambda: defaultdict(list))
-    for file, number in session.execute(statements.FILES, _parameters(ids)):
-        found[file.document_id][number].append(file)
+    editions = EDITIONS.of_each(session, ids)
+    for plan_id, files in FILES.of_each(session, ids).items():
+        numbers: dict[int | None, int] = {edition.id: edition.number for edition in editions[plan_id]}
+        for file in files:
+            found[plan_id][numbers.get(file.edition_id)].append(file)
     return found
 
 
 def _decisions(session: Session, ids: Sequence[int]) -> dict[int | None, list[Decision]]:
-    found: dict[int | None, list[Decision]] = defaultdict(list)
-    for row in session.scalars(statements.DECISIONS, _parameters(ids)):
-        found[row.document_id].append(row)
-    return found
+    return {
+        plan_id: [decision for decision in decisions if decision.subject == Subject.PLAN]
+        for plan_id, decisions in DECISIONS.of_each(session, ids).items()
+    }
 
 
 def _standing(found: Sequence[Decision], left_out: tuple[LeftOutView, ...] = ()) -> tuple[DecisionView, ...]:
@@ -282,22 +303,19 @@ def _left_out(
 
 
 def _heard(session: Session, ids: Sequence[int]) -> dict[int, list[Heard]]:
-    present = session.execute(statements.ATTENDANCE, {"plans": ids})
-    came = Counter({consultation: count for consultation, count in present})  # noqa: C416  # rows
-    answers: dict[int, dict[str | None, int]] = defaultdict(dict)
-    for consultation, disposition, count in session.execute(statements.ANSWERS, {"plans": ids}):
-        answers[consultation][disposition] = count
+    records = [record for records in ROUNDS.of_each(session, ids).values() for record in records]
+    counts = ANSWER_COUNTS.of_each(session, [record.consultation.id for record in records if record.has_opinions])
     notices = notices_of(session, ids)
     found: dict[int, list[Heard]] = defaultdict(list)
-    held = session.scalars(statements.ROUNDS, _parameters(ids)).all()
-    left_out = left_out_of_rounds(session, held)
-    for row in held:
+    left_out = left_out_of_rounds(session, [record.consultation for record in records])
+    for record in records:
+        row = record.consultation
         heard = Heard(
             row.round,
             row.held_on,
             STAFF.mask(row.summary),
-            came[row.id],
-            answers[row.id],
+            record.came,
+            {count.disposition: count.opinions for count in counts.get(row.id, ())},
             notices.get(row.id),
             left_out[row.id],
             row.opened_at,
@@ -314,12 +332,15 @@ def _begins_at_invitation(document: Document, body: str, decisions: Sequence[Dec
     return body == signer_of(document)
 
 
-def _invited(session: Session, ids: Sequence[int], body: str) -> dict[int, list[_Look]]:
+def _invited(session: Session, documents: Sequence[Document], body: str) -> dict[int, list[_Look]]:
     """Return by plan the editions on which invitations were signed: that is no decision, but they were seen."""
     found: dict[int, list[_Look]] = defaultdict(list)
-    for _round, document, edition, at in session.execute(statements.SIGNED_INVITATIONS, _parameters(ids)):
-        if edition is not None:
-            found[document].append(_Look(at, body, edition, by_invitation=True))
+    for plan_id, records in ROUNDS.of_each(session, [document.id for document in documents]).items():
+        left_out = left_out_of_rounds(session, [record.consultation for record in records])
+        for round_, invited_at, *_figures in records:
+            is_signed = all(skip.element_id != INVITING for skip in left_out[round_.id].steps)
+            if is_signed and invited_at is not None and round_.edition_number is not None:
+                found[plan_id].append(_Look(invited_at, body, round_.edition_number, by_invitation=True))
     return found
 
 
