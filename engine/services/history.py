@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping
+from functools import lru_cache
 from typing import Any, BinaryIO, Final
 
 from sqlalchemy import Select, bindparam, func, select
@@ -110,9 +111,10 @@ class History:
         self, chosen: Select[*tuple[Any, ...]], instance_id: str, limit: int, after: int, kinds: tuple[str, ...] | None
     ) -> list[HistoryEntry]:
         values = {"run": number(instance_id, InstanceNotFound), "after": after, "most": bounded(self._tx, limit)}
-        if kinds is not None:
-            chosen = chosen.where(_H.kind.in_(kinds))
-        entries = [_entry(row) for row in self._tx.connection.execute(chosen, values)]
+        entries = [
+            _entry(row)
+            for row in self._tx.connection.execute(_of_kinds(chosen, None if kinds is None else tuple(kinds)), values)
+        ]
         if not entries:
             self._existing(instance_id)
         return entries
@@ -146,6 +148,12 @@ class History:
             heads=seen.heads,
             erased=seen.erased,
         )
+
+
+@lru_cache(maxsize=64)
+def _of_kinds(statement: Select[*tuple[Any, ...]], kinds: tuple[str, ...] | None) -> Select[*tuple[Any, ...]]:
+    """Narrow a statement once, because building it costs more than running it."""
+    return statement if kinds is None else statement.where(_H.kind.in_(kinds))
 
 
 def _entry(row: AnyRow) -> HistoryEntry:

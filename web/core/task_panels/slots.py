@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 from typing import Any, Final, NamedTuple
 
 from flask import current_app
+from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
 from engine import Task
@@ -81,9 +82,9 @@ class Slots:
     sections: dict[str, list[Section]] = field(default_factory=lambda: {name: [] for name in DETAILS})
 
     @property
-    def details(self) -> dict[str, str]:
+    def details(self) -> dict[str, LazyString]:
         """The titles of the details that have content, by name."""
-        return {name: str(title) for name, title in DETAILS.items() if self.sections[name]}
+        return {name: title for name, title in DETAILS.items() if self.sections[name]}
 
     def fact(self, code: str, url: str = "", *, caller: Body) -> str:
         """Add a line that the person must know. Of several facts with one code, the first is kept."""

@@ -64,12 +64,17 @@ def year_of(day: dt.date) -> int:
     return buddhist_year(day) if language() == "th" else day.year
 
 
+@lru_cache(maxsize=4_000)
+def _spelled(day: dt.date, pattern: str, locale: str) -> str:
+    return babel_date(day, pattern, locale=locale)
+
+
 def short_date(value: dt.datetime | dt.date | None) -> str:
     """Return "22 พ.ย. 69", for lists."""
     if value is None:
         return "–"
     day = bangkok_date(value)
-    return f"{babel_date(day, 'd MMM', locale=language())} {year_of(day) % 100:02}"
+    return f"{_spelled(day, 'd MMM', language())} {year_of(day) % 100:02}"
 
 
 def long_date(value: dt.datetime | dt.date | None) -> str:
@@ -77,7 +82,7 @@ def long_date(value: dt.datetime | dt.date | None) -> str:
     if value is None:
         return "–"
     day = bangkok_date(value)
-    return f"{babel_date(day, 'd MMMM', locale=language())} {year_of(day)}"
+    return f"{_spelled(day, 'd MMMM', language())} {year_of(day)}"
 
 
 def weekday_date(value: dt.datetime | dt.date | None) -> str:
@@ -86,7 +91,7 @@ def weekday_date(value: dt.datetime | dt.date | None) -> str:
         return "–"
     day = bangkok_date(value)
     pattern = "EEEE'ที่' d MMMM" if language() == "th" else "EEEE d MMMM"
-    return f"{babel_date(day, pattern, locale=language())} {year_of(day)}"
+    return f"{_spelled(day, pattern, language())} {year_of(day)}"
 
 
 def due_day(due: dt.datetime) -> str:

@@ -241,11 +241,11 @@ def _found(read: Reading, task: Task, document: Document, file: PlanFile, number
         "for_planner": cause_lines(for_planner),
         "holds": (len(content.every(Project)), sum(content.money().values()), unread_amounts(content)),
         "part_year": [item.body for item in part_year_indicators(read.session, content) if not document.is_action_plan],
-        "untouched": len(left_untouched(document, number)),
+        "untouched": lambda: len(left_untouched(document, number)),
         "on_total": cause_lines(one for one in to_weigh if one.bears_on_total),
         "causes": cause_lines(one for one in to_weigh if not one.bears_on_total),
         "is_signed_here": task.element_id == SIGNING,
-        "blocks": before_signature(read, document, findings),
+        "blocks": partial(before_signature, read, document, findings),
         "aside": shown(read, content, aside),
         "twice": counted_twice(content, findings) if task.element_id != SIGNING else (),  # there, before the button
         "sha256": file.sha256,

@@ -22,7 +22,7 @@ from web.core.forms.form_dates import days_of_task
 from web.core.help.task_guides import guide_url
 from web.core.http.submitted_forms import brought_back
 from web.core.permissions.partner_masking import an_invited_office, is_anothers_opinion, veil_for
-from web.core.task_forms import BoundForm, FormSchemaError, TaskForm, parse_form, told
+from web.core.task_forms import BoundForm, FormSchemaError, Option, TaskForm, parse_form, told
 from web.core.task_forms.record_search import Lookup
 from web.core.task_forms.translation import translated_form
 from web.core.task_panels.registry import Subject
@@ -217,6 +217,13 @@ class TaskPageView:
     def form_problem(self) -> bool:
         """Whether the stored form cannot be read."""
         return self._form_or_problem[1]
+
+    @property
+    def explained_choices(self) -> list[Option]:
+        """The outcomes that have an explanation. A form without outcomes is not opened for that."""
+        declared = _readable(self._read, self.task)
+        control = self.form.outcome_control if declared and declared.schema.outcome and self.form else None
+        return [option for option in control.options if option.explain] if control else []
 
     @cached_property
     def subject(self) -> Subject | None:

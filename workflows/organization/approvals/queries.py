@@ -6,7 +6,7 @@ import datetime as dt
 from collections.abc import Collection, Sequence
 from typing import Final
 
-from sqlalchemy import ColumnElement, select
+from sqlalchemy import ColumnElement, bindparam, select
 from sqlalchemy.orm import Session
 
 from engine import Actor
@@ -37,10 +37,17 @@ def waiting_for(session: Session, subject: str) -> ApprovalRequest | None:
     return session.scalar(about.where(ApprovalRequest.state == RequestState.WAITING).limit(1))
 
 
+_LATEST_ABOUT: Final = (
+    select(ApprovalRequest)
+    .where(ApprovalRequest.subject == bindparam("subject"))
+    .order_by(ApprovalRequest.id.desc())
+    .limit(1)
+)
+
+
 def latest_about(session: Session, subject: str) -> ApprovalRequest | None:
     """Return the latest request about a subject, in any state."""
-    about = select(ApprovalRequest).where(ApprovalRequest.subject == subject)
-    return session.scalar(about.order_by(ApprovalRequest.id.desc()).limit(1))
+    return session.scalar(_LATEST_ABOUT, {"subject": subject})
 
 
 def files_of(session: Session, request: ApprovalRequest) -> Sequence[ApprovalFile]:

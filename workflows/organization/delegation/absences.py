@@ -6,10 +6,10 @@ import datetime as dt
 from collections.abc import Collection, Iterator
 from typing import TYPE_CHECKING, Final
 
-from sqlalchemy import func, select
+from sqlalchemy import bindparam, func, select
 from sqlalchemy.orm import Session
 
-from engine import SYSTEM, Actor, InstanceNotActive, Prepared, TaskNotActive
+from engine import SYSTEM, Actor, InstanceNotActive, Prepared, PreparedOfSome, TaskNotActive, UtcDateTime
 from workflows.core.database.read_cache import once_per_key
 from workflows.core.jobs.scheduled import TimedDuty
 from workflows.organization.authority import Authority
@@ -215,13 +215,18 @@ def absences_in(session: Session, positions: Collection[str], at: dt.datetime) -
     return list(session.scalars(theirs.order_by(Absence.valid_from.desc(), Absence.id).limit(_AT_ONCE)))[::-1]
 
 
+_AWAY: Final = PreparedOfSome(
+    lambda people: select(Absence.person_id, Absence.substitute_id).where(
+        Absence.person_id.in_(people), covers(Absence, bindparam("at", type_=UtcDateTime()))
+    )
+)
+
+
 @once_per_key
 def away(session: Session, person_ids: Collection[str], at: dt.datetime) -> dict[str, str]:
     """Return who of these persons is away at a moment, each with who does their work."""
-    found = select(Absence.person_id, Absence.substitute_id).where(
-        Absence.person_id.in_(set(person_ids)), covers(Absence, at)
-    )
-    return {row.person_id: row.substitute_id for row in session.execute(found)}
+    session.flush()
+    return {row["person_id"]: row["substitute_id"] for row in _AWAY.rows(session.connection(), person_ids, {"at": at})}
 
 
 class HandedOver(TimedDuty):

@@ -6,9 +6,9 @@ import datetime as dt
 from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import NamedTuple
+from typing import Final, NamedTuple
 
-from sqlalchemy import select
+from sqlalchemy import bindparam, select
 from sqlalchemy.orm import Session
 
 from workflows.core.database.read_cache import once_per_reading
@@ -30,6 +30,10 @@ from workflows.plans.records import (
     UNIT_PLANS,
 )
 from workflows.plans.states import Sector, uninvited
+
+_RENAMED: Final = select(Correction.unit, Correction.before).where(
+    Correction.what == "name_th", Correction.unit.in_(bindparam("units"))
+)
 
 
 class Count(NamedTuple):
@@ -64,10 +68,11 @@ class Names:
 
     def __init__(self, session: Session, unit: str, at: dt.datetime) -> None:
         self.unit, self.provinces = unit, provinces_of(session, unit, at)
+        self._keys: dict[str, str] = {}
         self.entries = stakeholders(session, unit, at)
         codes = {one.code: one for one in self.entries}
-        renamed = select(Correction).where(Correction.what == "name_th", Correction.unit.in_(codes))
-        self._by_key = {self._key(one.before): codes[one.unit or ""] for one in session.scalars(renamed)}
+        renamed = session.execute(_RENAMED, {"units": list(codes)})
+        self._by_key = {self._key(one.before): codes[one.unit or ""] for one in renamed}
         self._by_key |= {self._key(one.name): one for one in self.entries}
 
     def find(self, name: str) -> Stakeholder | None:
@@ -91,7 +96,9 @@ class Names:
         return counts
 
     def _key(self, name: str) -> str:
-        return f"{key_of(name, self.provinces[0])}/{read_office(name, self.provinces[0]).district}"
+        if name not in self._keys:
+            self._keys[name] = f"{key_of(name, self.provinces[0])}/{read_office(name, self.provinces[0]).district}"
+        return self._keys[name]
 
 
 def previous_consultation(session: Session, consultation: Consultation) -> Consultation | None:

@@ -7,7 +7,7 @@ from collections.abc import Collection
 from dataclasses import dataclass
 from typing import Final
 
-from sqlalchemy import ColumnElement, select
+from sqlalchemy import ColumnElement, bindparam, select
 from sqlalchemy.orm import Session
 
 from workflows.organization.geography import provinces
@@ -46,10 +46,16 @@ def provinces_of(session: Session, unit: str, at: dt.datetime) -> list[str]:
     return [unit] if unit in provinces() else members_at(session, unit, at)
 
 
+_OFFICES: Final = select(Unit, Profile).outerjoin(Profile).order_by(Unit.name_order, Unit.code)
+_OPEN_OFFICES: Final = _OFFICES.where(Unit.parent.in_(bindparam("provinces")), Unit.closed_at.is_(None))
+_LISTED: Final = _OPEN_OFFICES.where(Unit.sector != "")
+_REMOVED: Final = _OPEN_OFFICES.where(Unit.sector == "")
+
+
 def stakeholders(session: Session, unit: str, at: dt.datetime, *, removed: bool = False) -> list[Stakeholder]:
     """Return the register of a province or cluster by sector and name, or with `removed` its other open offices."""
-    listed = Unit.sector == "" if removed else Unit.sector != ""
-    found = _read(session, Unit.parent.in_(provinces_of(session, unit, at)) & Unit.closed_at.is_(None) & listed)
+    rows = session.execute(_REMOVED if removed else _LISTED, {"provinces": provinces_of(session, unit, at)})
+    found = [describe(office, profile) for office, profile in rows]
     order = {sector.value: number for number, sector in enumerate(Sector)}
     return sorted(found, key=lambda one: order.get(one.sector, len(order)))
 
@@ -101,5 +107,4 @@ def has_unused_contact() -> ColumnElement[bool]:
 
 
 def _read(session: Session, condition: ColumnElement[bool]) -> list[Stakeholder]:
-    wanted = select(Unit, Profile).outerjoin(Profile).where(condition).order_by(Unit.name_order, Unit.code)
-    return [describe(office, profile) for office, profile in session.execute(wanted)]
+    return [describe(office, profile) for office, profile in session.execute(_OFFICES.where(condition))]

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Final
 
-from sqlalchemy import select
+from sqlalchemy import bindparam, select
 from sqlalchemy.orm import Session
 
 from workflows.core.database.command_context import Context
@@ -22,9 +22,12 @@ DEFAULTS: Final = {
 }
 
 
+_OF_UNIT: Final = select(Quota).where(Quota.unit == bindparam("unit"))
+
+
 def quotas_of(session: Session, unit: str) -> dict[str, int]:
     """Return a unit's quotas by sector or kind."""
-    return DEFAULTS | {one.key: one.minimum for one in session.scalars(select(Quota).filter_by(unit=unit))}
+    return DEFAULTS | {one.key: one.minimum for one in session.scalars(_OF_UNIT, {"unit": unit})}
 
 
 def lock_quotas(uow: Context, unit: str) -> dict[str, int]:

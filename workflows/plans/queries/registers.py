@@ -47,6 +47,9 @@ from workflows.plans.schedule.cycles import plan_key
 from workflows.plans.states import AGAINST, DocumentState, FileRole, InputState, Subject
 
 _YEARS_BACK = 10
+_INPUTS: Final[Register[int, ClusterInput]] = plain_register(
+    select(ClusterInput.__table__).order_by(ClusterInput.id), ClusterInput.document_id
+)
 _DATA_RETURNS: Final[Register[int, DataReturn]] = plain_register(
     select(DataReturn.__table__).order_by(DataReturn.unit), DataReturn.document_id
 )
@@ -319,9 +322,7 @@ def inputs_to(session: Session, document: Document) -> tuple[InputView, ...]:
         .order_by(CycleUnit.unit)
     ).all()
     rows: dict[str, list[ClusterInput]] = {}
-    for row in session.scalars(
-        select(ClusterInput).where(ClusterInput.document_id == document.id).order_by(ClusterInput.id)
-    ):
+    for row in _INPUTS.of(session, document.id):
         rows.setdefault(row.province, []).append(row)
     views: list[InputView] = []
     external = external_members(session, session.get_one(Cycle, document.cycle_id), document)
@@ -361,9 +362,11 @@ def kept_for(session: Session, document: Document) -> tuple[InputView, ...]:
     own = session.get_one(Cycle, document.cycle_id)
     family = reversed(plans_of_family(session, document.unit, own.kind))
     earlier = [plan for plan, cycle in family if cycle.fiscal_year < own.fiscal_year]
+    inputs = _INPUTS.of_each(session, [plan.id for plan in (document, *earlier[:_YEARS_BACK])])
     kept: list[InputView] = []
     for plan in earlier[:_YEARS_BACK]:
-        kept += [row for row in inputs_to(session, plan) if row.state == InputState.CARRIED_OVER]
+        if any(row.state == InputState.CARRIED_OVER for row in inputs[plan.id]):
+            kept += [row for row in inputs_to(session, plan) if row.state == InputState.CARRIED_OVER]
         if plan.state == DocumentState.ANNOUNCED:
             break
     return tuple(kept)

@@ -7,7 +7,7 @@ from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Final
 
-from sqlalchemy import func, or_, select
+from sqlalchemy import bindparam, func, or_, select
 from sqlalchemy.orm import Session
 
 from workflows.organization.geography import NATION, areas_or_nation
@@ -49,10 +49,15 @@ class Trees:
         return {code for code, one in self.versions.items() if (one.area == NATION) is national}
 
 
+_NEWEST: Final = select(TreeVersion).order_by(TreeVersion.from_year.desc(), TreeVersion.id.desc()).limit(MOST_VERSIONS)
+_NODES: Final = select(TreeNode.tree_id, TreeNode.code, TreeNode.name, TreeNode.selectable).where(
+    TreeNode.tree_id.in_(bindparam("trees")), TreeNode.code.in_(bindparam("codes"))
+)
+
+
 def all_versions(session: Session, *, known_at: dt.datetime | None = None) -> Sequence[TreeVersion]:
     """Return the versions that were imported and not withdrawn, now or by `known_at`, the older first."""
-    newest = select(TreeVersion).order_by(TreeVersion.from_year.desc(), TreeVersion.id.desc()).limit(MOST_VERSIONS)
-    rows = [one for one in session.scalars(newest) if known_at is None or one.imported_at <= known_at]
+    rows = [one for one in session.scalars(_NEWEST) if known_at is None or one.imported_at <= known_at]
     withdrawals = {one.sha256 for one in rows if one.sha256.startswith(WITHDRAWS)}
     return [one for one in reversed(rows) if withdrawals.isdisjoint((one.sha256, f"{WITHDRAWS}{one.id}"))]
 
@@ -71,9 +76,7 @@ def trees_for(
     rows = [
         row
         for start in range(0, len(codes), _AT_ONCE)
-        for row in session.scalars(
-            select(TreeNode).where(TreeNode.tree_id.in_(by_id), TreeNode.code.in_(codes[start : start + _AT_ONCE]))
-        )
+        for row in session.execute(_NODES, {"trees": list(by_id), "codes": codes[start : start + _AT_ONCE]})
     ]
     nodes = {
         (tree, node): Known(its.nodes[node].name, selectable=True, dropped=versions.get(tree) is not its.version)

@@ -16,6 +16,7 @@ from sqlalchemy.orm import Session
 
 import engine
 from workflows.core.calendar import BANGKOK
+from workflows.core.database.read_cache import once_per_reading
 from workflows.processes.decision_tables.contracts import CONTRACTS, Row
 
 if TYPE_CHECKING:
@@ -94,6 +95,7 @@ def latest_version(session: Session, process_id: str) -> int:
     return session.scalar(select(func.max(_DEFINITION.version)).where(_DEFINITION.key == process_id)) or 0
 
 
+@once_per_reading
 def table(session: Session, key: str, version: int | None = None) -> Table:
     """Return a table as a version of its process has it, by default the latest."""
     process = CONTRACTS[key].process

@@ -166,11 +166,7 @@ def differences_between(plan_key: str, before: int, number: int) -> Differences 
 @blueprint.app_template_global()
 def became_of(remark: ObservationView, plan_key: str, number: int | None = None) -> Became | None:
     """Return what an edition, else the newest, has made of the object of a pinned remark."""
-    if remark.about is None or remark.raised_on is None:
-        return None
-    with reading_at_hand() as read:
-        new = _opened(get_document(read.session, plan_key).id, number)
-    old, uid = _opened(remark.document_id, remark.raised_on), remark.about
+    (old, new), uid = _sides_of(remark, plan_key, number), remark.about or ""
     if new is None:
         return None
     if old is not None and uid in old.content.items:
@@ -192,8 +188,11 @@ def proof_of(remark: ObservationView) -> list[Redline]:
 @blueprint.app_template_global()
 def is_untouched(remark: ObservationView, plan_key: str, number: int | None = None) -> bool:
     """Tell whether the object of a pinned remark is as it was."""
-    found = became_of(remark, plan_key, number)
-    return found is not None and found.is_compared and found.act is None
+    old, new = _sides_of(remark, plan_key, number)
+    uid = remark.about or ""
+    return (
+        old is not None and new is not None and uid in old.content.items and not done_to(old.content, new.content, uid)
+    )
 
 
 @blueprint.app_template_global()
@@ -230,6 +229,15 @@ def summary_address(plan_key: str, file_id: int) -> str:
 
 def _reads_remarks(document: Document) -> bool:
     return reader_of(current_user.actor.capacity, document) is not Reader.PARTNER
+
+
+def _sides_of(remark: ObservationView, plan_key: str, number: int | None) -> tuple[Opened | None, Opened | None]:
+    """Return the edition to which a remark was pinned, and the one with which it is compared."""
+    if remark.about is None or remark.raised_on is None:
+        return None, None
+    with reading_at_hand() as read:
+        new = _opened(get_document(read.session, plan_key).id, number)
+    return _opened(remark.document_id, remark.raised_on), new
 
 
 def _opened(document_id: int, number: int | None) -> Opened | None:

@@ -11,6 +11,7 @@ from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from engine import Cache
+from workflows.core.database.read_cache import once_per_reading
 from workflows.plans.content.storage.sealing import file_of, sealed_bytes
 from workflows.plans.editions.lifecycle import get_edition, last_edition
 from workflows.plans.models import CycleRules, Document
@@ -42,6 +43,7 @@ def tables_at(session: Session, version: int) -> Tables:
     return Tables(version, *(table(session, key, version) for key in TABLES[ACTION_PLAN]))
 
 
+@once_per_reading
 def current_pin(session: Session, cycle_id: int) -> CycleRules | None:
     """Return the record of the version that a cycle uses now."""
     return session.scalar(select(CycleRules).filter_by(cycle_id=cycle_id).order_by(CycleRules.id.desc()).limit(1))

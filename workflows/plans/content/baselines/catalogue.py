@@ -4,8 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass
+from functools import cache
+from typing import Any
 
-from sqlalchemy import ColumnElement, select
+from sqlalchemy import ColumnElement, Select, bindparam, select
 from sqlalchemy.orm import Session
 
 from workflows.data.calculations.aggregation import aggregation_of
@@ -69,17 +71,35 @@ def catalogues_for(unit: str) -> list[str]:
 
 def current_values(session: Session, *where: ColumnElement[bool]) -> list[CatalogueValue]:
     """Return the current numbers that meet some conditions, the latest period first."""
-    query = (
+    return _values(session, _current().where(*where))
+
+
+def values_of_series(session: Session, series_ids: Collection[int]) -> list[CatalogueValue]:
+    """Return all current numbers of some series, the latest period first."""
+    return _values(session, _of_series(), series=list(series_ids)) if series_ids else []
+
+
+@cache
+def _current() -> Select[*tuple[Any, ...]]:
+    return (
         select(Measure, Series, Value, Batch.source, Batch.file_name)
         .join(Series, Series.measure_id == Measure.id)
         .join(Value, Value.series_id == Series.id)
         .join(Batch, Batch.id == Value.batch_id)
-        .where(is_current(), Value.number.is_not(None), *where)
+        .where(is_current(), Value.number.is_not(None))
         .order_by(Value.period.desc(), Series.id)
     )
+
+
+@cache
+def _of_series() -> Select[*tuple[Any, ...]]:
+    return _current().where(Series.id.in_(bindparam("series")))
+
+
+def _values(session: Session, query: Select[*tuple[Any, ...]], **parameters: object) -> list[CatalogueValue]:
     return [
         CatalogueValue(measure, series, _citation(series, value, source or file_name))
-        for measure, series, value, source, file_name in session.execute(query)
+        for measure, series, value, source, file_name in session.execute(query, parameters)
     ]
 
 

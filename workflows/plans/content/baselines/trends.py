@@ -11,10 +11,14 @@ from sqlalchemy.orm import Session
 
 from workflows.core.charts import Point, Sparkline
 from workflows.core.fiscal_years import to_buddhist_year
-from workflows.data.models import Series
 from workflows.data.periods import YEARLY, first_day, last_day
 from workflows.data.series_breaks import breaks_of
-from workflows.plans.content.baselines.catalogue import CatalogueValue, calculated_values, current_values, formula_of
+from workflows.plans.content.baselines.catalogue import (
+    CatalogueValue,
+    calculated_values,
+    formula_of,
+    values_of_series,
+)
 from workflows.plans.content.objects.kinds import Indicator
 from workflows.plans.content.objects.values import Citation
 
@@ -26,7 +30,7 @@ def trends_of(session: Session, indicators: Sequence[Indicator], catalogues: Col
     citations = [indicator.citation for indicator in indicators if indicator.citation] if catalogues else []
     yearly = [citation for citation in citations if citation.period_kind in YEARLY]
     published = {citation.series for citation in yearly if not citation.calculation}
-    values = current_values(session, Series.id.in_(published)) if published else []
+    values = values_of_series(session, published)
     for calculated in calculated_values(session, set(filter(None, map(formula_of, yearly)))).values():
         values += calculated
     readable = [value for value in values if value.measure.catalogue in catalogues]
