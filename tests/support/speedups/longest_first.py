@@ -10,6 +10,7 @@ LONGEST_FIRST: Final = (
     "tests/acceptance/administration/test_installation.py",
     "tests/web/cli/server/test_demo.py",
     "tests/integration/core/test_query_plans.py",
+    "tests/web/core/test_page_budgets.py",
     "tests/reliability/",
     "tests/browser/",
     "tests/upgrades/",

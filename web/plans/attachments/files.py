@@ -232,11 +232,12 @@ def _accepted(key: str, uploaded: Sequence[Uploaded], replaced: str) -> AnyRespo
     told = " ".join([told, *(_told_namesake(one) for one in uploaded if one.replaced or one.doubles)])
     with reading() as read:
         view = PlanView(read, current_user, visible_document(read, current_user, key))
-    told = f"{told} {told_readers(view.page, uploaded[-1].file_id)}"
-    still_open = told_still_open(view.page, {one.file_id for one in uploaded}, replaced)
+        told = f"{told} {told_readers(view.page, uploaded[-1].file_id)}"
+        still_open = told_still_open(view.page, {one.file_id for one in uploaded}, replaced)
+        submitted = view.at_the_centre
     if not request.headers.get("HX-Request"):
-        if view.at_the_centre is not None and edition is not None:
-            flash(f"{view.at_the_centre.fact} {told}", "due")
+        if submitted is not None and edition is not None:
+            flash(f"{submitted.fact} {told}", "due")
         else:
             flash(told, "done")
         if still_open:

@@ -6,7 +6,6 @@ from collections import defaultdict, namedtuple
 from collections.abc import Callable, Collection, Iterable, Sequence
 from typing import Any, Generic, TypeVar
 
-from sqlalchemy import Row as ResultRow
 from sqlalchemy import Select, SQLColumnExpression, bindparam
 from sqlalchemy.orm import Session
 
@@ -66,7 +65,7 @@ def plain_register(statement: Select[*tuple[Any, ...]], owner: SQLColumnExpressi
 
 
 def mapped_register(
-    statement: Select[*tuple[Any, ...]], owner: SQLColumnExpression[Any], make: Callable[[ResultRow[Any]], Row]
+    statement: Select[*tuple[Any, ...]], owner: SQLColumnExpression[Any], make: Callable[[Sequence[Any]], Row]
 ) -> Register[Any, Row]:
     """Return a register that goes through the ORM, for objects that commands also change. `make` converts a row."""
     with_owner = statement.add_columns(owner.label("register_owner"))

@@ -160,14 +160,14 @@ def _passages(
     return {code: Durations.learn(ended[code], still_open[code]) for code in codes}
 
 
-def _latest_plans(session: Session, level: str) -> list[Row[Any]]:
+def _latest_plans(session: Session, level: str) -> list[Row[*tuple[Any, ...]]]:
     """Return the latest ended plans of a level, and those that were begun since."""
     connection = session.connection()
     ended = connection.execute(_ENDED_PLANS, {"level": level}).all()
     return [*ended, *connection.execute(_OPEN_PLANS, {"level": level, "after": ended[-1].id})] if ended else []
 
 
-def _begun(session: Session, plans: Sequence[Row[Any]]) -> dict[int, dict[str, dt.datetime]]:
+def _begun(session: Session, plans: Sequence[Row[*tuple[Any, ...]]]) -> dict[int, dict[str, dt.datetime]]:
     """Return when the stages of plans began."""
     found: dict[int, dict[str, dt.datetime]] = {plan.id: {} for plan in plans}
     for document_id, stage, at in session.connection().execute(_STAGES_BEGUN, {"plans": list(found)}) if plans else ():
@@ -175,6 +175,6 @@ def _begun(session: Session, plans: Sequence[Row[Any]]) -> dict[int, dict[str, d
     return {plan.id: found[plan.id] | _review_begun(plan) for plan in plans}
 
 
-def _review_begun(plan: Document | Row[Any]) -> dict[str, dt.datetime]:
+def _review_begun(plan: Document | Row[*tuple[Any, ...]]) -> dict[str, dt.datetime]:
     """Return the beginning of the national review, which is when the plan was handed in."""
     return {"review": plan.submitted_at} if plan.submitted_at else {}

@@ -5,7 +5,7 @@ from __future__ import annotations
 import datetime as dt
 import hashlib
 from collections.abc import Collection, Sequence
-from typing import Any, Final
+from typing import Final
 
 from sqlalchemy import Row, bindparam, func, select
 from sqlalchemy.orm import Session
@@ -67,7 +67,7 @@ def find_documents(session: Session, plan_keys: Collection[str]) -> dict[str, Do
 
 
 @once_per_key
-def _with_cycles(session: Session, plan_keys: Collection[str]) -> dict[str, Row[Any]]:
+def _with_cycles(session: Session, plan_keys: Collection[str]) -> dict[str, Row[Document, bool, Cycle, CycleUnit]]:
     """Load plans with their cycles and units, which `Session.get` then finds without a statement."""
     return {row[0].plan_key: row for row in session.execute(_WITH_CYCLES, {"keys": list(plan_keys)})}
 

@@ -156,7 +156,7 @@ def test_a_long_list_is_paged_summed_whole_and_not_read_again_while_it_stays(dra
         copy.change("p7", Project(name="ขุดลอกลำห้วย"))
     statements.clear()
     assert said(planner.get(f"{LAMPANG}/similar-projects?name=ขุดลอกลำห้วย"), "//a") == ["ขุดลอกลำห้วย"]
-    assert (len(statements) <= 12, sum("plan_document.plan_key =" in one for one in statements)) == (True, 1)
+    assert (len(statements) <= 12, sum("plan_document.plan_key IN" in one for one in statements)) == (True, 1)
     assert said(planner.get(f"{LAMPANG}/projects?q=ฝาย ๑๑๙"), "//*[@data-row-link]") == ["ฝายที่ 119"]
     shown = planner.get(
         upload(planner, workbook(HEADS[:4], *((f"ฝายที่ {n}", None, None, 50_000) for n in range(60, 120)))).location

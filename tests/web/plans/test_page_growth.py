@@ -1,0 +1,63 @@
+"""A page runs no more statements when there are more offices, projects, units, cycles or years."""
+
+from __future__ import annotations
+
+from tests.support.pages.crawl import Visitor, traced_statements
+from tests.support.plans.drafting import LAMPANG
+from tests.web.plans.test_plan_overview import write_plan
+from workflows.organization.roles import UnitKind
+from workflows.organization.structure.offices import add_office
+
+PLANNER, SECRETARIAT = "demo-th52-planner", "demo-th-nesdc"
+
+
+def counts(product, person, urls):
+    with traced_statements() as statements:
+        visitor = Visitor(product.app, statements, person)
+        found = [visitor.cost(url).statements for url in urls]
+    assert all(found)
+    return found
+
+
+def add_offices(product, numbers):
+    with product.engine.unit_of_work() as uow:
+        for number in numbers:
+            add_office(uow.session, "TH-52", kind=UnitKind.AGENCY, name_th=f"สำนักงานที่ {number}", owes_data=True)
+
+
+def collection_pages(product, unit, fiscal_year):
+    key = f"{product.open_cycle([unit], fiscal_year=fiscal_year)}/{unit}"
+    product.act(key, "work_plan", {"note": "แผนงาน", "questions": "ข้อมูล"})
+    task = product.task(key, "close_collection")
+    return [f"/plans/{key}", f"/plans/{key}?tab=tasks", f"/plans/{key}?tab=data", f"/tasks/{task.id}"]
+
+
+def test_more_offices_and_years_add_no_statements_to_a_plan_or_its_task(product):
+    add_offices(product, range(27))  # A vacancy, and a list that the engine stores apart, each add statements once.
+    product.open_cycle(["TH-52"], fiscal_year=2571)
+    few = counts(product, PLANNER, collection_pages(product, "TH-52", 2576))
+    add_offices(product, range(27, 81))
+
+    many = counts(product, PLANNER, collection_pages(product, "TH-52", 2581))
+
+    assert product.open("FY2581-NEW/TH-52").count("return_data") >= 81
+    assert many == few
+
+
+def test_more_cycles_and_units_add_no_statements_to_their_lists(product):
+    code = product.open_cycle(["TH-52"])
+    few = counts(product, SECRETARIAT, ["/cycles", "/plans", f"/cycles/{code}"])
+    product.open_cycle(["TH-52"], fiscal_year=2576)
+    code = product.open_cycle(["TH-50", "TH-51", "TH-52", "TH-58"], fiscal_year=2581)
+
+    assert counts(product, SECRETARIAT, ["/cycles", "/plans", f"/cycles/{code}"]) == few
+
+
+def test_more_projects_add_no_statements_to_a_plan_or_its_draft_task(drafting):
+    urls = [f"/plans/{LAMPANG}", f"/tasks/{drafting.task(LAMPANG, 'draft').id}"]
+    write_plan(drafting)
+    few = counts(drafting, PLANNER, urls)
+    for _more in range(5):
+        write_plan(drafting)
+
+    assert counts(drafting, PLANNER, urls) == few
