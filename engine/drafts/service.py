@@ -9,7 +9,7 @@ from sqlalchemy import select
 
 from engine.bpmn.hardened_xml import parse
 from engine.bpmn.limits import Limits
-from engine.bpmn.reader import read
+from engine.bpmn.recent_files import read_recent
 from engine.bpmn.rules import UnreadableXml
 from engine.bpmn.vocabulary import PROCESS
 from engine.decisions import Outcome, decide, read_decisions
@@ -120,7 +120,7 @@ class Drafts:
         found: list[Bundle] = []
         for name in diagrams_of(files):
             try:
-                definitions = read(files[name], name, self._limits())
+                definitions = read_recent(files[name], name, self._limits())
             except UnreadableXml:
                 continue
             beside = {**files, **forms_inside([definitions])}

@@ -13,7 +13,7 @@ from engine import codec
 from engine.bpmn.layout import in_utf_8, with_layout
 from engine.bpmn.limits import Limits
 from engine.bpmn.model import Definitions, Process
-from engine.bpmn.reader import read
+from engine.bpmn.recent_files import read_recent
 from engine.errors import DeploymentRejected, NotFound, ProcessNotFound
 from engine.events import DefinitionDeployed
 from engine.execution.model_cache import definition_view
@@ -295,7 +295,7 @@ class Deployments:
         definition = self._tx.models.get(self._tx.connection, definition_id).definition
         own = self.bundle(definition_id)
         found: dict[str, bytes] = {}
-        for process in executable_processes(read(own.files[own.file].content, own.file, self._limits())):
+        for process in executable_processes(read_recent(own.files[own.file].content, own.file, self._limits())):
             if process.id == definition.key:
                 continue
             at_that_time = {"process": process.id, "deployment": definition.deployment_id}

@@ -9,7 +9,7 @@ from typing import Final
 from engine.bpmn.hardened_xml import is_bpmn_beyond_limits
 from engine.bpmn.limits import Limits
 from engine.bpmn.model import Definitions, Process
-from engine.bpmn.reader import read
+from engine.bpmn.recent_files import read_recent
 from engine.bpmn.rules import DANGLING_REFERENCE, UnreadableXml
 from engine.problems import Problem
 from engine.validation.activities import check_activities
@@ -59,7 +59,7 @@ class CheckedFile:
 def check_file(name: str, data: bytes, limits: Limits) -> CheckedFile:
     """Read a file and check all that it says of itself."""
     try:
-        definitions = read(data, name, limits)
+        definitions = read_recent(data, name, limits)
     except UnreadableXml as error:
         return CheckedFile(name, tuple(error.problems), is_bpmn=is_bpmn_beyond_limits(data, error.problems))
     problems = tuple(_without_consequences([*definitions.problems, *_check(definitions)]))

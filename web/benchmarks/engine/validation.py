@@ -34,8 +34,9 @@ def measure(run: Run) -> Iterator[Row]:
     for size in _SIZES:
         content = chain_of(size)
         count = run.size(5_000 // size + 9, 2)
+        copies = [content + b"\n" * number for number in range(count)]  # the engine would not parse the same one again
         sides: dict[str, Work] = {
-            "product": iter([partial(_checked, content)] * count),
+            "product": (partial(_checked, copy) for copy in copies),
             "floor": iter([partial(etree.fromstring, content, _PARSER)] * count),
         }
         times = alternate(sides, slice_of=2, warm_up=1, around={"product": run.profiled})

@@ -1,0 +1,24 @@
+"""Keeps the last few parsed BPMN files. Proposing one version needs its diagram and the one in force many times."""
+
+from __future__ import annotations
+
+from typing import Final
+
+from engine.bpmn.limits import Limits
+from engine.bpmn.model import Definitions
+from engine.bpmn.reader import read
+from engine.cache import Cache
+
+_RECENT: Final[Cache[tuple[bytes, str, Limits], Definitions]] = Cache(4)  # two files each for two proposals at once
+_LARGEST_KEPT: Final = 1_000_000  # bytes
+
+
+def read_recent(data: bytes, file: str, limits: Limits) -> Definitions:
+    """Return what `read` does, without parsing the same content again.
+
+    Raises:
+        UnreadableXml: The bytes are not BPMN 2.0 XML, or exceed the limits.
+    """
+    if len(data) > _LARGEST_KEPT:
+        return read(data, file, limits)
+    return _RECENT.get_or_load((bytes(data), file, limits), lambda: read(data, file, limits))
