@@ -20,7 +20,7 @@ TOGETHER = --no-print-directory --jobs 4
 PIP_INSTALL = $(BIN)/python -m pip install --quiet --disable-pip-version-check
 # With the machine's own Node, the front end is built while the Python packages are installed.
 HAS_NODE := $(shell command -v npm >/dev/null && node -e 'process.exit(parseInt(process.versions.node) < 20 ? 1 : 0)' 2>/dev/null && echo yes)
-# `make run` replaces this with .runs, which leaves out the developers' tools.
+# `make run` replaces this with .locked, which leaves out the developers' tools.
 PACKAGES = $(VENV)/.ready
 
 .PHONY: setup
@@ -35,13 +35,16 @@ $(VENV)/.ready: constraints.txt pyproject.toml setup.py | $(BIN)/python
 	@echo "Installing the locked packages and the developers' tools; the first time this takes a few minutes …"
 	$(BIN)/python -m pip install --quiet --disable-pip-version-check --no-deps --require-hashes -r constraints.txt
 	PYTHONWARNINGS=ignore $(BIN)/python -m pip install --quiet --disable-pip-version-check --no-deps --no-build-isolation -e .
-	@touch $(VENV)/.runs $@
+	@touch $(VENV)/.locked $(VENV)/.command $@
 
 # Python compiles the few modules that are imported. The awk program leaves out Node's package with its hashes.
-$(VENV)/.runs: constraints-product.txt constraints-build.txt pyproject.toml setup.py | $(BIN)/python
+$(VENV)/.locked: constraints-product.txt constraints-build.txt | $(BIN)/python
 	@echo "Installing the locked packages; the first time this takes about a minute …"
 	@awk '/^[a-z]/ { skip = "$(HAS_NODE)" && /^nodejs/ } !skip' constraints-build.txt > $(VENV)/build-tools.txt
 	$(PIP_INSTALL) --no-compile --no-deps --require-hashes -r constraints-product.txt -r $(VENV)/build-tools.txt
+	@touch $@
+
+$(VENV)/.command: $(VENV)/.locked pyproject.toml setup.py
 	PYTHONWARNINGS=ignore $(PIP_INSTALL) --no-deps --no-build-isolation -e .
 	@touch $@
 
@@ -57,17 +60,17 @@ catalogues: $(PACKAGES)
 	@$(BIN)/python -m web.release.translations compile
 
 snapshot: $(PACKAGES)
-	@$(BIN)/saanphaen demo --prepare --port $(PORT)
+	@$(BIN)/python -m web.cli demo --prepare --port $(PORT)
 
 prebuilt: $(PACKAGES)
 	@nice $(BIN)/python -m web.cli.prebuild
 
 .PHONY: run demo
 run: ## set up and serve the product with demo data and its worker on http://127.0.0.1:8000 (PORT changes it)
-	@$(MAKE) $(TOGETHER) PACKAGES=$(VENV)/.runs demo prebuilt
+	@$(MAKE) $(TOGETHER) PACKAGES=$(VENV)/.locked demo prebuilt
 
 # The demo does not wait for `prebuilt`, and needs no snapshot once it has its data.
-demo: assets bytecode catalogues $(if $(wildcard $(or $(SAANPHAEN_DATA_DIR),var)/demo.db)$(SAANPHAEN_DATABASE_URL)$(DATABASE_URL),,snapshot)
+demo: $(VENV)/.command assets bytecode catalogues $(if $(wildcard $(or $(SAANPHAEN_DATA_DIR),var)/demo.db)$(SAANPHAEN_DATABASE_URL)$(DATABASE_URL),,snapshot)
 	$(BIN)/saanphaen demo --port $(PORT)
 
 # Where an installation stands, and the Python that all of its accounts may read.
