@@ -9,7 +9,8 @@ import sys
 import tempfile
 import time
 import urllib.request
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import closing, contextmanager
 from dataclasses import asdict, dataclass
 from pathlib import Path
 
@@ -19,12 +20,10 @@ from rich.progress import BarColumn, MofNCompleteColumn, Progress, SpinnerColumn
 from rich.table import Table
 
 from engine import ProcessEngine, SystemClock
-from tests.scale import programs
+from tests.scale import planning, programs
 from tests.scale.cluster import Cluster, Shape, started
 from tests.scale.cpu import between, used
 from tests.scale.driving import Drive
-from tests.soak.harness.diagrams import alarm, one_step
-from tests.soak.harness.place import Place
 from tests.soak.harness.site import wait_for
 from web.benchmarks.throwaway_postgres import Postgres, find_binaries, throw_away_server
 from workflows.install import open_engine
@@ -40,6 +39,17 @@ SHAPES = [
     Shape(4, pooled=True),
     Shape(2, workers=4, pooled=True),
 ]
+WARMING = 6  # provinces whose tasks are done before the measurement
+MOST_TASKS = (len(planning.PLANNERS) - WARMING) * len(planning.STEPS)
+
+
+@dataclass(frozen=True, slots=True)
+class Load:
+    """The logins of the planners who work before and during the measurement, and how many work at once."""
+
+    warming: list[str]
+    measured: list[str]
+    people: int
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,21 +61,27 @@ class Line:
     per_second: float
     median_ms: float
     p95_ms: float
+    page_median_ms: float
+    page_p95_ms: float
     cpu_ms: dict[str, float]
     busy_cores: float
 
 
 @click.command()
-@click.option("--tasks", default=400, show_default=True, help="Completions for each shape.")
+@click.option("--tasks", type=click.IntRange(3, MOST_TASKS), default=MOST_TASKS, help="Completions for each shape.")
+@click.option("--web", type=click.Choice([1, 2, 4]), help="Measure only the shapes with so many web machines.")
 @click.option("--people", default=8, show_default=True, help="Who work at once.")
 @click.option("--timers", default=300, show_default=True, help="Due timers for the workers.")
+@click.option("--no-checks", is_flag=True, help="Skip the checks of timers, TLS and a restart under load.")
 @click.option("--json", "path", type=click.Path(path_type=Path), help="Also write the figures here.")
-def main(*, tasks: int, people: int, timers: int, path: Path | None) -> None:
+def main(*, tasks: int, web: int | None, people: int, timers: int, no_checks: bool, path: Path | None) -> None:
     """Measure on this machine what more processes bring; status 1 when any request failed or a job ran twice."""
     logging.basicConfig(level=logging.ERROR)
     lacking = programs.missing() + ([] if find_binaries() else ["postgresql"])
     if lacking:
         raise click.ClickException(f"Expected nginx, pgbouncer and PostgreSQL here, but these are missing: {lacking}.")
+    logins = list(planning.PLANNERS)
+    load = Load(logins[:WARMING], logins[WARMING : WARMING + tasks // len(planning.STEPS)], people)
     console = Console(stderr=True)
     columns = (
         SpinnerColumn(),
@@ -80,36 +96,43 @@ def main(*, tasks: int, people: int, timers: int, path: Path | None) -> None:
         home = Path(name)
         home.chmod(0o755)
         postgres = Postgres(admin)
-        postgres.prepare()
-        place = Place(home, postgres)
-        url = place.database("postgresql", "scale")
-        engine = open_engine(url)
-        engine.deploy(one_step())
-        engine.deploy(alarm())
+        prepared = postgres.create_empty()
+        planning.prepare(prepared, len(load.warming) + len(load.measured))
         lines: list[Line] = []
+        told: list[str] = []
         faults: list[str] = []
+
+        @contextmanager
+        def installation(shape: Shape) -> Iterator[tuple[Cluster, ProcessEngine]]:
+            """Run a shape on its own copy of the database, so that all shapes do the same work."""
+            url = postgres.copy(prepared)
+            with closing(open_engine(url)) as engine:
+                with started(shape, url, home / "site") as cluster:
+                    yield cluster, engine
+                    faults.extend(cluster.complaints())
+                faults.extend(finding.reason for finding in engine.verify_audit().findings)
+            postgres.drop(url)
+
+        shapes = [shape for shape in SHAPES if web in {None, shape.web}]
+        checks = (
+            (Shape(2, workers=1, pooled=True), "timers", _timers(timers)),
+            (Shape(2, workers=4, pooled=True), "timers", _timers(timers)),
+            (Shape(2, workers=2, pooled=True), "TLS", _over_tls),
+            (Shape(2, workers=2, pooled=True), "a machine restarts", _one_machine_restarts(load)),
+        )
+        checks = () if no_checks else checks
         with Progress(*columns, console=console) as shown:
-            task = shown.add_task("", total=len(SHAPES) + 4)
-            for shape in SHAPES:
+            task = shown.add_task("", total=len(shapes) + len(checks))
+            for shape in shapes:
                 shown.update(task, description=shape.words)
-                with started(shape, url, home / "site") as cluster:
-                    lines.append(_measure(cluster, engine, tasks, people, faults))
+                with installation(shape) as (cluster, _engine):
+                    lines.append(_measure(cluster, load, faults))
                 shown.advance(task)
-            told = []
-            for shape, words, check in (
-                (Shape(2, workers=1, pooled=True), "timers", _timers(timers)),
-                (Shape(2, workers=4, pooled=True), "timers", _timers(timers)),
-                (Shape(2, workers=2, pooled=True), "TLS", _over_tls),
-                (Shape(2, workers=2, pooled=True), "a machine restarts", _one_machine_restarts(tasks, people)),
-            ):
+            for shape, words, check in checks:
                 shown.update(task, description=f"{shape.words}: {words}")
-                with started(shape, url, home / "site") as cluster:
+                with installation(shape) as (cluster, engine):
                     told.append(f"{shape.words}: {check(cluster, engine, faults)}")
-                    faults += cluster.complaints()
                 shown.advance(task)
-        verified = engine.verify_audit()
-        faults += [finding.reason for finding in verified.findings]
-        engine.close()
         postgres.close()
     _print(lines, told)
     if path is not None:
@@ -121,15 +144,13 @@ def main(*, tasks: int, people: int, timers: int, path: Path | None) -> None:
     sys.exit(1 if faults else 0)
 
 
-def _measure(cluster: Cluster, engine: ProcessEngine, tasks: int, people: int, faults: list[str]) -> Line:
-    browsers = cluster.browsers(people)
-    warm = _start(engine, people * 4)
-    faults += Drive(browsers, warm).wait().faults
-    waiting = _start(engine, tasks)
+def _measure(cluster: Cluster, load: Load, faults: list[str]) -> Line:
+    faults += Drive(cluster.browsers(load.warming), load.people).wait().faults
+    browsers = cluster.browsers(load.measured)
     before, begun = used(cluster.parts), time.perf_counter()
-    tally = Drive(browsers, waiting).wait()
+    tally = Drive(browsers, load.people).wait()
     spent, took = between(before, used(cluster.parts)), time.perf_counter() - begun
-    faults += [*tally.faults, *cluster.complaints()]
+    faults += tally.faults
     if cluster.shape.proxied and len(tally.machines) < cluster.shape.web:
         faults.append(f"{cluster.shape.words}: only {len(tally.machines)} machines were asked")
     return Line(
@@ -138,14 +159,11 @@ def _measure(cluster: Cluster, engine: ProcessEngine, tasks: int, people: int, f
         per_second=round(tally.rate, 1),
         median_ms=round(tally.quantile(0.5), 1),
         p95_ms=round(tally.quantile(0.95), 1),
+        page_median_ms=round(tally.quantile(0.5, of_pages=True), 1),
+        page_p95_ms=round(tally.quantile(0.95, of_pages=True), 1),
         cpu_ms={name: round(1000 * seconds / max(1, tally.completions), 2) for name, seconds in spent.items()},
         busy_cores=round(sum(spent.values()) / took, 2),
     )
-
-
-def _start(engine: ProcessEngine, count: int) -> list[str]:
-    runs = [engine.start("soak_one").id for _ in range(count)]
-    return [engine.tasks(instance_id=run)[0].id for run in runs]
 
 
 def _timers(count: int) -> Check:
@@ -192,11 +210,11 @@ def _over_tls(cluster: Cluster, _engine: ProcessEngine, faults: list[str]) -> st
     return "behind TLS the cookie is __Host-, Secure and HttpOnly, and HSTS is sent"
 
 
-def _one_machine_restarts(tasks: int, people: int) -> Check:
+def _one_machine_restarts(load: Load) -> Check:
     """A machine that is stopped and started under load fails no request."""
 
-    def check(cluster: Cluster, engine: ProcessEngine, faults: list[str]) -> str:
-        drive = Drive(cluster.browsers(people), _start(engine, tasks))
+    def check(cluster: Cluster, _engine: ProcessEngine, faults: list[str]) -> str:
+        drive = Drive(cluster.browsers([*load.warming, *load.measured]), load.people)
         time.sleep(1.0)
         took = cluster.machines[0].terminate()
         cluster.machines[0].serve()
@@ -210,14 +228,15 @@ def _one_machine_restarts(tasks: int, people: int) -> Check:
 
 def _print(lines: list[Line], told: list[str]) -> None:
     parts = ("web", "postgresql", "pgbouncer", "nginx", "workers", "driver")
-    table = Table(title="Completions (open, take, finish) over HTTP; CPU milliseconds for each")
-    for head in ("shape", "per s", "median ms", "p95 ms", *parts, "cores busy"):
+    table = Table(title="Completions (inbox, open, claim, open, complete) over HTTP; CPU milliseconds for each")
+    for head in ("shape", "per s", "median ms", "p95 ms", "page median", "page p95", *parts, "cores busy"):
         table.add_column(head, justify="left" if head == "shape" else "right")
     for line in lines:
         spent = [f"{line.cpu_ms[name]:.1f}" if name in line.cpu_ms else "" for name in parts]
-        row = (line.shape, f"{line.per_second:.0f}", f"{line.median_ms:.0f}", f"{line.p95_ms:.0f}", *spent)
+        times = [f"{ms:.0f}" for ms in (line.median_ms, line.p95_ms, line.page_median_ms, line.page_p95_ms)]
+        row = (line.shape, f"{line.per_second:.1f}", *times, *spent)
         table.add_row(*row, f"{line.busy_cores:.2f}")
-    console = Console(width=None if sys.stdout.isatty() else 160)
+    console = Console(width=None if sys.stdout.isatty() else 190)
     console.print(table)
     for words in told:
         console.print(words)

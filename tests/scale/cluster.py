@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import shutil
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -14,7 +14,6 @@ from tests.scale import programs
 from tests.scale.cpu import Part, postmaster
 from tests.soak.harness.browser import Browser
 from tests.soak.harness.site import Site, free_port
-from tests.soak.harness.staff import PLANNERS
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,11 +43,12 @@ class Cluster:
     workers: Site
     parts: list[Part] = field(default_factory=list)
 
-    def browsers(self, count: int) -> list[Browser]:
-        """Sign people in; more people than there are come a second time."""
-        found = [Browser(self.port, PLANNERS[number % len(PLANNERS)]) for number in range(count)]
+    def browsers(self, logins: Sequence[str]) -> list[Browser]:
+        """Sign people in."""
+        found = [Browser(self.port, login) for login in logins]
         for browser in found:
             browser.sign_in()
+            browser.close()
         return found
 
     def complaints(self) -> list[str]:

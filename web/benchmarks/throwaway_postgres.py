@@ -49,6 +49,10 @@ class Postgres:
         """Make a database without tables and return its url."""
         return self._create("template0")
 
+    def copy(self, url: str) -> str:
+        """Copy a database to which nobody is connected, and return the url of the copy."""
+        return self._create(str(make_url(url).database))
+
     def drop(self, url: str) -> None:
         """Remove a database, whoever is connected."""
         name = make_url(url).database
