@@ -7,7 +7,7 @@ Deployment always uses the areas themselves.
 from __future__ import annotations
 
 import json
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from dataclasses import fields, is_dataclass
 from pathlib import Path
 from typing import Any, Final
@@ -19,7 +19,9 @@ from workflows.processes.deploy_rules.validation import definition_rules
 
 FILE: Final = Path(__file__).with_suffix(".json")
 _TYPE: Final = "$type"
-_TYPES: Final = {kind.__name__: kind for kind in (Action, Contract, FixedRole, NotFollowedBy, Reason, Required)}
+_TYPES: Final[dict[str, Callable[..., object]]] = {
+    kind.__name__: kind for kind in (Action, Contract, FixedRole, NotFollowedBy, Reason, Required)
+}
 
 
 def declared_rules() -> tuple[DefinitionRule, ...]:
@@ -50,6 +52,6 @@ def _decode(stored: dict[str, Any]) -> object:
     if _TYPE not in stored:
         return stored
     kind = _TYPES[stored.pop(_TYPE)]
-    if kind is Reason:
+    if "ground" in stored:
         stored["ground"] = Ground(stored["ground"])
     return kind(**{name: tuple(value) if isinstance(value, list) else value for name, value in stored.items()})
