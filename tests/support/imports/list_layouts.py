@@ -60,12 +60,18 @@ def project_file(layout):
     titles = [[text] for text in layout.pick("title", (), ("บัญชีโครงการ จังหวัดลำปาง",), ("แบบ จ.1", "จำนวน 6 โครงการ"))]
     titles += [[f"หน่วย : {word}"]] * (where == "title")
     rows, groups = [*titles, *header], layout.pick("groups", None, "headings", "subtotals", "restart")
+    sums = layout.pick("unlabelled subtotals", None, "above", "below", "above, with a total") if not groups else None
+    rows += [[None, "โครงการตามแผนพัฒนาจังหวัด", None, *_money(layout, PROJECTS)]] * (sums == "above, with a total")
     for start in (0, 3):
         rows += [[f"ประเด็นการพัฒนาที่ {start // 3 + 1} ด้านเศรษฐกิจ"]] * bool(groups)
+        name = layout.pick("subtotal name", "โครงการพัฒนาพื้นที่", "ส่งเสริมอาชีพ") + "กข"[start // 3]
+        subtotal = [None, name, None, *_money(layout, PROJECTS[start : start + 3])]
+        rows += [subtotal] * (sums in ("above", "above, with a total"))
         for index in range(start, start + 3):
             rows += _project_rows(layout, index, index + 1 - start * (groups == "restart"))
         rows += [[None, "รวม", None, *_money(layout, PROJECTS[start : start + 3])]] * (groups == "subtotals")
-        rows += [[], *titles, *header] * (start == 0 and layout.pick("page break"))
+        rows += [subtotal] * (sums == "below")
+        rows += [[], *titles, *_repeated(layout, header)] * (start == 0 and layout.pick("page break"))
     if label := layout.pick("total row", None, "รวมทั้งสิ้น", "รวม 6 โครงการ"):
         rows.append([label, LEFT, LEFT, *_money(layout, PROJECTS)])
     if note := layout.pick(
@@ -73,6 +79,12 @@ def project_file(layout):
     ):
         rows.append([note])
     return _file(layout, rows)
+
+
+def _repeated(layout, header):
+    """Return the header of a further page, which may lack the headings of its first columns."""
+    blank = layout.pick("blank page headings", 0, 1, 2)
+    return [[None] * blank + row[blank:] for row in header]
 
 
 def _project_header(layout, unit):
@@ -120,6 +132,46 @@ def _number(layout, number, mark=""):
     return f"{number:,}{mark}".translate(THAI_DIGITS if style == "thai" else {})
 
 
+def spending_file(layout):
+    """Return `PROJECTS` as a sheet that the readers of budgets and of progress both accept. See `spending`."""
+    unit = layout.pick("unit", "baht", "million", "thousand")
+    word, divisor = {"baht": ("บาท", 1), "million": ("ล้านบาท", 10**6), "thousand": ("พันบาท", 1_000)}[unit]
+    titles = [
+        [layout.pick("title", "ผลการเบิกจ่าย ปีงบประมาณ 2571", "จังหวัดลำปาง ปีงบประมาณ พ.ศ. ๒๕๗๑")],
+        [f"หน่วย : {word}"],
+    ]
+    header = ["ที่", "รหัสงบประมาณ", "โครงการ/กิจกรรม", "หน่วยดำเนินการ", "งบประมาณ", "เบิกจ่าย"]
+    prefix = layout.pick("first word", "", "โครงการ", "กิจกรรม")
+    sums = layout.pick("subtotals", None, "above", "above", "below", "nested")
+    numbers = layout.pick("numbers", None, "items", "outline")
+    code = layout.pick("codes", None, "P-{}", "7015320000100321000{}")
+
+    def figures(projects):
+        return [
+            _number(layout, Decimal(sum(column)) / divisor) for column in zip(*map(spending, projects), strict=True)
+        ]
+
+    rows = [*titles, header, *[[None, None, f"{prefix}ตามแผนจังหวัด", None, *figures(PROJECTS)]] * (sums == "nested")]
+    for group, projects in enumerate((PROJECTS[:3], PROJECTS[3:]), 1):
+        office = layout.pick("office of subtotals", None, "สำนักงานจังหวัด")
+        own = group if numbers == "outline" and sums != "below" else None
+        subtotal = [own, None, f"{prefix}พัฒนาพื้นที่{'กข'[group - 1]}", office, *figures(projects)]
+        rows += [subtotal] * (sums in ("above", "nested"))
+        for part, project in enumerate(projects, 1):
+            count = 3 * group - 3 + part
+            number = {None: None, "items": count, "outline": f"{group}.{part}"}[numbers]
+            rows.append([number, code and code.format(count), prefix + project[0], project[1], *figures([project])])
+        rows += [subtotal] * (sums == "below")
+        rows += [[], *titles, *_repeated(layout, [header])] * (group == 1 and layout.pick("page break"))
+    return _file(layout, rows + [[None, None, "รวมทั้งสิ้น", None, *figures(PROJECTS)]] * layout.pick("total row"))
+
+
+def spending(project):
+    """Return the budget and the payments of one of `PROJECTS` in baht."""
+    budget = sum(amount or 0 for amount in project[2:])
+    return budget, budget // 1_000 // len(project[0]) * 1_000
+
+
 def staff_file(layout):
     """Return `PEOPLE` as a file."""
     date = layout.pick("dates", "{d}/{m}/{be}", "{y}-{m:02}-{d:02}", "{m}/{d}/{y}", "{d}/{m}/{y}")
@@ -130,7 +182,7 @@ def staff_file(layout):
     for number, (title, name, position, office, (year, month, day)) in enumerate(PEOPLE, 1):
         same = layout.pick("same office", None, '"', ABOVE) if number == 2 else None
         cells = (position, same or office, date.format(y=year, be=year + 543, m=month, d=day))
-        rows += [[], header] * (number == 3 and layout.pick("page break"))
+        rows += [[], *_repeated(layout, [header])] * (number == 3 and layout.pick("page break"))
         rows.append([number, *([title, *name.split()] if in_parts else [title + name]), *(cells[one] for one in order)])
     if layout["same office"] is ABOVE:
         layout.pick("format", "xlsx", "xls", "docx")

@@ -2,11 +2,15 @@
 
 import pytest
 
+from tests.support.files.word_files import document, p, r
 from web.cli.importing.read import findings_as_json
+from web.cli.importing.read_documents import as_compared
 from web.cli.language import speaking
 from web.core.text.imports.causes import notices
+from web.core.text.imports.word_documents import notices_of
 from workflows.imports.readers.causes import by_cause
 from workflows.imports.readers.findings import Code, Finding, Place
+from workflows.plans.content.document_reader.reader import read_text
 
 
 @pytest.fixture(autouse=True)
@@ -33,7 +37,7 @@ def test_json_keeps_the_fields_of_the_first_finding_and_lists_all():
 
     (entry,) = findings_as_json(findings)
 
-    assert (entry["code"], entry["at"]["row"], entry["text"], entry["count"]) == ("no_year", 2, "2,000", 600)
+    assert (entry["code"], entry["at"]["row"], entry["text"]) == ("no_year", 2, "2,000")
     assert [(row["at"]["row"], row["text"]) for row in entry["rows"]] == [(row, f"{row},000") for row in range(2, 602)]
     assert "rows 3–601" in entry["what"]
 
@@ -59,3 +63,12 @@ def test_years_share_a_cause_and_other_columns_do_not():
     columns = [Finding(code=Code.COLUMN_UNUSED, sheet=sheet, column=at, text=at) for sheet in "abc" for at in "DEF"]
 
     assert [len(cause) for cause in by_cause([*years, *emails, *columns])] == [12, 18, 3, 3, 3]
+
+
+def test_a_frequent_note_about_a_document_is_given_once():
+    text = read_text(document(*(p(f"ย่อหน้า {number} ", r("ผิด", "<w:strike/>")) for number in range(30))))
+
+    (notice,), (entry,) = notices_of(text), as_compared(text)["findings"]
+
+    assert "29 more: “ย่อหน้า 1”, “ย่อหน้า 2”" in notice
+    assert [row["at"]["block"] for row in entry["rows"]] == list(range(1, 31))

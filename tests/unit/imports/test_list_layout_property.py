@@ -4,11 +4,18 @@ import pytest
 
 from tests.support.imports import list_layouts as known
 from tests.support.speedups.turns import IN_FULL
+from workflows.budget.readers.budget.reader import read_budget
+from workflows.budget.readers.progress.reader import read_progress
 from workflows.data.imports.reader import read_indicators
 from workflows.imports.readers.findings import Place
 from workflows.imports.readers.formats.format_detection import open_file
 from workflows.organization.staff_import.reader import read_staff
 from workflows.plans.content.project_reader import read_projects
+
+
+def without_first_word(name):
+    return name.removeprefix("โครงการ").removeprefix("กิจกรรม")
+
 
 KINDS = {
     "projects": (
@@ -20,6 +27,18 @@ KINDS = {
             (name.replace(" ", ""), office, {year: 100 * baht for year, baht in enumerate(money, 2028) if baht})
             for name, office, *money in known.PROJECTS
         ],
+    ),
+    "budget": (
+        known.spending_file,
+        read_budget,
+        lambda line: (without_first_word(line.text), line.office, line.amount),
+        [(project[0], project[1], 100 * known.spending(project)[0]) for project in known.PROJECTS],
+    ),
+    "progress": (
+        known.spending_file,
+        read_progress,
+        lambda line: (without_first_word(line.activity or line.name), line.unit, line.year, line.allotted, line.paid),
+        [(*project[:2], 2028, *(100 * baht for baht in known.spending(project))) for project in known.PROJECTS],
     ),
     "staff": (
         known.staff_file,
@@ -43,18 +62,22 @@ def check(kind, layout):
     write, read, fields, expected = KINDS[kind]
     opened = open_file(write(layout))
     found = read(opened, province="TH-52")
-    if questions := found.interpretation.questions:
-        # Only a file that leaves something out or contradicts itself may cause a question, so a reader cannot pass by
-        # always asking.
-        (question,) = questions
-        if layout.get("codes") == "the publisher's":
-            assert question.reason == "codes_differ", layout
-            answer = "ignore"
-        else:
-            assert (layout.get("unit stated in"), question.choice.aspect) == ("nowhere", "money_unit"), layout
-            answer = layout["unit"]
-        found = read(opened, province="TH-52", choices={question.choice.key: answer})
-        assert not found.interpretation.questions, layout
+    # Only a file that leaves something out or contradicts itself may cause a question, so a reader cannot pass by
+    # always asking.
+    choices = {}
+    if layout.get("unit stated in") == "nowhere" and (questions := found.interpretation.questions):
+        # In a wrong unit, some amounts are unreadable, so that a subtotal may not be recognised yet.
+        asked = questions[:1] if layout.get("unlabelled subtotals") else questions
+        assert [one.choice.aspect for one in asked] == ["money_unit"], (questions, layout)
+        choices = {questions[0].choice.key: layout["unit"]}
+    elif layout.get("codes") == "the publisher's" and found.interpretation.questions:
+        (question,) = found.interpretation.questions
+        assert question.reason == "codes_differ", layout
+        choices = {question.choice.key: "ignore"}
+    elif layout.get("subtotals") and not (layout["total row"] or layout["codes"] or layout["numbers"]):
+        choices = {"subtotals": "skip"} if found.interpretation.questions else {}
+    found = read(opened, province="TH-52", choices=choices) if choices else found
+    assert not found.interpretation.questions, (found.interpretation.questions, layout)
     if kind == "statistics" and layout.get("subtotal"):
         expected = [*expected, (*expected[0][:2], "NORTH", dict(zip(known.YEARS, known.NORTHERN_INCOME, strict=True)))]
 
@@ -63,7 +86,9 @@ def check(kind, layout):
     assert found.interpretation.roles.keys() == rows, layout
 
 
-@pytest.mark.parametrize(("kind", "rounds"), [("projects", 300), ("staff", 60), ("statistics", 200)])
+@pytest.mark.parametrize(
+    ("kind", "rounds"), [("projects", 300), ("budget", 150), ("progress", 150), ("staff", 60), ("statistics", 200)]
+)
 def test_every_layout_gives_the_list(kind, rounds):
     for seed in (None, *range(rounds * (5 if IN_FULL else 1))):
         check(kind, known.Layout(seed))

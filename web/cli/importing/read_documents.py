@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
+from web.cli.importing.read import cause_as_json
 from web.cli.output import say
-from web.core.text.imports.word_documents import note_words, notices_of
+from web.core.text.imports.word_documents import cause_words, note_words, notes_by_cause, notices_of
 from workflows.core.richtext.walk import texts
 from workflows.core.thai import canonical
 from workflows.imports.readers.formats.docx.grid import one_line
@@ -28,7 +29,10 @@ def show_text(text: Text) -> None:
 
 def as_compared(text: Text) -> Mapping[str, object]:
     """Return a text in the form in which what was read is compared: one blank for each gap, digits 0 to 9."""
-    return {"rows": list(map(_row, text.passages)), "findings": list(map(note_as_json, text.notes))}
+    findings = [
+        cause_as_json(list(map(note_as_json, cause)), cause_words(cause, text)) for cause in notes_by_cause(text.notes)
+    ]
+    return {"rows": list(map(_row, text.passages)), "findings": findings}
 
 
 def note_as_json(note: Note) -> Mapping[str, object]:

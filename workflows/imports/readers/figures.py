@@ -151,6 +151,7 @@ def _lines_of(sheet: Sheet, field_of: FieldOf) -> IsLine:
     headings: set[tuple[tuple[int, ...], bool]] = set()
     is_titled, has_years = True, False
     label_at: int | None = None  # the first column with a known heading
+    above: Row | None = None  # the previous row, if it has only words
     for row in sheet.rows:
         years = _years_alone(row, field_of)
         if years is None or (label_at is not None and _is_year_label(row, years, label_at)):
@@ -177,6 +178,7 @@ def _lines_of(sheet: Sheet, field_of: FieldOf) -> IsLine:
                 (is_all_headings and not TOTAL.match(first))
                 or (is_named and follow)
                 or ((is_named or follow) and (is_titled or not has_years))
+                or (follow and len(years) > 1 and _names_fields(above, field_of))
             ):
                 headings.add((years, _is_of_province(row)))
             else:
@@ -186,7 +188,14 @@ def _lines_of(sheet: Sheet, field_of: FieldOf) -> IsLine:
         if label_at is None and row.number not in lines and len(row.values) - row.values.count(None) > 1:
             label_at = next((at for at, one in enumerate(row.values) if isinstance(one, str) and field_of(one)), None)
         is_titled = years == () and sum(value is not None for value in row.values) == 1
+        above = row if years == () else None
     return lambda row: row.number in lines
+
+
+def _names_fields(row: Row | None, field_of: FieldOf) -> bool:
+    """Tell whether a row has several known headings, none of them a year."""
+    fields = {field_of(value) for value in (row.values if row else ()) if isinstance(value, str)}
+    return len(fields - {None}) > 1 and not any(field.startswith(OF_YEAR) for field in fields if field)
 
 
 def _is_year_label(row: Row, years: Sequence[int], label_at: int) -> bool:

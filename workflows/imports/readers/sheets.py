@@ -88,6 +88,8 @@ class Sheet:
     """Row and column of the formulas that were saved without their values: they are empty."""
     marks: Sequence[Mark] = ()
     scales: Sequence[Scale] = ()
+    bold_rows: Collection[int] = field(default=frozenset())
+    """The rows whose longest text is bold."""
     delimiter: str = ""  # of a CSV file
 
 

@@ -14,6 +14,7 @@ from typing import Final
 from workflows.core.thai import canonical, tidy
 from workflows.imports.readers.interpretation.choices import CellRef
 from workflows.imports.readers.merged_cells import across, down
+from workflows.imports.readers.page_headers import RepeatedHeader
 from workflows.imports.readers.sheets import Row, Sheet, letters, shown
 
 FieldOf = Callable[[str], str | None]
@@ -155,7 +156,8 @@ def table_below(sheet: Sheet, field_of: FieldOf, header_rows: range) -> Table:
 
 
 def _only_table(sheet: Sheet, head: _Head) -> Table:
-    header = {tuple(_texts(row)) for row in sheet.rows[head.first : head.last + 1]}
+    copies = RepeatedHeader(sheet.rows, range(head.first, head.last + 1)).rows_below()
+    header = {tuple(_texts(row)) for row in (*sheet.rows[head.first : head.last + 1], *copies)}
     rows, repeated = _body(sheet.rows[head.last + 1 :], _printed(sheet.rows[: head.first]) | header)
     return _table(sheet, head, rows, repeated, is_first=True)
 
@@ -248,11 +250,17 @@ class _Finder:
         rows = self._sheet.rows
         known = [self._known_in(row) for row in rows]
         index = free = 0
+        repeats: RepeatedHeader | None = None
+        columns: Sequence[Column] = ()
         while index < len(rows):
             near = known[index] and set().union(*known[index : index + _HIGHEST])
             head = self._head_from(index) if near and self._is_enough(near) else None
-            if head is not None:
+            if repeats and (found := repeats.partial_from(range(index, head.first + 1 if head else index + 1), known)):
+                head = _Head(found[0], found[-1], columns)
+            elif head is not None:
                 head = self._with_words_of_figures(head, free) if self._labels else head
+                repeats, columns = RepeatedHeader(rows, range(head.first, head.last + 1)), head.columns
+            if head is not None:
                 yield head
                 index, free = head.last, head.last + 1
             index += 1

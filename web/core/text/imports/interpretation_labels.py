@@ -20,6 +20,7 @@ ASPECTS: Final[Labels] = {
     Aspect.ROW: _l("Row"),
     Aspect.CELL: _l("Cell"),
     Aspect.OTHER_TABLE: _l("Table with other headings"),
+    Aspect.SUBTOTALS: _l("Possible subtotals"),
     Aspect.RECORD_START: _l("Where a record begins"),
     Aspect.MONEY_UNIT: _l("Unit of money"),
     Aspect.MONEY_COLUMNS: _l("Budget column"),
@@ -65,6 +66,7 @@ VALUES: Final[Mapping[Aspect, Labels]] = {
     },
     Aspect.CELL: {"keep": _l("Continue without a correction")},
     Aspect.STRUCK_OUT: {"skip": _l("Leave out the struck-out text"), "read": _l("Read the struck-out text")},
+    Aspect.SUBTOTALS: {"skip": _l("Subtotals: do not add them"), "read": _l("Separate items: add them")},
     Aspect.RECORD_START: {
         "row": _l("In every row"),
         "number": _l("At each running number"),

@@ -32,6 +32,20 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
     ),
     "budget_amount": _l("The amount at %(cell)s is negative or unreadable. Correct it, or its row is left out."),
     "line_or_subtotal": _l("Row %(subject)s differs from the sum of the rows below it. Is it data or their heading?"),
+    "subtotals": _l(
+        "Each of these rows equals the sum of the rows next to it: %(text)s. Are they subtotals or separate items?"
+    ),
+    "subtotals_differ": _l(
+        "These rows are written like subtotals, but differ from the sum of the rows below them: %(text)s. "
+        "Are they subtotals or separate items?"
+    ),
+    "names_elsewhere": _l("The column of names holds only numbers. Does column %(subject)s contain “%(value)s”?"),
+    "payments_or_shares": _l("“%(text)s” holds no number above 100. Are these amounts paid, and not percentages?"),
+    "other_unit_codes": _l(
+        "Some budget codes (%(count)s), such as %(text)s, belong to another province or cluster. "
+        "Should their rows be read?"
+    ),
+    "two_progress_periods": _l("The title and the name of the sheet give different periods. Which one is right?"),
     "other_budget_sheet": _l("The sheet “%(text)s” may be another version or year. Should its amounts be added?"),
     "other_budget_year": _l(
         "The file seems to be for fiscal year %(text)s, not %(other)s. "

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import asdict
 from typing import Final
 
@@ -10,9 +10,11 @@ from flask_babel import LazyString
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
+from web.core.text.imports.causes import more_places_words
 from workflows.core.files.limits import MEGABYTE
 from workflows.core.files.reencoding import MAX_BYTES, MAX_PIXELS
 from workflows.core.thai import shortened
+from workflows.imports.readers.causes import MAX_SEPARATE_MISTAKES, grouped
 from workflows.imports.readers.errors import FileUnreadable, Reason
 from workflows.imports.readers.formats.docx.passages import (
     MOST_CELLS,
@@ -23,7 +25,7 @@ from workflows.imports.readers.formats.docx.passages import (
     Odd,
     Text,
 )
-from workflows.imports.readers.sheets import LARGEST
+from workflows.imports.readers.sheets import LARGEST, listed
 
 _LONGEST_PLACE: Final = 60
 _SAVE: Final = _l("Open it in Word or LibreOffice, save it as “Word Document (.docx)”, and send that file.")
@@ -112,10 +114,27 @@ def notices_of(text: Text) -> list[str]:
     """Return all notes, each after the words by which a person finds its place in the document."""
     printed = " · ".join(one.text for one in text.notes if one.code is Odd.PRINTED)
     found = [note_words(Note(code=Odd.PRINTED, block=0, text=printed))] if printed else []
-    for note in (one for one in text.notes if one.code is not Odd.PRINTED):
-        near = text.passages[min(note.block, len(text.passages)) - 1]
-        words = shortened(near.lines[0] if near.lines else near.text, _LONGEST_PLACE)
-        found.append(
-            note_words(note) if note.code in {Odd.CONTENTS, Odd.PAGE_HEADER} else f"“{words}”: {note_words(note)}"
-        )
+    for cause in notes_by_cause(one for one in text.notes if one.code is not Odd.PRINTED):
+        words = cause_words(cause, text)
+        is_placed = cause[0].code not in {Odd.CONTENTS, Odd.PAGE_HEADER}
+        found.append(f"{_place(cause[0], text)}: {words}" if is_placed else words)
     return found
+
+
+def notes_by_cause(notes: Iterable[Note]) -> list[list[Note]]:
+    """Return the notes of each frequent kind together, and every other note alone."""
+    return grouped(notes, lambda note: note.code, lambda _note: MAX_SEPARATE_MISTAKES)
+
+
+def cause_words(cause: Sequence[Note], text: Text) -> str:
+    """Return the first note of a cause in words, followed by the first few of its other places."""
+    first, *others = cause
+    if not others:
+        return note_words(first)
+    places = listed(list(dict.fromkeys(_place(note, text) for note in others)))
+    return f"{note_words(first)} {more_places_words(len(others), places)}"
+
+
+def _place(note: Note, text: Text) -> str:
+    near = text.passages[min(note.block, len(text.passages)) - 1]
+    return f"“{shortened(near.lines[0] if near.lines else near.text, _LONGEST_PLACE)}”"

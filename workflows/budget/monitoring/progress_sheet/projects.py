@@ -81,5 +81,5 @@ def _project(lines: Mapping[str, ProgressLine], around: Surroundings) -> Project
 
 
 def _district(line: ProgressLine, around: Surroundings) -> str:
-    named = around.areas.in_text(line.place or line.title, may_be_bare=bool(line.place))
-    return named.area[:DISTRICT] if named.area and named.area.isdecimal() and not named.doubt else ""
+    area = around.areas.certain_area(line.place or line.title, may_be_bare=bool(line.place)) or ""
+    return area[:DISTRICT] if area.isdecimal() else ""

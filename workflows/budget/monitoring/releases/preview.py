@@ -86,7 +86,7 @@ def _districts(project: YearProject, activities: Sequence[YearActivity], areas: 
     found = {}
     for one in activities:
         codes = {place.area[:DISTRICT] for place in places.get(one.uid, ()) if place.area}
-        if not codes and (named := areas.in_text(f"{title} {one.name}", may_be_bare=False)).area and not named.doubt:
-            codes = {named.area[:DISTRICT]}
+        if not codes and (area := areas.certain_area(f"{title} {one.name}", may_be_bare=False)):
+            codes = {area[:DISTRICT]}
         found[one.uid] = code if len(codes) == 1 and (code := codes.pop()).isdecimal() else SHARED
     return found

@@ -14,6 +14,7 @@ from workflows.core.money import to_baht
 from workflows.imports.readers.figures import Cells
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef
 from workflows.imports.readers.interpretation.model import Check, CheckKind, RowRole
+from workflows.imports.readers.subtotals.model import AmountRow, Divider
 from workflows.imports.readers.vocabulary.budget_names import category_of, folded, units_named
 from workflows.plans.content.project_reader.suggested_choices import Proposals
 
@@ -40,6 +41,7 @@ _LEVELS: Final = (
 )  # as `folded` spells them
 _MOST_QUESTIONS: Final = 3
 _DEEPEST: Final = 12
+_COLUMN_WIDTH: Final = 1_000  # in indents
 
 
 @dataclass(slots=True, kw_only=True, eq=False)
@@ -60,6 +62,11 @@ class Entry:
     parent: Entry | None = None
     children: list[Entry] = field(default_factory=list)
     below: int = 0  # the sum of its children
+    details: frozenset[str] = frozenset()  # which of the fields that describe one line are filled
+    other_amounts: Sequence[int | None] = ()  # such as its payments
+    may_be_subtotal: bool = True
+    last_part: int | None = None  # the last row that it adds up, if only arithmetic shows that it is a subtotal
+    tolerance: int = 0  # the rounding that this arithmetic has allowed
 
     @property
     def amount(self) -> int:
@@ -84,12 +91,14 @@ def level_of(text: str) -> Level:
     return next((level for level, pattern in _LEVELS if pattern.match(name)), Level.ITEM)
 
 
-def assign_roles(entries: Sequence[Entry], proposals: Proposals) -> None:
-    """Decide which rows are lines, and give them the unit, project and category of their headings."""
-    rows = [one for one in entries if one.role is not RowRole.TOTAL]
-    _nest(rows)
-    for one in reversed(rows):
-        one.below = sum(child.amount if child.amounts else child.below for child in one.children)
+def assign_roles(entries: Sequence[Entry], proposals: Proposals, scale: int) -> None:
+    """Decide which rows are lines, and give them the unit, project and category of their headings.
+
+    Words and numbering nest the rows first. Arithmetic then finds the subtotals that they have missed.
+    """
+    rows = _nested(entries)
+    if _mark_subtotals(entries, proposals, scale):
+        rows = _nested(entries)
     parents = [one for one in rows if one.amounts and one.below]
     votes = Counter((one.style, one.amount == one.below) for one in parents)
     for one in (one for one in parents if one.role is None):
@@ -112,18 +121,67 @@ def assign_roles(entries: Sequence[Entry], proposals: Proposals) -> None:
             one.project = one.text
 
 
-def _nest(rows: Sequence[Entry]) -> None:
+def _mark_subtotals(entries: Sequence[Entry], proposals: Proposals, scale: int) -> bool:
+    """Set the role of the subtotals among the rows that the nesting does not explain. Tell whether there are any."""
+    rows: list[AmountRow | Divider] = []
+    bold_rows = proposals.table.sheet.bold_rows
+    for entry in entries:
+        at, is_parent = entry.cells.at.row, bool(entry.children) and entry.role is not RowRole.DATA
+        if entry.role in (RowRole.TOTAL, RowRole.HEADING) or (is_parent and entry.amount in (0, entry.below)):
+            rows.append(Divider(entry.amount))
+        elif entry.amount > 0 and entry.role is not RowRole.NOTE:
+            row = AmountRow(
+                row=at,
+                amount=entry.amount,
+                others=entry.other_amounts,
+                number=entry.number,
+                is_bold=at in bold_rows,
+                indent=max(entry.indent[0], 0) * _COLUMN_WIDTH + entry.indent[1],
+                level=entry.level,
+                details=entry.details,
+                may_be_subtotal=entry.may_be_subtotal and not proposals.chosen_role(at),
+                is_heading=is_parent,
+            )
+            rows.append(row)
+    subtotals = proposals.subtotals(rows, scale)
+    by_row = {entry.cells.at.row: entry for entry in entries}
+    count = sum(isinstance(row, AmountRow) for row in rows)
+    for subtotal in subtotals:
+        entry = by_row[subtotal.head.row]
+        if subtotal.is_below or (subtotal.size == count and subtotal.has_groups and not entry.number):
+            entry.role = RowRole.TOTAL
+        else:
+            entry.role, entry.last_part = RowRole.HEADING, max(item.row for item in subtotal.items())
+        entry.tolerance = subtotal.rounding
+    return bool(subtotals)
+
+
+def _nested(entries: Sequence[Entry]) -> list[Entry]:
+    """Return the rows other than totals, each linked to its parent and children."""
+    for entry in entries:
+        entry.parent, entry.children, entry.below = None, [], 0
+    rows = [one for one in entries if one.role is not RowRole.TOTAL]
     path: list[Entry] = []
     for row in rows:
+        fixed = 0  # A subtotal that arithmetic has found contains exactly the rows down to its last part.
+        for at, one in enumerate(path):
+            if one.last_part and one.last_part < row.cells.at.row:
+                del path[at:]
+            elif one.last_part:
+                fixed = at + 1
         style = row.style
-        del path[next((at for at, one in enumerate(path) if one.style == style), _DEEPEST) :]
-        while path and not _may_contain(path[-1], row):
+        same = (at for at in range(fixed, len(path)) if path[at].style == style)
+        del path[next(same, max(fixed, _DEEPEST)) :]
+        while len(path) > fixed and not _may_contain(path[-1], row):
             path.pop()
         if path:
             row.parent = path[-1]
             row.parent.children.append(row)
             row.parent.below += row.amount
         path.append(row)
+    for one in reversed(rows):
+        one.below = sum(child.amount if child.amounts else child.below for child in one.children)
+    return rows
 
 
 def _may_contain(above: Entry, row: Entry) -> bool:
@@ -184,6 +242,6 @@ def subtotal_checks(entries: Sequence[Entry], rounding: int, earlier: int) -> It
                 source=CellRef(one.cells.at.sheet, one.cells.at.row, max(one.amounts)),
                 stated=to_baht(stated),
                 read=to_baht(read),
-                tolerance=to_baht(rounding * count),
+                tolerance=to_baht(max(rounding * count, one.tolerance)),
             ),
         )

@@ -7,6 +7,7 @@ from dataclasses import dataclass, replace
 
 from workflows.budget.readers.budget.outline import Entry, Level, assign_roles, subtotal_checks
 from workflows.budget.readers.budget.rows import TableRows
+from workflows.budget.readers.unit_codes import rows_of_other_units
 from workflows.core.money import to_baht
 from workflows.core.province_table import province_rows
 from workflows.core.thai import canonical
@@ -108,14 +109,20 @@ class _Pass:
 
     def _read_table(self, rows: TableRows) -> None:
         entries = rows.entries()
-        assign_roles(entries, rows.proposals)
+        assign_roles(entries, rows.proposals, rows.scale)
         own = self._own_names(rows, entries)
         for entry, check in subtotal_checks(entries, rows.rounding(entries), self._satang):
             if entry.unit in own or (own and not units_named(entry.unit)):
                 self._interpreter.checks.append(check)
+        lines = (one for one in entries if one.role is RowRole.DATA and one.unit in own)
+        codes = {one.cells.at.row: canonical(rows.text(one.cells, CODE)) for one in lines}
+        foreign = rows_of_other_units(codes, self._unit, rows.proposals)
         for entry in entries:
             role = entry.role or RowRole.DATA
-            if role is RowRole.DATA and not self._add(rows, entry, is_own=entry.unit in own):
+            if entry.cells.at.row in foreign:
+                role = RowRole.REJECTED
+                self._findings.append(unused_row(entry.cells.at, [entry.text]))
+            elif role is RowRole.DATA and not self._add(rows, entry, is_own=entry.unit in own):
                 role = RowRole.REJECTED
             self._interpreter.roles[entry.cells.at] = role
         rows.proposals.ask_about_cells(())

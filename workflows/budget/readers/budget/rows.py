@@ -58,6 +58,7 @@ class TableRows:
         notes = [*titles_of(table), *((text, CellRef(table.sheet.name)) for text in self._rows.notes)]
         declared = next(((scale, cell) for text, cell in notes if (scale := declared_scale(text))), None)
         self._scales = decide_scales(self.money, self._cells, declared, table.key_suffix, self.proposals)
+        self.scale = max(self._scales.values(), default=1)
         self.unit_column = self._find_unit_column()
 
     def text(self, cells: Cells, name: str) -> str:
@@ -69,8 +70,7 @@ class TableRows:
 
     def rounding(self, entries: Sequence[Entry]) -> int:
         """Return half of the last printed digit in satang, if the amounts are in thousands or millions."""
-        scale = max(self._scales.values(), default=1)
-        step = scale * SATANG_PER_BAHT // 100 if scale > 1 else 1
+        step = self.scale * SATANG_PER_BAHT // 100 if self.scale > 1 else 1
         while step > 1 and any(one.amount % step for one in entries):
             step //= 10
         return step // 2
@@ -139,7 +139,10 @@ class TableRows:
         if entry.role is None and (any(map(is_total, (text, first))) or (amounts and not text and not number)):
             entry.role = RowRole.TOTAL
         elif own and project and category and not entry.number:
-            entry.role = entry.role or RowRole.DATA
+            entry.role, entry.may_be_subtotal = entry.role or RowRole.DATA, False
+        described = (fields.CODE, fields.OFFICE, fields.CATEGORY)
+        entry.details = frozenset(name for name in described if not cells.texts.keys().isdisjoint(self._columns[name]))
+        entry.other_amounts = [amounts.get(at) for at in self._scales] if len(self._scales) > 1 else ()
         return entry
 
     def _year_of(self, cells: Cells) -> int | None:

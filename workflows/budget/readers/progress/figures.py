@@ -26,7 +26,7 @@ from workflows.imports.readers.findings import Code, Finding
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef
 from workflows.imports.readers.personal_numbers import find_number
 from workflows.imports.readers.tables import Column, plain_heading
-from workflows.imports.readers.values.amounts import declared_scale, read_money, read_number, says_nothing
+from workflows.imports.readers.values.amounts import SMALL, declared_scale, read_money, read_number, says_nothing
 from workflows.plans.content.project_reader.suggested_choices import Proposals
 from workflows.plans.content.project_reader.units import IMPOSSIBLE_BAHT, decide_scales
 
@@ -73,6 +73,7 @@ class Figures:
         self.scales = decide_scales(money, rows, declared, table.key_suffix, proposals)
         self.includes_paid = not self.columns[ORDERS] and self._includes_paid(rows)
         self._check_orders()
+        self._check_shares()
         self._percent = self._percent_factor(rows)
 
     def amount(self, cells: Cells, name: str) -> int | None:
@@ -164,6 +165,18 @@ class Figures:
         whole = [paid <= held <= budget < (held + paid) * 99 // 100 for budget, held, paid in amounts if held and paid]
         if 3 * sum(whole) > len(whole):
             self._ask_meaning("commitment_meaning", columns[0], (ORDERS, COMMITTED))
+
+    def _check_shares(self) -> None:
+        """Ask about payments that look like percentages beside budgets in baht."""
+        if len(columns := self.columns[PAID]) != 1 or columns[0].is_chosen or self.scales[columns[0].at] > 1:
+            return
+        paid = [row for row in self._rows if self.amount(row, PAID)]
+        if paid[1:] and all(
+            0 < (self.amount(row, PAID) or 0) <= COMPLETE * SATANG_PER_BAHT
+            and (self.amount(row, ALLOTTED) or 0) >= 10 * SMALL
+            for row in paid
+        ):
+            self._ask_meaning("payments_or_shares", columns[0], (PAID, "ignore"))
 
     def _falls(self, columns: Sequence[Column]) -> bool:
         """Tell whether payments often fall from one column to the next, which cumulative ones do not."""

@@ -123,4 +123,5 @@ TABLE_KIND: Final = TableKind(
     fields=(*MONEY, SATANG_PART, PROGRESS, "expected_end", "quarter", "month", *_SHARED, *MARKS[1:]),
     required="name",
     ignored=REMARK,
+    worded=("unit",),
 )

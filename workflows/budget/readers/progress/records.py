@@ -27,6 +27,7 @@ class ProgressLine:
     category: str = ""
     year: int | None = None  # fiscal, C.E.
     as_of: dt.date | None = None
+    month: int | None = None  # the calendar month of a sheet that names no year
     allotted: int | None = None
     committed: int | None = None  # as written
     includes_paid: bool = True  # whether `committed` does
@@ -44,7 +45,8 @@ class ProgressLine:
     @property
     def quarter(self) -> int | None:
         """The quarter of the fiscal year."""
-        return fiscal_quarter(self.as_of.month) if self.as_of else None
+        month = self.as_of.month if self.as_of else self.month
+        return fiscal_quarter(month) if month else None
 
     @property
     def title(self) -> str:

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import datetime as dt
 import re
+from collections import Counter
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from itertools import groupby, pairwise
+from itertools import pairwise
 from typing import Final
 
 from workflows.budget.readers.budget.outline import Entry, Level, assign_roles, level_of, subtotal_checks
@@ -16,6 +17,7 @@ from workflows.budget.readers.progress import periods, split_rows
 from workflows.budget.readers.progress.extra_columns import marks_of
 from workflows.budget.readers.progress.figures import Figures
 from workflows.budget.readers.progress.records import ProgressLine, added
+from workflows.budget.readers.unit_codes import rows_of_other_units
 from workflows.core.fiscal_years import FIRST_FISCAL_MONTH
 from workflows.core.money import SATANG_PER_BAHT
 from workflows.core.thai import canonical
@@ -48,6 +50,7 @@ _IDENTIFYING: Final = (
     OF_DISTRICT,
     OF_PROVINCE,
 )
+_DETAILS: Final = ("unit", "code", PLACE, OF_DISTRICT)
 _OFFICE: Final = re.compile("สำนักงาน|สนง|ที่ทำการ|ที่ว่าการ|อำเภอ|แขวงทางหลวง|เทศบาล|องค์การ|อบ[จต]|ตำรวจภูธร")
 _DERIVED: Final = re.compile(
     r"(?:คิดเป็น|ร้อยละ|%|(?:งบประมาณ|งบ|ยอด|เงิน)*คงเหลือ|เป้าหมาย(?:การ)?(?:ไตรมาส|เบิก|ใช้จ่าย|$)|[สูงต่ำ/]+กว่าเป้า).{0,30}"
@@ -85,15 +88,15 @@ class TableRows:
         months = [one.last for row in self._cells if months_at and (one := self._month(row))]
         # GFMIS writes October to December with the fiscal year, and offices with the calendar year.
         years = years or {one.year for one in months if one.month < FIRST_FISCAL_MONTH}
-        self._year, self._day = periods.table_period(self._proposals, self._figures.columns[fields.PAID], years, wanted)
+        period = periods.table_period(self._proposals, self._figures.columns[fields.PAID], years, wanted)
+        self._year, self._day, self._stated_month = period
         self._has_years = self._year in years
 
     def lines(self, province: str) -> list[ProgressLine]:
         """Return the rows of a province or cluster."""
         entries = [self._entry(cells) for cells in self._cells]
         self._flatten(entries)
-        _nest_categories(entries)
-        assign_roles(entries, self._proposals)
+        assign_roles(entries, self._proposals, max(self._figures.scales.values(), default=1))
         self._keep_figures_of_parents(entries)
         self._check_totals(entries)
         sheet = self._proposals.table.sheet.name or ""
@@ -114,7 +117,14 @@ class TableRows:
                     entry.role = RowRole.REJECTED
             self._interpreter.roles[cells.at] = entry.role or RowRole.DATA
         self._proposals.ask_about_cells(())
-        return self._cumulative(self._in_sections(lines))
+        return self._cumulative(self._in_sections(self._with_own_codes(lines, province)))
+
+    def _with_own_codes(self, lines: list[ProgressLine], province: str) -> list[ProgressLine]:
+        foreign = rows_of_other_units({line.at.row: line.code for line in lines}, province, self._proposals)
+        for line in (line for line in lines if line.at.row in foreign):
+            self._findings.append(unused_row(line.at, [line.title]))
+            self._interpreter.roles[line.at] = RowRole.REJECTED
+        return [line for line in lines if line.at.row not in foreign]
 
     def _joined(self, rows: Sequence[Cells]) -> Iterator[Cells]:
         """Yield the rows, with actual figures and instalments joined to their project."""
@@ -178,6 +188,11 @@ class TableRows:
         texts = (self._rows.text(cells, at, name) for at in self._columns[name])
         return " ".join(filter(None, texts))[:_MAX_TEXT]
 
+    def _is_filled(self, cells: Cells, name: str) -> bool:
+        return any(
+            not says_nothing(cells.values.get(at)) or self._rows.is_merged(cells, at) for at in self._columns[name]
+        )
+
     def _has_figures(self, cells: Cells) -> bool:
         columns = (at for at in self._numeric if at not in self._columns[fields.ALLOTTED])
         return not all(says_nothing(cells.values.get(at)) for at in columns)
@@ -196,10 +211,13 @@ class TableRows:
             cells=cells, text=text, amounts=self._amounts(cells, summed), number=number.rstrip("."),
             level=level_of(text), role=self._proposals.chosen_role(cells.at.row),
         )  # fmt: skip
+        entry.other_amounts = [self._figures.amount(cells, fields.PAID)]
+        entry.details = frozenset(one for one in _DETAILS if self._is_filled(cells, one))
+        entry.may_be_subtotal = not self._text(cells, "mark")
         is_listed = bool(number or code) and bool(name or activity)
         if entry.role:
             return entry
-        if self._text(cells, "mark"):
+        if not entry.may_be_subtotal:
             entry.role = RowRole.DATA
         elif not is_listed and _DERIVED.fullmatch(text):
             entry.role, entry.amounts = RowRole.NOTE, {}
@@ -242,11 +260,7 @@ class TableRows:
         scale = max(self._figures.scales.values(), default=1)
         rounding = scale * SATANG_PER_BAHT // 200 if scale > 1 else 0
         totals = [one for one in entries if one.role is not RowRole.NOTE]
-        paid = [
-            replace(one, amounts={} if one.role is RowRole.HEADING else self._amounts(one.cells, fields.PAID))
-            for one in totals
-        ]
-        for rows in (totals, paid):
+        for rows in (totals, self._payments(totals)):
             whole = sum(one.amount for one in rows if one.role is RowRole.DATA)
             for entry, check in subtotal_checks(rows, rounding, 0):
                 self._interpreter.checks.append(replace(check, is_partial=check.read * SATANG_PER_BAHT != whole))
@@ -259,9 +273,21 @@ class TableRows:
                         Finding(code=Code.TOTAL_MISMATCH, at=entry.cells.at, computed=computed, difference=difference)
                     )
 
+    def _payments(self, entries: Sequence[Entry]) -> list[Entry]:
+        """Return the rows with their payments as amounts. A heading keeps its own only if its parts state any."""
+        below: Counter[Entry | None] = Counter()
+        rows = []
+        for entry in reversed(entries):
+            amounts = self._amounts(entry.cells, fields.PAID)
+            if entry.role is RowRole.HEADING and not (below[entry] and self._figures.columns[fields.ALLOTTED]):
+                amounts = {}
+            rows.append(replace(entry, amounts=amounts, below=below[entry]))
+            below[entry.parent] += sum(amounts.values()) if amounts else below[entry]
+        return rows[::-1]
+
     def _line(self, entry: Entry, groups: dict[str, str]) -> ProgressLine:
         cells, figures = entry.cells, self._figures
-        above = next((one for one in _parents(entry) if one.level >= Level.PROJECT and not _group(one.text)), None)
+        above = _project_of(entry)
         is_part = above and (above.level is Level.PROJECT or above.number or entry.indent[0])
         project = above if above and is_part else entry
         name, activity = project.text, "" if project is entry else entry.text
@@ -287,7 +313,7 @@ class TableRows:
             at=cells.at, name=name, activity=activity, code=own["code"] or its["code"], mark=self._text(cells, "mark"),
             unit=texts["unit"], issue=texts["issue"], note=note, category=texts["category"] or entry.category,
             place=texts[OF_DISTRICT] or texts[PLACE], year=year, as_of=self._as_of(cells, year),
-            obstacles=obstacles, remark=remark,
+            obstacles=obstacles, remark=remark, month=self._stated_month,
             allotted=money[fields.STANDBY if is_standby else fields.ALLOTTED],
             committed=money[fields.ORDERS if figures.columns[fields.ORDERS] else fields.COMMITTED],
             includes_paid=figures.includes_paid, paid=added(money[fields.PAID], money[fields.ON_BEHALF]),
@@ -356,18 +382,18 @@ class TableRows:
         return list(sums.values())
 
 
-def _nest_categories(entries: Sequence[Entry]) -> None:
-    """A numbered row is the heading of the expense categories below it, if they add up to it."""
-    runs = [list(run) for _key, run in groupby(entries, lambda one: one.level is Level.CATEGORY and bool(one.amounts))]
-    for (*_earlier, above), parts in pairwise(runs):
-        is_divided = len(parts) > 1 and parts[0].level is Level.CATEGORY
-        if is_divided and above.number and above.amount == sum(one.amount for one in parts):
-            above.role = above.role or RowRole.HEADING
-
-
 def is_summary(line: ProgressLine) -> bool:
     """Tell whether a line is named after an expense category, an issue or an office."""
     return not (line.code or line.mark) and bool(category_of(line.name) or _group(line.name))
+
+
+def _project_of(entry: Entry) -> Entry | None:
+    """Return the outermost heading that may be a row's project. A subtotal of projects is none."""
+    chain = [one for one in _parents(entry) if one.level >= Level.PROJECT and not _group(one.text)]
+    for at, heading in enumerate(chain):
+        if not (heading.last_part and any(one.level is Level.PROJECT for one in (*chain[at + 1 :], entry))):
+            return heading
+    return None
 
 
 def _parents(entry: Entry) -> Iterator[Entry]:

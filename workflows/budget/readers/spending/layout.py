@@ -64,7 +64,7 @@ class Table:
         """Return the units that a row can mean. There are several if its name and code disagree."""
         named = units_named(canonical(shown(cell(row, self.name))))
         code = canonical(shown(cell(row, self.code))).replace(",", "")
-        coded = frozenset(filter(None, [_gfmis_codes().get(code)]))
+        coded = frozenset(filter(None, [gfmis_codes().get(code)]))
         return named & coded or named | coded
 
     @property
@@ -182,11 +182,12 @@ def _text(rows: Sequence[Row]) -> str:
 
 
 @cache
-def _gfmis_codes() -> dict[str, str]:
+def gfmis_codes() -> dict[str, str]:
+    """Return the province or cluster of each five-digit GFMIS code."""
     text = files("workflows.budget.readers.spending").joinpath("gfmis_codes.csv").read_text("utf-8")
     return {row["gfmis_code"]: row["unit"] for row in csv.DictReader(text.splitlines())}
 
 
 def all_units() -> set[str]:
     """Return the codes of the provinces and clusters that a complete report lists."""
-    return set(_gfmis_codes().values())
+    return set(gfmis_codes().values())

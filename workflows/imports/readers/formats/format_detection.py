@@ -43,9 +43,11 @@ _OLDEST_SHEETS: Final = (b"\x09\x08", b"\x09\x04", b"\x09\x02", b"\x09\x00")
 _OTHERS: Final = (
     (b"%PDF", "pdf"),
     (b"{\\rtf", "document"),
-    *((sign, "picture") for sign in (b"\x89PNG", b"\xff\xd8\xff", b"GIF8", b"BM")),
-    *((sign, "archive") for sign in (b"Rar!", b"7z\xbc\xaf", b"\x1f\x8b")),
+    *((sign, "picture") for sign in (b"\x89PNG", b"\xff\xd8\xff", b"GIF87a", b"GIF89a")),
+    *((sign, "archive") for sign in (b"Rar!\x1a", b"7z\xbc\xaf", b"\x1f\x8b")),
 )
+_BITMAP: Final = re.compile(rb"BM.{12}[\x0c\x10\x28\x34\x38\x40\x6c\x7c]\0\0\0", re.DOTALL)
+"""A text can also begin with BM, as BMI does, so the size of the picture's header must follow."""
 _XML_OF_2003: Final = b"urn:schemas-microsoft-com:office:spreadsheet"
 
 
@@ -119,7 +121,9 @@ def _refuse_others(content: bytes) -> None:
     start = content.removeprefix(b"\xef\xbb\xbf").lstrip()[:2_000]
     if start.startswith(b"MIME-Version:") or _XML_OF_2003 in start:
         raise old_format("spreadsheet")
-    kind = next((kind for sign, kind in _OTHERS if start.startswith(sign)), None)
+    kind = next(
+        (kind for sign, kind in _OTHERS if start.startswith(sign)), "picture" if _BITMAP.match(content) else None
+    )
     if kind is not None:
         raise not_a_list(kind)
 

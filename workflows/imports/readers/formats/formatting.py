@@ -11,7 +11,7 @@ from typing import Final
 from workflows.imports.readers.errors import too_large
 from workflows.imports.readers.formats.format_codes import NumberFormat
 from workflows.imports.readers.formats.number_formats import as_shown
-from workflows.imports.readers.sheets import MOST_COLUMNS, MOST_ROWS, Mark, MarkKind, Scale, Value, rescaled
+from workflows.imports.readers.sheets import MOST_COLUMNS, MOST_ROWS, Mark, MarkKind, Row, Scale, Value, rescaled
 
 _SUPERSCRIPT: Final = str.maketrans("0123456789-", "⁰¹²³⁴⁵⁶⁷⁸⁹⁻")
 _FOOTNOTE: Final = re.compile(r"(?:[(\[/]?(?:\d{1,2}+|[a-zก-ฮ](?![a-zก-๙])|[*†‡]++)[)\]/.]?[, ]*+){1,4}", re.IGNORECASE)
@@ -105,6 +105,21 @@ class Formatting:
         self.marks: list[Mark] = []
         self.scales: list[Scale] = []
         self._since_1904 = since_1904
+        self._bold: dict[int, int] = {}  # the length of the longest bold text, by row
+
+    def bold(self, row: int, value: Value) -> None:
+        """Record a cell whose font is bold."""
+        if isinstance(value, str):
+            self._bold[row] = max(len(value), self._bold.get(row, 0))
+
+    def bold_rows(self, rows: Iterable[Row]) -> frozenset[int]:
+        """Return `Sheet.bold_rows`."""
+        return frozenset(
+            row.number
+            for row in rows
+            if (longest := self._bold.get(row.number))
+            and all(len(value) <= longest for value in row.values if isinstance(value, str))
+        )
 
     def text(self, row: int, column: int, runs: Iterable[Run]) -> str:
         """Return the value of a text cell."""

@@ -118,6 +118,10 @@ class Styles:
         size = self._property("row-height", name) or self._property("column-width", name)
         return self._property("display", name) == "false" or size.lstrip("0.").isalpha()
 
+    def is_bold(self, name: str) -> bool:
+        """Tell whether a cell's style is bold. Thai text has the weight of complex scripts."""
+        return "bold" in (self._property("font-weight", name), self._property("font-weight-complex", name))
+
     def font(self, *names: str) -> Font:
         """Return the font that results from a cell's style and the text styles within it, outermost first."""
         if names not in self._fonts:
@@ -304,6 +308,7 @@ class _Parser:
                     uncomputed=self._uncomputed,
                     marks=self._formatting.marks,
                     scales=self._formatting.scales,
+                    bold_rows=self._formatting.bold_rows(self._rows),
                 )
             )
         else:
@@ -356,6 +361,8 @@ class _Parser:
         if kind in ("float", "currency", "percentage") and (number := _number(said.get("value", ""))) is not None:
             code = PERCENT if kind == "percentage" and code is GENERAL else code
             return self._formatting.number(row, column, number, code, font)
+        if self._styles.is_bold(style):
+            self._formatting.bold(row, "".join(text for text, _font in runs))
         if code.hides_text:
             runs = [(text, replace(font, is_invisible=True)) for text, font in runs]
         return self._formatting.text(row, column, runs) or None

@@ -65,6 +65,8 @@ class _Styles:
     def __init__(self, book: Mapping[str, Any]) -> None:
         self._fonts = dict(enumerate(book["fonts"]))
         self._fills = {index: one["fill"] for index, one in enumerate(book["styles"])}
+        bold_fonts = set(book["bold_fonts"])
+        self.bold = {index for index, one in enumerate(book["styles"]) if one["font"] in bold_fonts}
         self._styles = {
             index: (number_format(*one["format"]), self._font(one["font"], index))
             for index, one in enumerate(book["styles"])
@@ -98,6 +100,8 @@ def _sheet(parsed: Mapping[str, Any], styles: _Styles, formatting: Formatting, c
         values: list[Value] = [None] * (cells[-1][0] + 1)
         for column, value, style, changes in cells:
             code, font = styles[style]
+            if style in styles.bold:
+                formatting.bold(number, value)
             if not isinstance(value, str):
                 values[column] = formatting.number(number, column, value, code, font)
             elif changes or font is not PLAIN or code.hides_text:
@@ -117,4 +121,5 @@ def _sheet(parsed: Mapping[str, Any], styles: _Styles, formatting: Formatting, c
         hidden_rows=frozenset(parsed["hidden_rows"]),
         marks=formatting.marks,
         scales=formatting.scales,
+        bold_rows=formatting.bold_rows(rows),
     )

@@ -17,6 +17,7 @@ from typing import Any, Final
 _BOOLEAN, _ERROR = 4, 5  # xlrd's cell types
 _WHITE: Final = (255, 255, 255)
 _SUPERSCRIPT: Final = 1
+_BOLD_WEIGHT: Final = 700
 _UNICODE_SINCE: Final = 80  # Excel 97
 _WESTERN: Final = (None, 1252)
 """Code pages that older files declare although their text is Thai."""
@@ -56,7 +57,8 @@ def _styles(book: Any) -> dict[str, Any]:
         }
         for one in book.xf_list
     ]
-    return {"fonts": fonts, "styles": styles}
+    bold = [index for index, one in enumerate(book.font_list) if one.bold or one.weight >= _BOLD_WEIGHT]
+    return {"fonts": fonts, "bold_fonts": bold, "styles": styles}
 
 
 def _sheet(sheet: Any) -> dict[str, Any]:

@@ -93,6 +93,7 @@ class SheetParser:
             uncomputed=sorted([*self._uncomputed, *zeros]),
             marks=[mark for mark in self._formatting.marks if not self._may_be_visible(mark)],
             scales=self._formatting.scales,
+            bold_rows=self._formatting.bold_rows(rows),
         )
 
     def _may_be_visible(self, mark: Mark) -> bool:
@@ -183,6 +184,8 @@ class SheetParser:
                 return written_moment(text) or text
             elif kind == "b":
                 text = "TRUE" if text in TRUE else "FALSE"
+        if style.is_bold:
+            self._formatting.bold(self._number, text if isinstance(text, str) else "".join(run[0] for run in text))
         if isinstance(text, str) and not style.affects_text:
             return text
         if style.code.hides_text:

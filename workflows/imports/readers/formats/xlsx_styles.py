@@ -24,12 +24,15 @@ class StoredFont:
 
     is_struck: bool = False
     is_superscript: bool = False
+    is_bold: bool = False
     colour: str = ""
 
     def read(self, element: str, attributes: Attributes) -> None:
         """Take one property from a child of `<font>` or `<rPr>`."""
         if element == "strike":
             self.is_struck = attributes.get("val", "1") in TRUE
+        elif element == "b":
+            self.is_bold = attributes.get("val", "1") in TRUE
         elif element == "vertAlign":
             self.is_superscript = attributes.get("val") == "superscript"
         elif element == "color":
@@ -47,6 +50,7 @@ class Style:
         self.code, self._palette, self._stored = code, palette, font
         self._fill = palette.get(fill, fill) if fill else None
         self.font = self._font(font, is_hidden=False)
+        self.is_bold = font.is_bold
         self.affects_text = self.font is not PLAIN or code.hides_text
         self.affects_numbers = self.font is not PLAIN or not code.is_plain
 

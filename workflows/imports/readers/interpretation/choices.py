@@ -22,6 +22,7 @@ class Aspect(StrEnum):
     ROW = "row"  # Subject: the row's number. A `RowRole`.
     CELL = "cell"  # Subject: the cell's address. The text to read instead, or keep
     OTHER_TABLE = "other_table"  # Subject: the row of a header of another kind. skip or read the rows below it
+    SUBTOTALS = "subtotals"  # Subject: the first of some rows that may add up others. skip them, or read them as items
     RECORD_START = "record_start"  # row, number or amount
     MONEY_UNIT = "money_unit"  # Optional subject: a column, a table's first row or both. baht, thousand or million
     MONEY_COLUMNS = "money_columns"  # Which of several money columns of one year to read: first, last or sum

@@ -1,7 +1,7 @@
 """Runs the reader of any kind of list, checks its result against the file, and reports what remains open.
 
-Every non-empty row gets a role, so that no row is dropped without a finding. The Comptroller General's report is kept
-out of the other readers, which would misread its national figures.
+Every non-empty row gets a role, so that no row or column is dropped without a finding. The Comptroller General's
+report is kept out of the other readers, which would misread its national figures.
 """
 
 from __future__ import annotations
@@ -22,6 +22,7 @@ from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import Interpretation, Outcome, Question, RowRole
 from workflows.imports.readers.non_data_rows import is_note, is_signature
 from workflows.imports.readers.pipeline.search import Search
+from workflows.imports.readers.pipeline.unused_columns import unused_columns
 from workflows.imports.readers.pipeline.validation import VALUES, parse_range, validated
 from workflows.imports.readers.sheets import Opened, Row, Sheet, listed, shown
 from workflows.imports.readers.values.amounts import read_number, says_nothing
@@ -207,6 +208,7 @@ def _one_pass(
     findings = [*unread, *reading.findings]
     findings += account_for_rows(prepared, interpreter, [line.at for line in reading.lines], findings)
     result = interpreter.result(Outcome(len(reading.lines), reading.baht))
+    findings += list(unused_columns(prepared, result, findings))
     unused = {one.sheet for one in findings if one.sheet and one.code in (Code.SHEET_UNUSED, Code.REPEATED_SHEET)}
     questions = [one for one in result.questions if one.choice.sheet not in unused or _can_add_rows(one)]
     questions += [one for one in interpreter.unrecognised if _sheet_choice(interpreter, one.choice.sheet) == "read"]

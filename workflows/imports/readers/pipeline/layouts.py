@@ -23,6 +23,7 @@ from workflows.imports.readers.interpretation.choices import (
 from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import Question, RowRole, TableLayout
 from workflows.imports.readers.non_data_rows import TOTAL, is_note, is_signature
+from workflows.imports.readers.pipeline.contradicted_headings import without_contradictions
 from workflows.imports.readers.pipeline.validation import NONE, VALUES, parse_range, parse_rows
 from workflows.imports.readers.sheets import Area, Opened, Row, Sheet, letters, shown
 from workflows.imports.readers.tables import OF_YEAR, FieldOf, Table, guessed_tables, plain_heading, table_below
@@ -47,6 +48,8 @@ class TableKind:
     """The field to ask for if the headings are unknown."""
     ignored: str | None = None
     """The field that the reader gets for a column that the user ignores."""
+    worded: Collection[str] = ()
+    """The fields besides `required` that hold words. If there are any, the headings are compared with their cells."""
 
 
 def sheet_tables(sheet: Sheet, interpreter: Interpreter, kind: TableKind) -> list[Table]:
@@ -58,6 +61,8 @@ def sheet_tables(sheet: Sheet, interpreter: Interpreter, kind: TableKind) -> lis
         return []
     tables, is_detected = _find(sheet, interpreter, kind)
     tables = [_with_choices(table, interpreter, kind) for table in _with_suffixes(tables)]
+    if kind.worded and is_detected:
+        tables = [_with_fitting_cells(table, interpreter, kind) for table in tables]
     tables = [_without_other_table(table, interpreter, kind) for table in tables]
     _record(tables, interpreter, kind)
     if is_detected or any(_is_readable(table, kind) for table in tables):
@@ -160,6 +165,18 @@ def _with_choices(table: Table, interpreter: Interpreter, kind: TableKind) -> Ta
             choice = _column_choice(table, at, IGNORE, kind.fields)
             interpreter.add_question(Question(choice=choice, reason="unknown_meaning", facts={"text": value}))
     return with_meanings(table, meanings, kind.ignored)
+
+
+def _with_fitting_cells(table: Table, interpreter: Interpreter, kind: TableKind) -> Table:
+    """If the column of names holds only running numbers, ask whether another column has the names."""
+    fitting = without_contradictions(table, kind.required, kind.worded)
+    if fitting.of_field(kind.required) or not table.of_field(kind.required):
+        return fitting
+    question = _missing_column(fitting, kind)
+    if question is None or question.choice.source is None or question.choice.source.column is None:
+        return fitting
+    interpreter.add_question(replace(question, reason="names_elsewhere"))
+    return with_meanings(fitting, {question.choice.source.column: kind.required}, kind.ignored)
 
 
 def _without_other_table(table: Table, interpreter: Interpreter, kind: TableKind) -> Table:

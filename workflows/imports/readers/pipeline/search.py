@@ -13,7 +13,7 @@ from workflows.imports.readers.interpretation.model import Check, CheckKind, Int
 
 _CHECKABLE: Final = (
     Aspect.RECORD_START, Aspect.MONEY_UNIT, Aspect.MONEY_COLUMNS, Aspect.DECIMAL_MARK, Aspect.NAME_COLUMN,
-    Aspect.SEVERAL_YEARS, Aspect.OTHER_TABLE,
+    Aspect.SEVERAL_YEARS, Aspect.OTHER_TABLE, Aspect.SUBTOTALS,
 )  # fmt: skip
 _SKIPPING: Final = (Aspect.STRUCK_OUT, Aspect.HIDDEN_TEXT, Aspect.OTHER_PROVINCES, Aspect.ROW)
 """A formula also adds up the cells that should be skipped, so a total never decides these."""

@@ -21,6 +21,7 @@ VALUES: Final[Mapping[Aspect, Sequence[str]]] = {
     Aspect.SHEET: ("read", "skip"),
     Aspect.ROW: tuple(RowRole),
     Aspect.OTHER_TABLE: ("skip", "read"),
+    Aspect.SUBTOTALS: ("skip", "read"),
     Aspect.RECORD_START: ("row", "number", "amount"),
     Aspect.MONEY_UNIT: ("baht", "thousand", "million"),
     Aspect.MONEY_COLUMNS: ("first", "last", "sum"),

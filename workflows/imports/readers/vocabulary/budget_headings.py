@@ -91,4 +91,5 @@ TABLE_KIND: Final = TableKind(
     fields=(TEXT, MONEY, PROJECT, CATEGORY, CODE, UNIT, OFFICE, YEAR, NUMBER),
     required=TEXT,
     ignored=REMARK,
+    worded=(PROJECT,),
 )

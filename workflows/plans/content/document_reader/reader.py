@@ -1,8 +1,7 @@
 """Reads a file as a Word document, by its content and whatever its name says.
 
-The reader recognises a table of contents that was typed by hand, whose lines only look like headings. It removes the
-page numbers and catchwords that people type at page breaks, as in official letters. It reports phone and ID numbers, by
-column if they are in a table.
+The reader leaves out a table of contents, and removes the page numbers and catchwords that people type at page breaks,
+as in official letters. It reports phone and ID numbers, by column if they are in a table.
 
 When the product's own plan book comes back, only its written chapters count, and its lists become lists again.
 """
@@ -46,24 +45,13 @@ from workflows.imports.readers.formats.zip_archives import Package
 from workflows.imports.readers.personal_numbers import find_number
 from workflows.plans.content.document_reader.headings import with_headings, with_styled_headings
 from workflows.plans.content.document_reader.totals import wrong_totals
+from workflows.plans.content.document_reader.typed_contents import with_typed_contents
 
 _DASHED: Final = re.compile(r"[-–—](?:(?:หน้า)?\d{1,3}|[ก-ฮ])[-–—]")
 _BARE: Final = re.compile(r"(?:หน้า(?:ที่)?)?\(?\d{1,3}\)?(?:(?:/|จาก)\d{1,3})?")
 _LONGEST: Final = 60
 
 _MARKER: Final = re.compile(r"(?:•|(\d{1,5}\.))\s+(?=\S)")
-
-_TITLE: Final = re.compile(
-    r"สารบั[ญน] ?(?:ตาราง|(?:รูป|แผน)?ภาพ|รูป|แผนภูมิ|แผนที่|เรื่อง)? ?(?:\(ต่อ\))?|(?:table of )?contents"
-)
-_COLUMNS: Final = re.compile(r"(?:(?:เรื่อง|หัวข้อ|รายการ|(?:บท|ตาราง|ภาพ)ที่) ?)?หน้า(?:ที่)?")
-_PAGE: Final = r"(?:\d{1,3}(?: ?[-–] ?\d{1,3})?|[ก-ฮ](?:-\d{1,3})?|[ivx]{1,4})"
-_LAST_WORD: Final = re.compile(rf"[ .…]{_PAGE}$")
-_AFTER_DOTS: Final = re.compile(rf"(?:\.{{4}}|……) ?{_PAGE}$")
-_TAIL: Final = 20
-_LONGEST_LINE: Final = 200
-_MOST_WITHOUT_PAGE: Final = 2
-"""Lines in a row: a title that is broken, or a chapter whose parts have the pages."""
 
 _TOLD_ONCE: Final = (Odd.TRACKED, Odd.PAGE_MARK)
 _OTHERS: Final = {"xl": "spreadsheet", "ppt": "slides", "visio": "picture"}
@@ -199,43 +187,6 @@ def _checked(passages: Sequence[Seen], *, is_book: bool) -> Iterator[Note]:
                 text = format_trimmed(difference)
                 yield Note(code=Odd.TOTAL_MISMATCH, block=block, text=text, table=tables, row=row, difference=satang)
         level, before = passage.level or level, passage.text
-
-
-def with_typed_contents(passages: Iterable[Seen]) -> Iterator[Seen]:
-    """Yield all; marked are the title of contents, and below it what ends in the number of a page."""
-    is_within = has_lines = False
-    waiting: list[Seen] = []  # contents only if a line with a page follows
-    for one in passages:
-        text = canonical(one.passage.text).lower()
-        if _TITLE.fullmatch(text) or (is_within and _is_entry(one, text, is_first=not (has_lines or waiting))):
-            is_title = _TITLE.fullmatch(text) is not None
-            yield from (each if is_title else replace(each, is_contents=True) for each in waiting)
-            yield replace(one, is_contents=True)
-            is_within, has_lines, waiting = True, not (is_title or _COLUMNS.fullmatch(text)), []
-        elif is_within and not (text or one.passage.cells or waiting):
-            yield one
-        elif is_within and _may_be_entry(one, text, waiting):
-            waiting.append(one)
-        else:
-            yield from (*waiting, one)
-            is_within, waiting = False, []
-    yield from waiting
-
-
-def _is_entry(one: Seen, text: str, *, is_first: bool) -> bool:
-    if one.passage.shape is Shape.TABLE:
-        pages = [re.fullmatch(_PAGE, canonical(row[-1])) for row in one.passage.cells]
-        return is_first and 2 * sum(map(bool, pages)) > len(pages)
-    tail = text[-_TAIL:]
-    has_page = _AFTER_DOTS.search(tail) or (one.ends_in_tab and _LAST_WORD.search(tail))
-    return one.is_contents or bool(
-        (has_page and len(text.replace(".", "")) <= _LONGEST_LINE) or _COLUMNS.fullmatch(text)
-    )
-
-
-def _may_be_entry(one: Seen, text: str, waiting: list[Seen]) -> bool:
-    is_plain = one.passage.shape in {Shape.PARAGRAPH, Shape.ITEM} and len(text) <= _LONGEST_LINE
-    return is_plain and len(waiting) < _MOST_WITHOUT_PAGE
 
 
 def without_printed(passages: Iterable[Seen]) -> Iterator[Seen]:

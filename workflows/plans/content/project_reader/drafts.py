@@ -81,7 +81,8 @@ class Draft:
         named = areas.in_text(place or texts.get(heads.NAME, ""), may_be_bare=place is not None)
         if self.district and (named.area is None or named.doubt):
             completed = f"{place or ''} {full_name(self.district)}".strip()
-            if not (within := areas.in_text(completed)).doubt:
+            within = areas.in_text(completed)
+            if not within.doubt or (named.area is None and areas.certain_area(completed)):
                 place, named = completed, within
         if place and named.doubt:
             findings.append(Finding(code=named.doubt, at=at, field=PLACE, text=place))

@@ -57,6 +57,9 @@ class Outline:
 
     def heading(self, entry: Entry) -> None:
         """Apply a title or the heading of a group. Its figures describe the rows below it."""
+        if entry.is_subtotal:  # Arithmetic has already found and checked its rows.
+            self._since["subtotal"] = len(self._drafts)
+            return
         at, level = entry.cells.at, _ALL
         texts = {} if entry.group else entry.cells.texts
         for column, text in texts.items():
@@ -135,7 +138,7 @@ class Outline:
     def project(self, entry: Entry, written_once: Sequence[str]) -> Draft:
         """Begin a project. A group in `written_once` also applies to the projects below it."""
         self._groups |= {group: entry.texts[group] for group in written_once if group in entry.texts}
-        draft = Draft([entry], dict(self._groups), self._context)
+        draft = Draft([entry], self._groups | entry.subtotal_groups, self._context)
         before = self._drafts[-1] if self._drafts else None
         for group in _LEVELS[1:]:
             if before is None or _group(before, group) != _group(draft, group):

@@ -191,7 +191,7 @@ def _detect(sheet: Sheet) -> list[Table]:
     return pages
 
 
-TABLE_KIND: Final = replace(_FIGURES, detect=_detect)
+TABLE_KIND: Final = replace(_FIGURES, detect=_detect, worded=(heads.UNIT,))
 
 
 def _without_false_headers(tables: Sequence[Table], rows: Mapping[int, Row]) -> list[Table]:

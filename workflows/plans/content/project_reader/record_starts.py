@@ -22,7 +22,6 @@ _ONCE_PER_PROJECT: Final = frozenset({heads.UNIT, PLACE, OF_DISTRICT, heads.SOUR
 def mark_starts(entries: Sequence[Entry], proposals: Proposals) -> bool:
     """Set `starts_project` on the data rows of a table. Return whether running numbers should match the projects."""
     data = [one for one in entries if one.role is RowRole.DATA]
-    _mark_breakdowns(data)
     candidates = list(_candidates(entries))
     if not candidates:
         return False
@@ -53,7 +52,9 @@ def mark_starts(entries: Sequence[Entry], proposals: Proposals) -> bool:
 
 
 def is_sub_item(entry: Entry, project: Entry) -> bool:
-    """Tell whether a row is marked as an activity of a project, by its number or by its first word."""
+    """Tell whether a row is marked as an activity of a project, by its number, its first word or its amount."""
+    if entry.is_activity:
+        return True
     if entry.number and project.number and entry.number.startswith(f"{project.number}."):
         return True
     if project.number and not entry.number and ACTIVITY.match(entry.name):
@@ -65,7 +66,7 @@ def is_sub_item(entry: Entry, project: Entry) -> bool:
     return ACTIVITY.match(entry.name) is not None and ACTIVITY.match(project.name) is None
 
 
-def _mark_breakdowns(data: Sequence[Entry]) -> None:
+def mark_breakdowns(data: Sequence[Entry]) -> None:
     """Mark the unnumbered rows that add up to the activity above them, within a numbered project."""
     runs: list[list[Entry]] = []
     for entry in data:

@@ -60,6 +60,12 @@ class Entry:
     """It continues the texts of the row above."""
     is_breakdown: bool = False
     """Its amount is included in that of the activity above."""
+    is_activity: bool = False
+    """Arithmetic shows that it is a part of the project above."""
+    is_subtotal: bool = False
+    """Arithmetic shows that it adds up other projects."""
+    subtotal_groups: dict[str, str] = field(default_factory=dict)
+    """The groups that the subtotals above it name."""
 
     @property
     def name(self) -> str:
@@ -137,7 +143,6 @@ class RowClassifier:
                 self._project = entry.number if entry.role is RowRole.DATA else None
             if entry.role is RowRole.DATA or self._open_row == row - 1:
                 self._open_row = -1 if entry.group and "(ต่อ)" not in entry.group[1] else row
-        self._find_sums_above(body)
 
     def _read_numbers(self, body: Sequence[Entry]) -> None:
         """An activity's number can begin its name even if projects have a column for theirs."""
@@ -164,24 +169,6 @@ class RowClassifier:
             self._owners.add(name[:_OWNER_PREFIX])
             entry.group = heads.UNIT, name
         return entry.group is not None
-
-    def _find_sums_above(self, body: Sequence[Entry]) -> None:
-        """A bare name heads a group if its amount is the sum of the fuller project rows below it."""
-        below: list[Entry] = []
-        for entry in reversed(body):
-            if entry.role is not RowRole.DATA:
-                below = [] if entry.group else below
-            elif entry.name and entry.money.amount:
-                if entry.own_texts.keys() != {heads.NAME} or (entry.number and (not below or below[-1].number)):
-                    below.append(entry)
-                    continue
-                if _heads(entry, below) and not self._layout.proposals.chosen_role(entry.cells.at.row):
-                    entry.role, entry.group = (
-                        RowRole.HEADING,
-                        _office_or_district(entry.name) or (heads.SET, entry.name),
-                    )
-                    self._findings.append(unused_row(entry.cells.at, [entry.name], Code.HEADING_GUESSED))
-                below = []
 
     def _read(self, entry: Entry) -> None:
         cells, money, layout = entry.cells, entry.money, self._layout
@@ -268,7 +255,7 @@ class RowClassifier:
             stands_apart = self._is_numbered and not (entry.number or entry.money.is_told or may_continue)
             if at != layout.name or not stands_apart:
                 return RowRole.DATA
-        group = group or _office_or_district(text)
+        group = group or office_or_district(text)
         if group is None and (heads.SET in layout.columns or cells.at.row >= layout.proposals.last_row):
             return self._unused(cells)
         is_counted = at == layout.name and entry.number and NUMBER in layout.columns
@@ -290,7 +277,7 @@ class RowClassifier:
             following is not None and following.money.is_told and not (entry.number and following.number)
         )
         if not group and at == layout.name and is_above_projects and (entry.money.is_told or not may_continue):
-            return _office_or_district(text) if _OWNER.fullmatch(text) else None
+            return office_or_district(text) if _OWNER.fullmatch(text) else None
         return group
 
     def _unused(self, cells: Cells) -> RowRole:
@@ -298,15 +285,8 @@ class RowClassifier:
         return RowRole.NOTE
 
 
-def _heads(entry: Entry, below: Sequence[Entry]) -> bool:
-    if ACTIVITY.match(entry.name) or entry.money.amount != sum(one.money.amount for one in below):
-        return False
-    if entry.number:
-        return all(CALLED_PROJECT.match(one.name) for one in below) and len(below) > 1
-    return (len(below) > 1 or below[-1].number == "1") and not below[-1].name.startswith(("กิจกรรม", "-", "•"))
-
-
-def _office_or_district(heading: str) -> tuple[str, str] | None:
+def office_or_district(heading: str) -> tuple[str, str] | None:
+    """Return the level and name of the office or district that a heading names."""
     text = heading.lstrip("0123456789๐๑๒๓๔๕๖๗๘๙.) ")
     if text.startswith(("อำเภอ", "อ.")):
         return OF_DISTRICT, text

@@ -39,6 +39,7 @@ from workflows.plans.content.project_reader.row_kinds import (
     unit_declared_by,
 )
 from workflows.plans.content.project_reader.scope import assign_context, assign_years, other_provinces, title_year
+from workflows.plans.content.project_reader.subtotals import mark_subtotals
 from workflows.plans.content.project_reader.suggested_choices import Proposals, section_subjects
 from workflows.plans.content.project_reader.units import IMPOSSIBLE_BAHT, Declared, decide_scales
 
@@ -144,6 +145,7 @@ class SheetReader:
     def _drafts(self, entries: Sequence[Entry], layout: Layout) -> list[Draft]:
         ask_for_money_column(layout)
         ask_about_rows(entries)
+        self._findings += mark_subtotals(entries, layout, self._interpreter.checks)
         is_numbered = mark_starts(entries, layout.proposals)
         drafts = self._collect(entries, layout)
         for draft in drafts:
@@ -197,7 +199,7 @@ class SheetReader:
             if entry.role is RowRole.DATA and not entry.starts_project:
                 entry.role = layout.proposals.chosen_role(at.row) or self._role_without_text(entry, following, drafts)
             unreadable = entry.money.unreadable if entry.role is RowRole.DATA else {}
-            if entry.role is RowRole.HEADING:
+            if entry.role is RowRole.HEADING or entry.is_subtotal:
                 outline.heading(entry)
             elif entry.role is RowRole.TOTAL:
                 total = outline.total(entry)

@@ -35,7 +35,7 @@ from workflows.imports.readers.formats.zip_archives import Package, broken
 from workflows.imports.readers.sheets import LARGEST
 
 _BLOCKS: Final = ("p", "tbl", "sdt", "altChunk", "live", *GONE)
-_AFTER_TAB: Final = re.compile(r"\t *[^\s]{1,8}\s*$")
+_AFTER_TAB: Final = re.compile(r"(?:\t|   ) *(?:หน้า ?)?[^\s]{1,8}(?: ?[-–—] ?\d{1,3})?\s*$")
 _PUSHED: Final = re.compile(r"(?: *\t){4}|\s{30}")
 _TYPED_LABEL: Final = re.compile(r"^(?:\S{0,12}ที่ ?[\d.-]+|\(?[\d.]+\)?|\(?\w[.)]|\S) *\t\s*")
 _TAIL: Final = 30

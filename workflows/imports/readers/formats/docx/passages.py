@@ -179,7 +179,7 @@ class Seen:
     is_centred: bool = False
     is_contents: bool = False
     is_listed: bool = False  # it has the style of the plan book's lists
-    ends_in_tab: bool = False  # a tab stands before its last word, as before the number of a page
+    ends_in_tab: bool = False  # a tab or several spaces stand before its last word or range, as before a page
     inner_tabs: int = 0  # between its words, apart from those after a typed list label
     is_pushed_right: bool = False  # by tabs, blanks or a deep indent
     has_page_break: bool = False

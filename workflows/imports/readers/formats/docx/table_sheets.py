@@ -177,14 +177,20 @@ def _continues(previous: WordTable, table: WordTable, *, has_titles: bool) -> bo
     if previous[0][-1].end != table[0][-1].end:
         # A page can have more or fewer columns at its right edge.
         return not has_titles and is_numbered and bool(amounts) and _amount_columns(first) == amounts
-    if _texts(previous[0]) == _texts(table[0]) or (len(table[0]) > 1 and (header == first or is_numbered)):
+    if _texts(previous[0]) == _texts(table[0]) or (len(table[0]) > 1 and (_repeats(first, header) or is_numbered)):
         return True
     if has_titles:
         return False
-    if header == first or is_numbered or len(first) == 1 or _amount_columns(first):
+    if _repeats(first, header) or is_numbered or len(first) == 1 or _amount_columns(first):
         return True
     # The rest of a row from the previous page has empty cells, and no words below the amounts.
     return not all(first.values()) and not any(first.get(column, "")[:1].isalpha() for column in amounts)
+
+
+def _repeats(row: Mapping[int, str], header: Mapping[int, str]) -> bool:
+    """A further page may leave some headings blank."""
+    filled = {column: text for column, text in row.items() if text}
+    return row == header or (len(filled) > 1 and filled.items() <= header.items())
 
 
 def _texts(row: Sequence[TableCell]) -> dict[int, str]:

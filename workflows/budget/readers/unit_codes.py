@@ -1,0 +1,32 @@
+"""Compares the budget codes of a table with the province or cluster that its rows are read for."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from typing import Final
+
+from workflows.budget.readers.spending.layout import gfmis_codes
+from workflows.imports.readers.interpretation.choices import Aspect, CellRef
+from workflows.plans.content.project_reader.suggested_choices import Proposals
+
+_BUDGET_CODE: Final = re.compile(r"(\d{5})(?:[0-9A-Z]{5}|[0-9A-Z]{11}|[0-9A-Z]{15})")
+"""A GFMIS budget code begins with the code of its budget unit."""
+
+
+def rows_of_other_units(codes: Mapping[int, str], unit: str, proposals: Proposals) -> set[int]:
+    """Ask about the rows whose code names another unit, and return those to leave out. `codes` are by row."""
+    coded = {row: found[1] for row, code in codes.items() if (found := _BUDGET_CODE.fullmatch(code))}
+    rows = [row for row, prefix in coded.items() if gfmis_codes().get(prefix, unit) != unit]
+    if not rows:
+        return set()
+    answer = proposals.ask(
+        "other_unit_codes",
+        Aspect.OTHER_PROVINCES,
+        "read",
+        CellRef(proposals.table.sheet.name, rows[0]),
+        options=("read", "skip"),
+        text=codes[rows[0]],
+        count=f"{len(rows):,}",
+    )
+    return set(rows) if answer == "skip" else set()

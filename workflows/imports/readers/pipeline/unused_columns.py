@@ -1,0 +1,49 @@
+"""Reports the columns from which a reader took nothing, so that no column is dropped without a finding."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from typing import Final
+
+from workflows.core.thai import shortened, tidy
+from workflows.imports.readers.columns import IGNORE
+from workflows.imports.readers.findings import Code, Finding, Place
+from workflows.imports.readers.interpretation.choices import Choice, Origin
+from workflows.imports.readers.interpretation.model import Interpretation, RowRole
+from workflows.imports.readers.personal_numbers import find_number
+from workflows.imports.readers.sheets import Opened, Row, letters, shown
+from workflows.imports.readers.values.amounts import says_nothing
+
+_MAX_HEADING: Final = 80  # characters
+
+
+def unused_columns(opened: Opened, result: Interpretation, findings: Sequence[Finding]) -> Iterator[Finding]:
+    """Yield a finding for each ignored column that has a value in a data row, unless the reader or user named it."""
+    reported = {(finding.sheet, finding.column) for finding in findings}
+    sheets = {sheet.name: {row.number: row for row in sheet.rows} for sheet in opened.sheets}
+    for table in result.tables:
+        rows = sheets.get(table.sheet, {})
+        numbers = range(table.range.first_row, table.range.last_row + 1)
+        for at, choice in table.columns.items():
+            if choice.value != IGNORE or choice.origin is Origin.USER or (table.sheet, letters(at)) in reported:
+                continue
+            candidates = numbers if len(numbers) < len(rows) else [number for number in rows if number in numbers]
+            filled = (number for number in candidates if number in rows and _is_filled(rows[number], at))
+            data = (number for number in filled if result.roles.get(Place(table.sheet, number)) is RowRole.DATA)
+            texts = (shown(rows[number].values[at]).strip(". ") for number in data)
+            if any(text != str(count) for count, text in enumerate(texts, 1)):  # Running numbers say nothing.
+                reported.add((table.sheet, letters(at)))
+                heading = _heading(choice, rows) if table.header_rows else ""
+                yield Finding(code=Code.COLUMN_UNUSED, sheet=table.sheet, column=letters(at), text=heading or "–")
+
+
+def _is_filled(row: Row, at: int) -> bool:
+    return at < len(row.values) and not says_nothing(row.values[at])
+
+
+def _heading(choice: Choice, rows: dict[int, Row]) -> str:
+    source = choice.source
+    if source is None or source.row not in rows or source.column is None:
+        return ""
+    text = tidy("".join(map(shown, rows[source.row].values[source.column : source.column + 1])))
+    return "" if find_number(text) else shortened(text, _MAX_HEADING)

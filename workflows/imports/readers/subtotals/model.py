@@ -1,0 +1,99 @@
+"""The rows that a reader offers to the search for subtotals, and the trees that the search builds from them."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Hashable, Iterator, Sequence
+from dataclasses import dataclass, field
+from typing import Final
+
+_DIGITS: Final = re.compile(r"\d+")
+
+
+@dataclass(slots=True, kw_only=True)
+class AmountRow:
+    """A row with a positive amount. All amounts are in satang."""
+
+    row: int
+    amount: int
+    others: Sequence[int | None] = ()
+    """Further amounts that a subtotal also adds up, such as payments or single years."""
+    number: str = ""
+    is_bold: bool = False
+    indent: int = 0
+    level: int = 0
+    """The depth that its words suggest. A larger level is further down."""
+    details: frozenset[str] = frozenset()
+    """The fields that describe one item and are filled here, such as its office or code."""
+    may_be_subtotal: bool = True
+    is_heading: bool = False
+    """The reader already takes it for a heading, although the rows below it have another sum."""
+
+    @property
+    def number_shape(self) -> str:
+        """The form of its number, such as `0.0` for 2.1."""
+        return _DIGITS.sub("0", self.number)
+
+    @property
+    def look(self) -> Hashable:
+        """What the rows of one depth share."""
+        return self.is_bold, self.indent, self.number_shape, self.level, self.details
+
+
+@dataclass(frozen=True, slots=True)
+class Divider:
+    """A known heading or total, with the amount that it states. It separates two sections of a list."""
+
+    amount: int = 0
+
+
+@dataclass(slots=True, eq=False)
+class Node:
+    """A row with the rows that it adds up, nearest first. A row without parts is an item of the list."""
+
+    head: AmountRow
+    section: int
+    parts: Sequence[Node] = ()
+    is_closed: bool = False
+    """No further row of the same kind follows its last part."""
+    adds_up: bool = True
+    """False for a row that is written like a subtotal but has another amount."""
+    size: int = field(init=False)
+    """The number of its rows, including itself."""
+    far_section: int = field(init=False)
+
+    def __post_init__(self) -> None:
+        self.size = 1 + sum(part.size for part in self.parts)
+        self.far_section = self.parts[-1].far_section if self.parts else self.section
+
+    @property
+    def is_below(self) -> bool:
+        """Whether it stands below its parts."""
+        return self.parts[0].head.row < self.head.row
+
+    @property
+    def has_groups(self) -> bool:
+        """Whether its parts are divided by further subtotals or headings."""
+        return self.section != self.far_section or any(part.parts for part in self.parts)
+
+    @property
+    def rounding(self) -> int:
+        """The difference between its amount and its parts that rounding explains."""
+        if not self.parts or not self.adds_up:
+            return 0
+        own = abs(self.head.amount - sum(part.head.amount for part in self.parts))
+        return own + sum(part.rounding for part in self.parts)
+
+    def subtotals(self) -> Iterator[Node]:
+        """Yield itself and the subtotals within it, outermost first."""
+        if self.parts:
+            yield self
+            for part in self.parts:
+                yield from part.subtotals()
+
+    def items(self) -> Iterator[AmountRow]:
+        """Yield the rows within it that are no subtotals."""
+        if not self.parts:
+            yield self.head
+        for part in self.parts:
+            yield from part.items()

@@ -1,0 +1,138 @@
+"""Applies the search for subtotals to a project list. A sum of other rows is a group, a total or their project."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Final
+
+from workflows.core.money import to_baht
+from workflows.imports.readers.figures import OF_DISTRICT, OF_TAMBON, PLACE, unused_row
+from workflows.imports.readers.findings import Code, Finding
+from workflows.imports.readers.interpretation.choices import CellRef
+from workflows.imports.readers.interpretation.model import Check, CheckKind, RowRole
+from workflows.imports.readers.sheets import shown
+from workflows.imports.readers.subtotals.model import AmountRow, Divider, Node
+from workflows.plans.content.project_reader import headings as heads
+from workflows.plans.content.project_reader.layout import Layout
+from workflows.plans.content.project_reader.record_starts import is_sub_item, mark_breakdowns
+from workflows.plans.content.project_reader.row_kinds import CALLED_PROJECT, Entry, office_or_district
+
+_DETAILS: Final = frozenset({heads.UNIT, PLACE, OF_DISTRICT, OF_TAMBON, heads.SOURCE, heads.INDICATOR, *heads.BRIEF})
+
+Lines = Mapping[int, Sequence[Entry]]
+"""The rows of each record, by its first row."""
+
+
+def mark_subtotals(entries: Sequence[Entry], layout: Layout, checks: list[Check]) -> list[Finding]:
+    """Change the roles of the rows that add up others, record their checks, and return what to report."""
+    mark_breakdowns([entry for entry in entries if entry.role is RowRole.DATA])
+    records = list(_records(entries))
+    lines = {record[0].cells.at.row: record for record in records}
+    rows = [row for record in records if (row := _row(record, layout))]
+    count = sum(isinstance(row, AmountRow) for row in rows)
+    findings = []
+    for subtotal in layout.proposals.subtotals(rows, max((entry.scale for entry in entries), default=1)):
+        record = lines[subtotal.head.row]
+        head = record[0]
+        if head.is_activity:
+            for part in subtotal.parts:
+                lines[part.head.row][0].is_activity = lines[part.head.row][0].is_breakdown = True
+        elif _is_project(subtotal, lines):
+            for part in subtotal.parts:
+                lines[part.head.row][0].is_activity = True
+        else:
+            is_total = subtotal.is_below or (subtotal.size == count and subtotal.has_groups)
+            findings += _set_aside(subtotal, lines, is_total=is_total)
+            checks.append(_check(subtotal, head, is_partial=subtotal.size < count))
+    return findings
+
+
+def _records(entries: Sequence[Entry]) -> Iterator[list[Entry]]:
+    """Yield each heading, each total, and each row that may be a project with its further lines and activities."""
+    record: list[Entry] = []
+    has_amount = False
+    for entry in entries:
+        if entry.role is RowRole.DATA:
+            if not record or not _continues(entry, record[0], has_amount=has_amount):
+                yield from [record] if record else []
+                record, has_amount = [], False
+            record.append(entry)
+            has_amount = has_amount or bool(entry.money.amount)
+        elif entry.role is RowRole.TOTAL or entry.group:
+            yield from [record, [entry]] if record else [[entry]]
+            record = []
+    yield from [record] if record else []
+
+
+def _continues(entry: Entry, head: Entry, *, has_amount: bool) -> bool:
+    if entry.is_breakdown or is_sub_item(entry, head):
+        return True
+    if entry.number:
+        return False
+    if not entry.money.amount:
+        return entry.is_wrapped or not (has_amount and CALLED_PROJECT.match(entry.name))
+    return not has_amount and not CALLED_PROJECT.match(entry.name) and bool(head.number or not entry.name)
+
+
+def _row(record: Sequence[Entry], layout: Layout) -> AmountRow | Divider | None:
+    head = record[0]
+    if head.role is not RowRole.DATA:
+        return Divider(head.money.amount)
+    paid = [entry for entry in record if entry.money.amount and not entry.is_breakdown]
+    if not paid:
+        return None
+    if not head.name and not head.number and not head.own_texts:
+        return Divider(head.money.amount)  # Bare amounts are a total, or more money for the project above.
+    paid = [head] if head.money.amount else paid
+    at, name = head.cells.at.row, shown(head.cells.values.get(layout.name))
+    return AmountRow(
+        row=at,
+        amount=sum(entry.money.amount for entry in paid),
+        others=[
+            sum(entry.money.years.get(year) or 0 for entry in paid) or None for year in layout.year_at.values() if year
+        ],
+        number=head.number or "",
+        is_bold=at in layout.proposals.table.sheet.bold_rows,
+        indent=(len(name) - len(name.lstrip())) // 2,
+        details=_DETAILS.intersection(head.texts),
+        may_be_subtotal=bool(head.name)
+        and sum(bool(entry.money.amount) for entry in record) == 1
+        and not layout.proposals.chosen_role(at),
+    )
+
+
+def _is_project(subtotal: Node, lines: Lines) -> bool:
+    """A row with a number or details that its parts lack is their project, unless they are called projects."""
+    row, parts = subtotal.head, [part.head for part in subtotal.parts]
+    if subtotal.is_below or any(part.number for part in parts):
+        return False
+    if not row.details and all(CALLED_PROJECT.match(lines[part.row][0].name) for part in parts):
+        return False
+    return bool(row.number) or all(row.details > part.details for part in parts)
+
+
+def _set_aside(subtotal: Node, lines: Lines, *, is_total: bool) -> list[Finding]:
+    """Make a row a total, or the heading of its parts. Further lines of its name go with it."""
+    head, *rest = lines[subtotal.head.row]
+    own = [head, *(entry for entry in rest if entry.is_wrapped or not CALLED_PROJECT.match(entry.name))]
+    name = " ".join(filter(None, (entry.name for entry in own)))
+    for entry in own:
+        entry.role, entry.is_subtotal = RowRole.TOTAL if is_total else RowRole.HEADING, True
+    if is_total:
+        return []
+    head.group = office_or_district(name) or heads.group_of(name) or (heads.SET, name)
+    for item in subtotal.items():
+        lines[item.row][0].subtotal_groups[head.group[0]] = head.group[1]
+    return [unused_row(head.cells.at, [name], Code.HEADING_GUESSED)]
+
+
+def _check(subtotal: Node, head: Entry, *, is_partial: bool) -> Check:
+    at = head.cells.at
+    return Check(
+        kind=CheckKind.MONEY,
+        source=CellRef(at.sheet, at.row, max(head.layout.year_at.keys() & head.cells.texts.keys(), default=None)),
+        stated=to_baht(subtotal.head.amount),
+        read=to_baht(sum(part.head.amount for part in subtotal.parts)),
+        tolerance=to_baht(subtotal.rounding),
+        is_partial=is_partial,
+    )
