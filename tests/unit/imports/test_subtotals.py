@@ -74,6 +74,9 @@ K = 1_000
         pytest.param([*GROUPS, 80 * K, 80 * K, total(2_230_000)], (), 2_230_000, id="a group of one"),
         pytest.param([*GROUPS, 80 * K, 80 * K, 70 * K], (0, 3, 7), 2_300_000, id="a project outside the groups"),
         pytest.param([(900 * K, None, None), 600 * K, 300 * K], (), 900_000, id="no office"),
+        pytest.param(
+            [(90 * K, None, None), 90 * K, (70 * K, None, None), 70 * K], (), 160_000, id="only groups of one"
+        ),
         pytest.param([(900 * K, 1), (600 * K, 1), (300 * K, 2), (50 * K, 2)], (), 950_000, id="numbered anew"),
         pytest.param([900 * K, (600 * K, 1), (300 * K, 2)], (), 900_000, id="only the parts are numbered"),
         pytest.param([2_000 * K, 1_000 * K, 500 * K, 500 * K], (0,), 2_000_000, id="a chance match within a group"),
@@ -132,6 +135,16 @@ def test_a_subtotal_with_a_wrong_sum_is_a_question(read):
     baht, questions = read([*GROUPS, 777 * K, 400 * K, 310 * K], bold=(0, 3, 7))
 
     assert (baht, questions) == (2_860_000, ["subtotals_differ"])
+
+
+def test_an_outdated_total_named_like_a_project_is_a_question(read):
+    assert read([2_100 * K, 700 * K, 450 * K, 550 * K, 300 * K], bold=(0,)) == (2_000_000, ["subtotals_differ"])
+
+
+def test_a_numbered_row_that_equals_all_others_is_a_question(read):
+    amounts = [(amount * K, number) for number, amount in enumerate([2_050, 700, 400, 600, 350], 1)]
+
+    assert read(amounts) == (2_050_000, ["subtotals"])
 
 
 @pytest.mark.parametrize("is_numbered", [True, False])

@@ -35,6 +35,12 @@ def is_emphasised(node: Node) -> bool:
     return all(row.is_bold > part.head.is_bold or row.indent < part.head.indent for part in node.parts)
 
 
+def is_bare(node: Node) -> bool:
+    """Tell whether the row stands above its parts without the office, code or place that they all have."""
+    lacks_details = all(node.head.details < part.head.details for part in node.parts)
+    return lacks_details and not node.is_below and not numbering_continues(node)
+
+
 def stands_out(node: Node) -> bool:
     """Tell whether the row is written differently from all of its parts, and not as a detail of them."""
     row, parts = node.head, [part.head for part in node.parts]
@@ -58,7 +64,10 @@ def subtotal_looks(rows: Sequence[Node], matched: Sequence[Node]) -> set[Hashabl
     for node in matched:
         look = node.head.look
         sums[look] += 1
-        proofs[look] += (len(node.parts) > 1 or is_emphasised(node)) * (1 + node.is_closed)
+        if len(node.parts) > 1 or is_emphasised(node):
+            proofs[look] += 1 + node.is_closed
+        else:  # Neighbours often have the same amount, so one such pair proves nothing.
+            proofs[look] += is_bare(node)
     return {look for look in sums if proofs[look] > 1 and 2 * sums[look] >= counts[look]}
 
 

@@ -19,7 +19,7 @@ from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.pipeline.validation import VALUES
 from workflows.imports.readers.sheets import listed
 from workflows.imports.readers.subtotals import evidence
-from workflows.imports.readers.subtotals.matching import collapse, is_sum
+from workflows.imports.readers.subtotals.matching import collapse, has_match, is_sum
 from workflows.imports.readers.subtotals.model import AmountRow, Divider, Node
 
 _SHORT_LIST: Final = 20  # rows
@@ -35,8 +35,19 @@ def find_subtotals(
     rows: Sequence[AmountRow | Divider], interpreter: Interpreter, sheet: str | None, scale: int = 1
 ) -> list[Node]:
     """Return the subtotals of a table, each before those within it. `scale` is its unit of money in baht."""
+    if not may_have_subtotals([row.amount for row in rows if isinstance(row, AmountRow)], scale):
+        return []
     finder = _Finder(rows, interpreter, sheet, scale)
     return [subtotal for root in finder.roots() for subtotal in root.subtotals()]
+
+
+def may_have_subtotals(amounts: Sequence[int], scale: int) -> bool:
+    """Tell quickly whether the search is worth its preparation."""
+    return _begins_with_near_total(amounts) or has_match(amounts, _rounding_step(gcd(*amounts), scale))
+
+
+def _begins_with_near_total(amounts: Sequence[int]) -> bool:
+    return bool(amounts[2:]) and 0 < abs(amounts[0] - sum(amounts[1:])) <= (1 - _NEARLY_ALL) * amounts[0]
 
 
 class _Finder:
@@ -69,7 +80,22 @@ class _Finder:
             roots, looks = self._by_form(with_differing, counted)
         if self._is_total(roots):
             return roots
-        return self._by_amounts(roots, counted | self._confirmed_sections(roots))
+        roots = self._by_amounts(roots, counted | self._confirmed_sections(roots))
+        return roots if self._is_total(roots) else self._with_outdated_total(roots)
+
+    def _with_outdated_total(self, roots: list[Node]) -> list[Node]:
+        """Ask about a first row that looks like a total and is nearly the sum of all others."""
+        first, *others = roots
+        if first.parts or first.head.is_heading or not first.head.may_be_subtotal:
+            return roots
+        if not _begins_with_near_total([node.head.amount for node in roots]):
+            return roots
+        items = [Node(item, first.section) for node in others for item in node.items()]
+        compared = Node(first.head, first.section, items)
+        if not (evidence.is_bare(compared) or evidence.is_emphasised(compared)):
+            return roots
+        total = Node(first.head, first.section, others, adds_up=False)
+        return [total] if self._ask("subtotals_differ", [total], proposes=True) else roots
 
     def _collapse(self, nodes: Sequence[Node], accepts: Callable[[Node], bool], *, below: bool) -> list[Node]:
         return collapse(nodes, accepts, step=self._step, below=below)
@@ -165,7 +191,7 @@ class _Finder:
             return node.section not in counted and is_whole and evidence.other_columns_agree(node, self._step)
 
         def is_group(node: Node) -> bool:
-            return len(node.parts) > 1 and fits(node)
+            return (len(node.parts) > 1 or (evidence.is_bare(node) and node.section == node.far_section)) and fits(node)
 
         def is_single(node: Node) -> bool:
             return len(node.parts) == 1 and not node.parts[0].parts and fits(node)
@@ -186,7 +212,7 @@ class _Finder:
         """Tell whether the matches cover more of the list than accidents would."""
         covered = sum(node.size for node in matches) / len(self._items) if matches else 0
         if any(map(evidence.numbering_continues, matches)):
-            return len(matches) > 1 and covered >= _NEARLY_ALL
+            return covered >= _NEARLY_ALL and (len(matches) > 1 or matches[0].size > _SMALLEST_WHOLE_LIST)
         if len(matches) == 1:
             return covered == 1 and matches[0].size >= _SMALLEST_WHOLE_LIST
         return covered >= _MOSTLY

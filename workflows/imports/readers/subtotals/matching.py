@@ -26,6 +26,15 @@ def is_sum(whole: int, summed: int, count: int, step: int) -> bool:
     return not error or (count > 1 and error <= step * steps and error * _MIN_ROUNDED <= whole)
 
 
+def has_match(amounts: Sequence[int], step: int) -> bool:
+    """Tell whether any amount is the sum of a run directly above or below it. Without one, no row is a subtotal."""
+    for ordered in (amounts, amounts[::-1]):
+        sums = [0, *accumulate(ordered)]
+        if any(_first_part(sums, end, amount, step) is not None for end, amount in enumerate(ordered)):
+            return True
+    return False
+
+
 def collapse(nodes: Sequence[Node], accepts: Callable[[Node], bool], *, step: int, below: bool) -> list[Node]:
     """Return the nodes with each accepted subtotal in place of its parts. `below` says where subtotals stand."""
     stack = _Stack(nodes if below else nodes[::-1], step)
@@ -51,7 +60,7 @@ class _Stack:
                 self._push(node, index)
 
     def _sum_stack(self, node: Node, accepts: Callable[[Node], bool]) -> bool:
-        first = self._first_part(self._sums, len(self.nodes), node.head.amount)
+        first = _first_part(self._sums, len(self.nodes), node.head.amount, self._step)
         if first is None:
             return False
         subtotal = _subtotal(node, self.nodes, first, len(self.nodes))
@@ -67,7 +76,7 @@ class _Stack:
     def _sum_given(self, index: int, accepts: Callable[[Node], bool]) -> bool:
         """Undo the matches among a row's parts if the row adds up without them, which shows that they were chance."""
         node = self._given[index]
-        first = self._first_part(self._given_sums, index, node.head.amount)
+        first = _first_part(self._given_sums, index, node.head.amount, self._step)
         if first is None:
             return False
         kept = bisect_left(self._starts, first)
@@ -86,14 +95,6 @@ class _Stack:
         self._push(subtotal, first)
         return True
 
-    def _first_part(self, sums: Sequence[int], end: int, amount: int) -> int | None:
-        """Return where the run begins that ends at `end` and has an amount as its sum."""
-        at = bisect_left(sums, sums[end] - amount, 0, end)
-        for first in (at, at - 1) if self._step else (at,):
-            if 0 <= first < end and is_sum(amount, sums[end] - sums[first], end - first, self._step):
-                return first
-        return None
-
     def _push(self, node: Node, start: int) -> None:
         self.nodes.append(node)
         self._starts.append(start)
@@ -101,6 +102,19 @@ class _Stack:
 
     def _truncate(self, count: int) -> None:
         del self.nodes[count:], self._starts[count:], self._sums[count + 1 :]
+
+
+def _first_part(sums: Sequence[int], end: int, amount: int, step: int) -> int | None:
+    """Return where the run begins that ends at `end` and has an amount as its sum."""
+    at = bisect_left(sums, sums[end] - amount, 0, end)
+    for first in (at, at - 1):
+        if 0 <= first < end:
+            summed = sums[end] - sums[first]
+            if summed == amount or (
+                abs(summed - amount) <= step * (end - first) and is_sum(amount, summed, end - first, step)
+            ):
+                return first
+    return None
 
 
 def _subtotal(node: Node, nodes: Sequence[Node], first: int, end: int) -> Node:

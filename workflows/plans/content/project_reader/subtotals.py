@@ -11,6 +11,7 @@ from workflows.imports.readers.findings import Code, Finding
 from workflows.imports.readers.interpretation.choices import CellRef
 from workflows.imports.readers.interpretation.model import Check, CheckKind, RowRole
 from workflows.imports.readers.sheets import shown
+from workflows.imports.readers.subtotals.finder import may_have_subtotals
 from workflows.imports.readers.subtotals.model import AmountRow, Divider, Node
 from workflows.plans.content.project_reader import headings as heads
 from workflows.plans.content.project_reader.layout import Layout
@@ -27,11 +28,14 @@ def mark_subtotals(entries: Sequence[Entry], layout: Layout, checks: list[Check]
     """Change the roles of the rows that add up others, record their checks, and return what to report."""
     mark_breakdowns([entry for entry in entries if entry.role is RowRole.DATA])
     records = list(_records(entries))
+    scale = max((entry.scale for entry in entries), default=1)
+    if not may_have_subtotals([amount for amount in map(_amount, records) if amount > 0], scale):
+        return []
     lines = {record[0].cells.at.row: record for record in records}
     rows = [row for record in records if (row := _row(record, layout))]
     count = sum(isinstance(row, AmountRow) for row in rows)
     findings = []
-    for subtotal in layout.proposals.subtotals(rows, max((entry.scale for entry in entries), default=1)):
+    for subtotal in layout.proposals.subtotals(rows, scale):
         record = lines[subtotal.head.row]
         head = record[0]
         if head.is_activity:
@@ -74,27 +78,35 @@ def _continues(entry: Entry, head: Entry, *, has_amount: bool) -> bool:
     return not has_amount and not CALLED_PROJECT.match(entry.name) and bool(head.number or not entry.name)
 
 
-def _row(record: Sequence[Entry], layout: Layout) -> AmountRow | Divider | None:
+def _paid_rows(record: Sequence[Entry]) -> Sequence[Entry]:
+    """Return the rows that make up a project's money. Bare amounts are a total, or more money for the project above."""
     head = record[0]
-    if head.role is not RowRole.DATA:
-        return Divider(head.money.amount)
-    paid = [entry for entry in record if entry.money.amount and not entry.is_breakdown]
+    if head.role is not RowRole.DATA or not (head.number or head.name or head.own_texts):
+        return ()
+    return [head] if head.money.amount else [entry for entry in record if entry.money.amount and not entry.is_breakdown]
+
+
+def _amount(record: Sequence[Entry]) -> int:
+    return sum(entry.money.amount for entry in _paid_rows(record))
+
+
+def _row(record: Sequence[Entry], layout: Layout) -> AmountRow | Divider | None:
+    head, paid = record[0], _paid_rows(record)
     if not paid:
+        return Divider(head.money.amount) if head.money.amount or head.role is not RowRole.DATA else None
+    if _amount(record) <= 0:
         return None
-    if not head.name and not head.number and not head.own_texts:
-        return Divider(head.money.amount)  # Bare amounts are a total, or more money for the project above.
-    paid = [head] if head.money.amount else paid
     at, name = head.cells.at.row, shown(head.cells.values.get(layout.name))
     return AmountRow(
         row=at,
-        amount=sum(entry.money.amount for entry in paid),
+        amount=_amount(record),
         others=[
             sum(entry.money.years.get(year) or 0 for entry in paid) or None for year in layout.year_at.values() if year
         ],
         number=head.number or "",
         is_bold=at in layout.proposals.table.sheet.bold_rows,
         indent=(len(name) - len(name.lstrip())) // 2,
-        details=_DETAILS.intersection(head.texts),
+        details=_DETAILS.intersection(field for entry in record for field in entry.texts),
         may_be_subtotal=bool(head.name)
         and sum(bool(entry.money.amount) for entry in record) == 1
         and not layout.proposals.chosen_role(at),
