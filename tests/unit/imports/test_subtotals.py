@@ -141,6 +141,12 @@ def test_an_outdated_total_named_like_a_project_is_a_question(read):
     assert read([2_100 * K, 700 * K, 450 * K, 550 * K, 300 * K], bold=(0,)) == (2_000_000, ["subtotals_differ"])
 
 
+def test_a_total_that_also_adds_the_subtotals_is_a_question(read):
+    amounts = [(amount, None, None if index in (0, 3) else OFFICE) for index, amount in enumerate(GROUPS)]
+
+    assert read([*amounts, total(4_300_000)]) == (2_150_000, ["mismatch"])
+
+
 def test_a_numbered_row_that_equals_all_others_is_a_question(read):
     amounts = [(amount * K, number) for number, amount in enumerate([2_050, 700, 400, 600, 350], 1)]
 

@@ -155,8 +155,8 @@ def _day_in_name(text: str) -> dt.date | None:
     if found := _YEAR_AND_MONTH.fullmatch(text):
         year = read_year(found[1])
         return ToldDate.of_month(year, int(found[2])).last if year else None
-    if found := _MONTH_AND_YEAR.findall(text):
-        return _day_in(" ".join(found[-1]).strip())
+    if dates := _MONTH_AND_YEAR.findall(text):
+        return _day_in(" ".join(dates[-1]).strip())
     return _day_in(text) if _NUMERIC_DAY.search(text) else None
 
 

@@ -190,6 +190,8 @@ def _resolves(choice: Choice, trial: Interpretation, failed: list[Check]) -> boo
     matched = {check.stated for check in trial.checks if check.agrees}
     if choice.aspect is Aspect.MONEY_COLUMNS and any(check.stated not in matched for check in failed):
         return False
+    if choice.aspect is Aspect.MONEY_UNIT and not any(matched):
+        return False  # A total of 0 agrees in every unit.
     return set(map(_identity, failed)) <= _agreeing(trial)
 
 

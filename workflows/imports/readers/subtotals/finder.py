@@ -73,6 +73,9 @@ class _Finder:
         """Return the rows that no subtotal covers, and the outermost subtotals."""
         counted = self._confirmed_sections(self._items)
         if self._is_total(self._items):
+            roots, _looks = self._by_form(self._items, ())
+            if len(_new(roots, ())) > 1 and self._is_pattern([node for node in roots if node.parts]):
+                return roots  # The total also adds up the subtotals. Its check fails and becomes a question.
             counted = {node.section for node in self._items}
         roots, looks = self._by_form(self._items, counted)
         with_differing = self._with_differing(roots, looks, counted)

@@ -71,7 +71,7 @@ def read_text(content: bytes) -> Text:
     new_runs = partial(Runs, styles, dict(asides_of(package, main, styles)), links_of(package, main))
     drawings = Drawings(package, main)
     body = Body(element, styles, numbering, drawings, new_runs)
-    seen = body.read() if body.is_book else without_page_marks(body.read())
+    seen = list(body.read()) if body.is_book else without_page_marks(body.read())
     leading, kept, last = _with_text(without_printed(with_typed_contents(seen)))
     if not kept:
         is_scan = bool(drawings.images) or any(code in LOST_PICTURES for code, _text in last)
