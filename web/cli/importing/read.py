@@ -375,15 +375,10 @@ def _compared(texts: Mapping[str, str | None]) -> Mapping[str, str | None]:
 
 def findings_as_json(findings: Iterable[Finding]) -> list[Mapping[str, object]]:
     """Return one entry for each cause."""
-    from web.core.text.imports.causes import cause_words
+    from web.core.text.imports.causes import cause_as_json, cause_words
     from workflows.imports.readers.causes import by_cause
 
     return [cause_as_json(list(map(finding_as_json, cause)), cause_words(cause)) for cause in by_cause(findings)]
-
-
-def cause_as_json(rows: Sequence[Mapping[str, object]], words: str) -> Mapping[str, object]:
-    """Return the first finding of a cause. If there are more, it lists all of them under `rows`."""
-    return {**rows[0], "what": words, "rows": rows} if rows[1:] else rows[0]
 
 
 def finding_as_json(finding: Finding) -> Mapping[str, object]:

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 
-from web.cli.importing.read import cause_as_json
 from web.cli.output import say
+from web.core.text.imports.causes import cause_as_json
 from web.core.text.imports.word_documents import cause_words, note_words, notes_by_cause, notices_of
 from workflows.core.richtext.walk import texts
 from workflows.core.thai import canonical

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from itertools import groupby
 from typing import Final
 
@@ -68,6 +68,11 @@ def cause_words(cause: Sequence[Finding]) -> str:
             shown = [f"“{shortened(text, _MAX_QUOTE_LENGTH)}”" for text in quotes[:_MAX_QUOTES]]
             sentences.append(_("They include %(texts)s.", texts=", ".join(shown)))
     return " ".join(sentences)
+
+
+def cause_as_json(rows: Sequence[Mapping[str, object]], words: str) -> Mapping[str, object]:
+    """Return the first finding of a cause. If there are more, it lists all of them under `rows`."""
+    return {**rows[0], "what": words, "rows": rows} if rows[1:] else rows[0]
 
 
 def more_places_words(count: int, places: str) -> str:
