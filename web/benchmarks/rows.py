@@ -97,8 +97,6 @@ _SCENARIO_TARGETS: Final = {
 """The upper limits of the scenarios' rows, in each row's own unit."""
 
 _BARS: Final = {
-    ("completion", "sqlite"): Bar(5, 2.5),
-    ("completion", "postgresql"): Bar(2.5, 1.5),
     ("multi-instance", "sqlite"): Bar(8, 3),
     ("multi-instance", "postgresql"): Bar(4, 2),
     ("multi-instance/760-to-76", ""): Bar(1.5, 1.1, of_ratio=False),
@@ -112,8 +110,6 @@ _BARS: Final = {
     ("search/*", ""): Bar(50, 15, of_ratio=False),
     ("people", ""): Bar(50, 15, of_ratio=False),
     ("people/*", ""): Bar(50, 15, of_ratio=False),
-    ("http", ""): Bar(0.65, 0.8, higher_is_better=True),
-    ("start", ""): Bar(1.5, 1.5),
     ("public/first-view", ""): Bar(60, 50, of_ratio=False),
     ("public/first-view/readable", ""): Bar(2_500, 1_500, of_ratio=False),
     ("public/send", ""): Bar(150, 50, of_ratio=False),

@@ -71,10 +71,10 @@ def test_percentiles_are_values_that_were_measured(share: float, value: int) -> 
 
 @pytest.mark.parametrize(
     ("ratio", "reached", "full"),
-    [(2.5, "goal", False), (2.51, "must", False), (5, "must", False), (5.01, "short", True)],
+    [(3, "goal", False), (3.01, "must", False), (8, "must", False), (8.01, "short", True)],
 )
 def test_a_bar_is_reached_up_to_its_edge(ratio: float, reached: str, full: bool) -> None:
-    bar = bar_of(Row("completion", "sqlite", ratio, "ms", 1, ratio))
+    bar = bar_of(Row("multi-instance", "sqlite", ratio, "ms", 1, ratio))
 
     assert bar is not None
     assert bar.reached(ratio) == reached
@@ -82,10 +82,9 @@ def test_a_bar_is_reached_up_to_its_edge(ratio: float, reached: str, full: bool)
 
 
 def test_the_stores_have_bars_of_their_own_and_rates_are_better_when_higher() -> None:
-    assert bar_of(Row("completion", "postgresql", 1, "ms", 1, 1)) == Bar(2.5, 1.5)
-    rate = bar_of(Row("http", "sqlite", 10, "1/s", 20, 0.5))
+    assert bar_of(Row("multi-instance", "postgresql", 1, "ms", 1, 1)) == Bar(4, 2)
+    rate = Bar(0.65, 0.8, higher_is_better=True)
 
-    assert rate is not None
     assert [rate.reached(ratio) for ratio in (0.64, 0.65, 0.8)] == ["short", "must", "goal"]
     assert rate.share(0.4) > 1 > rate.share(0.9)
 

@@ -84,6 +84,7 @@ def test_each_open_task_and_its_details_keep_their_budgets_and_a_detail_equals_i
             continue
         visitor, url = Visitor(run.app, statements, person), f"/tasks/{task.id}"
         page = visitor.cost(url, limit=PAGE_STATEMENTS)
+        assert page.statements > 0, task.element_id
         if page.statements > PAGE_STATEMENTS:
             excess[task.element_id] = page.statements
         for part in html.fromstring(visitor.cost(f"{url}?detail=all", limit=1000).text).xpath("//*[@data-detail]"):

@@ -2,11 +2,17 @@
 
 from __future__ import annotations
 
+from tests.acceptance.story import LETTER, MEETING
 from tests.support.pages.crawl import Visitor, traced_statements
+from tests.support.plans.bodies import played
 from tests.support.plans.drafting import LAMPANG
 from tests.web.plans.test_plan_overview import write_plan
 from workflows.organization.roles import UnitKind
 from workflows.organization.structure.offices import add_office
+from workflows.plans.content import commands
+from workflows.plans.content.objects.kinds import Target
+from workflows.plans.schedule.cycles import UnitOfCycle
+from workflows.plans.states import Level
 
 PLANNER, SECRETARIAT = "demo-th52-planner", "demo-th-nesdc"
 
@@ -61,3 +67,36 @@ def test_more_projects_add_no_statements_to_a_plan_or_its_draft_task(drafting):
         write_plan(drafting)
 
     assert counts(drafting, PLANNER, urls) == few
+
+
+def screen_written_plan(bodies, unit):
+    bodies.to_draft(unit)
+    with bodies.engine.unit_of_work(bodies.actor(bodies.task("draft", unit))) as uow:
+        commands.add(uow, bodies.key(unit), Target(name=f"เมืองน่าอยู่ {unit}"))
+    bodies.do("draft", {"edition": bodies.upload(unit), "substance_changed": False}, unit=unit)
+    bodies.do("committee_resolution", MEETING, "approve", unit=unit)
+    bodies.do("sign_submission", LETTER, "sign", unit=unit)
+    bodies.do("screen", {}, "approve", plan=unit)
+
+
+def agenda_counts(bodies, units, year):
+    bodies.open_cycle(*units, year=year)
+    for unit in units:
+        screen_written_plan(bodies, unit)
+    task = bodies.task("regional_review")
+    with traced_statements() as statements:
+        visitor = Visitor(bodies.product.app, statements, bodies.actor(task).id)
+        costs = [visitor.cost(f"/tasks/{task.id}", detail=detail) for detail in ("", "documents", "comparison")]
+    assert costs[1].text.count("data-projects") == len(units)
+    return [cost.statements for cost in costs]
+
+
+def test_more_plans_add_no_statements_to_a_national_agenda(sqlite_url, tmp_path, monkeypatch):
+    provinces = ["TH-50", "TH-51", "TH-52", "TH-58"]
+    units = [UnitOfCycle(code, Level.PROVINCE, code, "NORTH", "NU1") for code in provinces]
+    monkeypatch.setattr("tests.support.plans.bodies.UNITS", units)
+    with played(sqlite_url, tmp_path) as bodies:
+        few = agenda_counts(bodies, provinces[:2], 2569)
+        many = agenda_counts(bodies, provinces, 2570)
+
+    assert many == few

@@ -36,7 +36,7 @@ class Contribution:
     """A template that fills slots. It gets `task`, `title`, `context` and `load`.
 
     `load` returns what only the body of a detail needs, so the template calls it there. Its result and the context are
-    masked for partners.
+    masked for partners, but not what a function inside the context returns.
     """
 
     template: str

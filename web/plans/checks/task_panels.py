@@ -6,17 +6,18 @@ asks once for confirmation if a consent passes over pinned remarks, or if an ans
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
-from functools import partial
-from typing import Final
+from functools import cache, partial
+from typing import Final, NamedTuple
 
 from flask import url_for
 from flask_babel import gettext as _
-from sqlalchemy.orm import Session
 
 from engine import Task
 from web.core.composition import Reading, composition, reading_at_hand
+from web.core.permissions.visibility import sight
 from web.core.task_forms.checks import QUESTIONS, question
 from web.core.task_forms.decisions import DECISION, PINNED
 from web.core.task_panels.registry import Panels
@@ -44,6 +45,7 @@ from web.plans.panels.review_dossiers import contents_seen_before
 from web.plans.working_copy import place_of
 from workflows.core.database.read_cache import once_per_reading
 from workflows.organization.bodies import Outcome
+from workflows.plans.access.visibility import seen_plans
 from workflows.plans.content.checks.blocking_rules import blocking, comments_block, examined, rules_at
 from workflows.plans.content.checks.cited_baselines import part_year_indicators
 from workflows.plans.content.checks.findings import OF_THE_PLAN, Finding
@@ -54,7 +56,7 @@ from workflows.plans.content.objects.kinds import Project
 from workflows.plans.content.overview import overview_of
 from workflows.plans.content.projects.budget_totals import unread_amounts
 from workflows.plans.content.queries import unseen_parts
-from workflows.plans.content.storage.images import damage_with_images
+from workflows.plans.content.storage.images import damaged_among
 from workflows.plans.content.storage.outdated_books import old_books
 from workflows.plans.content.storage.sealing import bytes_of, files_of_content
 from workflows.plans.editions.lifecycle import find_document, find_edition, has_content
@@ -73,7 +75,8 @@ from workflows.plans.handover.file_copies import announced_last
 from workflows.plans.handover.seal_on_send import stays_in_consultation
 from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.queries.remarks import RemarkStanding, remarks_in
-from workflows.plans.review.pinned_remarks import pending, pinned_in
+from workflows.plans.records import ROUNDS
+from workflows.plans.review.pinned_remarks import pending_in, pinned_in
 from workflows.plans.states import EditionState
 from workflows.plans.tracking.waiting_for import REVIEW
 
@@ -103,6 +106,15 @@ class InTheWay:
     comments: int = 0  # open ones
     comments_block: bool = False
     comments_address: str = ""
+
+
+class _DecidedContent(NamedTuple):
+    """The content of one plan on which a task decides."""
+
+    document: Document
+    file: PlanFile
+    edition: int
+    is_only: bool  # the task is about no other plan
 
 
 def install_panels(panels: Panels) -> None:
@@ -168,26 +180,34 @@ def findings_in_the_way(task: Task, number: int | None) -> InTheWay | None:
 
 def content_slots(read: Reading, task: Task) -> Contribution | None:
     """The content on which a task decides, above its form: of one plan what was set aside, of several the ways."""
-    plans, body = [], pinning_body(task)
-    for document, file, number, is_only in _decided_contents(read, task):
-        key = document.plan_key
-        plans.append(
-            {
-                "title": translated(document.title),
-                "summary": summary_address(key, file.id),
-                "old_books": old_books(read.session, file),
-                "pinning": url_for("findings.pins", task_id=task.id, plan=key) if body else "",
-                "pins": pending(read.session, document, number, body) if body else (),
-                "edition": number,
-                "compared": partial(_compared, read, task, document, file),
-                **(_found(read, task, document, file, number) if is_only else _seal(read, file)),
-            }
-        )
-    return Contribution("findings/slots/content.html", {"plans": plans}) if plans else None
+    contents, body = _decided_contents(read, task), pinning_body(task)
+    if not contents:
+        return None
+    editions = {content.document.id: content.edition for content in contents}
+    pins = pending_in(read.session, editions, body) if body else {}
+    hashes = {content.file.sha256 for content in contents if not content.is_only}
+    damaged = damaged_among(read.session, composition().files, hashes) if hashes else set()
+    plans = [
+        {
+            "title": translated(document.title),
+            "summary": summary_address(document.plan_key, file.id),
+            "old_books": old_books(read.session, file),
+            "pinning": url_for("findings.pins", task_id=task.id, plan=document.plan_key) if body else "",
+            "pins": pins.get(document.id, ()),
+            "edition": number,
+            "compared": partial(_compared, read, task, document, file),
+            **(
+                _found(read, task, document, file, number) if is_only else _seal(file, is_broken=file.sha256 in damaged)
+            ),
+        }
+        for document, file, number, is_only in contents
+    ]
+    return Contribution("findings/slots/content.html", {"plans": plans})
 
 
 def content_links(read: Reading, task: Task) -> Contribution | None:
     """The links to the content on which a task decides, and its comparison with an earlier edition."""
+    seen_before = cache(partial(contents_seen_before, read, task))
     plans = [
         {
             "title": translated(document.title),
@@ -195,27 +215,31 @@ def content_links(read: Reading, task: Task) -> Contribution | None:
             "summary": partial(summary_address, document.plan_key, file.id),
             "projects": partial(url_for, "project_search.index", **place_of(document.plan_key), whose="all"),
             "compare": partial(url_for, "findings.compare", **place_of(document.plan_key), file_id=file.id),
-            "seen": partial(_seen_before, read, task, document),
+            "seen": partial(_seen_in, seen_before, document),
             "compared": partial(_compared, read, task, document, file),
             "since_seen": partial(_since_seen, read, document, file),
         }
         for document, file, _number, is_only in _decided_contents(read, task)
-        if not _is_broken(read, file, is_only=is_only)
+        if not (is_only and _is_broken(read, file))
     ]
     return Contribution("findings/slots/content_links.html", {"plans": plans}) if plans else None
 
 
-def _decided_contents(read: Reading, task: Task) -> Iterator[tuple[Document, PlanFile, int, bool]]:
-    """Yield each plan and content file that the user may read, its edition, and whether the task has no other plan."""
+def _decided_contents(read: Reading, task: Task) -> list[_DecidedContent]:
+    """Return the contents of an open task that the user may read."""
     if task.ended_at is not None or not task.business_key or has_content(read.session, task.business_key) is False:
-        return
+        return []
     editions = editions_before(read.session, task)
-    for key, file in files_of_content(read.session, editions).items():
-        try:
+    files = files_of_content(read.session, editions)
+    if len(files) > 1:  # Whether a file may be read depends on these two, which an agenda reads for all plans at once.
+        ROUNDS.of_each(read.session, [file.document_id for file in files.values()])
+        seen_plans(read.session, sight(), files)
+    found = []
+    for key, file in files.items():
+        with suppress(PlanNotFound):
             document, _file = readable_file(read, key, file.id)
-        except PlanNotFound:
-            continue
-        yield document, file, editions[key], len(editions) == 1
+            found.append(_DecidedContent(document, file, editions[key], is_only=len(editions) == 1))
+    return found
 
 
 _examined = once_per_reading(examined)
@@ -252,8 +276,8 @@ def _found(read: Reading, task: Task, document: Document, file: PlanFile, number
     }
 
 
-def _seen_before(read: Reading, task: Task, document: Document) -> int | None:
-    return contents_seen_before(read, task).get(document.plan_key)
+def _seen_in(seen_before: Callable[[], Mapping[str, int]], document: Document) -> int | None:
+    return seen_before().get(document.plan_key)
 
 
 def _since_seen(read: Reading, document: Document, file: PlanFile) -> str:
@@ -265,7 +289,7 @@ def _since_seen(read: Reading, document: Document, file: PlanFile) -> str:
 def _compared(read: Reading, task: Task, document: Document, file: PlanFile) -> dict[str, object]:
     """Return the one comparison: with the edition that the body has seen, or else with last year's plan."""
     edition = read.session.get_one(Edition, file.edition_id)
-    sides, seen = Sides(read, document, edition, file), _seen_before(read, task, document)
+    sides, seen = Sides(read, document, edition, file), contents_seen_before(read, task).get(document.plan_key)
     found: dict[str, object] = {"proposed": proposed_of(read, document, edition)}
     if seen is not None:
         found |= {"seen": seen, "changes": differences_between(document.plan_key, seen, edition.number)}
@@ -277,9 +301,7 @@ def _compared(read: Reading, task: Task, document: Document, file: PlanFile) -> 
     return found
 
 
-def _is_broken(read: Reading, file: PlanFile, *, is_only: bool) -> bool:
-    if not is_only:
-        return _has_damage(read.session, file.sha256)
+def _is_broken(read: Reading, file: PlanFile) -> bool:
     try:
         bytes_of(read.session, file)
     except SealBroken:
@@ -287,13 +309,7 @@ def _is_broken(read: Reading, file: PlanFile, *, is_only: bool) -> bool:
     return False
 
 
-@once_per_reading
-def _has_damage(session: Session, sha256: str) -> bool:
-    return damage_with_images(session, composition().files, sha256) is not None
-
-
-def _seal(read: Reading, file: PlanFile) -> dict[str, object]:
-    is_broken = _has_damage(read.session, file.sha256)
+def _seal(file: PlanFile, *, is_broken: bool) -> dict[str, object]:
     if is_broken:
         alarm(file)
     return {"is_broken": is_broken}

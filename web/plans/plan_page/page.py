@@ -5,7 +5,7 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass, replace
-from functools import cache, cached_property, partial
+from functools import cache, partial
 
 from flask import render_template
 from flask_login import current_user
@@ -50,6 +50,7 @@ from web.processes.tasks.assignees import read_positions, waited_for, whom
 from workflows.core.calendar import day_of
 from workflows.core.database.read_cache import once_per_reading
 from workflows.core.form_values import number
+from workflows.core.lazy_property import lazy_property
 from workflows.organization.authority import is_head_of
 from workflows.organization.roles import split_group
 from workflows.plans.access.edition_access import Reader, reader_of
@@ -134,7 +135,7 @@ class PlanView:
         self.capacity_of = cache(partial(people.capacity_title, session))
         self.signed_as = partial(sent_as, read)
 
-    @cached_property
+    @lazy_property
     def submissions(self) -> list[HandedIn]:
         """Each time that the plan was handed in, with the number of its letter as it is printed."""
         session, document = self._read.session, self._document
@@ -143,54 +144,54 @@ class PlanView:
             for sent in handed_in(self._read, self.page)
         ]
 
-    @cached_property
+    @lazy_property
     def waits(self) -> list[Wait]:
         """What the plan waits for, the most urgent first."""
         return _waits(self._read, self._user, self._document, self.page)
 
-    @cached_property
+    @lazy_property
     def sentence(self) -> str:
         """The sentence that says where the plan stands."""
         return sentence_of(self.page, self.waits, now=self.now)
 
-    @cached_property
+    @lazy_property
     def dates(self) -> tuple[DueView, ...]:
         """The dates of the cycle's calendar as they hold for this unit."""
         document = self._document
         return as_read(self._read, document, calendar_of(self._read.session, document.cycle_id, document.unit))
 
-    @cached_property
+    @lazy_property
     def parts(self) -> list[Part]:
         """The parts of the page that have an address of their own."""
         return parts_of(self.page, len(self.waits))
 
-    @cached_property
+    @lazy_property
     def hides_editions(self) -> bool:
         """Whether some editions are not for this reader yet."""
         return len(self.page.editions) < len(self._whole.editions)
 
-    @cached_property
+    @lazy_property
     def may_copy(self) -> bool:
         """Whether no draft is begun, and the user can begin one as a copy of an edition."""
         return self.may_draft and _has_model(self._read, self._document, self.page)
 
-    @cached_property
+    @lazy_property
     def names(self) -> NamesThen:
         """The names of everybody who has acted on the plan."""
         return directory().names_then(self._read.session, _people(self.page, self.dates))
 
-    @cached_property
+    @lazy_property
     def uploaders(self) -> NamesThen:
         """The names of those who uploaded its files, for lists that need no other name."""
         files = [*self.page.files, *(file for edition in self.page.editions for file in edition.files)]
         return directory().names_then(self._read.session, sorted({file.uploaded_by for file in files}))
 
-    @cached_property
+    @lazy_property
     def lies_with(self) -> LiesWith | None:
         """Who is about to decide on an edition. Only those who write the plan are told."""
         return _lies_with(self._read, _tasks_of(self._read, self._document)) if self.may_draft else None
 
-    @cached_property
+    @lazy_property
     def is_answering(self) -> bool:
         """Whether the writers answer a body that will then see the same edition again."""
         return self.may_draft and is_answering(self._read.session, self._document)
@@ -207,7 +208,7 @@ class PlanView:
         """Return what the upload proposes, beside the task of a step or on the plan's page."""
         return Wanted(FileRole.ATTACHMENT if self.is_answering else usual_kind(self.page, step), step=step)
 
-    @cached_property
+    @lazy_property
     def next_step(self) -> Wait | None:
         """The most urgent step of the main line."""
         return next(iter(headline_waits(self.waits)), None)
@@ -288,7 +289,7 @@ class PlanView:
             return 1
         return newest.number if newest.state == EditionState.DRAFT else newest.number + 1
 
-    @cached_property
+    @lazy_property
     def current_stage(self) -> str:
         """The code of the stage that is shown large; empty before the first and after the last."""
         current = [stage.code for stage in self.page.stages if stage.state is StageState.CURRENT]

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from functools import cached_property
 
 from flask import url_for
 
@@ -13,6 +12,7 @@ from web.core.display.diagrams import Standing, Step, standing_of, steps_of
 from web.core.display.stages import LabelledStage, labelled_stages
 from web.core.permissions.route_guards import opens
 from web.core.text.translated_names import translated
+from workflows.core.lazy_property import lazy_property
 from workflows.plans.models import Document
 from workflows.plans.rules.paper_source import RECORD_LETTER
 
@@ -29,7 +29,7 @@ class Run:
         self.name = translated(self._process.name or "") or instance.process_id
         self.is_running = instance.state is InstanceState.ACTIVE
 
-    @cached_property
+    @lazy_property
     def standing(self) -> Standing:
         """Where the instance stands, and what it has done or skipped."""
         return standing_of(self._read, self.id)

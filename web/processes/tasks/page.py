@@ -6,7 +6,6 @@ import datetime as dt
 import secrets
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
-from functools import cached_property
 
 import structlog
 from flask import url_for
@@ -48,6 +47,7 @@ from web.processes.tasks.page_sections.required_files import Lacking, edition_ch
 from web.processes.tasks.page_sections.substance_question import with_substance_question
 from web.processes.tasks.page_sections.withdrawn import after_a_skip, why_withdrawn
 from workflows.core.calendar import late_from
+from workflows.core.lazy_property import lazy_property
 from workflows.deadlines.due_dates import is_paused
 from workflows.deadlines.due_dates.queries import when_they_came
 from workflows.organization.authority import OwnWork
@@ -59,9 +59,7 @@ from workflows.plans.access.partner_masking import Veil
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.editions.required_files import MINUTES
 from workflows.plans.handover.shown_content import Shown, offered_of, shown_by, write_shown
-from workflows.plans.records import (
-    STEPS,
-)
+from workflows.plans.records import STEPS
 
 log = structlog.get_logger("web.tasks")
 Typed = Mapping[str, Sequence[str]]
@@ -107,17 +105,17 @@ class TaskPageView:
             found.append(Contribution("tasks/slots/edition.html"))
         return [*found, own_slots(read, task, veil)]
 
-    @cached_property
+    @lazy_property
     def _veil(self) -> Veil | None:
         """The mask for the texts that a partner reads."""
         return veil_for(self._read, self.task.business_key)
 
-    @cached_property
+    @lazy_property
     def _hides_giver(self) -> bool:
         """Whether a partner is looking at another office's opinion."""
         return is_anothers_opinion(self.task) and self._veil is not None
 
-    @cached_property
+    @lazy_property
     def _refusal(self) -> EngineError | None:
         """Why the user may not do the open task."""
         if not self.is_open:
@@ -146,17 +144,17 @@ class TaskPageView:
         """Whether the user may give the task back to its group."""
         return self.is_mine
 
-    @cached_property
+    @lazy_property
     def seat(self) -> Capacity | None:
         """The other position in which the user may do the task."""
         return _other_seat(self._user, self.task, self._refusal)
 
-    @cached_property
+    @lazy_property
     def refused(self) -> str:
         """In words, why somebody whose work it is may not do it now."""
         return _refusal(self._read, self.task, self._refusal, self.seat) if self._refusal is not None else ""
 
-    @cached_property
+    @lazy_property
     def _drafts(self) -> tuple[Draft | None, OthersDraft | None]:
         """The saved input. Somebody who only waits for the task reads no unfinished text."""
         return _drafts(self._read, self.task, self._user) if self._does_it else (None, None)
@@ -171,30 +169,30 @@ class TaskPageView:
         """A colleague's draft, which is only offered."""
         return self._drafts[1]
 
-    @cached_property
+    @lazy_property
     def draft_version(self) -> int:
         """The version of the draft that the page knows."""
         return self.draft.version if self.draft else 0
 
-    @cached_property
+    @lazy_property
     def kept(self) -> list[tuple[str, str]]:
         """What the user had typed and what was not recorded."""
         is_own = self.draft is not None and self.draft.person_id == self._user.person_id
         return _kept(self._read, self.task, self.draft) if self.draft and is_own else []
 
-    @cached_property
+    @lazy_property
     def _earlier(self) -> Earlier | None:
         """What the user had typed when this step was withdrawn before."""
         return earlier_draft(self._read, self.task, self._user.person_id) if self.is_open and self._does_it else None
 
-    @cached_property
+    @lazy_property
     def earlier(self) -> Earlier | None:
         """The same, with the rows that the form could not take over."""
         if self._earlier is not None and self.form is not None:
             self._earlier.left = left_behind(self.form, self._earlier)
         return self._earlier
 
-    @cached_property
+    @lazy_property
     def _form_or_problem(self) -> tuple[BoundForm | None, bool]:
         """The form, and whether it could not be read."""
         read, task, form = self._read, self.task, self._bound
@@ -225,29 +223,29 @@ class TaskPageView:
         control = self.form.outcome_control if declared and declared.schema.outcome and self.form else None
         return [option for option in control.options if option.explain] if control else []
 
-    @cached_property
+    @lazy_property
     def subject(self) -> Subject | None:
         """What the task is about."""
         key = self.task.business_key
         return composition().panels.subjects(self._read, [key]).get(key) if key else None
 
-    @cached_property
+    @lazy_property
     def came(self) -> dt.datetime:
         """When the task arrived."""
         return when_they_came(self._read.session, [self.task])[self.task.id]
 
-    @cached_property
+    @lazy_property
     def working_days(self) -> int | None:
         """The working days that are left, or by which the task is late."""
         count_days = directory().day_counter(self._read.session, self.now)
         return count_days(late_from(self.task.due_at, self.came), unit_of(self.task.candidate_groups))
 
-    @cached_property
+    @lazy_property
     def holder(self) -> str:
         """In words, who has the task."""
         return holders_of(self._read, [self.task], reader=self._user)[self.task.id]
 
-    @cached_property
+    @lazy_property
     def completed_by(self) -> str:
         """The name of whoever completed the task."""
         if self._hides_giver:
@@ -255,105 +253,105 @@ class TaskPageView:
         person = self.task.completed_by
         return directory().names_then(self._read.session, [person] if person else []).at(person, self.task.ended_at)
 
-    @cached_property
+    @lazy_property
     def _able(self) -> list[Holder]:
         """Who may act in one of the open task's positions."""
         return holders_of_any(self._read.session, self.task.candidate_groups, self.now) if self.is_open else []
 
-    @cached_property
+    @lazy_property
     def acting(self) -> str:
         """By which order, or for whom, the holder acts."""
         return acting_words(self._read, self.task, self._able) if self.task.assignee and not self._hides_giver else ""
 
-    @cached_property
+    @lazy_property
     def is_alone(self) -> bool:
         """Whether nobody else may do the task."""
         return {*self.task.candidate_users, *(holder.person for holder in self._able)} <= {self._user.person_id}
 
-    @cached_property
+    @lazy_property
     def handing(self) -> Lookup | None:
         """The colleagues to whom the user can give the task."""
         return Lookup(colleagues(self._read, self.task, self._user)) if self.can_act else None
 
-    @cached_property
+    @lazy_property
     def is_paused(self) -> bool:
         """Whether an order has stopped the deadline."""
         return self.is_open and self.task.due_at is None and is_paused(self._read.session, self.task.id)
 
-    @cached_property
+    @lazy_property
     def step(self) -> Step | None:
         """The task's step in its diagram."""
         return _step(self._read, self.task)
 
-    @cached_property
+    @lazy_property
     def guide_url(self) -> str:
         """The address of the help for this step."""
         return guide_url(self.task.process_id, self.task.element_id)
 
-    @cached_property
+    @lazy_property
     def shown(self) -> tuple[Shown, ...]:
         """The editions on which the task decides."""
         return shown_by(self._read.session, self.task) if self.is_open else ()
 
-    @cached_property
+    @lazy_property
     def _sends(self) -> bool:
         """Whether the user chooses an edition and sends it on."""
         return self.can_act and not self.shown and edition_choice(self.form) is not None
 
-    @cached_property
+    @lazy_property
     def offered(self) -> tuple[Shown, ...]:
         """The editions of which the user sends one on."""
         return offered_of(self._read.session, self.task.business_key or "") if self._sends else ()
 
-    @cached_property
+    @lazy_property
     def newer(self) -> NewerDraft | None:
         """A draft that is newer than the edition on which the task decides."""
         return newer_beside(self._read, self.task, self.shown) if self.can_act else None
 
-    @cached_property
+    @lazy_property
     def lacking(self) -> Lacking | None:
         """What the edition still needs before it goes on."""
         return lacking_of(self._read, self.task, self.form) if self.can_act else None
 
-    @cached_property
+    @lazy_property
     def will_not_sign(self) -> str:
         """The warning that the user cannot sign, in another position, what they send on here."""
         return before_own_work(self._read, self.task, self._user) if self._sends else ""
 
-    @cached_property
+    @lazy_property
     def can_take_back(self) -> bool:
         """Whether the user can reopen the task that they completed."""
         return _can_take_back(self._read, self._user, self.task)
 
-    @cached_property
+    @lazy_property
     def recorded(self) -> RecordedInTask | None:
         """What a body has decided in the task."""
         return recorded_of(self._read, self._user, self.task) if self._does_it else None
 
-    @cached_property
+    @lazy_property
     def answers(self) -> Answers | None:
         """With what the task was completed, for whoever does such work and for the plan's unit."""
         if self.recorded or not (self._does_it or _reads_answers(self._read, self._user, self.task)):
             return None
         return _answers(self._read, self.task, masked=not self._does_it)
 
-    @cached_property
+    @lazy_property
     def minutes(self) -> Task | None:
         """The minutes that led to this task, while the user can reopen them."""
         return _minutes_to_correct(self._read, self._user, self.task) if self.is_open and self._does_it else None
 
-    @cached_property
+    @lazy_property
     def withdrawn(self) -> str:
         """Why the task is no longer needed."""
         words = why_withdrawn(self._read, self.task)
         return self._veil.over(words) if words and self._veil else words
 
-    @cached_property
+    @lazy_property
     def recourse(self) -> Sequence[str]:
         """What can be done if the task was skipped."""
         return after_a_skip(self._read, self.task)
 
-    @cached_property
+    @lazy_property
     def matter(self) -> str:
         """The number of its case."""
         return matter_numbers(self._read, [self.task]).get(self.task.id, "")

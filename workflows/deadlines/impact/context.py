@@ -21,9 +21,7 @@ from workflows.deadlines.impact.statutory import expected_results
 from workflows.organization.geography import areas_or_nation, cluster_of
 from workflows.organization.structure.calendar_areas import areas_of
 from workflows.plans.models import Cycle
-from workflows.plans.records import (
-    CYCLE_DUES,
-)
+from workflows.plans.records import CYCLE_DUES
 from workflows.plans.rules.steps import steps_of
 from workflows.plans.schedule.cycles import USUAL_NOTICE_DAYS, plan_key
 from workflows.plans.schedule.due_dates import CycleDueDates

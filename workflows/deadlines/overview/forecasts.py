@@ -18,9 +18,7 @@ from workflows.deadlines.overview.duration_estimates import Durations
 from workflows.deadlines.overview.forecast_dates import Outlook, outlook_of_path, outlook_of_step
 from workflows.deadlines.overview.worklist import WorkItem
 from workflows.plans.models import Document, PaperKind, PaperRecord, Step
-from workflows.plans.records import (
-    STEPS,
-)
+from workflows.plans.records import STEPS
 from workflows.plans.rules.plan_types import DEVELOPMENT_PLAN
 from workflows.plans.rules.steps import STAGES
 from workflows.plans.states import FINAL_STATES, Level, StepState, is_action_key

@@ -18,9 +18,7 @@ from workflows.plans.content.storage.working_copy import POLICY
 from workflows.plans.editions.lifecycle import drafters_of, find_document
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Consultation, Document
-from workflows.plans.records import (
-    consultations,
-)
+from workflows.plans.records import consultations
 
 if TYPE_CHECKING:
     from engine import UnitOfWork

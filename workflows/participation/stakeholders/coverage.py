@@ -24,11 +24,7 @@ from workflows.participation.stakeholders.classification import (
 from workflows.participation.stakeholders.queries import Stakeholder, provinces_of, stakeholders
 from workflows.participation.stakeholders.quotas import quotas_of
 from workflows.plans.models import Consultation, Cycle, Document
-from workflows.plans.records import (
-    INVITATIONS,
-    ROUNDS,
-    UNIT_PLANS,
-)
+from workflows.plans.records import INVITATIONS, ROUNDS, UNIT_PLANS
 from workflows.plans.states import Sector, uninvited
 
 _RENAMED: Final = select(Correction.unit, Correction.before).where(

@@ -9,10 +9,7 @@ from typing import TYPE_CHECKING, Final, Protocol
 
 from workflows.organization.roles import UnitKind, find_role, split_group
 from workflows.plans.models import Document, PlanFile
-from workflows.plans.records import (
-    EDITIONS,
-    consultations,
-)
+from workflows.plans.records import EDITIONS, consultations
 from workflows.plans.states import NAMING_PEOPLE, WITHHOLDABLE, EditionState
 
 if TYPE_CHECKING:

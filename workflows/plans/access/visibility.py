@@ -11,7 +11,7 @@ from sqlalchemy import BindParameter, ColumnElement, Select, Text, bindparam, ca
 from sqlalchemy.orm import Session, aliased
 
 from engine import Prepared, Withheld
-from workflows.core.database.read_cache import is_reading, once_per_reading
+from workflows.core.database.read_cache import is_reading, once_per_key
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.models import Consultation, Cycle, CycleUnit, Document, Invitation
 from workflows.plans.states import Level
@@ -53,10 +53,11 @@ class Sight:
 def sees_document(session: Session, sight: Sight, document: Document) -> bool:
     """Tell whether a plan may be seen. Its own unit and the nation always see it, which needs no query."""
     is_own = sight.is_national or sight.home == document.unit
-    return is_own or sees_plan(session, sight, document.cycle_id, document.unit)
+    if is_own or not is_reading(session):
+        return is_own or sees_plan(session, sight, document.cycle_id, document.unit)
+    return bool(sight.home and _seen_among(session, [document.plan_key], sight))
 
 
-@once_per_reading
 def sees_plan(session: Session, sight: Sight, cycle_id: int, unit: str) -> bool:
     """Tell whether the plan of a unit in a cycle may be seen."""
     if not sight.home:
@@ -80,9 +81,14 @@ def seen_plans(session: Session, sight: Sight, plan_keys: Collection[str]) -> se
     if len(plan_keys) == 1 and is_reading(session):  # A page about one plan has read it already.
         document = find_document(session, next(iter(plan_keys)))
         return {document.plan_key} if document and sees_document(session, sight, document) else set()
+    return set(_seen_among(session, plan_keys, sight))
+
+
+@once_per_key
+def _seen_among(session: Session, plan_keys: Collection[str], sight: Sight) -> dict[str, bool]:
     session.flush()
     wanted = _seen(national=sight.is_national, upward=sight.upward)
-    return {key for (key,) in session.connection().execute(wanted, {"keys": list(plan_keys), **sight.places})}
+    return {key: True for (key,) in session.connection().execute(wanted, {"keys": list(plan_keys), **sight.places})}
 
 
 @cache

@@ -11,10 +11,7 @@ from sqlalchemy.orm import Session
 
 from workflows.organization.bodies import SIGNERS, Body, Outcome
 from workflows.plans.models import STANDS, Decision, Document, Edition
-from workflows.plans.records import (
-    DECISIONS,
-    standing_decisions,
-)
+from workflows.plans.records import DECISIONS, standing_decisions
 from workflows.plans.states import NATIONAL, DocumentState
 
 

@@ -17,9 +17,7 @@ from sqlalchemy.orm import Session
 from workflows.core.database.read_cache import once_per_reading
 from workflows.core.hooks import Hook
 from workflows.plans.models import Consultation
-from workflows.plans.records import (
-    ROUNDS,
-)
+from workflows.plans.records import ROUNDS
 from workflows.plans.states import FileRole
 
 

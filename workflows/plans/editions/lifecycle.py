@@ -19,10 +19,7 @@ from workflows.plans.editions.generated_files import write_out
 from workflows.plans.editions.printed_documents import order_papers
 from workflows.plans.errors import EditionFrozen, PlanClosed, PlanNotFound
 from workflows.plans.models import Cycle, CycleUnit, Document, Edition, PlanFile
-from workflows.plans.records import (
-    EDITIONS,
-    FILES,
-)
+from workflows.plans.records import EDITIONS, FILES
 from workflows.plans.states import FINAL_STATES, DocumentState, EditionState, FileRole, Level
 
 _HAS_CONTENT: Final = (
@@ -43,6 +40,7 @@ _WITH_CYCLES: Final = (
     .outerjoin(CycleUnit, (CycleUnit.cycle_id == Document.cycle_id) & (CycleUnit.unit == Document.unit))
     .where(Document.plan_key.in_(bindparam("keys")))
 )
+_FILES_OF_EDITION: Final = select(PlanFile).where(PlanFile.edition_id == bindparam("edition")).order_by(PlanFile.id)
 _WITH_CONTENT: Final = "plans_with_content"
 
 
@@ -248,6 +246,8 @@ def files_changed(session: Session, edition: Edition, *, now: dt.datetime) -> No
 
 def files_of(session: Session, edition: Edition) -> Sequence[PlanFile]:
     """Return the files of an edition in the order in which they came."""
+    if not is_reading(session):  # A command would read the files of all editions again at each call.
+        return session.scalars(_FILES_OF_EDITION, {"edition": edition.id}).all()
     return [file for file in FILES.of(session, edition.document_id) if file.edition_id == edition.id]
 
 

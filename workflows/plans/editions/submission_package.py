@@ -12,9 +12,7 @@ from workflows.plans.editions.lifecycle import files_of
 from workflows.plans.editions.printed_documents import StandIns, roles_among, stand_ins
 from workflows.plans.editions.required_files import Demand, rules_of, signing_of
 from workflows.plans.models import Document, Edition, PlanFile
-from workflows.plans.records import (
-    FILES,
-)
+from workflows.plans.records import FILES
 from workflows.plans.states import NAMING_PEOPLE, FileRole, Level
 
 _NAMES = {

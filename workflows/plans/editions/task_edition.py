@@ -15,10 +15,7 @@ from workflows.core.form_values import mapping, number, rows, text
 from workflows.plans.editions.lifecycle import drafters_of, find_document, last_number
 from workflows.plans.editions.required_files import RESOLVING
 from workflows.plans.models import Cycle, Decision, Document
-from workflows.plans.records import (
-    EDITIONS,
-    SENDINGS,
-)
+from workflows.plans.records import EDITIONS, SENDINGS
 
 _MOST_PLANS: Final = 200  # of one meeting: all provinces and clusters are fewer
 

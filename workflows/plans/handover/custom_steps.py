@@ -10,9 +10,7 @@ from workflows.organization.bodies import Outcome
 from workflows.plans.editions.lifecycle import drafters_of
 from workflows.plans.editions.required_files import AMENDING, DECIDING, SENDING_STEPS
 from workflows.plans.models import Document, Step
-from workflows.plans.records import (
-    STEPS,
-)
+from workflows.plans.records import STEPS
 from workflows.plans.states import StepState
 from workflows.processes.definitions import stages
 

@@ -17,9 +17,7 @@ from workflows.plans.editions.lifecycle import add_edition, files_changed, files
 from workflows.plans.editions.submission_package import ALSO_OF_THE_PLAN
 from workflows.plans.errors import PlanNotFound
 from workflows.plans.models import Cycle, Document, Edition, PlanFile
-from workflows.plans.records import (
-    EDITIONS,
-)
+from workflows.plans.records import EDITIONS
 from workflows.plans.rules.plan_types import plans_of_family
 from workflows.plans.states import UPLOADED, CycleKind, DocumentState, EditionState
 

@@ -19,9 +19,7 @@ from workflows.plans.editions.required_files import (
     signing_of,
 )
 from workflows.plans.models import Document, Edition
-from workflows.plans.records import (
-    SENDINGS,
-)
+from workflows.plans.records import SENDINGS
 from workflows.plans.rules.steps import CORRECTING
 from workflows.plans.states import FileRole
 

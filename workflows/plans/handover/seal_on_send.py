@@ -29,12 +29,7 @@ from workflows.plans.errors import NothingSent, ReasonRequired
 from workflows.plans.handover.custom_steps import is_sent_back
 from workflows.plans.handover.omitted_files import OMISSION_REASON, carried_reason, explained_files
 from workflows.plans.models import Decision, Document, Edition, Observation, Sending, Step
-from workflows.plans.records import (
-    EDITIONS,
-    SENDINGS,
-    STEPS,
-    standing_decisions,
-)
+from workflows.plans.records import EDITIONS, SENDINGS, STEPS, standing_decisions
 from workflows.plans.signing.document_evidence import SENT, papers_of
 from workflows.plans.states import DocumentState, EditionState, FileRole, StepState, Subject
 

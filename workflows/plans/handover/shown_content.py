@@ -20,10 +20,7 @@ from workflows.plans.editions.lifecycle import files_of, find_document, find_doc
 from workflows.plans.editions.submission_package import kept_with
 from workflows.plans.editions.task_edition import editions_before
 from workflows.plans.models import Document, Edition, PlanFile
-from workflows.plans.records import (
-    EDITIONS,
-    FILES,
-)
+from workflows.plans.records import EDITIONS, FILES
 from workflows.plans.states import EditionState, FileRole
 
 _PARTS: Final = 4

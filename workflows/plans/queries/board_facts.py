@@ -23,11 +23,7 @@ from workflows.plans.queries.skipped_decisions import (
     left_out_by_stage,
     left_out_under,
 )
-from workflows.plans.records import (
-    CYCLE_DUES,
-    DECISIONS,
-    STEPS,
-)
+from workflows.plans.records import CYCLE_DUES, DECISIONS, STEPS
 from workflows.plans.rules.steps import ANSWERS_REJECTION
 from workflows.plans.states import NATIONAL, Level, StepState, Subject
 from workflows.plans.tracking.plan_status import WITH_SKIPS, Pending, pending_of, standings_of

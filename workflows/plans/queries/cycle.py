@@ -16,9 +16,7 @@ from workflows.plans.models import Cycle, CycleDue, CycleReissue, CycleUnit, Dec
 from workflows.plans.queries.path import StepView, step_view
 from workflows.plans.queries.registers import DecisionView, decision_views
 from workflows.plans.queries.skipped_decisions import left_out_in
-from workflows.plans.records import (
-    CYCLE_DUES,
-)
+from workflows.plans.records import CYCLE_DUES
 from workflows.plans.rules.steps import steps_of
 from workflows.plans.schedule.cycles import get_cycle
 from workflows.plans.states import CycleState, Level, StepState, Subject

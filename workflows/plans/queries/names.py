@@ -14,10 +14,7 @@ from workflows.plans.access.edition_access import read_by
 from workflows.plans.editions.edition_status import Verdict, verdicts_on
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.models import Cycle, CycleUnit, Document
-from workflows.plans.records import (
-    EDITIONS,
-    FILES,
-)
+from workflows.plans.records import EDITIONS, FILES
 from workflows.plans.states import WRITTEN, Level
 
 _VERDICT_NAMES = {

@@ -11,9 +11,7 @@ from sqlalchemy.orm import Session
 from workflows.core.calendar import day_of
 from workflows.core.database.read_cache import shared_row
 from workflows.plans.models import Cycle, Document
-from workflows.plans.records import (
-    ROUNDS,
-)
+from workflows.plans.records import ROUNDS
 
 
 @dataclass(frozen=True, slots=True)

@@ -18,10 +18,7 @@ from workflows.plans.queries.board import ACTIVE, BoardCell, CellState
 from workflows.plans.queries.board_facts import days_late
 from workflows.plans.queries.provenance import Provenance
 from workflows.plans.queries.skipped_decisions import LeftOutView
-from workflows.plans.records import (
-    CYCLE_DUES,
-    DECISIONS,
-)
+from workflows.plans.records import CYCLE_DUES, DECISIONS
 from workflows.plans.rules.steps import ANSWERS_POSTPONEMENT, ANSWERS_REJECTION, STAGE_NAMES, Stage, shown_in, stages_of
 from workflows.plans.schedule.imposed_dates import last_return
 from workflows.plans.states import FINAL_STATES, DocumentState, Level, StepState

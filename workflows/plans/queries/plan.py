@@ -5,12 +5,12 @@ from __future__ import annotations
 import datetime as dt
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
-from functools import cached_property
 
 from sqlalchemy import select
 from sqlalchemy.orm import Session
 
 from workflows.core.database.read_cache import shared_row
+from workflows.core.lazy_property import lazy_property
 from workflows.plans.editions.lifecycle import get_document
 from workflows.plans.editions.required_files import SIGNINGS
 from workflows.plans.models import Cycle, CycleUnit, Document
@@ -39,9 +39,7 @@ from workflows.plans.queries.registers import (
 from workflows.plans.queries.remarks import ObservationView, RemarksOfPlan, observations, remarks_in
 from workflows.plans.queries.rounds import ConsultationView, RoundView, consultations_of, rounds_of
 from workflows.plans.queries.skipped_decisions import LeftOutView, left_out_of
-from workflows.plans.records import (
-    STEPS,
-)
+from workflows.plans.records import STEPS
 from workflows.plans.rules.steps import stages_of
 from workflows.plans.states import CycleKind, DocumentState, Level, StepState
 from workflows.plans.tracking.plan_status import RESOLVED, SET_BACK, WITH_SKIPS, Pending, standings_of
@@ -101,13 +99,13 @@ class PlanPage:
         self.url = document.url
         self.emenscr_code = document.emenscr_code
 
-    @cached_property
+    @lazy_property
     def summary(self) -> PlanSummary:
         """The plan as lists show it."""
         standing = standings_of(self._session, [self._document])[self._document.id]
         return summary_of(self._document, self._cycle, self._unit, standing)
 
-    @cached_property
+    @lazy_property
     def steps(self) -> tuple[StepView, ...]:
         """Its tasks in the order in which they opened."""
         session, document = self._session, self._document
@@ -120,17 +118,17 @@ class PlanPage:
             if not is_implied(step, paper)
         )
 
-    @cached_property
+    @lazy_property
     def waiting(self) -> tuple[StepView, ...]:
         """Its open tasks."""
         return tuple(step for step in self.steps if step.state == StepState.OPEN)
 
-    @cached_property
+    @lazy_property
     def _row(self) -> BoardRow:
         """Its row on the board of the cycle."""
         return row_of(self._session, self._document, now=self._now, working_days=self._working_days)
 
-    @cached_property
+    @lazy_property
     def _shipped_stages(self) -> tuple[StageView, ...]:
         """Its stages without those of added steps."""
         session, cycle, unit = self._session, self._cycle, self._unit
@@ -146,95 +144,95 @@ class PlanPage:
         }
         return tuple(replace(stage, original_due=of_stage[stage.code]) for stage in stages)
 
-    @cached_property
+    @lazy_property
     def stages(self) -> tuple[StageView, ...]:
         """Its stages in their order."""
         return with_added(self._shipped_stages, self.steps)
 
-    @cached_property
+    @lazy_property
     def next_stage(self) -> StageView | None:
         """The stage that follows."""
         return next_stage(self._shipped_stages, self.steps)
 
-    @cached_property
+    @lazy_property
     def pending(self) -> tuple[Pending, ...]:
         """What it waits for, the most urgent first."""
         return self._row.pending
 
-    @cached_property
+    @lazy_property
     def is_kept(self) -> bool:
         """Whether its committee has resolved not to revise it."""
         return self._row.is_kept
 
-    @cached_property
+    @lazy_property
     def editions(self) -> tuple[EditionView, ...]:
         """Its editions, the newest first."""
         return editions_of(self._session, self._document)
 
-    @cached_property
+    @lazy_property
     def files(self) -> tuple[FileView, ...]:
         """The files that belong to no edition."""
         return files_of_plan(self._session, self._document)
 
-    @cached_property
+    @lazy_property
     def decisions(self) -> tuple[DecisionView, ...]:
         """The decisions on it, the oldest first."""
         return decisions_of(self._session, self._document)
 
-    @cached_property
+    @lazy_property
     def sendings(self) -> tuple[SendingView, ...]:
         """Each time that an edition was sent on, the oldest first."""
         return sendings_of(self._session, self._document)
 
-    @cached_property
+    @lazy_property
     def returned(self) -> ReturnView | None:
         """Why it is back with its writers, if it is."""
         return returned_to(self._session, self._document)
 
-    @cached_property
+    @lazy_property
     def left_out(self) -> tuple[LeftOutView, ...]:
         """The steps that were skipped."""
         return left_out_of(self._session, self._document)
 
-    @cached_property
+    @lazy_property
     def observations(self) -> tuple[ObservationView, ...]:
         """The remarks on all development plans of its unit."""
         kind = CycleKind.NEW_PLAN if self._document.is_action_plan else self._cycle.kind
         return observations(self._session, self._document.unit, kind=kind)
 
-    @cached_property
+    @lazy_property
     def remarks(self) -> RemarksOfPlan:
         """The remarks that concern this plan."""
         return remarks_in(self._session, [self._document.plan_key])[0]
 
-    @cached_property
+    @lazy_property
     def rounds(self) -> tuple[RoundView, ...]:
         """The dates of its consultations."""
         return rounds_of(self._session, self._document)
 
-    @cached_property
+    @lazy_property
     def consultations(self) -> tuple[ConsultationView, ...]:
         """Its consultations with their participants and opinions."""
         return consultations_of(self._session, self._document)
 
-    @cached_property
+    @lazy_property
     def unconsulted(self) -> Unconsulted:
         """Why no consultation was held. This has a meaning only for a plan without rounds."""
         if self.is_kept:
             return Unconsulted.NONE_HELD
         return why_unconsulted(self._session, [self._document])[self._document.id]
 
-    @cached_property
+    @lazy_property
     def owed(self) -> tuple[OwedView, ...]:
         """The offices that were asked for data."""
         return owed_to(self._session, self._document)
 
-    @cached_property
+    @lazy_property
     def inputs(self) -> tuple[InputView, ...]:
         """What the provinces have sent to a cluster's plan."""
         return inputs_to(self._session, self._document) if self._document.level == Level.CLUSTER else ()
 
-    @cached_property
+    @lazy_property
     def kept_inputs(self) -> tuple[InputView, ...]:
         """The inputs that a cluster's earlier plans have kept for this one."""
         return kept_for(self._session, self._document) if self._document.level == Level.CLUSTER else ()
@@ -273,7 +271,7 @@ def plan_page(session: Session, plan_key: str, *, now: dt.datetime, working_days
     """
     page = PlanPage(session, get_document(session, plan_key), now=now, working_days=working_days)
     for name, member in vars(PlanPage).items():
-        if isinstance(member, cached_property):
+        if isinstance(member, lazy_property):
             getattr(page, name)
     for edition in page.editions:
         edition.find_missing()

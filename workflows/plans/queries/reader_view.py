@@ -4,11 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Sequence
 from dataclasses import replace
-from functools import cached_property
 from typing import Any, cast
 
 from sqlalchemy.orm import Session
 
+from workflows.core.lazy_property import lazy_property
 from workflows.organization.positions.capacities import split_capacity
 from workflows.organization.roles import split_group
 from workflows.plans.access.edition_access import (
@@ -68,7 +68,8 @@ class _ReaderView:
     def __getattr__(self, name: str) -> Any:
         fact = self._filtered(name, getattr(self._whole, name))
         if self._reader not in KNOWS_SPEAKERS:
-            fact = veil_of(self._session, self._document.id).through(self._without_speakers(name, fact))
+            named = {name: self._without_speakers(name, fact)}  # The mask recognises a text by its name.
+            fact = veil_of(self._session, self._document.id).through(named)[name]
         setattr(self, name, fact)
         return fact
 
@@ -103,11 +104,11 @@ class _ReaderView:
             return tuple(_without_giver(step, self._position) for step in fact)
         return fact
 
-    @cached_property
+    @lazy_property
     def _reached(self) -> Reached:
         return reached(self._session, self._document)
 
-    @cached_property
+    @lazy_property
     def _readable(self) -> Readable:
         return readable(self._session, self._document, self._reader, self._in_hand)
 

@@ -36,12 +36,7 @@ from workflows.plans.models import (
     PlanFile,
 )
 from workflows.plans.queries.skipped_decisions import LeftOutView, instead_of, left_out_of
-from workflows.plans.records import (
-    DECISIONS,
-    EDITIONS,
-    FILES,
-    SENDINGS,
-)
+from workflows.plans.records import DECISIONS, EDITIONS, FILES, SENDINGS
 from workflows.plans.rules.plan_types import plans_of_family
 from workflows.plans.schedule.cycles import plan_key
 from workflows.plans.states import AGAINST, DocumentState, FileRole, InputState, Subject

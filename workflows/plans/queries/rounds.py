@@ -28,12 +28,7 @@ from workflows.plans.models import (
 from workflows.plans.queries.consultation_opinions import FROM_TASKS, OpinionView, spoken_in
 from workflows.plans.queries.notice_period import MeetingNotice, notices_of
 from workflows.plans.queries.skipped_decisions import RoundLeftOut, left_out_of_rounds
-from workflows.plans.records import (
-    ATTENDANCE,
-    INVITATIONS,
-    ROUNDS,
-    consultations,
-)
+from workflows.plans.records import ATTENDANCE, INVITATIONS, ROUNDS, consultations
 from workflows.plans.states import Presence, Sector
 
 _ANSWER_COUNTS: Final = (

@@ -15,11 +15,7 @@ from workflows.organization.bodies import Outcome
 from workflows.plans.editions.edition_status import Verdict, verdicts_on
 from workflows.plans.models import Cycle, Document, Observation
 from workflows.plans.queries.remarks import ObservationView
-from workflows.plans.records import (
-    DECISIONS,
-    EDITIONS,
-    UNIT_PLANS,
-)
+from workflows.plans.records import DECISIONS, EDITIONS, UNIT_PLANS
 from workflows.plans.states import FINAL_STATES, DocumentState
 
 

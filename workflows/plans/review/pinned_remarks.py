@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from typing import Final
 
 from sqlalchemy import or_, select
@@ -28,9 +28,18 @@ class TooManyPins(DomainError):
 
 def pending(session: Session, document: Document, edition: int, body: str) -> Sequence[Pin]:
     """Return what a body has pinned, and no standing decision has taken up yet."""
+    return pending_in(session, {document.id: edition}, body)[document.id]
+
+
+def pending_in(session: Session, editions: Mapping[int, int], body: str) -> dict[int, list[Pin]]:
+    """Return `pending` for one edition each of several plans, by the ID of the plan."""
     taken = select(Decision.id).where(Decision.id == Pin.decision_id, STANDS).exists()
-    wanted = select(Pin).where(Pin.document_id == document.id, Pin.edition == edition, Pin.body == body)
-    return session.scalars(wanted.where(or_(Pin.decision_id.is_(None), ~taken)).order_by(Pin.id).limit(MOST_PINS)).all()
+    wanted = select(Pin).where(Pin.document_id.in_(editions), Pin.edition.in_(set(editions.values())), Pin.body == body)
+    found: dict[int, list[Pin]] = {plan_id: [] for plan_id in editions}
+    for pin in session.scalars(wanted.where(or_(Pin.decision_id.is_(None), ~taken)).order_by(Pin.id)):
+        if pin.edition == editions[pin.document_id]:
+            found[pin.document_id].append(pin)
+    return found
 
 
 def add_pin(session: Session, document: Document, pin: Pin) -> None:

@@ -14,10 +14,7 @@ from sqlalchemy.orm import Session
 
 from workflows.core.database.read_cache import shared_row
 from workflows.plans.models import Cycle, Document, Observation
-from workflows.plans.records import (
-    UNIT_PLANS,
-    UnitPlan,
-)
+from workflows.plans.records import UNIT_PLANS, UnitPlan
 from workflows.plans.states import CycleKind
 
 

@@ -11,9 +11,7 @@ from sqlalchemy.orm import Session
 
 from workflows.organization.bodies import Outcome
 from workflows.plans.models import STANDS, Cycle, Decision, Document
-from workflows.plans.records import (
-    standing_decisions,
-)
+from workflows.plans.records import standing_decisions
 from workflows.plans.states import NATIONAL, DocumentState
 
 _RETURN_DATES: Final = (

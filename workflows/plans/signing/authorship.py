@@ -15,9 +15,7 @@ from workflows.organization.bodies import Body
 from workflows.organization.safeguards.barred_signers import signs
 from workflows.plans.editions.lifecycle import drafters_of
 from workflows.plans.models import Document, Edition, PlanFile, Sending, Step
-from workflows.plans.records import (
-    UNIT_PLANS,
-)
+from workflows.plans.records import UNIT_PLANS
 from workflows.plans.states import FINAL_STATES, StepState
 from workflows.plans.tracking.progress import PLAN_OF_TASK
 

@@ -27,9 +27,7 @@ from workflows.core.calendar import came_late, how_pressing, late_from
 from workflows.organization.bodies import Outcome
 from workflows.plans.editions.edition_status import last_outcomes
 from workflows.plans.models import STANDS, Consultation, CycleDue, CycleUnit, Decision, Document, Step
-from workflows.plans.records import (
-    CYCLE_DUES,
-)
+from workflows.plans.records import CYCLE_DUES
 from workflows.plans.rules.paper_source import RECORD_LETTER
 from workflows.plans.rules.steps import ANSWERS_REJECTION, shown_in
 from workflows.plans.states import FINAL_STATES, NATIONAL, DocumentState, Level, ReviewStage, StepState

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import hashlib
 from collections import defaultdict
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass, replace
@@ -45,8 +46,7 @@ from workflows.plans.tracking.carried_remarks import PROMISED_IN
 MOST: Final = 6
 """Lines of a list that has to fit one sheet."""
 _AT_HAND: Final = 4  # contents of one request: an agenda goes from plan to plan
-_COMPARED_BYTES: Final = 4_000_000
-_comparisons: Final = Cache[tuple[bytes, bytes], tuple[int, Compared]](_COMPARED_BYTES, weigh=lambda entry: entry[0])
+_comparisons: Final = Cache[tuple[bytes, bytes], Compared](_AT_HAND)  # by the hashes of the two files
 
 blueprint.add_app_template_global(ACT_WORDS.get, "act_words")
 
@@ -139,7 +139,8 @@ def differences(
 
 def compared_once(old: bytes, new: bytes) -> Compared:
     """Compare two files. The result depends only on their bytes, so recent ones are kept."""
-    return _comparisons.get_or_load((old, new), lambda: (len(old) + len(new), side_by_side(old, new)))[1]
+    hashes = hashlib.sha256(old).digest(), hashlib.sha256(new).digest()
+    return _comparisons.get_or_load(hashes, lambda: side_by_side(old, new))
 
 
 def readable_bytes(read: Reading, edition: Edition | None) -> Written | None:

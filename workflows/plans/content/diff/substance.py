@@ -23,11 +23,7 @@ from workflows.plans.content.storage.working_copy import Act
 from workflows.plans.editions.lifecycle import find_edition, get_edition
 from workflows.plans.handover.file_copies import edition_in_force
 from workflows.plans.models import Document, Edition
-from workflows.plans.records import (
-    EDITIONS,
-    consultations,
-    standing_decisions,
-)
+from workflows.plans.records import EDITIONS, consultations, standing_decisions
 from workflows.plans.states import CONSENTING, EditionState, Subject
 
 MEASURED: Final = frozenset({Kind.TARGET, Kind.ISSUE, Kind.GUIDELINE})

@@ -22,7 +22,7 @@ from workflows.core.richtext.blocks import Image
 from workflows.plans.content.errors import ImageUnavailable, SealBroken
 from workflows.plans.content.models import ContentImage
 from workflows.plans.content.storage.image_uses import hashes_in, holders_of
-from workflows.plans.content.storage.sealing import damage_of_sealed, sealed_bytes
+from workflows.plans.content.storage.sealing import damage_of_sealed, intact_files, sealed_bytes
 from workflows.plans.content.storage.working_copy import writable_share
 from workflows.plans.models import Document, Edition, PlanFile
 from workflows.plans.states import EditionState
@@ -97,6 +97,13 @@ def damage_with_images(session: Session, store: FileStore | None, content_hash: 
         return damage
     damaged = (one for one in sorted(sealed_images(session, content_hash)) if not is_intact(store, one))
     return next((damage_of(store, one) for one in damaged), None)
+
+
+def damaged_among(session: Session, store: FileStore, content_hashes: Collection[str]) -> set[str]:
+    """Return those of many sealed contents that `damage_with_images` would report, with one statement."""
+    images = {sha256: hashes_in(body) for sha256, body in intact_files(session, content_hashes)}
+    intact = {sha256 for sha256, used in images.items() if all(is_intact(store, image) for image in used)}
+    return set(content_hashes) - intact
 
 
 def verify_images_in(find_store: Callable[[], FileStore | None]) -> None:

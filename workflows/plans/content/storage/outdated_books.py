@@ -5,10 +5,7 @@ from __future__ import annotations
 from sqlalchemy.orm import Session
 
 from workflows.plans.models import PlanFile
-from workflows.plans.records import (
-    EDITIONS,
-    FILES,
-)
+from workflows.plans.records import EDITIONS, FILES
 from workflows.plans.states import FileRole
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 import hashlib
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from typing import Any, Final
 
 from sqlalchemy import LargeBinary, bindparam, cast, select
@@ -21,10 +21,7 @@ from workflows.plans.content.objects.tree import Frame
 from workflows.plans.content.objects.values import Kind
 from workflows.plans.editions.lifecycle import files_changed, files_of, find_documents
 from workflows.plans.models import Document, Edition, PlanFile
-from workflows.plans.records import (
-    EDITIONS,
-    FILES,
-)
+from workflows.plans.records import EDITIONS, FILES
 from workflows.plans.states import EditionState, FileRole, is_action_key
 
 NAME: Final = "เนื้อหาแผน.json"
@@ -147,6 +144,14 @@ def sealed_bytes(session: Session, sha256: str) -> bytes:
 def _checked_files(_session: Session) -> Cache[str, bytes]:
     """Return the files whose hash this transaction has checked. Every other transaction checks them again."""
     return Cache(_FILES_PER_READING)
+
+
+def intact_files(session: Session, hashes: Collection[str]) -> Iterator[tuple[str, str]]:
+    """Yield the hash and text of each of these sealed contents that is intact. It holds only a few at a time."""
+    wanted = select(ContentFile.sha256, ContentFile.body).where(ContentFile.sha256.in_(hashes))
+    for sha256, body in session.execute(wanted, execution_options={"yield_per": _FILES_PER_READING}):
+        if hashlib.sha256(body.encode()).hexdigest() == sha256:
+            yield sha256, body
 
 
 def _read_sealed(session: Session, sha256: str) -> bytes:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import datetime as dt
 from collections import defaultdict
-from collections.abc import Collection, Mapping
+from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import zip_longest
 from typing import TYPE_CHECKING, Final
@@ -13,11 +13,8 @@ from sqlalchemy import bindparam, select
 
 from workflows.plans.editions.lifecycle import find_documents
 from workflows.plans.handover.custom_steps import has_returned, is_added
-from workflows.plans.models import Document, Step
-from workflows.plans.records import (
-    SENDINGS,
-    STEPS,
-)
+from workflows.plans.models import Document, Sending, Step
+from workflows.plans.records import SENDINGS, STEPS
 from workflows.plans.states import StepState
 
 if TYPE_CHECKING:
@@ -49,23 +46,26 @@ class Check:
 
 
 def checks_of(read: UnitOfWork, plan_keys: Collection[str]) -> Mapping[str, list[Check]]:
-    """Return them by plan, the oldest first; one question where no step was added."""
+    """Return the checks by plan, the oldest first."""
     documents = {document.id: document for document in find_documents(read.session, plan_keys).values()}
     if len(documents) == 1:  # The page of one plan has read its steps anyway. An agenda would read thousands.
         (plan_id,) = documents
         done = (step for step in STEPS.of(read.session, plan_id) if step.state == StepState.DONE)
         steps = [(plan_id, step.process_id, step.element_id) for step in done]
     else:
-        steps = list(read.session.execute(_DONE_STEPS, {"keys": list(plan_keys)}).tuples())
+        steps = list(read.session.execute(_DONE_STEPS, {"keys": list(plan_keys)}))
     checked = sorted({plan_id for plan_id, process, element in steps if is_added(process, element)})
-    return defaultdict(list, {documents[plan_id].plan_key: _of_plan(read, documents[plan_id]) for plan_id in checked})
+    paths, sendings = STEPS.of_each(read.session, checked), SENDINGS.of_each(read.session, checked)
+    added = [step.task_id for path in paths.values() for step in path if is_added(step.process_id, step.element_id)]
+    said = _said_in(read, added)
+    found = {documents[plan_id].plan_key: _of_plan(paths[plan_id], sendings[plan_id], said) for plan_id in checked}
+    return defaultdict(list, found)
 
 
-def _of_plan(read: UnitOfWork, document: Document) -> list[Check]:
-    steps = STEPS.of(read.session, document.id)
+def _of_plan(
+    steps: Sequence[Step], sendings: Sequence[Sending], said: Mapping[str, Mapping[str, object]]
+) -> list[Check]:
     done = [pair for pair in zip_longest(steps, steps[1:]) if is_added(pair[0].process_id, pair[0].element_id)]
-    said = _said_in(read, [step.task_id for step, _following in done])
-    sendings = SENDINGS.of(read.session, document.id)
     found = []
     for step, following in done:
         details = said.get(step.task_id, {})

@@ -43,13 +43,7 @@ from workflows.plans.queries.skipped_decisions import (
     left_out_by_key,
     left_out_of_rounds,
 )
-from workflows.plans.records import (
-    DECISIONS,
-    EDITIONS,
-    FILES,
-    ROUNDS,
-    SENDINGS,
-)
+from workflows.plans.records import DECISIONS, EDITIONS, FILES, ROUNDS, SENDINGS
 from workflows.plans.rules.plan_types import DEVELOPMENT_CYCLE
 from workflows.plans.states import DocumentState, FileRole, Subject
 
