@@ -186,7 +186,7 @@ def record_act(uow: UnitOfWork, kind: str, subject: Subject, *, reason: str, cou
 def _counts(session: Session, kept: Kept, subject: Subject) -> dict[str, int]:
     named = rows.named(session, kept, subject)
     if kept.way in (Way.REPLACED, Way.ATTESTED):
-        return rows.counts(session, kept, named)  # an id that says nothing stays
+        return rows.counts(session, [(kept, named)])  # an id that says nothing stays
     conditions = [condition for condition in (rows.own(kept, subject), named) if condition is not None]
     if kept.table == "org_person" and subject.is_erased:
         return {}
@@ -196,7 +196,7 @@ def _counts(session: Session, kept: Kept, subject: Subject) -> dict[str, int]:
             for condition in conditions
             for table in [rows.table_of(kept)]
         ]
-    return rows.counts(session, kept, or_(*conditions) if conditions else None)
+    return rows.counts(session, [(kept, or_(*conditions) if conditions else None)])
 
 
 def _replace(session: Session, kept: Kept, subject: Subject, reference: str) -> None:

@@ -368,7 +368,8 @@ def _waits(read: Reading, user: SignedIn, document: Document, page: PlanPage) ->
     tasks = _tasks_of(read, document)
     doable = {task.id for task in tasks if task.is_offered_to(user.person_id, user.actor.groups)}
     members = (f"province_strategy@{row.province}" for row in page.inputs)
-    read_positions(read, {*members, *(group for wait in (*page.waiting, *page.pending) for group in wait.groups)})
+    awaited = [step.groups for step in page.waiting] + [pending.groups for pending in page.pending]
+    read_positions(read, set(members).union(*awaited))
     asked = cache(lambda group: waited_for(read, group, tasks))  # says which position is vacant, and who acts
     named = [task for task in tasks if task.assignee and not hides_giver(task)]
     # One task stands for all those of its step, which may be more than `tasks` holds.

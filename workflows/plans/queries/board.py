@@ -167,9 +167,8 @@ def _rows_of(
 ) -> dict[str, list[BoardRow]]:
     of_unit = (Document.cycle_id == CycleUnit.cycle_id) & (Document.unit == CycleUnit.unit)
     units = select(CycleUnit, Document).outerjoin(Document, of_unit).order_by(CycleUnit.unit)
-    found: Sequence[tuple[CycleUnit, Document | None]]
     found = session.execute(units.where(CycleUnit.cycle_id.in_([cycle.id for cycle in cycles]), *wanted)).all()
-    facts = read_facts(session, cycles, now, working_days, [plan for _unit, plan in found if plan is not None])
+    facts = read_facts(session, cycles, now, working_days, list(filter(None, (plan for _unit, plan in found))))
     return {
         cycle.code: [_row(facts[cycle.id], unit, with_added=True) for unit, _plan in found if unit.cycle_id == cycle.id]
         for cycle in cycles
