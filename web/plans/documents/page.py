@@ -22,7 +22,7 @@ from workflows.plans.content.storage.sealing import file_of
 from workflows.plans.documents.errors import OF_LAYOUT, Trouble
 from workflows.plans.documents.forms import BookFormat, Format
 from workflows.plans.documents.models import Job, Paper, Printing, PrintState
-from workflows.plans.documents.print_orders import SETTLED, papers_of
+from workflows.plans.documents.print_orders import PRINTINGS, SETTLED, papers_of
 from workflows.plans.editions.lifecycle import find_document, find_edition, has_content
 from workflows.plans.editions.required_files import DECIDING, RESOLVING
 from workflows.plans.handover.seal_on_send import sent_last
@@ -104,7 +104,7 @@ class Shelf:
 @once_per_reading
 def shelf_of(session: Session, cycle: str, unit: str, file_id: int) -> Shelf:
     """Return the papers of a file of content."""
-    printing = session.get(Printing, file_id)
+    printing = next(iter(PRINTINGS.of(session, file_id)), None)
     is_ready = printing is not None and printing.state == PrintState.READY
     return Shelf(cycle, unit, file_id, printing, papers_of(session, file_id) if is_ready else ())
 
@@ -136,7 +136,7 @@ def waiting_slots(read: Reading, task: Task) -> Contribution | None:
     file = file_of(read.session, edition) if edition is not None else None
     if document is None or file is None:
         return None
-    printing = read.session.get(Printing, file.id)
+    printing = next(iter(PRINTINGS.of(read.session, file.id)), None)
     if printing is None or printing.state in SETTLED:
         return None
     shelf = shelf_of(read.session, document.plan_key.rpartition("/")[0], document.unit, file.id)

@@ -16,6 +16,7 @@ from workflows.core.database.read_cache import once_per_reading
 from workflows.organization.bodies import Body, Outcome
 from workflows.organization.roles import split_group
 from workflows.plans.access.visibility import seen_plans
+from workflows.plans.documents.print_orders import PAPERS, PRINTINGS
 from workflows.plans.editions.lifecycle import find_document
 from workflows.plans.handover.shown_content import shown_by
 from workflows.plans.queries.rejection_answers import answer_to_rejection, explanation_since
@@ -48,7 +49,11 @@ def dossier_rows(read: Reading, task: Task) -> dict[str, str]:
     if not deciding_body(task) or not _has_rows(task):
         return {}
     write = get_template_attribute("plans/_dossier.html", "in_row")
-    return {dossier.plan_key: write(dossier, _answer(read, dossier)) for dossier in _dossiers(read, task)}
+    dossiers = _dossiers(read, task)
+    contents = [file.id for dossier in dossiers for file in dossier.files if file.role == FileRole.CONTENT]
+    for register in (PRINTINGS, PAPERS):  # Each row links to its printed forms, so read them for all rows at once.
+        register.of_each(read.session, contents)
+    return {dossier.plan_key: write(dossier, _answer(read, dossier)) for dossier in dossiers}
 
 
 def contents_seen_before(read: Reading, task: Task) -> dict[str, int]:

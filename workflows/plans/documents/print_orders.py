@@ -4,11 +4,13 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Mapping, Sequence
+from operator import itemgetter
 from typing import TYPE_CHECKING, Final
 
 from sqlalchemy import bindparam, select
 from sqlalchemy.orm import Session
 
+from workflows.core.database.registers import Register, mapped_register
 from workflows.plans.content.projects.budget_totals import totals_of
 from workflows.plans.content.storage.sealing import bytes_of
 from workflows.plans.content.storage.working_copy import POLICY
@@ -28,6 +30,10 @@ CODE: Final = 20
 SETTLED: Final = frozenset({PrintState.READY, PrintState.WAIVED})
 """The states in which a body may decide."""
 _PRINTED: Final = (Edition.state == EditionState.DRAFT) | (Printing.state != PrintState.WAIVED)
+PRINTINGS: Final[Register[int, Printing]] = mapped_register(select(Printing), Printing.file_id, itemgetter(0))
+"""By the ID of a content file, which has at most one."""
+PAPERS: Final[Register[int, Paper]] = mapped_register(select(Paper), Paper.file_id, itemgetter(0))
+"""By the ID of a content file."""
 _CONTENT_FILES: Final = (
     select(PlanFile.id, PlanFile.sha256, _PRINTED, Document.plan_key)
     .select_from(PlanFile)
@@ -78,7 +84,7 @@ class Orders:
 
 def papers_of(session: Session, file_id: int) -> Sequence[Paper]:
     """Return the papers that were made of a file of content, the PDFs first."""
-    papers = session.scalars(select(Paper).where(Paper.file_id == file_id))
+    papers = PAPERS.of(session, file_id)
     return sorted(papers, key=lambda one: (not one.format.endswith("pdf"), one.format != "pdf", one.format))
 
 
