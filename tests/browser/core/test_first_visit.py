@@ -80,3 +80,18 @@ def test_a_task_that_was_fetched_a_second_ago_is_fetched_again(desk: Page, inbox
 
     expect(desk.locator("[data-inbox-pane] article")).to_have_attribute("data-task", task.id)
     assert requests == [True, False]
+
+
+def test_what_was_typed_just_before_the_click_is_saved(desk: Page, inbox) -> None:
+    task, link, _requests = inbox
+    opened = desk.locator("[data-inbox-pane] article")
+    first = opened.get_attribute("data-task")
+
+    with desk.expect_response(f"**/tasks/{first}/draft"):
+        desk.get_by_label("ชื่อแผน").fill("แผนพัฒนาจังหวัดลำปาง")
+        link.dispatch_event("click")
+    expect(opened).to_have_attribute("data-task", task.id)
+    desk.locator(f"[data-task-row='{first}'] a[data-task-link]").click()
+
+    expect(opened).to_have_attribute("data-task", first)
+    expect(desk.get_by_label("ชื่อแผน")).to_have_value("แผนพัฒนาจังหวัดลำปาง")

@@ -140,6 +140,10 @@ export function startDrafts() {
     if (document.visibilityState === "hidden") saveNow();
   });
   window.addEventListener("pagehide", saveNow);
+  // Another task can replace this one in the inbox before the delayed save, which htmx then drops.
+  document.addEventListener("htmx:beforeCleanupElement", ({ target }) => {
+    if (target.matches?.("[data-inbox-pane] > *")) saveNow();
+  });
   window.addEventListener("beforeunload", (event) => {
     saveNow();
     const isUnsaved = (form) => changed.get(form) !== kept.get(form) && !form.dataset.sent;
