@@ -90,6 +90,11 @@ def directory() -> Directory:
     return composition().directory
 
 
+def is_prefetch() -> bool:
+    """Tell whether this request asks for a page that nobody has opened yet."""
+    return has_request_context() and PREFETCH_HEADER in request.headers
+
+
 @contextmanager
 def unit_of_work(actor: Actor | None = None, *, idempotency_key: str | None = None) -> Iterator[UnitOfWork]:
     """Open a transaction in the name of the signed-in person (or of `actor`); it is committed on leaving.
@@ -97,7 +102,7 @@ def unit_of_work(actor: Actor | None = None, *, idempotency_key: str | None = No
     A prefetch ends here with an empty answer, because nobody has opened the page and no read may be recorded.
     """
     actor = actor or present_user().actor
-    if actor != SYSTEM and has_request_context() and PREFETCH_HEADER in request.headers:
+    if actor != SYSTEM and is_prefetch():
         abort(Response(status=HTTPStatus.NO_CONTENT))
     _close_handed_on()
     with composition().engine.unit_of_work(actor, idempotency_key=idempotency_key) as uow:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 import shutil
 from contextlib import closing
+from functools import wraps
 
 import pytest
 from jinja2 import DictLoader, Environment, pass_context
@@ -16,9 +17,10 @@ from tests.support.simulation.demo import demo_app
 from tests.support.web import new_browser
 from web.cli.prebuild import prebuild
 from web.cli.serve.warm_up import warm_up
-from web.core.composition import PREFETCH_HEADER
+from web.core.composition import PREFETCH_HEADER, reading
 from web.core.help import guide
 from web.core.runtime.compiled_templates import CompiledTemplates, compile_templates
+from web.plans.attachments.integrity_alerts import alarm
 from web.simulation.demo.people import PLANNER
 from workflows.plans.models import Document, PlanFile
 
@@ -107,6 +109,24 @@ def test_a_prefetch_gets_a_task_but_no_page_that_records_a_read(app, planner, da
     refused = planner.get(edition, headers=prefetch)
     assert (refused.status_code, refused.data, data_version()) == (204, b"", before)
     assert planner.get(edition).status_code == 200
+    assert data_version() != before
+
+
+def test_a_prefetch_that_meets_a_broken_seal_leaves_the_alarm_to_the_click(app, planner, data_version, monkeypatch):
+    task, show = first_task(planner), app.view_functions["tasks.show"]
+
+    @wraps(show)
+    def with_broken_seal(**arguments):
+        with reading() as read:
+            alarm(read.session.scalar(select(PlanFile).where(PlanFile.role == "content")))
+        return show(**arguments)
+
+    monkeypatch.setitem(app.view_functions, "tasks.show", with_broken_seal)
+    before = data_version()
+
+    refused = planner.client.get(task, headers={PREFETCH_HEADER: "1"})
+    assert (refused.status_code, refused.data, data_version()) == (204, b"", before)
+    assert planner.client.get(task).status_code == 200
     assert data_version() != before
 
 
