@@ -17,6 +17,10 @@ help: ## list the targets
 
 # Independent set-up steps overlap, because some wait for downloads while others compute.
 TOGETHER = --no-print-directory --jobs 4
+# Under `make -j test`, `setup` and `system` would both install the packages at once. Sub-makes stay parallel.
+ifeq ($(MAKELEVEL),0)
+.NOTPARALLEL:
+endif
 PIP_INSTALL = $(BIN)/python -m pip install --quiet --disable-pip-version-check
 # With the machine's own Node, the front end is built while the Python packages are installed.
 HAS_NODE := $(shell command -v npm >/dev/null && node -e 'process.exit(parseInt(process.versions.node) < 20 ? 1 : 0)' 2>/dev/null && echo yes)
