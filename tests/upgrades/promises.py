@@ -75,7 +75,8 @@ def _told(thing: Any) -> Told:
         return {"members": {member.name: _value(member.value) for member in thing}}
     if inspect.isclass(thing):
         public = {name: getattr(thing, name, None) for name in sorted(_public(thing))}
-        calls = {name: _parameters(found) for name, found in public.items() if inspect.isroutine(found)}
+        routines = {name: found for name, found in public.items() if inspect.isroutine(found)}
+        calls = {name: _parameters(found) for name, found in routines.items() if callable(found)}  # no lazy property
         return {"made": _parameters(thing), "calls": calls, "has": sorted(public.keys() - calls.keys())}
     if callable(thing) and not hasattr(thing, "__args__"):
         return {"called": _parameters(thing)}
