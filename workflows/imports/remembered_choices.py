@@ -2,7 +2,7 @@
 
 A choice that describes the form is applied, unless the new file speaks against it. A choice that can differ between
 two files of one form, such as the area or the unit of money, is only offered. So is a column's year, unless
-the headings are exactly the same.
+the headings are exactly the same, and a subject that the title does not name.
 """
 
 from __future__ import annotations
@@ -60,6 +60,9 @@ def remember(
     for choice in (one for one in interpretation.choices if one.origin is Origin.USER):
         for key, heading, value in _entries(choice, opened, layouts):
             values.setdefault((key, choice.aspect.value, heading), set()).add(value)
+    for choice in interpretation.choices:  # Tables with one title and different subjects teach nothing about it.
+        if choice.aspect is Aspect.SUBJECT and choice.basis:
+            values.get((_title_key(choice), choice.aspect.value, ""), set()).add(choice.value)
     taught_by = {
         (row.layout, row.aspect, row.heading, row.value): row.import_id for row in _stored(session, office, kind)
     }
@@ -117,14 +120,15 @@ def recall(session: Session, office: str, kind: str, opened: Opened, interpret: 
             return Recalled(offered=applied)
         current = trial
     for aspect in (*_APPLIED, None):
-        found = _settings(aspect, rows, layouts, current) if aspect else _title_corrections(rows, current)
+        found = _settings(aspect, rows, layouts, current) if aspect else _sure_corrections(rows, current)
         if not found:
             continue
         choices = applied | {key: row.value for key, row in found.items()}
         trial = interpret(choices)
         if not _is_worse(trial, current):
             applied, current = choices, trial
-    offered: dict[str, str] = {}
+    titled = _title_corrections(rows, current)
+    offered = {choice.key: row.value for choice, row in titled if _is_other_subject(choice, row.value)}
     for aspect in _OFFERED:
         found = _settings(aspect, rows, layouts, current)
         choices = {key: row.value for key, row in found.items()}
@@ -154,10 +158,29 @@ def _title_keys(interpretation: Interpretation) -> set[str]:
     return {_title_key(choice) for choice in interpretation.choices if choice.basis}
 
 
-def _title_corrections(rows: Sequence[RememberedChoice], current: Interpretation) -> dict[str, RememberedChoice]:
+def _title_corrections(
+    rows: Sequence[RememberedChoice], current: Interpretation
+) -> list[tuple[Choice, RememberedChoice]]:
     """Return the corrections that were made to tables with the same titles."""
     known = {row.layout: row for row in rows}
-    return {one.key: known[key] for one in current.choices if one.basis and (key := _title_key(one)) in known}
+    return [(one, known[key]) for one in current.choices if one.basis and (key := _title_key(one)) in known]
+
+
+def _sure_corrections(rows: Sequence[RememberedChoice], current: Interpretation) -> dict[str, RememberedChoice]:
+    titled = _title_corrections(rows, current)
+    return {choice.key: row for choice, row in titled if not _is_other_subject(choice, row.value)}
+
+
+def _is_other_subject(choice: Choice, correction: str) -> bool:
+    """Return whether a correction names a subject that the file does not, so that the next file may have another.
+
+    A correction is safe if it shortens the title or only lengthens a word of the subject that the file states.
+    """
+    if choice.aspect is not Aspect.SUBJECT or choice.origin is Origin.USER or correction == NONE:
+        return False
+    stated = canonical(choice.value).split() if choice.origin is Origin.FILE else []
+    added = (word for word in canonical(correction).split() if word not in canonical(choice.basis))
+    return not all(any(known in word for known in stated) for word in added)
 
 
 def _entries(choice: Choice, opened: Opened, layouts: _Layouts) -> Iterator[tuple[str, str, str]]:

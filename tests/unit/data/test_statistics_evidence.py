@@ -262,3 +262,174 @@ def test_the_districts_of_other_provinces_raise_no_question_if_they_are_left_out
 
     assert areas(found) == ["TH-52", "5205", "5208"]
     assert [(one.code, one.text) for one in found.findings] == [("other_areas", "4")]
+
+
+def series(found):
+    return {(line.measure, line.area or line.place): [*line.values.values()] for line in found.lines}
+
+
+@pytest.mark.parametrize(
+    "rows",
+    [
+        "2565|งาว|ข้าว|1;2566|งาว||2;2565|เถิน|อ้อย|3;2566|เถิน||4",
+        "2565|งาว|ข้าว|1;2566|||2;2565|เถิน|อ้อย|3;2566|||4",
+        "2565|งาว|ข้าว|1;2566|งาว|ข้าว|2;2565|เถิน|อ้อย|3;2566|เถิน|อ้อย|4",
+    ],
+)
+@pytest.mark.parametrize("heading", ["พืช", "ชนิดพืช"])
+def test_a_label_that_is_written_once_applies_to_its_group(heading, rows):
+    found = read(f"ปี|อำเภอ|{heading}|ผลผลิต;{rows}")
+
+    assert (series(found), codes(found)) == ({("ข้าว ผลผลิต", "5205"): [1, 2], ("อ้อย ผลผลิต", "5208"): [3, 4]}, [])
+
+
+def test_an_empty_label_that_tells_rows_apart_is_not_filled():
+    found = read("ปี|อำเภอ|พืช|ผลผลิต;2565|งาว|ข้าว|1;2565|งาว|อ้อย|2;2565|งาว||3")
+
+    assert [line.measure for line in found.lines] == ["ข้าว ผลผลิต", "อ้อย ผลผลิต", "ผลผลิต"]
+
+
+def noted(heading, *notes):
+    years = zip((2565, 2566, 2567), notes, strict=True)
+    rows = (f"{year}|ลำปาง|{item}|{note}|5" for year, note in years for item in ("อาหาร", "ยา"))
+    return ";".join([f"ปี|จังหวัด|รายการ|{heading}|ค่า", *rows])
+
+
+@pytest.mark.parametrize(
+    ("table", "provisional"),
+    [
+        (noted("attribute", "ทะเบียน", "สำรวจ", "สำรวจ"), []),
+        (noted("วิธี", "ข้อมูลจากทะเบียน", "ข้อมูลจากการสำรวจ", "ข้อมูลจากการสำรวจ"), []),
+        (noted("attribute", "ข้อมูลปรับปรุง", "ข้อมูลปรับปรุง", "ข้อมูลเบื้องต้น"), [2024]),
+    ],
+)
+def test_footnotes_without_gaps_do_not_split_a_series(table, provisional):
+    found = read(table)
+
+    assert (series(found), questions(found)) == ({("อาหาร", "TH-52"): [5] * 3, ("ยา", "TH-52"): [5] * 3}, [])
+    assert found.lines[0].provisional == provisional
+
+
+@pytest.mark.parametrize("notes", [("ทะเบียน", "สำรวจ", "สำรวจ"), ("ทะเบียน", "", "ทะเบียน")])
+def test_a_text_that_changes_with_the_years_is_a_question(notes):
+    table = noted("วิธี", *notes)
+
+    assert questions(read(table)) == ["label_or_note"]
+    for answer, count in (("ignore", 2), ("dimension", 4)):
+        found = read(table, choices={"column:D": answer})
+        assert (len(found.lines), questions(found)) == (count, [])
+
+
+@pytest.mark.parametrize(
+    ("headings", "expected"),
+    [
+        ("ระดับจังหวัด|ระดับภาค|ระดับประเทศ", ["TH-52", "ภาค", "TH"]),
+        ("จังหวัด|เขต 1|ประเทศ", ["TH-52", "เขต 1", "TH"]),
+        ("จังหวัด|ภาค|ประเทศ", ["TH-52", "ภาค", "TH"]),
+        ("คะแนนเฉลี่ย|<|<;^|จังหวัด|ภาค|ประเทศ", ["TH-52", "ภาค", "TH"]),
+        ("ลำปาง|กลุ่มจังหวัด|ค่าเฉลี่ยประเทศ", ["TH-52", "กลุ่มจังหวัด", "TH"]),
+        ("อัตราป่วย|อัตราป่วยภาคเหนือ|อัตราป่วยของประเทศ", ["TH-52", "NORTH", "TH"]),
+        ("เขต 1|เขต 2|เขต 3", ["TH-52"] * 3),
+        ("ในประเทศ|ต่างประเทศ|ภาคเกษตร", ["TH-52"] * 3),
+        ("คะแนน|อันดับของภาค|อันดับของประเทศ", ["TH-52"] * 3),
+    ],
+)
+def test_a_column_for_comparison_belongs_to_its_larger_area(headings, expected):
+    found = read(f"ผู้ป่วย จังหวัดลำปาง;ปี|{headings};2565|411|312|213;2566|414|315|216")
+
+    assert (areas(found), questions(found)) == (expected, [])
+
+
+def test_rows_for_comparison_belong_to_their_larger_areas():
+    found = read("คะแนน จังหวัดลำปาง;ระดับ|2565|2566;ระดับจังหวัด|41|42;ระดับภาค|43|44;ระดับประเทศ|45|46")
+
+    assert areas(found) == ["TH-52", "ภาค", "TH"]
+
+
+def test_a_national_figure_beside_each_district_is_read_once():
+    found = read("ปี 2567;อำเภอ|อัตราป่วย|อัตราป่วยของประเทศ;งาว|11|20;เถิน|12|20")
+
+    assert series(found) == {("อัตราป่วย", "5205"): [11], ("อัตราป่วย", "TH"): [20], ("อัตราป่วย", "5208"): [12]}
+    assert codes(found) == []
+
+
+@pytest.mark.parametrize(
+    ("table", "options"),
+    [
+        ("#ลำพูน;โรงงาน จังหวัดลำปาง;รายการ|2565|2566;คนงาน|1|2", ("TH-52", "TH-51")),
+        ("โรงงาน จังหวัดลำพูน;ปี|จังหวัด|จำนวน;2565|ลำปาง|1;2566|ลำปาง|2", ("TH-52", "TH-51")),
+        ("#ลำพูน;โรงงาน;ปี|จังหวัด|จำนวน;2565|ลำปาง|1;2566|ลำปาง|2", ("TH-52", "TH-51")),
+        ("โรงงาน จังหวัดลำพูน;ปี|ลำปาง|รวมทั้งประเทศ;2565|1|8;2566|2|9", ("TH-52", "TH-51")),
+        ("โรงงาน อำเภอเถิน จังหวัดลำปาง;ปี|อำเภอ|จำนวน;2565|งาว|1;2566|งาว|2", ("5205", "5208")),
+    ],
+)
+def test_areas_that_exclude_each_other_are_a_question(table, options):
+    (question,) = read(table).interpretation.questions
+
+    assert (question.reason, question.choice.options) == ("areas_differ", options)
+    for answer in options:
+        found = read(table, choices={question.choice.key: answer})
+        assert (areas(found)[0], questions(found)) == (answer, [])
+
+
+def test_districts_of_another_province_than_the_title_are_a_question():
+    table = "ประชากร จังหวัดลำพูน ปี 2567;อำเภอ|จำนวน;เมือง|1;แม่เมาะ|2;เกาะคา|3"
+
+    assert questions(read(table)) == ["areas_differ"]
+    assert areas(read(table, choices={"area": "TH-52"})) == ["5201", "5202", "5203"]
+    assert {line.location.province for line in read(table, choices={"area": "TH-51"}).lines} == {"TH-51"}
+
+
+@pytest.mark.parametrize(
+    "table",
+    [
+        "#งาว;โรงงาน จังหวัดลำปาง;รายการ|2565|2566;คนงาน|1|2",
+        "โรงงาน จังหวัดลำปาง;จังหวัด|2565|2566;ลำปาง|1|2;ลำพูน|3|4",
+        "โรงงาน จังหวัดลำปาง;ปี|คนงาน|ลำพูน;2565|1|8;2566|2|9",
+        "สำนักงานอุตสาหกรรมจังหวัดลำปาง;โรงงาน จังหวัดลำพูน;รายการ|2565|2566;คนงาน|1|2",
+    ],
+)
+def test_parts_comparisons_and_publishers_do_not_contradict_the_title(table):
+    assert questions(read(table)) == []
+
+
+@pytest.mark.parametrize(
+    ("pages", "periods"),
+    [
+        ("อำเภอ|2563|2564;งาว|1|2;เถิน|7|8;|2565|2566;งาว|3|4;เถิน|7|8", ["2020", "2021", "2022", "2023"]),
+        ("อำเภอ|2563|2564;งาว|1|2;|2565|2566;เถิน|7|8;|2565|2566;งาว|3|4", ["2020", "2021", "2022", "2023"]),
+        ("อำเภอ|2563|2564|2565;งาว|1|2|3;เถิน|7|8|9;|2566;งาว|4;เถิน|7", ["2020", "2021", "2022", "2023"]),
+        ("|2563|2564;งาว|1|2;เถิน|7|8;|2565|2566;งาว|3|4", ["2020", "2021", "2022", "2023"]),
+        ("อำเภอ|ปี|<;^|2563|2564;งาว|1|2;เถิน|7|8;|2565|2566;งาว|3|4", ["2020", "2021", "2022", "2023"]),
+        ("อำเภอ|ม.ค.|ก.พ.;งาว|1|2;เถิน|7|8;|มี.ค.|เม.ย.;งาว|3|4", ["2024-01", "2024-02", "2024-03", "2024-04"]),
+        ("อำเภอ|2565;|ชาย|หญิง;งาว|1|3;เถิน|7|8;|2566;|ชาย|หญิง;งาว|2|4", ["2022", "2023", "2022", "2023"]),
+    ],
+)
+def test_a_further_page_with_a_blank_corner_has_its_own_periods(pages, periods):
+    found = read(f"ผู้ป่วย{' ปี 2567' * ('ม.ค.' in pages)};{pages}")
+
+    figures = [one for line in found.lines if line.area == "5205" for one in line.in_order()]
+    assert [(one.period.text, one.value) for one in figures] == list(zip(periods, (1, 2, 3, 4), strict=True))
+    assert codes(found) == []
+
+
+def test_values_without_a_label_that_look_like_years_are_no_header():
+    found = read("ผู้ป่วย;อำเภอ|2565|2566;งาว|1|2;|2540|2571;เถิน|7|8")
+
+    assert found.lines[-1].values == {2022: 7, 2023: 8}
+
+
+@pytest.mark.parametrize("heading", ["ลำดับที่", "อันดับ"])
+@pytest.mark.parametrize("ranks", [(12, 9, 15), (9, 12, 15)])
+@pytest.mark.parametrize("row", ["{year}|{value}|{rank}", "{year}|{rank}|{value}"])
+def test_a_rank_is_a_value_without_the_unit_of_the_table(heading, ranks, row):
+    rows = [row.format(year=year, value=500, rank=rank) for year, rank in enumerate(ranks, 2565)]
+
+    found = read(";".join(["จังหวัดลำปาง (บาท)", row.format(year="ปี", value="รายได้", rank=heading), *rows]))
+
+    (line,) = (one for one in found.lines if one.label == heading)
+    assert (tuple(line.values.values()), line.unit, codes(found)) == (ranks, None, [])
+
+
+def test_a_running_number_after_the_labels_is_no_rank():
+    assert {line.label for line in read("ปี 2567;อำเภอ|รายได้|ลำดับที่;งาว|50|1;เถิน|60|2").lines} == {"รายได้"}

@@ -88,6 +88,27 @@ def test_the_subject_of_an_untitled_table_is_only_offered_again(product):
     assert "ข้าว" in found(page, "//*[@data-remembered]")[0]
 
 
+@pytest.mark.parametrize("title", ["พืชเศรษฐกิจ", "ข้อมูล"])
+def test_a_subject_that_the_title_does_not_name_is_only_offered_again(product, title):
+    planner = product.browser(PLANNER)
+    planner.post(*form_of(correct(planner, upload(planner, crop(title)).location, subject="ข้าว")))
+
+    page = planner.get(upload(planner, crop(title, 1300, 950, year=2568)).location)
+
+    assert "ข้าว" not in sentences(page)[0]
+    assert "ข้าว" in found(page, "//*[@data-remembered]")[0]
+
+
+def test_the_user_decides_between_the_area_of_the_title_and_that_of_the_rows(product):
+    planner = product.browser(PLANNER)
+    url = upload(planner, "โรงงาน จังหวัดลำปาง\nปี,จังหวัด,จำนวน\n2566,ลำพูน,10\n2567,ลำพูน,12\n").location
+
+    assert question(planner.get(url)) == ["areas_differ"]
+    planner.post(*form_of(correct(planner, url, "data-sheet-question", area="TH-52")))
+
+    assert lampang(product) == {("โรงงาน", "2023"): 10, ("โรงงาน", "2024"): 12}
+
+
 def test_figures_far_from_the_stored_ones_are_a_question(product):
     planner = product.browser(PLANNER)
     imported(planner, crop(""))

@@ -6,7 +6,7 @@ import re
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache
-from itertools import groupby, pairwise
+from itertools import groupby, pairwise, takewhile
 from typing import Final
 
 from workflows.core.fiscal_years import to_common_year
@@ -152,6 +152,7 @@ def _lines_of(sheet: Sheet, field_of: FieldOf) -> IsLine:
     is_titled, has_years = True, False
     label_at: int | None = None  # the first column with a known heading
     above: Row | None = None  # the previous row, if it has only words
+    corners: set[tuple[Value, ...]] = set()  # the cells before the years of each heading
     for row in sheet.rows:
         years = _years_alone(row, field_of)
         if years is None or (label_at is not None and _is_year_label(row, years, label_at)):
@@ -170,7 +171,11 @@ def _lines_of(sheet: Sheet, field_of: FieldOf) -> IsLine:
             first = next(shown(value) for value in row.values if value is not None)
             begins_with_label = any(map(str.isalpha, first)) and not is_named and not field_of(first)
             is_all_headings = is_named and len(set(fields)) > 1 and all(fields) and min(years) > _SHORT_YEARS
-            if min(years) <= _SHORT_YEARS < max(years) or (
+            corner = tuple(takewhile(lambda value: read_number(value) is None, row.values))
+            is_run = all(steps) and len(steps) >= (not any(corner)) + (min(years) <= _SHORT_YEARS)
+            if corner and corner in corners and is_run:
+                headings.add((years, _is_of_province(row)))  # The table continues with further years.
+            elif min(years) <= _SHORT_YEARS < max(years) or (
                 begins_with_label and label_at is not None and not is_titled and (has_years or not is_first)
             ):
                 lines.add(row.number)  # values that look like years
@@ -181,6 +186,7 @@ def _lines_of(sheet: Sheet, field_of: FieldOf) -> IsLine:
                 or (follow and len(years) > 1 and _names_fields(above, field_of))
             ):
                 headings.add((years, _is_of_province(row)))
+                corners.add(corner)
             else:
                 lines.add(row.number)
         if not has_years and row.number not in lines:

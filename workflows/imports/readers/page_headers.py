@@ -19,14 +19,14 @@ class RepeatedHeader:
 
     def __init__(self, rows: Sequence[Row], header: range) -> None:
         self._rows, self._header = rows, header
-        self._cells = {cell for index in header for cell in _cells(rows[index])}
+        self._cells = {cell for index in header for cell in heading_cells(rows[index])}
         self._has_numbers = {at for at, key in self._cells if not any(map(str.isalpha, key))}
 
     def partial_from(self, starts: range, fields: Sequence[Collection[str]]) -> range | None:
         """Return the first repetition that lacks some cells. `fields` are those that each row of the sheet names."""
         for start in starts:
             run = self._run(start)
-            if run and len({cell for index in run for cell in _cells(self._rows[index])}) < len(self._cells):
+            if run and len({cell for index in run for cell in heading_cells(self._rows[index])}) < len(self._cells):
                 is_whole = len(run) >= len(self._header)
                 if is_whole or not (len(fields[start - 1]) > 1 or self._adds_headings(run.stop, fields)):
                     return run
@@ -46,7 +46,7 @@ class RepeatedHeader:
             end += 1
         if end == start:
             return range(0)
-        keys = [key for index in range(start, end) for _at, key in _cells(self._rows[index])]
+        keys = [key for index in range(start, end) for _at, key in heading_cells(self._rows[index])]
         is_enough = len(keys) >= max(2, min(_MIN_CELLS, len(self._cells) - 1))
         return range(start, end if is_enough and any(map(str.isalpha, "".join(keys))) else start)
 
@@ -54,17 +54,18 @@ class RepeatedHeader:
         first = next((at for at, value in enumerate(row.values) if value is not None), 0)
         if not row.values or (not isinstance(row.values[first], str) and first not in self._has_numbers):
             return False
-        return all(cell in self._cells for cell in _cells(row))
+        return all(cell in self._cells for cell in heading_cells(row))
 
     def _adds_headings(self, index: int, fields: Sequence[Collection[str]]) -> bool:
         """Tell whether a row continues a header in other words, such as other years or another unit."""
         if index >= len(self._rows):
             return False
-        keys = [key for _at, key in _cells(self._rows[index])]
+        keys = [key for _at, key in heading_cells(self._rows[index])]
         return len(fields[index]) > 1 or (len(keys) == 1 and bool(fields[index])) or all("บาท" in key for key in keys)
 
 
-def _cells(row: Row) -> Iterator[tuple[int, str]]:
+def heading_cells(row: Row) -> Iterator[tuple[int, str]]:
+    """Yield the filled cells of a row by column, in the form in which a page header is compared with the first."""
     return ((at, key) for at, value in enumerate(row.values) if value is not None and (key := _key(value)))
 
 

@@ -18,6 +18,7 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
     "area_unstated": _l(
         "The file names no area for the values at %(cell)s, and they may not be yours. Which area are they for?"
     ),
+    "areas_differ": _l("The file names both %(text)s and %(other)s for one table. Which area are the values for?"),
     "codes_differ": _l(
         "Column %(subject)s has the code of %(area)s in the row that names “%(text)s”. "
         "If the codes are not imported, the names decide. What does the column contain?"
@@ -140,6 +141,10 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
         "Some projects (%(count)s) belong to other provinces, such as %(text)s. Should they be read?"
     ),
     "other_table": _l("A table with other headings begins in row %(subject)s. Should its rows be part of the list?"),
+    "label_or_note": _l(
+        "Column %(subject)s has texts such as “%(text)s” for some periods only. As a breakdown, they divide the "
+        "series. Footnotes should not be imported. What does the column contain?"
+    ),
     "period_doubtful": _l(
         "The title and the sheet's name mention both %(text)s and %(other)s. Which period are the values for?"
     ),

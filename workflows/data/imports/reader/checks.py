@@ -25,7 +25,8 @@ from workflows.imports.readers.non_data_rows import TOTAL
 from workflows.imports.readers.values.outliers import jumps
 
 _RATE: Final = re.compile(
-    r"ร้อยละ|%|อัตรา|เฉลี่ย|ต่อ|/|สัดส่วน|ดัชนี|คะแนน|หนาแน่น|percent|average|index|(?<![a-z])(?:rate|ratio|mean|per)(?![a-z])",
+    r"ร้อยละ|%|อัตรา|เฉลี่ย|ต่อ|/|สัดส่วน|ดัชนี|คะแนน|หนาแน่น|อันดับ|ลำดับ|percent|average|index"
+    r"|(?<![a-z])(?:rate|ratio|mean|per|rank)(?![a-z])",
     re.IGNORECASE,
 )
 _SMALL_ERROR: Final = Decimal("0.01")  # of the total

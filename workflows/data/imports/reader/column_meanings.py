@@ -3,8 +3,8 @@
 from __future__ import annotations
 
 import re
-from collections import Counter, defaultdict
-from collections.abc import Callable, Mapping, Sequence
+from collections import Counter
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from decimal import Decimal
 from functools import cached_property
@@ -36,7 +36,7 @@ from workflows.data.imports.reader.headings import (
     field_of,
 )
 from workflows.data.imports.reader.locations import ABOVE_PROVINCE, Level, in_title, locate, of_code, province_in
-from workflows.data.imports.reader.measures import is_unit, shared_unit, split_mark, split_unit
+from workflows.data.imports.reader.measures import RANK, is_unit, shared_unit, split_mark, split_unit
 from workflows.data.imports.reader.periods import period_in_column, split_period
 from workflows.imports.readers.columns import IGNORE
 from workflows.imports.readers.figures import NUMBER, OF_DISTRICT, OF_PROVINCE, OF_TAMBON, PLACE, REMARK, YEAR
@@ -57,6 +57,8 @@ _LEVELS: Final = {
 }
 _CODE: Final = re.compile(r"รหัส|code|id$", re.IGNORECASE)
 _EXPLAINS: Final = re.compile(r"หมายถึง|หมายเหตุ|^\(?(?:\*+|\d/)|\b(?:means|refers to|denotes)\b", re.IGNORECASE)
+_OF_NOTES: Final = re.compile(r"เชิงอรรถ|คำอธิบาย|สถานะ|attribute|status|note|comment|flag", re.IGNORECASE)
+_ABOUT_DATA: Final = re.compile("ข้อมูล|ตัวเลข")
 _FINAL: Final = re.compile(r"จริง|ยืนยัน|สมบูรณ์|ทางการ|ปรับปรุง|final|actual|revised|normal", re.IGNORECASE)
 _CLASSIFIES: Final = re.compile(r"ประเภท|ชนิด|กลุ่ม|ระดับ|สาขา|type|category|group", re.IGNORECASE)
 _BROKEN_DOWN: Final = re.compile(r"(?:จำแนก|แยก)ตาม")
@@ -87,6 +89,8 @@ class ColumnMeanings:
         self.samples = {at: self.texts(at, _SAMPLE) for at in self.columns}
         self.classes: list[int] = []
         """The columns whose labels classify the measure of the title, and name their series without it."""
+        self.doubtful_labels: list[int] = []
+        """The columns that are read as labels, but may hold footnotes."""
         self.codes: dict[int, CodeEvidence] = {}
         """The columns of area codes, whether or not they are used."""
 
@@ -179,6 +183,8 @@ class ColumnMeanings:
         at, field = column.at, column.field
         if column.is_chosen:
             return field if field in FIELDS else VALUE if any(heading.period) and field != REMARK else IGNORE
+        if field == OTHER and self._is_rank(column, before):
+            return VALUE
         if field in (REMARK, OTHER) and not (_SCORED.match(column.heading) and self._is_beside_names(at)):
             is_local = self._level(at) is Level.LOCAL_GOVERNMENT
             return LOCAL if is_local else PLACE if at in self._name_levels else IGNORE
@@ -197,8 +203,11 @@ class ColumnMeanings:
         if field == NUMBER:
             numbers = self._numbers(at)
             is_alone = sum(one.field == NUMBER for one in self.columns.values()) == 1
-            is_running = is_first or (is_leading and is_alone and numbers == sorted(numbers))
-            return NUMBER if is_running else IGNORE if _OF_ORDER.fullmatch(plain_heading(column.heading)) else VALUE
+            is_over_time = numbers[:1] != [1] and any(one in OF_PERIODS for one in before.values())
+            if is_first or (is_leading and is_alone and numbers == sorted(numbers) and not is_over_time):
+                return NUMBER
+            is_order = _OF_ORDER.fullmatch(plain_heading(column.heading))
+            return IGNORE if is_order and not self._is_rank(column, before) else VALUE
         if len(column.levels) > 1 and field_of(plain_heading(column.levels[-1])) is None:
             return AREA_CODE if field in OF_AREAS and _CODE.search(column.heading) else VALUE
         if field in (*OF_AREAS, LOCAL):
@@ -210,9 +219,16 @@ class ColumnMeanings:
             is_label = self._most(at, lambda text: period_in_column(split_mark(text)[0], column.heading)[0].year)
         return self._confirmed(column, field) if is_label else VALUE
 
+    def _is_rank(self, column: Column, before: Mapping[int, str]) -> bool:
+        """Return whether a column ranks what the labels before it name, and does not just count the rows."""
+        has_heading = any(RANK.fullmatch(plain_heading(level)) for level in column.levels)
+        has_labels = any(field not in (IGNORE, NUMBER) for field in before.values())
+        return has_heading and has_labels and self._has_values(column.at) and not self._counts_up(column.at)
+
     def _of_area_numbers(self, column: Column, field: str, *, is_leading: bool) -> str:
         at, numbers = column.at, self._numbers(column.at)
-        if any(number != int(number) for number in numbers):
+        is_compared = not self._name_levels and any(map(self._is_national, self.columns.values()))
+        if any(number != int(number) for number in numbers) or (is_compared and not _CODE.search(column.heading)):
             return VALUE
         if field in (REGION, LOCAL):
             fits = all(one <= _MOST_REGIONS if field == REGION else one >= _SMALLEST_CODE for one in numbers)
@@ -227,6 +243,11 @@ class ColumnMeanings:
         if evidence.is_official and has_level and (evidence.is_confirmed or (is_leading and not evidence.conflicts)):
             return field
         return AREA_CODE if field == OF_PROVINCE and is_leading and not self._name_levels else VALUE
+
+    def _is_national(self, column: Column) -> bool:
+        """Return whether a column has the values of the whole country."""
+        levels = (locate(text, (PROVINCE,), ()).level for text in column.levels)
+        return Level.NATION in levels and self._has_values(column.at)
 
     def _is_beside_names(self, at: int) -> bool:
         """Return whether a column has numbers, and follows all columns that name areas."""
@@ -289,30 +310,66 @@ class ColumnMeanings:
                 fields[at] = AREA_CODE if at in self.codes and not evidence.conflicts else IGNORE
 
     def _find_notes(self, fields: dict[int, str]) -> None:
-        """Take a column for footnotes if it separates no rows, and either has gaps or explains something."""
+        """Find the footnotes among the columns of text that separate no rows, and the columns that may be either."""
         for at in [at for at, field in fields.items() if field == DIMENSION and not self.columns[at].is_chosen]:
             heading = self.columns[at].heading
             if not heading or _CLASSIFIES.match(heading) or self.is_indented(at) or self._most(at, PART.fullmatch):
                 continue
             others = [other for other, field in fields.items() if field in _KEYS and other != at]
+            if not others or not self.samples[at] or self.distinct([*others, at]) > self.distinct(others) * _FEW_MORE:
+                continue
             is_last = not any(field == VALUE for other, field in fields.items() if other > at)
             is_long = is_last and self._most(at, lambda text: len(text) > _LONG_NOTE)
-            names = [other for other in others if other < at and fields[other] not in OF_PERIODS]
-            if others and (is_long or self._most(at, _EXPLAINS.search) or self._has_gaps(at, names)):
-                is_needed = self._distinct([*others, at]) > self._distinct(others) * _FEW_MORE
-                fields[at] = DIMENSION if is_needed else REMARK
+            filled = [not says_nothing(cell) for cell in self._cells(at)]
+            is_sparse = not filled[0] and 2 * sum(filled) <= len(filled)
+            splits = self._splits_series(at, fields)
+            is_named = _OF_NOTES.search(heading) or self._most(at, _ABOUT_DATA.match)
+            if is_long or is_sparse or self._most(at, _EXPLAINS.search) or (is_named and (splits or not all(filled))):
+                is_status = any(split_mark(text)[1] and not text.startswith("*") for text in self.samples[at])
+                fields[at] = STATUS if is_status and STATUS not in fields.values() else REMARK
+            elif splits and not self.is_written_once(at, fields) and self._is_like_note(at, fields):
+                self.doubtful_labels.append(at)
 
-    def _has_gaps(self, at: int, names: Sequence[int]) -> bool:
-        """Return whether a column has empty cells that cannot repeat a label which is written once for a group."""
-        filled = [at < len(row) and not says_nothing(row[at]) for row in self._rows]
-        if not any(filled[:2]):
-            return True
-        by_name: defaultdict[object, set[bool]] = defaultdict(set)
-        for row, is_filled in zip(self._rows, filled, strict=True):
-            by_name[tuple(row[other] for other in names if other < len(row))].add(is_filled)
-        is_inner = any(all(other < len(row) and row[other] for row in self._rows) for other in names)
-        has_years = any(one.field in OF_PERIODS for one in self.columns.values())
-        return is_inner and has_years and any(len(states) > 1 for states in by_name.values())
+    def _splits_series(self, at: int, fields: Mapping[int, str]) -> bool:
+        """Return whether the text of a column changes from one period to another while all other labels stay."""
+        names = _names(fields, at)
+        series = set(zip(self._filled_down(names), self._cells(at), strict=True))
+        return any(field in OF_PERIODS for field in fields.values()) and len(series) > len(dict(series))
+
+    def _is_like_note(self, at: int, fields: Mapping[int, str]) -> bool:
+        """Return whether a column has gaps that no group explains, or one text for all the rows of each period."""
+        cells = self._cells(at)
+        if any(map(says_nothing, cells)):
+            is_outer = any(other > at for other in _names(fields, at))  # Further labels continue its group.
+            return not is_outer or says_nothing(cells[0])
+        periods = [other for other, field in fields.items() if field in OF_PERIODS]
+        return self.distinct([*periods, at]) == self.distinct(periods) and len({*cells}) < len(cells)
+
+    def is_written_once(self, at: int, fields: Mapping[int, str]) -> bool:
+        """Return whether a column has each label only in the first row of its group."""
+        cells = self._cells(at)
+        if None not in cells or cells[0] is None or any(cell == below is not None for cell, below in pairwise(cells)):
+            return False
+        keys = [other for other, field in fields.items() if field in _KEYS and other != at]
+        as_typed = len(set(zip(self._filled_down(keys), cells, strict=True)))
+        as_repeated = len(set(self._filled_down([*keys, at])))
+        if as_repeated != as_typed:
+            return as_repeated > as_typed
+        names = pairwise(self._filled_down(_names(fields, at)))
+        return all(
+            cell is not None or above == own or any(TOTAL.fullmatch(shown(label)) for label in own)
+            for cell, (above, own) in zip(cells[1:], names, strict=True)
+        )
+
+    def _cells(self, at: int) -> list[Value]:
+        return [row[at] if at < len(row) else None for row in self._rows]
+
+    def _filled_down(self, columns: Sequence[int]) -> Iterator[tuple[Value, ...]]:
+        """Yield the cells of some columns for each row. An empty cell repeats the one above it."""
+        last: dict[int, Value] = dict.fromkeys(columns)
+        for row in self._rows:
+            last.update((at, row[at]) for at in columns if at < len(row) and row[at] is not None)
+            yield tuple(last.values())
 
     def _confirmed(self, column: Column, field: str) -> str:
         at = column.at
@@ -397,7 +454,7 @@ class ColumnMeanings:
         values = [at for at, field in fields.items() if field == VALUE]
         texts = [at for at, field in fields.items() if field in (IGNORE, SOURCE) and self.columns[at].field != REMARK]
         codes = [at for at in values[:-1] if not any(headings[at].period) and not headings[at].location]
-        count = self._distinct(labels)
+        count = self.distinct(labels)
         for at in (*sorted(texts, key=self._has_numbers), *codes):
             if count == len(self._rows):
                 break
@@ -406,9 +463,9 @@ class ColumnMeanings:
             is_number = self._has_numbers(at)
             is_only_value = at in codes and headings[values[-1]] == Figures()  # The last is headed just "value".
             is_label = is_only_value or (at in codes and self._counts_up(at))
-            if is_number and not is_label and (not labels or 2 * self._distinct([at]) > len(self._rows)):
+            if is_number and not is_label and (not labels or 2 * self.distinct([at]) > len(self._rows)):
                 continue
-            with_it = self._distinct([*labels, at])
+            with_it = self.distinct([*labels, at])
             if with_it >= 2 * count or (not is_number and 2 * (with_it - count) >= len(self._rows) - count):
                 fields[at], count = DIMENSION, with_it
                 labels.append(at)
@@ -418,14 +475,16 @@ class ColumnMeanings:
         numbers = self._numbers(at)
         return len(numbers) > 1 and numbers[0] in (0, 1) and all(b - a == 1 for a, b in pairwise(numbers))
 
-    def _distinct(self, columns: Sequence[int]) -> int:
+    def distinct(self, columns: Sequence[int]) -> int:
         """Count the combinations of cells in some columns. An empty cell repeats the one above it."""
-        seen, last = set(), dict.fromkeys(columns, "")
-        for row in self._rows:
-            last.update((at, str(row[at])) for at in columns if at < len(row) and row[at] is not None)
-            is_total = 0 not in last and isinstance(row[0], str) and TOTAL.match(row[0])  # merged over the labels
-            seen.add((bool(is_total), *last.values()))
-        return len(seen)
+        merged = (0 not in columns and isinstance(row[0], str) and bool(TOTAL.match(row[0])) for row in self._rows)
+        labels = (tuple(map(str, cells)) for cells in self._filled_down(columns))
+        return len(set(zip(merged, labels, strict=True)))  # A total can be merged over the labels.
+
+
+def _names(fields: Mapping[int, str], without: int) -> list[int]:
+    """Return the other columns that tell series apart."""
+    return [at for at, field in fields.items() if field in _KEYS and field not in OF_PERIODS and at != without]
 
 
 def _is_record(values: Sequence[Value]) -> bool:

@@ -6,7 +6,7 @@ import re
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 from math import inf
-from typing import Final
+from typing import Final, NamedTuple
 
 from workflows.core.fiscal_years import to_buddhist_year
 from workflows.core.province_table import NATION
@@ -27,6 +27,7 @@ from workflows.data.imports.reader.locations import (
 from workflows.data.imports.reader.measures import CONTINUED, Title, multiplier, read_titles
 from workflows.data.imports.reader.periods import Period, combined, split_period
 from workflows.data.imports.reader.series import Run
+from workflows.data.imports.reader.subjects import subject_of_sheet
 from workflows.imports.readers.figures import OF_PROVINCE, OF_TAMBON
 from workflows.imports.readers.findings import Place
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, Origin, choice_key
@@ -36,7 +37,7 @@ from workflows.imports.readers.non_data_rows import TOTAL, is_note
 from workflows.imports.readers.pipeline.validation import EXAMPLES, InvalidChoice
 from workflows.imports.readers.sheets import Sheet
 from workflows.imports.readers.tables import Table
-from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, TAMBON, Areas
+from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, TAMBON, Areas, full_name
 from workflows.imports.readers.values.office_headings import is_office
 from workflows.imports.readers.values.years import split_years
 
@@ -60,6 +61,13 @@ _BEYOND_A_PROVINCE: Final = {"บาท": 2e11, "baht": 2e11, "ครัวเ�
 """By unit, the values that few provinces reach."""
 
 
+class Correction(NamedTuple):
+    """What the user chose for a title, and the measure, area and period of each value that it was applied to."""
+
+    value: str
+    cells: set[object]
+
+
 class FileContext:
     """The unit that imports a file, and what the file says about its areas."""
 
@@ -72,7 +80,7 @@ class FileContext:
         self.notes: list[str] = []
         self.titles: list[str] = []
         self.tables: list[TableFacts] = []
-        self.corrections: dict[tuple[Aspect, str], str] = {}
+        self.corrections: dict[tuple[Aspect, str], Correction] = {}
         """What the user chose for a title, which also applies to the later tables with that title."""
         self.is_only_own = for_plan
         """Whether the values of other provinces are left out."""
@@ -82,6 +90,7 @@ class FileContext:
         """The keys of the subjects that do not enter the names."""
         self.last_table: tuple[Title, Location | None] = (Title(), None)
         """The title and the stated area of the last table, which the next sheet can continue."""
+        self.last_sheet_lines: tuple[str, ...] = ()
 
     def is_own(self, location: Location) -> bool:
         """Return whether an area is the importing unit or lies in it."""
@@ -183,7 +192,10 @@ class SheetContext:
         self._sheet, self._file, self._is_only_table = sheet, file, is_only_table
         self._before: Location | None = None
         self._first_page: Table | None = None
+        self._moved: dict[Location, Location] = {}  # from the area of the rows to the one that the user chose
         self.title = Title()
+        self.sheet_lines: tuple[str, ...] = ()
+        """What the name of the sheet, or of the one that it continues, says besides areas and periods."""
         self.keys: list[str] = []
         """The choices that were made for the current table."""
 
@@ -191,7 +203,10 @@ class SheetContext:
         """Return what applies above the first table. A sheet marked `(ต่อ)` continues the one before it."""
         title, area = self._file.last_table
         is_marked = any(map(CONTINUED.search, (self._sheet.name or "", *table.above)))
-        if not is_marked or read_titles(table.above).measure not in (None, title.measure):
+        continues = is_marked and read_titles(table.above).measure in (None, title.measure)
+        is_unnamed = continues and not subject_of_sheet(of_sheet.lines, (), self._file.provinces)
+        self.sheet_lines = self._file.last_sheet_lines = self._file.last_sheet_lines if is_unnamed else of_sheet.lines
+        if not continues:
             return of_sheet
         self._before = None if in_title(self._sheet.name or "", self._file.provinces) else area
         return replace(of_sheet, measure=title.measure, lines=title.lines).over(title)
@@ -209,23 +224,65 @@ class SheetContext:
             return title if title.is_edition else replace(title, doubt=period)  # It may be the day of the export.
         return replace(title, period=period)
 
-    def stated_area(self, table: Table, *, continues: bool) -> Location | None:
-        """Return the area that the titles of a table state, or that carries over from the table above it."""
+    def stated_area(self, table: Table, layout: Layout, *, continues: bool) -> Location | None:
+        """Return the area that the titles of a table state, or that carries over from the table above it.
+
+        Ask if the titles, the name of the sheet and the cells name areas that exclude each other.
+        """
         named = list(self._named(table))
         if not named and self._before and (continues or self._file.is_own(self._before)):
+            self._moved = self._moved if continues else {}
             return self._before
         of_sheet = in_title(self._sheet.name or "", self._file.provinces)
-        named += [(of_sheet, CellRef(self._sheet.name))] if of_sheet else []
+        if of_sheet and not (self._before and any(_differ(of_sheet, area) for area, _source in named)):
+            named.append((of_sheet, CellRef(self._sheet.name)))  # Further tables may be there for comparison.
+        self._moved = {}
         if not named:
             return None
+        offices = {cell for cell, text in table.titles if is_office(text) and not read_titles([text]).measure}
+        claims = [(area, source) for area, source in named if source not in offices]
         found, source = max(named, key=lambda one: [*Level].index(one[0].level or Level.NATION))
+        if source in offices:  # A publisher can report on other areas than its own.
+            found, source = next((claim for claim in claims if _differ(found, claim[0])), (found, source))
         if found.area:
-            found = self._file.location(self._stated(Aspect.AREA, found.area, table, source))
+            of_cells = None if source in offices else self._rival_in_cells(layout, found)
+            rival = of_cells or next((area for area, _source in claims if _differ(found, area)), None)
+            if rival and rival.area:
+                options = (rival.area, found.area) if of_cells else (found.area, rival.area)
+                found = self._file.location(self._settled_area(options, table, source))
+                self._moved = {of_cells: found} if of_cells and _differ(of_cells, found) else {}
+            else:
+                found = self._file.location(self._stated(Aspect.AREA, found.area, table, source))
         self._before = found
         return found
 
-    def whole(self, layout: Layout, stated: Location | None) -> Location:
-        """Return the area that a table covers. It is empty if its rows are a selection that makes up no area."""
+    def moved(self, area: Location) -> Location:
+        """Return the area of a value, after the user has decided between the title and the cells."""
+        return self._moved.get(area, area)
+
+    def _rival_in_cells(self, layout: Layout, stated: Location) -> Location | None:
+        """Return the province or district that holds all values of a table, if it is not the stated one."""
+        if not stated.province or _has_own_column(layout):
+            return None
+        parts, other = self._parts(layout, stated)
+        provinces = {one.province for one in parts if one.province}
+        districts = {one.district for one in parts if one.province}
+        code = other or (provinces.pop() if len(provinces) == 1 else None)
+        if code == stated.province and len(districts) == 1:
+            code = districts.pop()
+        return of_code(code) if code and _differ(of_code(code), stated) else None
+
+    def _settled_area(self, options: tuple[str, str], table: Table, source: CellRef) -> str:
+        """Ask which of two areas is meant. The answer is not remembered, because the next title may be right."""
+        proposal = replace(self._choice(Aspect.AREA, options[0], table, source), options=options, basis="")
+        area, is_answered = self._decided(proposal)
+        if not is_answered:
+            facts = {"text": full_name(options[0]), "other": full_name(options[1])}
+            self._file.interpreter.add_question(Question(choice=proposal, reason="areas_differ", facts=facts))
+        return area
+
+    def _parts(self, layout: Layout, stated: Location | None) -> tuple[set[Location], str | None]:
+        """Return the areas that the rows and columns name, or else the other province in which they lie."""
         provinces = (stated.province,) if stated and stated.province else self._file.provinces
         parts = {one.location for one in layout.figures.values() if one.location}
         for at in layout.areas:
@@ -239,15 +296,23 @@ class SheetContext:
             found = [locate_region(text) if field == REGION else locate(text, levels, provinces) for text in texts]
             is_unknown = 2 * sum(one.is_certain for one in found) <= len(found) and field != OF_TAMBON
             if is_unknown and (other := Areas(self._file.unit, provinces).other_province(texts)):
-                return of_code(other)
+                return set(), other
             parts.update(one for one in found if one.province or one.level in ABOVE_PROVINCE)
+        return parts, None
+
+    def whole(self, layout: Layout, stated: Location | None) -> Location:
+        """Return the area that a table covers. It is empty if its rows are a selection that makes up no area."""
+        if stated and self._moved:
+            return stated
+        parts, other = self._parts(layout, stated)
+        if other:
+            return of_code(other)
         in_rows = {one.province for one in parts if one.province}
         if stated and (stated.province or len(in_rows) > 1 or not in_rows):
             covered = {stated.province} if stated.province else {*members_of(stated.area or "")}
             if in_rows <= covered or not stated.province:
                 return stated
-        has_own_column = not layout.areas and any(not (one.location or one.is_total) for one in layout.figures.values())
-        if not parts or (has_own_column and not in_rows):
+        if not parts or (_has_own_column(layout) and not in_rows):
             return UNSTATED
         if len(in_rows) == 1 and any(one.district for one in parts):
             return of_code(in_rows.pop())
@@ -324,11 +389,30 @@ class SheetContext:
         return choice
 
     def _stated(self, aspect: Aspect, value: str, table: Table, source: CellRef) -> str:
-        """Decide what a title states. Among several tables, a choice for the whole file only fills the gaps."""
-        proposal, interpreter = self._choice(aspect, value, table, source), self._file.interpreter
+        return self._decided(self._choice(aspect, value, table, source))[0]
+
+    def _decided(self, proposal: Choice) -> tuple[str, bool]:
+        """Decide what a title states, and tell whether the user did.
+
+        Among several tables, a choice for the whole file only fills the gaps.
+        """
+        interpreter = self._file.interpreter
         for_sheet = self._sheet.name is not None and replace(proposal, subject="").key in interpreter.given
         is_overridden = self._is_only_table or for_sheet or proposal.key in interpreter.given
-        return interpreter.decide(proposal).value if is_overridden or aspect not in interpreter.given else value
+        is_open = is_overridden or proposal.aspect not in interpreter.given
+        choice = interpreter.decide(proposal) if is_open else proposal
+        return choice.value, choice.origin is Origin.USER
+
+
+def _differ(first: Location, second: Location) -> bool:
+    """Return whether two areas lie in different provinces or districts. Publishers draw regions in different ways."""
+    pairs = ((first.province, second.province), (first.district, second.district))
+    return any(left and right and left != right for left, right in pairs)
+
+
+def _has_own_column(layout: Layout) -> bool:
+    """Return whether a table has values whose area neither their row nor their column names."""
+    return not layout.areas and any(not (one.location or one.is_total) for one in layout.figures.values())
 
 
 def title_cell(table: Table, title: str) -> CellRef:

@@ -3,19 +3,28 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Sequence
+from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace
 from functools import cache
 from typing import Final
 
 from workflows.core.thai import canonical
-from workflows.data.imports.reader.context import FileContext, title_cell
+from workflows.data.imports.reader.context import Correction, FileContext, SheetContext, title_cell
 from workflows.data.imports.reader.headings import MEASURE, UNIT
 from workflows.data.imports.reader.layout import Layout
 from workflows.data.imports.reader.measures import Title, read_titles, split_unit
 from workflows.data.imports.reader.series import Run, Subject
-from workflows.data.imports.reader.subjects import is_quantity, name_with_subject, subject_of
+from workflows.data.imports.reader.subjects import (
+    is_quantity,
+    name_with_subject,
+    names_collection,
+    names_subject,
+    new_words,
+    subject_of,
+    subject_of_sheet,
+)
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choice, Origin
+from workflows.imports.readers.non_data_rows import is_note
 from workflows.imports.readers.pipeline.validation import NONE
 from workflows.imports.readers.tables import Table
 
@@ -27,41 +36,71 @@ _MOST_UNITS: Final = 6  # that are offered for correction
 class Description:
     """The choices of one table."""
 
-    def __init__(self, table: Table, layout: Layout, title: Title, file: FileContext, table_key: str) -> None:
-        self._table, self._layout, self._title, self._file, self._table_key = table, layout, title, file, table_key
+    def __init__(self, table: Table, layout: Layout, title: Title, file: FileContext, sheet: SheetContext) -> None:
+        self._table, self._layout, self._title, self._file = table, layout, title, file
+        self._table_key, self._sheet_lines = sheet.key_of(table), sheet.sheet_lines
+        self._is_titled = title.lines != sheet.sheet_lines or bool(read_titles(table.above).lines)
         self.keys: list[str] = []
         self.subject_key = ""
         """The key of the subject, if the file adds one to names that the rows or columns give."""
 
-    def with_subject(self, runs: list[Run], of_sheet: Title) -> list[Run]:
+    def with_subject(self, runs: list[Run]) -> list[Run]:
         """Add the subject to the names that rows and columns give. Without such names, the subject is the name."""
         labels = {run.subject.label for run in runs} - {""}
-        names = {run.subject.name for run in runs}
+        names = {run.subject.name or "" for run in runs}
+        own = labels or names - {""}
+        if not own:
+            return runs  # The user is asked for a name.
         name = next(iter(names)) if len(names) == 1 else None
-        if not labels and not name:
-            return runs  # The user is asked for a name, or heading rows give several.
-        own = labels or {name or ""}
-        open_labels = {label for label in own if is_quantity(label) or not self._has_full_names}
-        lines = [line for line in self._title.lines if labels or line != name]
+        is_plan = self._file.for_plan and self._layout.of(MEASURE)  # A plan matches its indicators by name.
+        open_labels = {label for label in own if is_quantity(label) or not is_plan}
         groups = {run.subject.sections[1] for run in runs}
         group = groups.pop() if len(groups) == 1 and any(map(is_quantity, labels)) else ""
-        is_titled = self._title.lines != of_sheet.lines
-        subject = subject_of([*(lines if is_titled else ()), group], own) if open_labels else ""
-        if not subject and any(map(is_quantity, own)):
-            subject = subject_of([line for line in of_sheet.lines if line != name], own)
+        lines = self._title_lines(own, are_labels=bool(labels))
+        subject = self._subject([*lines, group], own)
+        if self._has_full_names:
+            specific = self._subject([line for line in (*lines, group) if not names_collection(line, own)], own)
+            subject, open_labels = (specific, open_labels) if specific else (subject, set(filter(is_quantity, own)))
         if all(name_with_subject(label, subject) == label for label in open_labels):
             subject = ""
+        if not subject and not labels and not name:
+            return runs  # Heading rows give several names.
         if name and not subject and not (labels and is_quantity(name)):
-            chosen = self._decide(Aspect.SUBJECT, self._table_key, name, self._name_cell(name)).value
+            chosen = self._decide(Aspect.SUBJECT, self._table_key, name, self._name_cell(name), runs).value
             return runs if chosen in (name, NONE) else _renamed(runs, {name: chosen})
-        choice = self._decide(Aspect.SUBJECT, self._table_key, subject, self._subject_cell(subject, own))
+        choice = self._decide(Aspect.SUBJECT, self._table_key, subject, self._subject_cell(subject, own), runs)
         if choice.origin is not Origin.USER:
             self.subject_key = choice.key if subject else ""
         elif not subject:
             open_labels = own
         if choice.value == NONE or choice.key in self._file.without_subject:
             return runs
-        return _renamed(runs, {label: name_with_subject(label, choice.value) for label in open_labels})
+        renamed = {label: name_with_subject(label, choice.value) for label in open_labels}
+        titled = self._title.measure or ""  # It names a column that is headed just จำนวน.
+        if titled and titled in names - own and (added := new_words(choice.value, [titled])):
+            renamed[titled] = name_with_subject(titled, added)
+        return _renamed(runs, renamed)
+
+    def _title_lines(self, own: Collection[str], *, are_labels: bool) -> list[str]:
+        """Return the lines of the title that are not themselves the names of the series."""
+        lines = self._title.lines
+        if not self._is_titled or (not are_labels and len(own) > 1 and self._title.measure in own):
+            return []  # In the second case, the title is only the first of the heading rows.
+        return [line for line in lines if are_labels or line not in own]
+
+    def _subject(self, lines: Iterable[str], own: Collection[str]) -> str:
+        """Return what the title and the sheet's name add to the names of the series."""
+        subject = subject_of(lines, own)
+        subject = subject if len(own) > 1 or new_words(subject, own) else ""
+        of_sheet = subject_of_sheet(self._sheet_lines, own, self._file.provinces)
+        if self._has_full_names and names_collection(of_sheet, own):
+            return subject
+        is_program_name = of_sheet.isascii() and not of_sheet.isupper() and not all(map(str.isascii, own))  # export_1
+        if of_sheet.isascii() and (subject or (is_program_name and not any(map(is_quantity, own)))):
+            return subject
+        titles = [*self._title.lines, *(text for text in self._table.above if not is_note([text]))]
+        shared = [*(titles if self._is_titled else ()), *self._layout.names.values(), *(own if len(own) == 1 else ())]
+        return f"{subject} {new_words(of_sheet, shared)}".strip()
 
     def with_units(self, runs: list[Run]) -> list[Run]:
         """Replace the units that the user has corrected. Values are not converted."""
@@ -71,7 +110,7 @@ class Description:
         corrected = {}
         for unit, run in list(first.items())[:_MOST_UNITS]:
             subject = "/".join(filter(None, (self._table_key, re.sub("[@=]", "", canonical(unit or NONE)))))
-            choice = self._decide(Aspect.UNIT, subject, unit or "", self._unit_cell(run) if unit else None)
+            choice = self._decide(Aspect.UNIT, subject, unit or "", self._unit_cell(run) if unit else None, ())
             if choice.origin is Origin.USER:
                 corrected[unit] = None if choice.value == NONE else choice.value
         if not corrected:
@@ -80,33 +119,37 @@ class Description:
 
     @property
     def _has_full_names(self) -> bool:
-        """Whether the rows name indicators, whose title only names their collection. In a plan, all rows do."""
-        headings = [self._layout.names[at] for at in self._layout.of(MEASURE)]
-        return any(self._file.for_plan or _FULL_NAMES.search(heading) for heading in headings)
+        """Whether the rows name indicators, to which the name of their collection adds nothing."""
+        return any(_FULL_NAMES.search(self._layout.names[at]) for at in self._layout.of(MEASURE))
 
-    def _decide(self, aspect: Aspect, subject: str, value: str, source: CellRef | None) -> Choice:
+    def _decide(self, aspect: Aspect, subject: str, value: str, source: CellRef | None, runs: Sequence[Run]) -> Choice:
+        """Decide a choice. A correction of an earlier table applies too, unless that table has some of these `runs`."""
+        of_sheet = subject_of_sheet(self._sheet_lines, (), self._file.provinces)
+        is_stated = names_subject(value) if aspect is Aspect.SUBJECT else bool(value)
         proposal = Choice(
             aspect=aspect,
             subject=subject,
             sheet=self._table.sheet.name,
             value=value or NONE,
+            origin=Origin.FILE if is_stated else Origin.ASSUMED,
             source=source,
-            basis="|".join([*self._title.lines, value]) if self._title.lines else "",
+            basis="|".join([*self._title.lines, of_sheet, value]) if self._title.lines else "",
         )
         self.keys.append(proposal.key)
-        if earlier := self._file.corrections.get((aspect, proposal.basis)):
-            proposal = replace(proposal, value=earlier, origin=Origin.USER)
-        elif not value:
-            proposal = replace(proposal, origin=Origin.ASSUMED)
+        earlier = self._file.corrections.get((aspect, proposal.basis))
+        if earlier and earlier.cells.isdisjoint(_cells(runs)):
+            proposal = replace(proposal, value=earlier.value, origin=Origin.USER)
         choice = self._file.interpreter.decide(proposal)
         if choice.origin is Origin.USER and choice.basis:
-            self._file.corrections[aspect, choice.basis] = choice.value
+            if not earlier or earlier.value != choice.value:
+                earlier = self._file.corrections[aspect, choice.basis] = Correction(choice.value, set())
+            earlier.cells.update(_cells(runs))
         return choice
 
     def _subject_cell(self, subject: str, labels: set[str]) -> CellRef | None:
         parts = ((text, subject_of(read_titles([text]).lines, labels)) for text in self._table.above)
         title = next((text for text, part in parts if part and part in subject), "")
-        is_in_rows = not title and subject not in (self._table.sheet.name or "")
+        is_in_rows = not title and new_words(subject, self._sheet_lines)
         if is_in_rows and self._table.rows:
             return CellRef(self._table.sheet.name, self._table.rows[0].number)
         return title_cell(self._table, title) if subject else None
@@ -128,6 +171,11 @@ class Description:
         if title := next(titles, ""):
             return title_cell(self._table, title)
         return CellRef(figure.at.sheet) if unit == self._title.unit else CellRef(figure.at.sheet, figure.at.row)
+
+
+def _cells(runs: Iterable[Run]) -> Iterable[object]:
+    """Yield what, where and when each value is. Two tables that share one of these have different subjects."""
+    return ((subject.measure, subject.location, figure.period) for subject, figures in runs for figure in figures)
 
 
 def _renamed(runs: Sequence[Run], names: dict[str, str]) -> list[Run]:

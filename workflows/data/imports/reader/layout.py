@@ -28,7 +28,7 @@ from workflows.data.imports.reader.headings import (
     read_heading,
     split_role,
 )
-from workflows.data.imports.reader.locations import ABOVE_PROVINCE, OF_ALL, Location, split_area, subtotal_area
+from workflows.data.imports.reader.locations import ABOVE_PROVINCE, OF_ALL, Location, compared_areas, subtotal_area
 from workflows.data.imports.reader.measures import PERCENT, is_percentage, split_mark, split_unit
 from workflows.data.imports.reader.periods import (
     FISCAL,
@@ -52,7 +52,6 @@ from workflows.imports.readers.values.areas import full_name
 from workflows.imports.readers.values.date_order import Pattern, month_first_columns
 
 _OF_PERSONS: Final = 10_000_000  # numbers from which on a column may hold telephones
-_MEANS: Final = ("ค่าเฉลี่ย", "เฉลี่ย")
 
 
 class Layout:
@@ -106,6 +105,8 @@ class Layout:
         years = {at: one.field for at, one in columns.items() if (one.field or "").startswith(OF_YEAR)}
         self.year_columns = set(years) if len(set(years.values())) > 1 else set()
         """The columns that keep their year in a row that states another, such as the year of its baseline."""
+        self.comparisons = self._settle_comparisons()
+        """The columns that repeat a figure of a larger area beside each of the rows' areas."""
         self._settle()
         self._settle_words()
         self.has_area_headings = any(one.location for one in self.figures.values())
@@ -122,11 +123,19 @@ class Layout:
         return [at for at, field in self.labels.items() if field in fields]
 
     @cached_property
+    def written_once(self) -> set[int]:
+        """The columns in which an empty cell repeats the label above it, although no label follows in its row."""
+        areas = [at for at in self.areas if at not in self.indented] if self.periods else []
+        columns = (at for at in (*areas, *self.of(DIMENSION)) if self.sublabels.isdisjoint((at, at + 1)))
+        return {at for at in columns if self.cells.is_written_once(at, self.labels)}
+
+    @cached_property
     def compared(self) -> dict[str, Location]:
         """The measures that repeat another for a larger area, as `รายได้ของประเทศ` does beside `รายได้`."""
-        names = {text: split_area(split_unit(text)[0]) for at in self.of(MEASURE) for text in self.cells.texts(at)}
-        counts = Counter(name for name, _area in names.values())
-        return {text: area for text, (name, area) in names.items() if area and (counts[name] > 1 or name in _MEANS)}
+        names = {text: split_unit(text)[0] for at in self.of(MEASURE) for text in self.cells.texts(at)}
+        compared = compared_areas({*names.values()})
+        areas = {text: compared[name][1] for text, name in names.items() if name in compared}
+        return {text: area for text, area in areas.items() if area}
 
     def _decide(self, table: Table, headings: Mapping[int, Figures]) -> None:
         proposed = self.cells.propose(headings)
@@ -139,6 +148,7 @@ class Layout:
         self.issue_columns = [at for at, field in proposed.items() if field == ISSUE]
         refine_columns(self._interpreter, table, {at: proposed[at] for at in table.positions() if at in proposed})
         self._ask_about_codes(table)
+        self._ask_about_notes(table)
         for at, field in proposed.items():
             if field.startswith(OF_YEAR):
                 period = headings[at].period._replace(year=int(field.removeprefix(OF_YEAR)))
@@ -166,6 +176,19 @@ class Layout:
             elif not evidence.is_official and not evidence.is_confirmed:
                 proposal = replace(proposal, value=AREA_CODE, options=(AREA_CODE, DIMENSION))
                 self._interpreter.ask(proposal, "codes_unknown")
+
+    def _ask_about_notes(self, table: Table) -> None:
+        for at in self.cells.doubtful_labels:
+            proposal = Choice(
+                aspect=Aspect.COLUMN,
+                subject=table.subject(at),
+                sheet=self._sheet,
+                value=DIMENSION,
+                origin=Origin.ASSUMED,
+                source=table.heading_cell(at),
+                options=(DIMENSION, IGNORE),
+            )
+            self._interpreter.ask(proposal, "label_or_note", text=self.cells.samples[at][0])
 
     def _is_small(self, at: int) -> bool:
         return all(
@@ -198,6 +221,23 @@ class Layout:
             self.is_fiscal |= runs_from_october(periods)
         meant = periods_of_dates(periods)
         return {text: (meant.get(period, period), rest, texts[text][1]) for text, (period, rest) in read.items()}
+
+    def _settle_comparisons(self) -> set[int]:
+        """Give their area to the columns that compare the table's own with a larger one, such as `ค่าเฉลี่ยประเทศ`."""
+        compared = compared_areas({one.measure for one in self.figures.values()})
+        has_areas = any(one.location for one in self.figures.values()) or any(area for _, area in compared.values())
+        keys = self.of(MEASURE, DIMENSION, *OF_PERIODS)
+        repeated = set()
+        for at, one in self.figures.items():
+            if one.location or one.measure not in compared or not has_areas:
+                continue
+            measure, area = compared[one.measure]
+            if self.areas and (area is None or self.cells.distinct([*keys, at]) > self.cells.distinct(keys)):
+                continue  # The values differ between the areas of the rows, so they are theirs.
+            self.figures[at] = replace(one, measure=measure, location=area, beside=one.beside and measure)
+            if self.areas:
+                repeated.add(at)
+        return repeated
 
     def _settle(self) -> None:
         """Complete each column from the others: dates, totals, and a unit that is stated above one year only."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from collections import Counter
 from collections.abc import Collection, Sequence
 from enum import StrEnum
 from functools import cache, lru_cache
@@ -28,7 +29,15 @@ _OTHER_REGION: Final = re.compile(
 _LOCAL: Final = re.compile(
     r"(?:ท้องถิ่น)?(?:เทศบาล|เมืองพัทยา)|องค์การบริหารส่วน|อบ[ตจ]|ท[นมต]\.|.+ municipality$", re.IGNORECASE
 )
-_AT_END: Final = re.compile(r" ?\(?(?:ของ|ทั้ง|ทั่ว)?(?<!ระดับ)(?P<name>ประเทศ(?:ไทย)?|(?:ภาค|จังหวัด)[ก-๙]*)\)?$")
+_AROUND: Final = re.compile(r"ภาค|กลุ่มจังหวัด|เขต(?:สุขภาพ|ตรวจราชการ)?(?:ที่)? ?\d*")
+"""A larger area that a table compares its own with, and does not name."""
+_AT_END: Final = re.compile(
+    r"(?:(?:^| |(?<=เฉลี่ย))ระดับ| ?\(?(?:ของ|ทั้ง|ทั่ว)?(?<!ระดับ))"
+    rf"(?P<name>ประเทศ(?:ไทย)?|(?:ภาค|(?:กลุ่ม)?จังหวัด)[ก-๙]*(?: \d)?|{_AROUND.pattern})\)?$"
+)
+_MEAN: Final = re.compile(r"(?:(?:ค่า|คะแนน)?เฉลี่ย|ภาพรวม)?")
+_RELATIVE: Final = re.compile(r"อันดับ|ลำดับ|เทียบ|(?:ต่อ|จาก|กว่า|ใน|นอก)$|^(?:สัดส่วน|ร้อยละ)$")
+"""The start of a name such as "rank in the country", whose values are the table's own."""
 _NUMBERING: Final = re.compile(r"^(?:[-•]|\d[\d.]*\)?)[\s:-]*(?=[^\d.])|(?<=\D)\s*(?:\*+|\d/|\(\d\))$")
 _BILINGUAL: Final = re.compile(r"([^a-z]*[ก-๙][^a-z]*?)[\s(/:-]*([a-z][^ก-๙]*)", re.IGNORECASE)
 OF_ALL: Final = re.compile("สิ้น|หมด|ทุก|ยอด|grand", re.IGNORECASE)
@@ -135,13 +144,34 @@ def locate_region(text: str) -> Location:
     return region if region.is_certain else locate(text, (PROVINCE,), ())
 
 
-def split_area(text: str) -> tuple[str, Location | None]:
-    """Return the name of a measure without the area at its end, and that area."""
+def compared_areas(names: Collection[str]) -> dict[str, tuple[str, Location | None]]:
+    """Return the names that repeat a measure for another area, each as that measure and that area.
+
+    Examples are `รายได้ของประเทศ` beside `รายได้`, `ค่าเฉลี่ยภาคเหนือ` and `ระดับภาค`. The area is None for `จังหวัด`, which is
+    the table's own province. An empty name stands for values that only the title names.
+    """
+    found = {name: _split_area(name) for name in names}
+    counts = Counter(measure for measure, _area in found.values())
+    zones = Counter(measure for measure, area in found.values() if area and re.match(r"เขต ?\d", area.place or ""))
+    return {
+        name: (measure, area)
+        for name, (measure, area) in found.items()
+        if measure != name
+        and not _RELATIVE.search(measure)
+        and (counts[measure] > 1 or (measure and _MEAN.fullmatch(measure)) or (area and name.startswith("ระดับ")))
+        and not (zones[measure] > 1 and area and not area.area)  # Several numbered zones divide a province.
+    }
+
+
+def _split_area(text: str) -> tuple[str, Location | None]:
     found = _AT_END.search(text[:_LONGEST])
     if found is None:
         return text, None
-    named = locate(found["name"], (PROVINCE,), ())
-    return text[: found.start()], named if named.is_certain else None
+    measure, name = text[: found.start()], found["name"]
+    if name == "จังหวัด":
+        return measure, None
+    named = Location(level=Level.REGION, place=name) if _AROUND.fullmatch(name) else locate(name, (PROVINCE,), ())
+    return (measure, named) if named.is_certain else (text, None)
 
 
 def in_title(text: str, provinces: tuple[str, ...]) -> Location | None:

@@ -9,6 +9,7 @@ from functools import lru_cache
 from typing import Final, NamedTuple
 
 from workflows.core.thai import canonical
+from workflows.data.imports.reader.divisions import split_division
 from workflows.data.imports.reader.locations import locate
 from workflows.data.imports.reader.periods import (
     FISCAL,
@@ -53,9 +54,6 @@ _MARK: Final = re.compile(
 )
 _IN_NOTE: Final = re.compile(r"(\*+|(?<![\d/])\d/(?!\d))")
 _TABLE: Final = re.compile(r"(?:ตาราง(?:ที่)?|table|ตัวชี้วัด(?=ที่| ?[:\d])(?:ที่)?) ?[\d.-]* ?:? ?(?:แสดง)?", re.IGNORECASE)
-_DIVIDED: Final = re.compile(
-    r" ?(?:(?:จำแนก|แยก)(?:ตาม|เป็น|ราย)|(?:เป็น)?ราย(?:ภาค|จังหวัด|อำเภอ|ตำบล|ปี|เดือน(?![ก-๙])|ไตรมาส)|เรียงลำดับ).*"
-)
 _AS_OF: Final = re.compile(r"(?:ข้อมูล ?ณ|(?<![ก-๙])ณ (?:วันที่|สิ้น|เดือน|\d)|ตั้งแต่ต้นปี|as of ).*", re.IGNORECASE)
 _EDITION: Final = re.compile(
     r"(?:ผล|การ|ข้อมูล)*(?:พยากรณ์|คาดการณ์|ประมาณการ|ปรับปรุง|ครั้งที่|รอบที่|รอบ(?=เดือน|ไตรมาส)|เผยแพร่|ประกาศ|จัดทำ|ประมวลผล|พิมพ์|ฉบับ"
@@ -65,8 +63,8 @@ _EDITION: Final = re.compile(
 )
 """The words before the date on which a table was made."""
 _FORECAST: Final = re.compile("พยากรณ์|คาดการณ์|ประมาณการ|forecast", re.IGNORECASE)
-_ADDITION: Final = re.compile(r"(?:: ?|\()([ก-๙][^():]*)")
-"""What a title adds after saying how the table is divided, as in `รายจังหวัด (ลำไย)`."""
+_AFTER_DATE: Final = re.compile(r"\d{4}\)?(?: ?เวลา ?[\d.:]+(?: ?น\.)?)?(\D*)$")
+_FILLER: Final = re.compile(rf"^(?:ของ|ใน|เขต|พื้นที่|ระหว่าง|ตั้งแต่|ช่วง|ประจำ|ข้อมูล|ตัวเลข|ผล|พยากรณ์|{_PROVISIONAL})+")
 _ASIDE: Final = re.compile(r"\(([^()]*)\)")
 _BASE_YEAR: Final = re.compile(
     r"\(?(?:(?:ปีฐาน|ปีอ้างอิง|ราคาคงที่|(?:base|reference) year)[ปีพศ. =]{0,10}\d{4}(?: ?= ?100)?|(?:ปี ?)?\d{4} ?= ?100)\)?",
@@ -77,6 +75,7 @@ _UNNAMED: Final = re.compile(r"(?:sheet|แผ่น(?:งาน)?|ชีต|dat
 _TIMES: Final = re.compile(r"(?:พัน|หมื่น|แสน|ล้าน)+|million|thousand", re.IGNORECASE)
 _PERCENT: Final = re.compile(r"ร้อยละ(?! ?\d)|(?<!\d)(?<!\d )%|เปอร์เซ็นต์|percent", re.IGNORECASE)
 _RATIO: Final = re.compile(r"อัตรา|สัดส่วน|ดัชนี|ต่อหัว|growth|share|per capita", re.IGNORECASE)
+RANK: Final = re.compile(r"(?:อันดับ|ลำดับ)(?:ที่)?|rank(?:ing)?", re.IGNORECASE)
 _LONGEST: Final = 500
 PERCENT: Final = "ร้อยละ"
 ALWAYS: Final = "p"
@@ -136,7 +135,9 @@ def multiplier(unit: str | None) -> int:
 
 @lru_cache(maxsize=1_024)
 def own_unit(name: str, inherited: str | None) -> str | None:
-    """Return the unit of a measure in a table that states one. Percentages and ratios do not share it."""
+    """Return the unit of a measure in a table that states one. Percentages, ratios and ranks do not share it."""
+    if RANK.match(name):
+        return None
     if inherited and not is_percentage(inherited):
         if is_percentage(name):
             return PERCENT
@@ -199,15 +200,34 @@ def read_titles(texts: Sequence[str]) -> Title:
         undated, months = split_span(_AS_OF.sub("", text))
         if months and not span:
             span, period = months, period if period.year else split_period(undated)[0]
-        additions += (word for division in _DIVIDED.findall(rest) for word in _ADDITION.findall(division))
-        rest = _OF_AREA.sub(_without_area, _DIVIDED.sub("", re.sub(r"\( ?\)", "", rest))).strip(" :,-")
-        is_publisher = is_office(rest) and not (called or named or _DIVIDED.search(text))
+        rest, after = split_division(_closed(rest))
+        rest = _OF_AREA.sub(_without_area, rest).strip(" :,-")
+        is_publisher = is_office(rest) and not (called or named or after is not None)
+        if date and rest and not is_publisher and (ending := _AFTER_DATE.search(split_unit(date[0])[0])):
+            after = " ".join(filter(None, (after, *split_division(ending[1]))))
+        additions += filter(None, [_addition(after or "")])
         if not _UNNAMED.fullmatch(rest) and any(map(str.isalpha, rest)) and not is_publisher and not _is_area(rest):
             measures.append((not rest.isascii(), bool(called or named), number, " ".join([*rest.split(), *base])))
     period = period if period.year else combined(period, as_of)
     is_thai, _is_marked, _number, measure = max(measures, default=(False, False, 0, None))
+    measure = measure or next(iter(additions), None)
     lines = tuple(dict.fromkeys([*(one[-1] for one in measures if one[0] == is_thai), *additions]))
     return Title(measure, unit, period, span, lines, dated.doubt, dated.is_edition or any(as_of))
+
+
+def _closed(text: str) -> str:
+    """Repair the brackets of a title from which a date was removed."""
+    return re.sub(r"\( ?\)", "", text.rstrip() + ")" * (text.count("(") - text.count(")")))
+
+
+def _addition(text: str) -> str:
+    """Return what a title says after its division or date, besides areas, periods and the status of its values."""
+    text = _OF_AREA.sub(_without_area, split_span(text)[0])
+    parts = ((word, _FILLER.sub("", word)) for word in re.split(r"[\s:,()]+", text))
+    words = " ".join(word for word, core in parts if core.isdecimal() or (core and not _is_area(core)))
+    words = re.sub(r"^(?:ของ|และ|[\s./-])+|[\s/-]+$", "", words)
+    is_thai = re.search("[ก-๙]", words) is not None  # Otherwise it translates the title.
+    return " ".join(words.split()) if (is_thai or words.isupper()) and not _is_area(words) else ""
 
 
 class _Dated(NamedTuple):

@@ -1,31 +1,45 @@
-"""Recognises a header that a printed page repeats with some of its cells left blank."""
+"""Completes a header that a printed page repeats with blank cells, for the same periods or for further ones."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
-from itertools import zip_longest
+from itertools import pairwise, zip_longest
+from typing import Final
 
+from workflows.data.imports.reader.measures import split_mark
+from workflows.data.imports.reader.periods import Period, split_period
+from workflows.imports.readers.page_headers import heading_cells
 from workflows.imports.readers.sheets import Row, Sheet, Value, shown
-from workflows.imports.readers.tables import plain_heading
 from workflows.imports.readers.values.amounts import read_number
+
+_LONGEST_STEP: Final = 10  # years, as between censuses
 
 
 def with_whole_headers(sheet: Sheet, header_rows: Sequence[int]) -> tuple[Sheet, list[int]]:
-    """Complete each repeated header from the first. Leave out lone rows of it, and return their numbers too."""
+    """Complete each repeated header from the one before. Leave out lone rows of it, and return their numbers too."""
     header = [row for row in sheet.rows if row.number in header_rows]
     if not header:
         return sheet, []
     headings = [_texts(row) for row in header]
     known = {value for row in header for value in row.values if value is not None}
     known |= {shown(value) for value in known}
+    start = min((at for row in header for at in _periods(row)), default=0)
+    top = header[-1].number
     rows: list[Row] = []
     left_out: list[int] = []
     index = 0
     while index < len(sheet.rows):
         row = sheet.rows[index]
         block = sheet.rows[index : index + len(header)]
-        if row.number <= header[-1].number or known.isdisjoint(row.values):
+        lacks_label = start > 0 and all(value is None or value in known for value in row.values[:start])
+        if row.number > top and lacks_label and _continues(block, header):
+            header = [_with_labels(own, first, start) for own, first in zip(block, header, strict=True)]
+            headings = [_texts(row) for row in header]
+            known |= {value for row in header for value in row.values if value is not None}
+            rows += header
+            index += len(header) - 1
+        elif row.number <= top or known.isdisjoint(row.values):
             rows.append(row)
         elif _repeats(block, headings):
             below = sheet.rows[index + len(header) : index + len(header) + 1]
@@ -40,7 +54,52 @@ def with_whole_headers(sheet: Sheet, header_rows: Sequence[int]) -> tuple[Sheet,
 
 
 def _texts(row: Row) -> dict[int, str]:
-    return {at: text for at, value in enumerate(row.values) if (text := plain_heading(shown(value)))}
+    return dict(heading_cells(row))
+
+
+def _periods(row: Row) -> dict[int, Period]:
+    """Return the cells that are nothing but a period."""
+    cells = {at: split_period(split_mark(shown(value))[0]) for at, value in enumerate(row.values) if value is not None}
+    return {at: period for at, (period, rest) in cells.items() if any(period) and not rest}
+
+
+def _continues(rows: Sequence[Row], header: Sequence[Row]) -> bool:
+    """Tell whether rows repeat a header, except that they have other periods in the place of its own."""
+    if len(rows) != len(header):
+        return False
+    before: list[Period] = []
+    after: list[Period] = []
+    has_words = False
+    for row, first in zip(rows, header, strict=True):
+        old, headings = _periods(first), _texts(first)
+        start = min(old, default=len(row.values))
+        if any(at < start and headings.get(at) != text for at, text in heading_cells(row)):
+            return False
+        new = _periods(row) if old else {}
+        texts = {at: text for at, text in heading_cells(row) if at not in new}
+        if not texts.items() <= headings.items():
+            return False
+        before += old.values()
+        after += new.values()
+        has_words = has_words or any(map(str.isalpha, "".join(_texts(row).values())))
+    return not {*after} <= {*before} and (has_words or _are_next_years(after, before))
+
+
+def _are_next_years(periods: Sequence[Period], before: Sequence[Period]) -> bool:
+    """Tell years from values that look like them: they adjoin those before, and advance in the same direction."""
+    old, new = ([*dict.fromkeys(period.year for period in some)] for some in (before, periods))
+    steps = {later - year for year, later in pairwise(old)} or {1}
+    if len(new) == 1:
+        return new[0] - old[-1] in steps
+    is_regular = all(later - year in steps or later - year == 1 for year, later in pairwise(new))
+    return is_regular and min(abs(year - other) for year in new for other in old) <= _LONGEST_STEP
+
+
+def _with_labels(row: Row, first: Row, start: int) -> Row:
+    """Fill the blank cells to the left of the periods."""
+    cells = zip_longest(row.values, first.values[:start])
+    values: list[Value] = [heading if own is None else own for own, heading in cells]
+    return row if values == list(row.values) else Row(row.number, values)
 
 
 def _repeats(rows: Sequence[Row], headings: Sequence[Mapping[int, str]]) -> bool:

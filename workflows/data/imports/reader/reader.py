@@ -21,7 +21,7 @@ from workflows.data.imports.reader.checks import check_values, is_additive
 from workflows.data.imports.reader.context import FileContext
 from workflows.data.imports.reader.examples import TableFacts
 from workflows.data.imports.reader.headings import FIELDS, ISSUE, LABELS, MEASURE, PART, field_of, is_enough
-from workflows.data.imports.reader.locations import Level, locate
+from workflows.data.imports.reader.locations import Level, compared_areas, locate
 from workflows.data.imports.reader.measures import split_unit
 from workflows.data.imports.reader.missing_values import missing_reason
 from workflows.data.imports.reader.page_headers import with_whole_headers
@@ -373,11 +373,16 @@ def _is_statistical(table: Table) -> bool:
         return False  # The first row holds values.
     if sum(any(period) and not rest for period, rest in map(split_period, texts)) > 1:
         return True
-    if sum(bool(PART.fullmatch(text)) or locate(text, (PROVINCE,), ()).is_certain for text in texts) > 1:
+    compared = compared_areas(texts)
+    if sum(bool(PART.fullmatch(text)) or text in compared or _is_area(text) for text in texts) > 1:
         return True
     rows = table.rows[:_SAMPLE]
     names = {text for row in rows for value in row.values if (text := shown(value))[:1].isalpha()}
-    return 2 * sum(locate(name, (PROVINCE,), ()).is_certain for name in names) > max(len(rows), 2)
+    return 2 * sum(map(_is_area, names)) > max(len(rows), 2)
+
+
+def _is_area(text: str) -> bool:
+    return locate(text, (PROVINCE,), ()).is_certain
 
 
 TABLES: Final = replace(_BY_HEADINGS, detect=_detect)

@@ -89,6 +89,8 @@ class Labels:
             text = self._rows.text(cells, at, field)
             if text is None and at not in cells.texts and field != STATUS and at not in layout.indented:
                 continues = not is_new and (field in (UNIT, SOURCE) or (at < last and not is_typed))
+                if at in layout.written_once and not any(map(TOTAL.fullmatch, cells.texts.values())):
+                    continues = True
                 is_required = field in (MEASURE, YEAR) and not (is_typed and at in layout.sublabels)
                 text = self._last.get(at) if continues or is_required else None
             if field in (MEASURE, DIMENSION) or at in layout.areas:
@@ -165,6 +167,7 @@ class SheetReader:
         self._season, self._span = NO_PERIOD, ""
         self._dated: dict[object, list[_Dated]] = {}  # of the last row, which most rows repeat
         self._subjects: dict[object, Subject] = {}
+        self._comparisons: set[object] = set()
         self._marks: set[str | int] = set()
 
     def runs(self, tables: Sequence[Table]) -> Iterator[Run]:
@@ -219,8 +222,8 @@ class SheetReader:
         runs = [run for page in pages for run in page.runs]
         if not runs:
             return []
-        description = Description(table, layout, title, self._file, self._context.key_of(table))
-        runs = description.with_units(description.with_subject(runs, self._of_sheet))
+        description = Description(table, layout, title, self._file, self._context)
+        runs = description.with_units(description.with_subject(runs))
         keys = dict.fromkeys([*description.keys, *(key for page in pages for key in page.keys)])
         if any(run.subject.location == UNSTATED for run in runs):
             key, runs = self._context.with_chosen_area(table, runs)
@@ -244,10 +247,10 @@ class SheetReader:
             self._group = Title()
         title = self._context.with_sheet_period(title.over(known), self._of_sheet.period, is_fiscal=layout.is_fiscal)
         self._title, self._period, self._dated = title, None, {}
-        self._subjects = {}
+        self._subjects, self._comparisons = {}, set()
         self._context.begin(table, title)
         self._season, self._span = _season(title.period, layout), _span(title, layout)
-        stated = self._context.stated_area(table, continues=continues)
+        stated = self._context.stated_area(table, layout, continues=continues)
         self._file.last_table = (title, stated)
         whole = self._context.whole(layout, stated)
         if before and continues and before.whole == whole:
@@ -290,6 +293,8 @@ class SheetReader:
         """Apply the measure, unit or period of a heading row to the rows below it."""
         text = CONTINUED.sub("", cells.texts[at])
         title = replace(title, measure=None) if title.measure == "จำนวน" else title  # counts above percentages
+        if title.lines[1:] and not is_title and title.lines != self._title.lines:
+            title = replace(title, measure=" ".join(title.lines))
         has_sublabels = at + 1 in layout.sublabels and not is_title and not any(title.period)
         if title.measure and (has_sublabels or (layout.labels.get(at) == MEASURE and not is_title)):
             self._labels.begin_group(at, text, layout)
@@ -358,11 +363,19 @@ class SheetReader:
             filled = [at for at in group if not _BARE_MARK.fullmatch(cells.texts.get(at, ""))] if group[1:] else group
             for at in filled or group[:1]:
                 value, mark = self._value(cells, at, period, subject.unit)
+                if at in layout.comparisons and self._is_repeated((at, period, subject, value)):
+                    continue
                 marks = (period.year, mark, row_mark, column.mark)
                 is_provisional = not self._marks.isdisjoint(marks)
                 text = cells.texts.get(at, "") if value is None else ""
                 figures.append(Figure(cells.at, at, period, value, is_provisional, ESTIMATE in marks, row.source, text))
-        yield from runs.values()
+        yield from (run for run in runs.values() if run.figures)
+
+    def _is_repeated(self, comparison: object) -> bool:
+        """Tell whether an earlier row had this figure of a larger area beside it too."""
+        is_repeated = comparison in self._comparisons
+        self._comparisons.add(comparison)
+        return is_repeated
 
     def _dated_columns(self, table: Table, layout: Layout, of_row: Period, row_span: str) -> Iterator[_Dated]:
         for group in layout.groups:
@@ -455,7 +468,7 @@ class SheetReader:
         key = (row.words, row.unit, row.is_total, row.source, id(column), span, headings)
         if (subject := self._subjects.get(key)) is None:
             subject = self._subjects[key] = self._subject(row, column, layout, span)
-        return subject._replace(location=column.location or row.location)
+        return subject._replace(location=self._context.moved(column.location or row.location))
 
     def _subject(self, row: _Row, column: Figures, layout: Layout, span: str) -> Subject:
         of_column = ((None, column.measure.removesuffix(column.part).strip()), (OF_COLUMN, column.part))

@@ -6,9 +6,10 @@ import re
 from collections.abc import Collection, Iterable
 from typing import Final
 
-from workflows.data.imports.reader.locations import locate_region
+from workflows.data.imports.reader.locations import locate, locate_region
+from workflows.data.imports.reader.periods import split_span
 from workflows.imports.readers.tables import plain_heading
-from workflows.imports.readers.values.areas import is_province
+from workflows.imports.readers.values.areas import DISTRICT, PROVINCE, is_province
 
 _QUANTITY: Final = (
     r"(?:เนื้อที่|พื้นที่|ผลผลิต|ปริมาณ|มูลค่า|ราคา|ต้นทุน|คะแนน|น้ำหนัก|จำนวน(?=[ ,]|และ|$)"
@@ -19,13 +20,21 @@ _QUANTITY: Final = (
 _QUANTITIES: Final = re.compile(_QUANTITY, re.IGNORECASE)
 """What any subject can have, so that it names no measure by itself."""
 _GENERIC: Final = re.compile(
-    r"^(?:ตาราง|แสดง|แบบ(?=รายงาน|สรุป)|รายงาน|สรุป|ข้อมูล|สถิติ|ตัวชี้วัด|เครื่องชี้|จำนวน|ทั่วไป|พื้นฐาน|(?:ที่)?สำคัญ|ย้อนหลัง|ของ|ด้าน"
+    r"^(?:ตาราง|แสดง|แบบ(?=รายงาน|สรุป)|รายงาน|สรุป|ข้อมูล|สถิติ|สถานการณ์|ตัวชี้วัด|เครื่องชี้|จำนวน|ทั่วไป|พื้นฐาน|(?:ที่)?สำคัญ|ย้อนหลัง|ของ|ด้าน"
     r"|(?:เพื่อ|ประกอบ)?(?:การจัดทำ)?แผน(?:พัฒนา|ปฏิบัติราชการ)|การพัฒนา(?=จังหวัด|กลุ่มจังหวัด| |$)|(?:ระดับ|กลุ่ม)?จังหวัด|ประจำปี"
     r"|(?:และ)?ค่าเป้าหมาย|(?:statistics|data|indicators?|table|report|summary|of|on)\b|[\s:,.-])+",
     re.IGNORECASE,
 )
-_NO_SUBJECT: Final = re.compile(r"(?:รวม|หน้า|ใหม่|แก้ไข|ล่าสุด|ดิบ|สำเนา|รายชื่อ|แผน|ชุด|ที่|ต่อ|[\d\s().-])+")
+_NO_SUBJECT: Final = re.compile(
+    r"(?:(?:ภาพ)?รวม|ทั้งหมด|หน้า|ใหม่|เดิม|แก้ไข|ปรับปรุง|ล่าสุด|ดิบ|หลัก|สำเนา(?:ของ)?|รายชื่อ|รายการ|รายละเอียด|แบบ|ฟอร์ม|แผ่น(?:งาน)?"
+    r"|บัญชี|ทะเบียน|ต้นฉบับ|นำเข้า(?=ข้อมูล)|ข้อมูล|ตาราง|กราฟ|แผน|ชุด|ส่วน|ที่|ต่อ|[\d\s().-])+"
+)
 """What people call their sheets."""
+_SHEET_NUMBER: Final = re.compile(r"^[a-z]?[\d.-]+[ _]*(?=[ก-๙])|\(\d+\)$", re.IGNORECASE)
+_PLAN: Final = re.compile("แผน(?:พัฒนา|ปฏิบัติ)|ยุทธศาสตร์|ประเด็น|เป้าประสงค์|เป้าหมาย|ผลการดำเนินงาน")
+_SECTORS: Final = re.compile(
+    r"(?:เศรษฐกิจ|สังคม|สิ่งแวดล้อม|ทรัพยากร(?:ธรรมชาติ)?|ความมั่นคง|คุณภาพชีวิต|การศึกษา|สาธารณสุข|ด้าน|และ|[\s,])+"
+)
 _DANGLING: Final = re.compile(r"(?:และ|\band\b|[\s:,])*\0(?:\0|และ|ของ|\b(?:and|of)\b|[\s:,])*")
 _IN_PROVINCE: Final = re.compile(r"(?:ของ|ใน)?(?:จังหวัด|จ\.) ?([ก-๙]+)")
 _LEVELS: Final = re.compile(r"(?:ระดับ|รวมทั้ง)ประเทศ(?:[ ,]|และ|ระดับ|ราย|ภาค|จังหวัด|อำเภอ)*")
@@ -55,6 +64,34 @@ def subject_of(lines: Iterable[str], labels: Collection[str]) -> str:
         ):
             parts.append(text[1:-1] if re.fullmatch(r"\([^()]*\)", text) else text)
     return " ".join(" ".join(dict.fromkeys(parts)).split())
+
+
+def names_subject(line: str) -> bool:
+    """Return whether a line says more than which quantities a table has."""
+    return bool(subject_of([_QUANTITIES.sub(" ", line).replace("และ", " ")], ()))
+
+
+def names_collection(line: str, labels: Collection[str]) -> bool:
+    """Return whether a line names a plan, a whole sector, or several topics that the labels mention themselves."""
+    subject = subject_of([line], ())
+    topics = [words[0] for topic in subject.split("และ") if (words := topic.split())]
+    is_listed = len(topics) > 1 and any(topic in label for topic in topics for label in labels)
+    return bool(is_listed or _PLAN.search(line) or _SECTORS.fullmatch(subject))
+
+
+def new_words(subject: str, known: Iterable[str]) -> str:
+    """Return the words of a subject that some texts do not contain."""
+    plain = "|".join(map(plain_heading, known))
+    words = [word for word in subject.split() if plain_heading(word) not in plain]
+    return " ".join(words) if any(map(str.isalpha, "".join(words))) else ""
+
+
+def subject_of_sheet(lines: Iterable[str], labels: Collection[str], provinces: tuple[str, ...]) -> str:
+    """Return what the name of a sheet says besides its number, its area and its months."""
+    names = (_SHEET_NUMBER.sub("", split_span(line)[0]) for line in lines)
+    words = " ".join(names).replace("_", " ").split()
+    kept = (word for word in words if word.isdecimal() or not locate(word, (DISTRICT, PROVINCE), provinces).is_certain)
+    return subject_of([" ".join(kept)], labels)
 
 
 def name_with_subject(label: str, subject: str) -> str:

@@ -1,0 +1,31 @@
+"""Finds the words of a title that say how its table is divided, such as `จำแนกตามเพศ` or `รายอำเภอ`."""
+
+from __future__ import annotations
+
+import re
+from typing import Final
+
+from workflows.data.imports.reader.subjects import names_subject
+
+_LEVEL: Final = r"(?:ภาค|(?:กลุ่ม)?จังหวัด|(?:กิ่ง)?อำเภอ|ตำบล|ไตรมาส|ปี(?:งบประมาณ|การศึกษา|เพาะปลูก|ปฏิทิน)?|เดือน(?![ก-๙]))"
+_KNOWN: Final = rf"(?:{_LEVEL}|เพศ|(?:กลุ่ม|ช่วง|หมวด)?อายุ|หมู่บ้าน|เขต(?:การปกครอง)?)"
+_QUALIFIER: Final = r"ของ|เฉพาะ|สำหรับ|ใน|ที่(?:ไม่|มี|เป็น|ได้)"
+_WORD: Final = r"[^\s,:(]"
+_ITEM: Final = rf"(?:{_KNOWN}(?={_QUALIFIER}|และ)|{_WORD}+)"
+"""Thai has no spaces between words, so only the end of a known dimension can be seen."""
+_FURTHER: Final = rf"(?:[ ,]*(?:และ ?|/ ?){_ITEM}|[ ,]+(?:ราย)?{_KNOWN}(?!{_WORD}| \d))*"
+_DIVISION: Final = re.compile(
+    rf"(?:(?:จำแนก|แยก)?(?:ตาม|เป็น)?ราย{_LEVEL}"
+    rf"|(?:จำแนก|แยก)(?:ตาม|เป็น|ราย) ?{_ITEM}(?:(?:[ ,]+{_WORD}+){{1,4}}?(?=[ ,]+และ))?"
+    rf"|เรียงลำดับ{_WORD}*(?: (?:จาก|ตาม){_WORD}+)?){_FURTHER}"
+)
+
+
+def split_division(text: str) -> tuple[str, str | None]:
+    """Return the words before the division and those after it. The latter are None if the title names no division."""
+    found = _DIVISION.search(text)
+    if found is None:
+        return text, None
+    before, after = text[: found.start()].rstrip(), _DIVISION.sub(" ", text[found.end() :])
+    owner = "" if names_subject(before) else found[0].partition("ของ")[2]  # ผลผลิต จำแนกตามพันธุ์ของข้าว
+    return before, f"{owner}{after}"
