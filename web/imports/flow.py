@@ -24,7 +24,7 @@ from workflows.imports.readers.findings import Code
 from workflows.imports.readers.formats.format_detection import load_file
 from workflows.imports.readers.interpretation.choices import Choices
 from workflows.imports.readers.pipeline.validation import InvalidChoice
-from workflows.imports.reading import read_table
+from workflows.imports.reading import read_table, with_offer_questions
 from workflows.imports.remembered_choices import remember
 from workflows.imports.store import (
     LONGEST_NAME,
@@ -108,7 +108,7 @@ def read_again(
         raise ReadingRefused(*importer.refusal(error, stored.name)) from error
     except InvalidChoice as error:
         raise ReadingRefused(own_words(error)) from error
-    parsed = parsed if office else replace(parsed, recalled=recalled_of(stored))
+    parsed = parsed if office else with_offer_questions(replace(parsed, recalled=recalled_of(stored)))
     return _checked(importer, importer.carry_over(read, with_draft(parsed, draft_of(stored)), stored))
 
 

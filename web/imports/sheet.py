@@ -21,6 +21,7 @@ from workflows.imports.readers.findings import Place
 from workflows.imports.readers.interpretation.choices import Aspect, CellRef, Choices, Origin
 from workflows.imports.readers.interpretation.model import Interpretation, Question, RowRole
 from workflows.imports.readers.sheets import Opened
+from workflows.imports.reading import REMEMBERED
 from workflows.imports.remembered_choices import Recalled
 
 _MOST_ANSWERS: Final = 8  # as radio buttons
@@ -143,9 +144,12 @@ class SheetPreview:
 
     @property
     def offered(self) -> Choices:
-        """The remembered choices that await the user's confirmation, except for units that a question asks about."""
-        asked = (one.choice for one in self.interpretation.questions)
-        excluded = {*self.choices, *(one.key for one in asked if one.aspect is Aspect.MONEY_UNIT)}
+        """The remembered choices that await the user's confirmation, unless a question already offers them."""
+        questions = self.interpretation.questions
+        asked = (
+            one.choice.key for one in questions if one.choice.aspect is Aspect.MONEY_UNIT or one.reason == REMEMBERED
+        )
+        excluded = {*self.choices, *asked}
         return {key: value for key, value in self.recalled.offered.items() if key not in excluded}
 
     @property

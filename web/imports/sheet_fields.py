@@ -66,7 +66,7 @@ class Field:
     @property
     def is_typed(self) -> bool:
         """Whether the user types the value. Its options are then only suggestions."""
-        return self.choice.aspect in (*_HINTS, Aspect.CONTEXT) or not self.options
+        return self.choice.aspect in (*_HINTS, Aspect.CONTEXT, Aspect.SUBJECT, Aspect.UNIT) or not self.options
 
     @property
     def hint(self) -> str:

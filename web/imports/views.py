@@ -19,6 +19,7 @@ from web.imports.sheet_form import submit
 from web.imports.undo import confirmation_page, submit_undo
 from workflows.core.errors import DomainError
 from workflows.imports.errors import PreviewOutdated
+from workflows.imports.reading import with_offer_questions
 from workflows.imports.remembered_choices import Recalled, forget
 from workflows.imports.store import require_preview
 from workflows.organization.approvals.undo import undo_command
@@ -93,7 +94,7 @@ def _correct(importer: TableImporter, import_id: int) -> Response | tuple[str, i
         parsed = None if submitted.errors else read_again(read, importer, stored, submitted.choices)
     if parsed is None:
         return import_page(importer, import_id, sheet=replace(sheet, submitted=submitted)), 422
-    corrected = replace(parsed, recalled=Recalled()) if submitted.forget else parsed
+    corrected = with_offer_questions(replace(parsed, recalled=Recalled())) if submitted.forget else parsed
 
     def save(uow: UnitOfWork) -> None:
         save_reading(uow, importer, import_id, corrected, revision)

@@ -7,17 +7,21 @@ from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 from types import MappingProxyType
+from typing import Final
 
 from sqlalchemy.orm import Session
 
 from workflows.imports.readers.errors import FileUnreadable, Reason
-from workflows.imports.readers.interpretation.choices import Choices
-from workflows.imports.readers.interpretation.model import Interpretation
+from workflows.imports.readers.interpretation.choices import Aspect, Choices, Origin
+from workflows.imports.readers.interpretation.model import Interpretation, Question
 from workflows.imports.readers.masking import mask_cells
 from workflows.imports.readers.pipeline.validation import InvalidChoice
 from workflows.imports.readers.sheets import Opened
 from workflows.imports.remembered_choices import Recalled, recall
 from workflows.imports.store import Parsed
+
+REMEMBERED: Final = "remembered"
+"""The reason of a question that offers an earlier choice."""
 
 
 class TableReader(ABC):
@@ -63,11 +67,27 @@ def read_table(session: Session, reader: TableReader, opened: Opened, choices: C
                 raise
             continue  # The choices name a column of another kind of table.
         if parsed.refusal is None:
-            return parsed
+            return with_offer_questions(parsed)
         attempts.append(parsed)
     first = next((one for one in attempts if one.recalled.offered), attempts[0])
     errors = [one.refusal for one in attempts if one.refusal]
     return replace(first, source=reader.mask(opened, first.choices), refusal=reader.refusal(opened, errors))
+
+
+def with_offer_questions(parsed: Parsed) -> Parsed:
+    """Ask about each remembered subject or unit that is only offered. It decides which series get the values."""
+    interpretation, offered = parsed.interpretation, parsed.recalled.offered
+    questions = [question for question in interpretation.questions if question.reason != REMEMBERED]
+    for choice in interpretation.choices:
+        earlier = offered.get(choice.key, choice.value)
+        if (
+            choice.aspect in (Aspect.SUBJECT, Aspect.UNIT)
+            and choice.origin is not Origin.USER
+            and earlier != choice.value
+        ):
+            asked = replace(choice, options=(earlier, choice.value))
+            questions.append(Question(choice=asked, reason=REMEMBERED, facts={"text": earlier}))
+    return replace(parsed, interpretation=replace(interpretation, questions=questions))
 
 
 def _is_given(key: str, choices: Choices) -> bool:

@@ -190,7 +190,7 @@ def _entries(choice: Choice, opened: Opened, layouts: _Layouts) -> Iterator[tupl
         return
     for layout in _layouts_of(choice.sheet, layouts):
         heading = layout.headings.get(choice.subject) if choice.subject else ""
-        heading = choice.subject if choice.aspect is Aspect.UNIT and choice.subject == NONE else heading
+        heading = choice.subject if choice.aspect is Aspect.UNIT and choice.subject.startswith(NONE) else heading
         if choice.aspect is Aspect.HEADER_ROWS and (numbers := parse_rows(choice.value)):
             sheet = next(one for one in opened.sheets if one.name == choice.sheet)
             if text := header_candidates(sheet, len(numbers)).get(numbers[0]):

@@ -433,3 +433,9 @@ def test_a_rank_is_a_value_without_the_unit_of_the_table(heading, ranks, row):
 
 def test_a_running_number_after_the_labels_is_no_rank():
     assert {line.label for line in read("ปี 2567;อำเภอ|รายได้|ลำดับที่;งาว|50|1;เถิน|60|2").lines} == {"รายได้"}
+
+
+def test_only_the_year_that_a_title_forecasts_is_an_estimate():
+    found = read("ผลพยากรณ์ข้าว ปี 2568;จังหวัด|2567|2568;ลำปาง|1|2;น่าน|3|4")
+
+    assert [one.is_estimate for one in found.lines[0].in_order()] == [False, True]

@@ -61,6 +61,12 @@ def test_a_clean_file_opens_with_sentences_and_asks_nothing(product):
     assert lampang(product) == {("ผลผลิต (กระเทียม)", "2024"): 1234, ("ผลผลิต (ข้าว)", "2024"): 5000}
 
 
+def test_a_sentence_names_its_month(product):
+    planner = product.browser(PLANNER)
+
+    assert "ธันวาคม 2565" in sentences(planner.get(upload(planner, crop("", year="2565-12")).location))[0]
+
+
 def test_a_correction_is_remembered_for_the_same_title_only(product):
     planner = product.browser(PLANNER)
     url = upload(planner, crop("กระเทียม")).location
@@ -78,25 +84,67 @@ def test_a_correction_is_remembered_for_the_same_title_only(product):
     }
 
 
-def test_the_subject_of_an_untitled_table_is_only_offered_again(product):
+def test_the_subject_of_an_untitled_table_is_asked_again(product):
     planner = product.browser(PLANNER)
     planner.post(*form_of(correct(planner, upload(planner, crop("")).location, subject="ข้าว")))
 
     page = planner.get(upload(planner, crop("", 5000, 6000)).location)
 
     assert "ข้าว" not in sentences(page)[0]
-    assert "ข้าว" in found(page, "//*[@data-remembered]")[0]
+    assert (question(page), found(page, "//form[@data-import]")) == (["remembered"], [])
+    assert found(page, "//form[@data-sheet-question]//input[@type='radio']/@value")[0] == "ข้าว"
 
 
 @pytest.mark.parametrize("title", ["พืชเศรษฐกิจ", "ข้อมูล"])
-def test_a_subject_that_the_title_does_not_name_is_only_offered_again(product, title):
+def test_a_subject_that_the_title_does_not_name_is_asked_again(product, title):
     planner = product.browser(PLANNER)
     planner.post(*form_of(correct(planner, upload(planner, crop(title)).location, subject="ข้าว")))
 
     page = planner.get(upload(planner, crop(title, 1300, 950, year=2568)).location)
 
     assert "ข้าว" not in sentences(page)[0]
-    assert "ข้าว" in found(page, "//*[@data-remembered]")[0]
+    assert (question(page), found(page, "//form[@data-import]")) == (["remembered"], [])
+    assert found(page, "//form[@data-sheet-question]//input[@type='radio']/@value")[0] == "ข้าว"
+
+
+def test_the_answer_about_a_remembered_subject_keeps_two_crops_apart(product):
+    planner = product.browser(PLANNER)
+    planner.post(*form_of(correct(planner, upload(planner, crop("ข้อมูล")).location, subject="มะม่วง")))
+    url = upload(planner, crop("ข้อมูล", 1300, 950)).location
+
+    assert question(correct(planner, url, **{"unit:ตัน": "ตัน"})) == ["remembered"]
+    planner.post(*form_of(correct(planner, url, "data-sheet-question", subject="สับปะรด")))
+
+    assert lampang(product) == {("ผลผลิต (มะม่วง)", "2024"): 1234, ("ผลผลิต (สับปะรด)", "2024"): 1300}
+
+
+def test_the_import_button_previews_a_typed_correction_instead_of_losing_it(product):
+    planner = product.browser(PLANNER)
+    url = upload(planner, crop("ลำไย")).location
+    page = planner.get(url)
+    action, entries = form_of(page)
+    assert set(found(page, "//input[starts-with(@name, 'choice:')]/@form")) == set(found(page, "//*[@data-import]/@id"))
+
+    assert planner.post(action, entries | {"choice:period": "ปีหน้า"}).status_code == 422
+    planner.post(action, entries | {"choice:subject": "ลำไยนอกฤดู", "choice:period": ""})
+    assert lampang(product) == {}
+    action, entries = form_of(planner.get(url))
+    planner.post(action, entries | {"choice:subject": "ลำไยนอกฤดู", "choice:period": ""})
+
+    assert lampang(product) == {("ผลผลิต (ลำไยนอกฤดู)", "2024"): 1234}
+
+
+def test_each_measure_keeps_its_own_unit_in_the_next_edition(product):
+    planner = product.browser(PLANNER)
+    table = "จังหวัด,ปี,POP,HH\nลำปาง,{year},700,300\nน่าน,{year},400,100\n"
+    url = upload(planner, table.format(year=2565)).location
+    planner.post(*form_of(correct(planner, url, **{"unit:none": "คน", "unit:none/HH": "ครัวเรือน"})))
+
+    imported(planner, table.format(year=2566))
+
+    with product.engine.reading() as read:
+        rows = {(row.name, row.unit, row.period) for row in exported_rows(read.session, area="TH-52")}
+    assert rows == {(*measure, year) for measure in (("POP", "คน"), ("HH", "ครัวเรือน")) for year in ("2022", "2023")}
 
 
 def test_the_user_decides_between_the_area_of_the_title_and_that_of_the_rows(product):

@@ -85,9 +85,11 @@ def review_of(read: Reading, stored: StoredImport) -> Review:
     return Review(found, "", list(measures.values()), import_notices(found.table, found.changes), found.table.examples)
 
 
-def example_fields(sheet: SheetPreview, table: TableExamples, number: int) -> list[Field]:
-    """Return the fields that correct a table. Tables can share a choice, so each field gets an id of its own."""
+def example_fields(sheet: SheetPreview, table: TableExamples, earlier: Sequence[TableExamples]) -> list[Field]:
+    """Return the fields that correct a table. A choice that it shares with an earlier table appears only there."""
     stated = {choice.key for choice in sheet.interpretation.choices}
-    keys = [split_key(key) for key in table.keys if key in stated or split_key(key)[0] is Aspect.AREA]
+    shown = {key for other in earlier for key in other.keys}
+    own = (key for key in table.keys if key not in shown)
+    keys = [split_key(key) for key in own if key in stated or split_key(key)[0] is Aspect.AREA]
     fields = (sheet.fields.find(*key) for key in sorted(keys, key=lambda key: _ORDER.index(key[0])))
-    return [replace(one, id=f"{one.id}-{number}") for one in fields]
+    return [replace(one, id=f"{one.id}-{len(earlier) + 1}") for one in fields]

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from typing import Final
 
 from flask import Blueprint, abort, flash, redirect, render_template, request
@@ -19,6 +20,9 @@ from web.data.imports.access import IMPORTING_ROLES
 from web.data.imports.importer import MOST_FILES, DataImporter
 from web.data.imports.review import Review, review_of
 from web.imports import flow, pages
+from web.imports.sheet import SheetPreview
+from web.imports.sheet_fields import PREFIX, Submitted
+from web.imports.sheet_form import submit
 from workflows.core.errors import DomainError
 from workflows.core.thai import tidy
 from workflows.data.imports.jobs import ImportRunner, is_large, job_key
@@ -89,10 +93,13 @@ def apply_files() -> Response:
 @blueprint.post("/<int:import_id>")
 @signed_in
 def apply(import_id: int) -> Response | tuple[str, int]:
-    """Import a file. If the user has changed its source, name or unit, preview it again instead."""
+    """Import a file. If the user has changed its source or typed a correction, preview it again instead."""
     importer = _importer_of(import_id)
     try:
-        if _describe(importer, import_id) or "refresh" in request.form:
+        sheet = _corrected_sheet(importer, import_id)
+        if sheet and sheet.errors:
+            return pages.import_page(importer, import_id, sheet=sheet), 422
+        if _describe(importer, import_id, sheet.submitted if sheet else None) or "refresh" in request.form:
             return redirect(importer.url(import_id), code=303)
         return flow.apply(importer, import_id)
     except flow.ReadingRefused as refused:
@@ -130,17 +137,29 @@ def _ids() -> list[int]:
     return list(dict.fromkeys(request.args.getlist("id", type=int)))[:MOST_FILES]
 
 
-def _describe(importer: DataImporter, import_id: int) -> bool:
-    """Read a preview again if the form changes its options, and return whether it does."""
+def _corrected_sheet(importer: DataImporter, import_id: int) -> SheetPreview | None:
+    """Return the sheet with the corrections that the form carries, if it has any."""
+    entries = {name: text for name, text in request.form.items() if name.startswith(PREFIX)}
+    with reading() as read:
+        stored = importer.find(read, import_id)
+        is_corrected = entries and (any(entries.values()) or choices_of(stored))
+        if not is_corrected or not stored.is_preview or stored.revision != request.form.get("revision", type=int):
+            return None  # An outdated form is refused afterwards.
+        sheet = pages.sheet_of(read, importer, stored)
+        return replace(sheet, submitted=submit(sheet, entries)) if sheet else None
+
+
+def _describe(importer: DataImporter, import_id: int, corrections: Submitted | None) -> bool:
+    """Read a preview again if the form changes its options or choices, and return whether it does."""
     typed = {option: tidy(request.form[name]) for name, option in _FIELDS.items() if name in request.form}
     with reading() as read:
         stored = importer.find(read, import_id)
         options, revision = options_of(stored), stored.revision
         changed = {name: text for name, text in typed.items() if text != options.get(name, "")}
-        if not changed or not stored.is_preview:
+        choices = corrections.choices if corrections else choices_of(stored)
+        if (not changed and choices == choices_of(stored)) or not stored.is_preview:
             return False
         require_preview(stored, request.form.get("revision", type=int))
-        choices = choices_of(stored)
         if "measure" in changed:
             choices = {key: value for key, value in choices.items() if not key.startswith("context:measure")}
         parsed = flow.read_again(read, importer, stored, choices, **changed)

@@ -2,12 +2,15 @@
 
 from __future__ import annotations
 
+import datetime as dt
+import re
 from decimal import Decimal
 from typing import Final
 
 from flask_babel import gettext as _
 from flask_babel import lazy_gettext as _l
 
+from web.core.text.formatting import month_name
 from web.core.text.imports.causes import notices
 from web.core.text.imports.spreadsheets import area_words, period_words
 from workflows.core.fiscal_years import to_buddhist_year
@@ -33,6 +36,8 @@ def example_sentence(example: Example) -> str:
     period, number = period_words(example.period), format_trimmed(Decimal(example.value))
     if example.is_fiscal and example.period.isdecimal():
         period = _("Fiscal year %(year)s", year=to_buddhist_year(int(example.period)))
+    elif re.fullmatch(r"\d{4}-\d\d", example.period):
+        period = month_name(dt.date.fromisoformat(f"{example.period}-01"))
     facts = {
         "area": area_words(example.area) if example.area else example.place or _("Area not stated"),
         "period": period,

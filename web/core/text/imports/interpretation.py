@@ -35,6 +35,7 @@ def choice_label(choice: Choice) -> str:
         return f"{label} {subject}".strip()
     if choice.aspect is Aspect.UNIT:
         subject, _slash, stated = subject.partition("/") if re.match(r"\d+/", subject) else ("", "", subject)
+        stated = stated.removeprefix(f"{NONE}/")  # The name of a measure without a unit follows.
         label = label if stated in ("", NONE) else f"{label} ({stated})"
     if subject.isdecimal():
         return str(_("%(label)s (from row %(row)s)", label=label, row=subject))

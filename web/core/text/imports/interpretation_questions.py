@@ -148,6 +148,10 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
     "period_doubtful": _l(
         "The title and the sheet's name mention both %(text)s and %(other)s. Which period are the values for?"
     ),
+    "remembered": _l(
+        "%(label)s: your office entered “%(text)s” for an earlier table like this one, but this file does not say so. "
+        "What is right for this file?"
+    ),
     "older_name": _l(
         "The catalogue has the measure “%(other)s”, whose name does not say what it is about. "
         "Is it the same as “%(text)s” in this file?"

@@ -203,7 +203,7 @@ class ColumnMeanings:
         if field == NUMBER:
             numbers = self._numbers(at)
             is_alone = sum(one.field == NUMBER for one in self.columns.values()) == 1
-            is_over_time = numbers[:1] != [1] and any(one in OF_PERIODS for one in before.values())
+            is_over_time = numbers[:1] != [Decimal(1)] and any(one in OF_PERIODS for one in before.values())
             if is_first or (is_leading and is_alone and numbers == sorted(numbers) and not is_over_time):
                 return NUMBER
             is_order = _OF_ORDER.fullmatch(plain_heading(column.heading))

@@ -31,6 +31,7 @@ from workflows.imports.readers.tables import Table
 _FULL_NAMES: Final = re.compile(r"ตัวชี้วัด|ตัวบ่งชี้|เครื่องชี้|ชื่อข้อมูล|indicator|measure|kpi|tablename", re.IGNORECASE)
 """The headings of a column whose cells name indicators in full."""
 _MOST_UNITS: Final = 6  # that are offered for correction
+_LONGEST_KEY: Final = 60  # letters of a name
 
 
 class Description:
@@ -66,9 +67,9 @@ class Description:
         if not subject and not labels and not name:
             return runs  # Heading rows give several names.
         if name and not subject and not (labels and is_quantity(name)):
-            chosen = self._decide(Aspect.SUBJECT, self._table_key, name, self._name_cell(name), runs).value
+            chosen = self._decide_subject(name, self._name_cell(name), runs).value
             return runs if chosen in (name, NONE) else _renamed(runs, {name: chosen})
-        choice = self._decide(Aspect.SUBJECT, self._table_key, subject, self._subject_cell(subject, own), runs)
+        choice = self._decide_subject(subject, self._subject_cell(subject, own), runs)
         if choice.origin is not Origin.USER:
             self.subject_key = choice.key if subject else ""
         elif not subject:
@@ -107,24 +108,56 @@ class Description:
         first: dict[str | None, Run] = {}
         for run in runs:
             first.setdefault(run.subject.unit, run)
-        corrected = {}
+        corrected: dict[str | None, str | None] = {}
         for unit, run in list(first.items())[:_MOST_UNITS]:
-            subject = "/".join(filter(None, (self._table_key, re.sub("[@=]", "", canonical(unit or NONE)))))
-            choice = self._decide(Aspect.UNIT, subject, unit or "", self._unit_cell(run) if unit else None, ())
+            choice = self._decide_unit(unit or NONE, unit or "", self._unit_cell(run) if unit else None)
             if choice.origin is Origin.USER:
                 corrected[unit] = None if choice.value == NONE else choice.value
-        if not corrected:
+        own = self._units_by_name([run.subject for run in runs if not run.subject.unit]) if None in first else {}
+        if not corrected and not own:
             return runs
-        return [Run(one._replace(unit=corrected.get(one.unit, one.unit)), figures) for one, figures in runs]
+
+        def unit_of(subject: Subject) -> str | None:
+            unit = corrected.get(subject.unit, subject.unit)
+            return unit if subject.unit else own.get(subject.label or subject.name, unit)
+
+        return [Run(subject._replace(unit=unit_of(subject)), figures) for subject, figures in runs]
+
+    def _units_by_name(self, unitless: Iterable[Subject]) -> dict[str | None, str | None]:
+        """Let the user give each of a few measures its own unit, as for people beside households."""
+        names = [name for name in dict.fromkeys(subject.label or subject.name for subject in unitless) if name]
+        if not 1 < len(names) <= _MOST_UNITS:
+            return {}
+        choices = {name: self._decide_unit(f"{NONE}/{name[:_LONGEST_KEY]}", "", None) for name in names}
+        chosen = {name: choice.value for name, choice in choices.items() if choice.origin is Origin.USER}
+        return {name: None if unit == NONE else unit for name, unit in chosen.items()}
+
+    def _decide_unit(self, stated: str, value: str, source: CellRef | None) -> Choice:
+        """Decide a unit. Headings that name their measures identify a table without a title."""
+        key = re.sub("[@=]", "", canonical(stated))
+        headings = sorted({figures.measure for figures in self._layout.figures.values()})
+        is_named = not self._layout.of(MEASURE) and all(map(names_subject, headings))
+        lines = self._title.lines or (headings if is_named else ())
+        basis = self._basis(lines, key)
+        return self._decide(Aspect.UNIT, "/".join(filter(None, (self._table_key, key))), value, source, basis)
+
+    def _decide_subject(self, value: str, source: CellRef | None, runs: Sequence[Run]) -> Choice:
+        basis = self._basis(self._title.lines, value)
+        return self._decide(Aspect.SUBJECT, self._table_key, value, source, basis, runs=runs)
+
+    def _basis(self, lines: Sequence[str], value: str) -> str:
+        of_sheet = subject_of_sheet(self._sheet_lines, (), self._file.provinces)
+        return "|".join([*lines, of_sheet, value]) if lines else ""
 
     @property
     def _has_full_names(self) -> bool:
         """Whether the rows name indicators, to which the name of their collection adds nothing."""
         return any(_FULL_NAMES.search(self._layout.names[at]) for at in self._layout.of(MEASURE))
 
-    def _decide(self, aspect: Aspect, subject: str, value: str, source: CellRef | None, runs: Sequence[Run]) -> Choice:
+    def _decide(
+        self, aspect: Aspect, subject: str, value: str, source: CellRef | None, basis: str, *, runs: Sequence[Run] = ()
+    ) -> Choice:
         """Decide a choice. A correction of an earlier table applies too, unless that table has some of these `runs`."""
-        of_sheet = subject_of_sheet(self._sheet_lines, (), self._file.provinces)
         is_stated = names_subject(value) if aspect is Aspect.SUBJECT else bool(value)
         proposal = Choice(
             aspect=aspect,
@@ -133,7 +166,7 @@ class Description:
             value=value or NONE,
             origin=Origin.FILE if is_stated else Origin.ASSUMED,
             source=source,
-            basis="|".join([*self._title.lines, of_sheet, value]) if self._title.lines else "",
+            basis=basis,
         )
         self.keys.append(proposal.key)
         earlier = self._file.corrections.get((aspect, proposal.basis))

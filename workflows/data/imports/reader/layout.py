@@ -227,7 +227,7 @@ class Layout:
         compared = compared_areas({one.measure for one in self.figures.values()})
         has_areas = any(one.location for one in self.figures.values()) or any(area for _, area in compared.values())
         keys = self.of(MEASURE, DIMENSION, *OF_PERIODS)
-        repeated = set()
+        repeated: set[int] = set()
         for at, one in self.figures.items():
             if one.location or one.measure not in compared or not has_areas:
                 continue

@@ -99,6 +99,8 @@ class Title:
     """Another period that may be meant."""
     is_edition: bool = False
     """It says when the table was made."""
+    is_forecast: bool = False
+    """It calls the values of its year a forecast or an estimate."""
 
     def over(self, other: Title) -> Title:
         """Return this title, with its missing parts taken from another."""
@@ -212,7 +214,7 @@ def read_titles(texts: Sequence[str]) -> Title:
     is_thai, _is_marked, _number, measure = max(measures, default=(False, False, 0, None))
     measure = measure or next(iter(additions), None)
     lines = tuple(dict.fromkeys([*(one[-1] for one in measures if one[0] == is_thai), *additions]))
-    return Title(measure, unit, period, span, lines, dated.doubt, dated.is_edition or any(as_of))
+    return Title(measure, unit, period, span, lines, dated.doubt, dated.is_edition or any(as_of), dated.is_forecast)
 
 
 def _closed(text: str) -> str:
@@ -234,6 +236,7 @@ class _Dated(NamedTuple):
     texts: list[str]
     doubt: Period
     is_edition: bool
+    is_forecast: bool
 
 
 def _without_editions(texts: Sequence[str]) -> _Dated:
@@ -270,7 +273,7 @@ def _without_editions(texts: Sequence[str]) -> _Dated:
             else:
                 continue
             break
-    return _Dated(kept, doubt, is_edition)
+    return _Dated(kept, doubt, is_edition, is_forecast)
 
 
 def _second_date(text: str) -> list[tuple[int, int]]:

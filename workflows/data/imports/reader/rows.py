@@ -365,7 +365,8 @@ class SheetReader:
                 value, mark = self._value(cells, at, period, subject.unit)
                 if at in layout.comparisons and self._is_repeated((at, period, subject, value)):
                     continue
-                marks = (period.year, mark, row_mark, column.mark)
+                is_forecast = self._title.is_forecast and period.year == self._title.period.year
+                marks = (period.year, mark, row_mark, column.mark, ESTIMATE if is_forecast else None)
                 is_provisional = not self._marks.isdisjoint(marks)
                 text = cells.texts.get(at, "") if value is None else ""
                 figures.append(Figure(cells.at, at, period, value, is_provisional, ESTIMATE in marks, row.source, text))
