@@ -29,6 +29,10 @@ def ranges(chapter, number):
     return p(bold(chapter), TAB, TAB, bold(f"{number * 3} - {number * 3 + 2}"))
 
 
+def paged(page):
+    return lambda chapter, number: p(bold(chapter), TAB, bold(page.format(number)))
+
+
 CONTENTS = {
     "ranges": [p("สารบัญ"), p("หน้า"), *entries(ranges, 1)],
     "many parts without a page": [p("สารบัญ"), *entries(ranges, 6)],
@@ -36,6 +40,12 @@ CONTENTS = {
     "one space": [p("สารบัญ"), *entries(lambda chapter, number: p(bold(f"{chapter} {number}")))],
     "Thai digits": [p("สารบัญ", TAB, "หน้า"), *entries(lambda chapter, _number: p(bold(chapter), TAB, "หน้า ๑๒ - ๑๕"))],
     "no pages": [p("สารบัญ"), *entries(lambda chapter, _number: p(bold(chapter)), 1)],
+    "ranges in words": [p("สารบัญ"), *entries(paged("{0}-1 ถึง {0}-9"))],
+    "brackets": [p("สารบัญ"), p("คำนำ", TAB, "(ก)"), *entries(paged("({0})"), 1)],
+    "chapter and page": [p("สารบัญ"), *entries(paged("{0}/1"))],
+    "other words": [p("สารบัญ"), *entries(lambda chapter, number: p(bold(f"{chapter}ของตำบล {number}")))],
+    "other words, no pages": [p("สารบัญ"), *entries(lambda chapter, _number: p(bold(f"{chapter}ของตำบล")))],
+    "no title, chapter and page": entries(paged("{0}/1")),
     "no title": entries(ranges, 1),
     "two pages": [p("สารบัญ"), *entries(ranges, 1)[:4], BREAK, p("สารบัญ (ต่อ)"), *entries(ranges, 1)[4:]],
     "table with gaps": [
@@ -63,6 +73,16 @@ def test_a_preface_after_the_contents_stays():
     text = read_text(document(p("สารบัญ"), *entries(ranges), *body))
 
     assert [one.text for one in text.passages] == ["คำนำ", TEXT, CHAPTERS[0], TEXT]
+
+
+@pytest.mark.parametrize("contents", [entries(paged("{0}/1")), []], ids=["listed", "empty contents"])
+def test_a_chapter_stays_if_an_appendix_repeats_its_number(contents):
+    headings = [CHAPTERS[0], "1.1 ที่ตั้ง", *CHAPTERS[1:], "ส่วนที่ 1 ผู้ตอบแบบสอบถาม"]
+    lines = [line for count, heading in enumerate(headings, 1) for line in (heading, TEXT + "มาก" * count)]
+
+    text = read_text(document(p("สารบัญ"), *contents, BREAK, *map(p, lines)))
+
+    assert [one.text for one in text.passages] == lines
 
 
 def test_a_list_of_figures_is_not_contents():

@@ -1,7 +1,7 @@
 """Recognises a table of contents that was typed by hand, whose lines only look like headings.
 
-Below a title such as สารบัญ, a line belongs to it if it ends in a page number. In contents without any pages, it belongs
-if the document repeats its words further down. Without a title, several lines in a row must do both.
+Below a title such as สารบัญ, a line belongs to it if it ends in a page number, or if a line further down begins in the
+same way: with its chapter number, or with its first words. Without a title, several lines in a row must do both.
 """
 
 from __future__ import annotations
@@ -24,6 +24,9 @@ _AFTER_DOTS: Final = re.compile(rf"(?:\.{{4}}|……|(?:\. ){{3}}|[-_]{{4}}) ?{_
 _FIRST_PAGE: Final = re.compile(r"(\d{1,3})(?: ?[-–—] ?\d{1,3})?$")
 _CHAPTER: Final = re.compile("(?:ส่วน|บท|ตอน)ที่")
 _NUMBERED: Final = re.compile(rf"\(?\d|[-•]|[ก-ฮ]\.|{_CHAPTER.pattern}|ภาคผนวก")
+_CHAPTER_NUMBER: Final = re.compile(rf"(?:{_CHAPTER.pattern}) ?\d+(?:\.\d+)*|ภาคผนวก (?:\d+|[ก-ฮ])(?![ก-๙])")
+_LAST_NUMBERS: Final = re.compile(r"(?<!\d)\d{1,3}(?:\D{1,5}\d{1,3}){0,3}\W{0,2}$")
+_FIRST_LETTERS: Final = re.compile(r"[\d()]*[^\d()]{4,10}")
 _IGNORED: Final = re.compile(r"[\s.…_:-]")
 _TAIL: Final = 24
 _LONGEST_LINE: Final = 200
@@ -47,6 +50,8 @@ class _Contents:
         self._texts = [canonical(one.passage.text).lower() for one in passages]
         self._filled = [index for index, one in enumerate(passages) if self._texts[index] or one.passage.cells]
         self._last: dict[str, int] = {}  # where each short line occurs last, also joined with the line before it
+        self._openings = {index: self._opening(index) for index in self._filled}
+        self._last_opening = {opening: index for index, opening in self._openings.items() if opening}
         before = ""
         for index in self._filled:
             if key := self._key(index, self._texts[index]):
@@ -66,12 +71,16 @@ class _Contents:
 
     def _begins_untitled(self, position: int) -> bool:
         """Numbered lines near the start prove it, if their pages rise. Lines without a page may stand between them."""
-        pages: list[int] = []
+        pages: list[tuple[int, ...]] = []
         for index in self._filled[position : position + _MOST_WAITING] if position < _FRONT_MATTER else ():
             if not self._is_numbered(index):
                 break
-            if self._has_page(index) and self._recurs(index) and (page := _FIRST_PAGE.search(self._texts[index])):
-                pages.append(int(page[1]))
+            is_chapter = bool(_CHAPTER_NUMBER.match(self._openings[index])) and self._opening_recurs(index)
+            page = _FIRST_PAGE.search(self._texts[index]) if self._has_page(index) else None
+            if page and (is_chapter or self._recurs(index)):
+                pages.append((int(page[1]),))
+            elif is_chapter and (numbers := self._last_numbers(index)):
+                pages.append(numbers)
             elif not pages:
                 break
         return len(set(pages)) >= _FEWEST_UNTITLED and pages == sorted(pages)
@@ -79,6 +88,7 @@ class _Contents:
     def _end(self, start: int) -> int:
         """Return the position after the last line of the contents that begin at a position."""
         end, listed = start + 1, {self._stem(self._filled[start])}
+        openings = {self._openings[self._filled[start]]}
         has_pages = has_bare_lines = False
         for position in range(start + 1, len(self._filled)):
             index = self._filled[position]
@@ -86,7 +96,12 @@ class _Contents:
                 self._is_title(index),
                 self._is_entry(index, is_first=not has_pages and end == position),
             )
-            begins_text = not (is_entry or is_title) and self._begins_text(position, listed)
+            is_listed = self._openings[index] in openings
+            begins_text = not (is_entry or is_title) and (
+                self._begins_text(position, listed) or (is_listed and self._is_chapter_heading(index))
+            )
+            may_lack_page = not (is_listed or has_pages or self._is_on_new_page(position))
+            points_ahead = self._points_ahead(index, may_lack_page=may_lack_page, follows_entry=end == position)
             if end > start + 1 and self._are_last_lines(
                 end, position, is_usual=has_bare_lines and (begins_text or is_title)
             ):
@@ -96,10 +111,13 @@ class _Contents:
                 break
             if is_title:
                 end, has_pages = position + 1, False
-            elif is_entry or (not has_pages and self._recurs(index)):
+            elif is_entry or points_ahead or (not has_pages and self._recurs(index)):
                 has_bare_lines |= bool(waiting)
-                has_pages |= is_entry and not _COLUMNS.fullmatch(self._texts[index])
+                has_pages |= (is_entry or (points_ahead and self._may_have_page(index))) and not _COLUMNS.fullmatch(
+                    self._texts[index]
+                )
                 listed.update(map(self._stem, (*waiting, index)))
+                openings.update(self._openings[line] for line in (*waiting, index))
                 end = position + 1
             elif not self._may_wait(index, waiting):
                 break
@@ -155,6 +173,41 @@ class _Contents:
 
     def _recurs(self, index: int) -> bool:
         return self._last.get(self._stem(index), 0) > index + 1
+
+    def _points_ahead(self, index: int, *, may_lack_page: bool, follows_entry: bool) -> bool:
+        """Tell whether a line announces a later one. Sentences also begin alike, so it needs a number or a page."""
+        if not self._opening_recurs(index):
+            return False
+        if self._is_numbered(index):
+            return may_lack_page or self._may_have_page(index)
+        return self._passages[index].ends_in_tab or (follows_entry and self._may_have_page(index))
+
+    def _is_chapter_heading(self, index: int) -> bool:
+        is_chapter = bool(_CHAPTER_NUMBER.match(self._openings[index]))
+        return is_chapter and not (self._may_have_page(index) or self._recurs(index))
+
+    def _may_have_page(self, index: int) -> bool:
+        return self._passages[index].ends_in_tab or bool(self._last_numbers(index))
+
+    def _opening_recurs(self, index: int) -> bool:
+        return self._last_opening.get(self._openings[index], 0) > index + 1
+
+    def _opening(self, index: int) -> str:
+        """Return how a short line begins: its chapter number, or else its number and first letters."""
+        label, text = canonical(self._passages[index].passage.label), self._texts[index]
+        if not self._key(index, text):
+            return ""
+        if chapter := _CHAPTER_NUMBER.match(f"{label} {text}".strip()):
+            return chapter[0] if chapter[0].startswith("ภาคผนวก") else chapter[0].replace(" ", "")
+        letters = _FIRST_LETTERS.match(self._key(index, text))
+        return letters[0] if letters else ""
+
+    def _last_numbers(self, index: int) -> tuple[int, ...]:
+        """Return the small numbers at the end of a line, which may be its pages in any notation."""
+        text = self._texts[index]
+        chapter = _CHAPTER_NUMBER.match(text)
+        found = _LAST_NUMBERS.search(text, max(chapter.end() if chapter else 1, len(text) - _TAIL))
+        return tuple(map(int, re.findall(r"\d+", found[0]))) if found else ()
 
     def _recurs_without_page(self, index: int) -> bool:
         stem = self._key(index, _LAST_WORD.sub("", self._texts[index][: 2 * _LONGEST_LINE]))
