@@ -122,6 +122,8 @@ class Areas:
         """Return the area of an address: `หมู่ 4 ต.ปงแสนทอง อ.เมือง`; names without their level only if they may be."""
         text = canonical(text)[:_LONGEST]
         called = list(CALLED.finditer(text))
+        if not called and not may_be_bare:
+            return Named(self._holding([]), Code.UNKNOWN_AREA)
         ends = [*(found.start() for found in called[1:]), len(text)]
         said = [
             (_LEVELS[(found.lastindex or 1) - 1], text[found.end() : end].strip())

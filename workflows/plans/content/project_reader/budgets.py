@@ -40,7 +40,7 @@ class Money:
     @property
     def of_years(self) -> int:
         """The sum of the years."""
-        return sum(amount or 0 for amount in self.years.values())
+        return sum(filter(None, self.years.values()))
 
     @property
     def amount(self) -> int:

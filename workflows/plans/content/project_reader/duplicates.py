@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Hashable, Iterator, Mapping, Sequence
+from functools import lru_cache
 from itertools import chain
 from os.path import commonprefix
 from typing import Final, NamedTuple
@@ -118,13 +119,16 @@ def works_of(name: str) -> str:
     return _bare(_BEGINNING.sub("", canonical(name)), keeps_areas=False)
 
 
+@lru_cache(maxsize=512)  # A long list names few offices.
 def _institution(office: str) -> tuple[str, str] | None:
+    office = canonical(office)
     for kind, pattern in _INSTITUTIONS.items():
-        if found := pattern.match(canonical(office)):
+        if found := pattern.match(office):
             return kind, _bare(found[1], keeps_areas=False) or plain_heading(found[1])
     return None
 
 
+@lru_cache(maxsize=512)  # Many projects share a place.
 def _bare(text: str, *, keeps_areas: bool) -> str:
     """Return what a text says beside the number of its village and the names of its areas."""
     text = _VILLAGE.sub(" ", text)

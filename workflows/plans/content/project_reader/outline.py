@@ -140,8 +140,10 @@ class Outline:
         self._groups |= {group: entry.texts[group] for group in written_once if group in entry.texts}
         draft = Draft([entry], self._groups | entry.subtotal_groups, self._context)
         before = self._drafts[-1] if self._drafts else None
+        texts, earlier = entry.texts, before.entries[0].texts if before else {}
         for group in _LEVELS[1:]:
-            if before is None or _group(before, group) != _group(draft, group):
+            name = texts.get(group) or draft.groups.get(group)
+            if before is None or name != (earlier.get(group) or before.groups.get(group)):
                 self._since[f"same {group}"] = len(self._drafts)
         self._since.pop("previous total", None)
         if entry.number == "1":
@@ -189,7 +191,3 @@ class Outline:
         if (counted := cells.texts.get(entry.layout.name, "")).isdecimal() and len(counted) <= len("999") and label:
             total.counts[None] = int(counted)
         return total
-
-
-def _group(draft: Draft, level: str) -> str | None:
-    return draft.entries[0].texts.get(level) or draft.groups.get(level)

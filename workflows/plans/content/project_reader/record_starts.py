@@ -57,13 +57,15 @@ def is_sub_item(entry: Entry, project: Entry) -> bool:
         return True
     if entry.number and project.number and entry.number.startswith(f"{project.number}."):
         return True
-    if project.number and not entry.number and ACTIVITY.match(entry.name):
+    name = entry.name
+    is_marked = ACTIVITY.match(name) is not None
+    if project.number and not entry.number and is_marked:
         return True
-    if entry.name.startswith("กิจกรรม") and not entry.number and entry.money.is_told:
+    if name.startswith("กิจกรรม") and not entry.number and entry.money.is_told:
         return not project.name.startswith("กิจกรรม") and bool(
-            project.number or CALLED_PROJECT.match(project.name) or ACTIVITY.match(entry.name)
+            project.number or CALLED_PROJECT.match(project.name) or is_marked
         )
-    return ACTIVITY.match(entry.name) is not None and ACTIVITY.match(project.name) is None
+    return is_marked and ACTIVITY.match(project.name) is None
 
 
 def mark_breakdowns(data: Sequence[Entry]) -> None:
