@@ -137,6 +137,28 @@ def test_a_subtotal_with_a_wrong_sum_is_a_question(read):
     assert (baht, questions) == (2_860_000, ["subtotals_differ"])
 
 
+@pytest.mark.parametrize("is_numbered", [True, False])
+def test_an_outdated_subtotal_below_its_parts_is_a_question(read, is_numbered):
+    numbers = iter(range(1, 8))
+    amounts = [
+        (amount, None, None) if index in (3, 6, 9) else (amount, next(numbers) if is_numbered else None)
+        for index, amount in enumerate([*GROUPS[::-1], 400 * K, 310 * K, 660 * K])
+    ]
+
+    assert read(amounts) == (2_860_000, ["subtotals_differ"])
+
+
+@pytest.mark.parametrize("step", [1, -1], ids=["above", "below"])
+def test_an_outdated_subtotal_that_looks_like_its_parts_is_a_question(read, step):
+    amounts = [*GROUPS, 700 * K, 400 * K, 310 * K, *GROUPS][::step]
+
+    assert read(amounts) == (5_010_000, ["subtotals", "subtotals_differ"])
+
+
+def test_an_outdated_total_at_the_end_is_a_question(read):
+    assert read([700 * K, 450 * K, 550 * K, 300 * K, (2_100 * K, None, None)]) == (2_000_000, ["subtotals_differ"])
+
+
 def test_an_outdated_total_named_like_a_project_is_a_question(read):
     assert read([2_100 * K, 700 * K, 450 * K, 550 * K, 300 * K], bold=(0,)) == (2_000_000, ["subtotals_differ"])
 
@@ -162,17 +184,169 @@ def test_chance_matches_in_a_long_list_of_round_amounts_ask_nothing(read, is_num
         assert read(rows) == (sum(amounts), []), seed
 
 
-def test_payments_that_do_not_add_up_show_a_real_project():
+def named(*rows):
+    """Return rows without numbers from their names and amounts."""
+    return [(amount, None, OFFICE, name) for name, amount in rows]
+
+
+def numbered(numbers, thousands):
+    return [(amount * K, number) for number, amount in zip(numbers, thousands, strict=True)]
+
+
+def round_projects(count, first_number=None):
+    amounts = random.Random(count).choices([100 * K, 200 * K, 300 * K, 500 * K, 1_000 * K], k=count)
+    return [(amount, first_number and first_number + index) for index, amount in enumerate(amounts)]
+
+
+@pytest.mark.parametrize("amount", [3_517_250, 3_000_000])
+def test_a_chain_of_single_parts_counts_once(read, amount):
+    names = ("โครงการพัฒนาเกษตร", "กิจกรรมหลัก พัฒนาน้ำ", "กิจกรรมย่อย ขุดสระ")
+
+    baht, _questions = read(named(*((name, amount) for name in names), ("โครงการถนน", 730 * K)))
+
+    assert baht == amount + 730 * K
+
+
+@pytest.mark.parametrize(
+    "rows",
+    [
+        pytest.param([("โครงการเกษตร", 900 * K), ("โครงการย่อยขุดสระ", 900 * K)], id="its name"),
+        pytest.param([("พัฒนาเกษตร", 3_517_250), ("ขุดสระ", 3_517_250)], id="a precise amount"),
+    ],
+)
+def test_a_row_with_a_single_part_is_a_question(read, rows):
+    amounts = named(*rows, ("โครงการตลาด", 730 * K))
+
+    assert read(amounts)[1] == ["subtotals"]
+    assert read(amounts, subtotals="skip") == (rows[0][1] + 730 * K, [])
+    assert read(amounts, subtotals="read") == (2 * rows[0][1] + 730 * K, [])
+
+
+def test_a_single_part_can_have_parts_of_its_own(read):
     rows = [
-        ["โครงการ", "งบประมาณ", "เบิกจ่าย"],
-        ["ฝาย", 1_000 * K, 10 * K],
-        ["ถนน", 500 * K, 70 * K],
-        ["สระ", 500 * K, 0],
+        ("โครงการหลักเกษตร", 900 * K),
+        ("โครงการน้ำ", 900 * K),
+        ("โครงการย่อยสระ", 600 * K),
+        ("โครงการย่อยฝาย", 300 * K),
     ]
 
-    found = read_progress(workbook(*rows), province="TH-52")
+    assert read(named(*rows, ("โครงการถนน", 730 * K))) == (1_630_000, ["subtotals"])
 
-    assert (found.baht, found.interpretation.questions) == (2_000_000, [])
+
+@pytest.mark.parametrize(
+    "rows",
+    [
+        pytest.param([("ขุดสระ", 500 * K), ("วางท่อ", 500 * K)], id="round"),
+        pytest.param([("ก่อสร้างถนน บ้านเหนือ", 499_800), ("ก่อสร้างถนน บ้านใต้", 499_800)], id="the same work"),
+    ],
+)
+def test_equal_neighbours_ask_nothing(read, rows):
+    assert read(named(*rows, ("ตลาด", 730 * K))) == (2 * rows[0][1] + 730 * K, [])
+
+
+@pytest.mark.parametrize(
+    "amounts",
+    [
+        pytest.param(numbered([1, 2, 3, 1, 2], [730, 410, 1_000, 500, 500]), id="the last office"),
+        pytest.param(numbered([1, 2, 3, 1, 2, 3], [730, 410, 1_000, 500, 500, 270]), id="its numbers go on"),
+        pytest.param(numbered([1, 2, 1, 2, 3], [730, 1_000, 500, 500, 270]), id="either sequence goes on"),
+        pytest.param([*round_projects(40, 1), *numbered([41, 1, 2], [1_000, 500, 500])], id="a long list"),
+    ],
+)
+def test_numbers_that_start_again_do_not_remove_a_project(read, amounts):
+    baht = sum(amount for amount, _number in amounts)
+
+    assert read(amounts) == (baht, ["subtotals"])
+    assert read(amounts, subtotals="skip") == (baht - 1_000 * K, [])
+
+
+def test_numbers_that_start_again_within_a_sequence_show_subtotals(read):
+    amounts = numbered([1, 1, 2, 2, 1, 3, 1, 2], [900, 600, 300, 70, 70, 500, 400, 100])
+
+    assert read(amounts) == (1_470_000, [])
+
+
+@pytest.mark.parametrize("others", [0, 40])
+def test_names_raise_a_question_despite_running_numbers(read, others):
+    rows = [("โครงการเกษตร", 3_500 * K), ("กิจกรรมขุดสระ", 2_000 * K), ("กิจกรรมอบรม", 1_500 * K)]
+    amounts = [(amount, number, OFFICE, name) for number, (name, amount) in enumerate(rows, 1)]
+    rest = round_projects(others, 4)
+
+    assert read([*amounts, *rest]) == (3_500 * K + sum(amount for amount, _number in rest), ["subtotals"])
+
+
+@pytest.mark.parametrize(("office", "name"), [(OFFICE, "งบประมาณทั้งจังหวัด"), (None, "พัฒนาจังหวัด")])
+def test_a_numbered_total_below_its_parts_is_a_question(read, office, name):
+    amounts = [*numbered([1, 2], [1_200, 530]), (1_730 * K, 3, office, name)]
+
+    assert read(amounts)[1] == ["subtotals"]
+    assert read(amounts, subtotals="skip") == (1_730_000, [])
+
+
+@pytest.mark.parametrize(
+    ("amounts", "baht"),
+    [((1_000 * K, 500 * K, 500 * K), 2_000_000), ((3_517_250, 2_012_150, 1_505_100), 3_517_250)],
+    ids=["round", "precise"],
+)
+def test_payments_that_do_not_add_up_are_a_question(amounts, baht):
+    rows = zip(("เกษตร", "ถนน", "สระ"), amounts, (10 * K, 70 * K, 0), strict=True)
+
+    found = read_progress(workbook(["โครงการ", "งบประมาณ", "เบิกจ่าย"], *rows), province="TH-52")
+
+    assert found.baht == baht
+    assert "subtotals" in [question.reason for question in found.interpretation.questions]
+
+
+@pytest.mark.parametrize("numbers", [(None, None), (1, 2)])
+def test_activities_can_stand_above_their_project(numbers):
+    amounts = [
+        *named(("กิจกรรมขุดสระ", 600 * K), ("กิจกรรมวางท่อ", 300 * K)),
+        (900 * K, numbers[0], OFFICE, "โครงการน้ำ"),
+        *named(("กิจกรรมที่ 1 ลาดยาง", 450 * K), ("กิจกรรมที่ 2 ตีเส้น", 50 * K)),
+        (500 * K, numbers[1], OFFICE, "โครงการถนน"),
+    ]
+
+    found = read_projects(workbook(*rows_of(amounts)), province="TH-52")
+
+    assert [(line.name, line.satang) for line in found.lines] == [("โครงการน้ำ", 90_000_000), ("โครงการถนน", 50_000_000)]
+    assert not found.interpretation.questions
+
+
+def test_one_project_below_its_activities_is_a_question():
+    rows = [("กิจกรรมขุดสระ", 600 * K), ("กิจกรรมวางท่อ", 300 * K), ("โครงการน้ำ", 900 * K), ("โครงการถนน", 70 * K)]
+    content = workbook(*rows_of(named(*rows)))
+
+    found = read_projects(content, province="TH-52")
+    separate = read_projects(content, province="TH-52", choices={"subtotals": "read"})
+
+    assert [line.name for line in found.lines] == ["โครงการน้ำ", "โครงการถนน"]
+    assert [question.reason for question in found.interpretation.questions] == ["subtotals"]
+    assert [line.name for line in separate.lines] == [name for name, _amount in rows]
+
+
+def test_a_first_word_does_not_nest_equal_projects_of_a_flat_progress_sheet():
+    rows = named(("โครงการน้ำ", 500 * K), ("โครงการถนน", 500 * K), ("ตลาดชุมชน", 70 * K))
+
+    found = read_progress(workbook(*rows_of(rows)), province="TH-52")
+
+    assert (found.baht, found.interpretation.questions) == (1_070_000, [])
+
+
+def test_the_only_item_of_an_activity_is_not_its_project():
+    rows = [("กิจกรรมที่ 1 ขุดสระ", 600 * K), ("จ้างเหมา", 600 * K), ("กิจกรรมที่ 2 วางท่อ", 300 * K), ("ซื้อท่อ", 300 * K)]
+
+    found = read_projects(workbook(*rows_of([(900 * K, 1, OFFICE, "โครงการน้ำ"), *named(*rows)])), province="TH-52")
+
+    assert [(line.name, line.satang) for line in found.lines] == [("โครงการน้ำ", 90_000_000)]
+    assert not found.interpretation.questions
+
+
+def test_activities_stay_with_the_project_above_if_they_add_up_to_both():
+    rows = [("โครงการน้ำ", 900 * K), ("กิจกรรมขุดสระ", 600 * K), ("กิจกรรมวางท่อ", 300 * K), ("โครงการถนน", 900 * K)]
+
+    found = read_projects(workbook(*rows_of(named(*rows))), province="TH-52")
+
+    assert ([line.name for line in found.lines], found.interpretation.questions) == (["โครงการน้ำ", "โครงการถนน"], [])
 
 
 def test_parts_keep_their_own_names_and_get_their_project():

@@ -37,7 +37,7 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
         "Each of these rows equals the sum of the rows next to it: %(text)s. Are they subtotals or separate items?"
     ),
     "subtotals_differ": _l(
-        "These rows are written like subtotals, but differ from the sum of the rows below them: %(text)s. "
+        "These rows are written like subtotals, but differ from the sum of the rows next to them: %(text)s. "
         "Are they subtotals or separate items?"
     ),
     "names_elsewhere": _l("The column of names holds only numbers. Does column %(subject)s contain “%(value)s”?"),

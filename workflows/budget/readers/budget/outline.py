@@ -134,6 +134,7 @@ def _mark_subtotals(entries: Sequence[Entry], proposals: Proposals, scale: int) 
                 row=at,
                 amount=entry.amount,
                 others=entry.other_amounts,
+                name=entry.text,
                 number=entry.number,
                 is_bold=at in bold_rows,
                 indent=max(entry.indent[0], 0) * _COLUMN_WIDTH + entry.indent[1],

@@ -240,11 +240,13 @@ class TableRows:
 
     def _flatten(self, entries: Sequence[Entry]) -> None:
         """In a flat list only some names begin with โครงการ. Such a row is no heading if the next one looks alike."""
-        for one, below in pairwise(entries):
-            shared = (at for name in ("code", "unit") for at in self._columns[name])
-            is_alike = any(at in one.cells.texts and at in below.cells.texts for at in shared)
-            if is_alike and one.level in (Level.PROJECT, Level.ACTIVITY) and below.level is Level.ITEM:
-                one.level = Level.ITEM if one.style[:2] == below.style[:2] else one.level
+        shared = [at for name in ("code", "unit") for at in self._columns[name]]
+        levels = {entry: entry.level for entry in entries}
+        for below, entry in pairwise(reversed(entries)):
+            is_alike = any(at in entry.cells.texts and at in below.cells.texts for at in shared)
+            is_flat = below.level is Level.ITEM and levels[below] in (Level.ITEM, entry.level)
+            if is_alike and is_flat and entry.level in (Level.PROJECT, Level.ACTIVITY):
+                entry.level = Level.ITEM if entry.style[:2] == below.style[:2] else entry.level
 
     def _keep_figures_of_parents(self, entries: Sequence[Entry]) -> None:
         """A project that states its spending only once counts as a whole, and its activities are left out."""

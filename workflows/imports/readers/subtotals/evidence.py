@@ -1,32 +1,87 @@
-"""What speaks for or against a subtotal besides its amount: numbering, formatting, other columns and chance."""
+"""What speaks for or against a subtotal besides its amount: numbering, formatting, names, other columns and chance."""
 
 from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Hashable, Sequence
+from itertools import pairwise
 from math import gcd
 
 from workflows.imports.readers.subtotals.matching import is_sum
 from workflows.imports.readers.subtotals.model import Node
+from workflows.imports.readers.subtotals.wording import are_variants, rank_of
 
 
 def numbering_agrees(node: Node) -> bool:
-    """Tell whether the parts are numbered within the row: 2.1 and 2.2 below 2, or anew from 1 below 2."""
-    own, numbers = node.head.number.strip("()."), [part.head.number.strip("().") for part in node.parts]
+    """Tell whether the parts are numbered within the row, as 2.1 and 2.2 are within 2.
+
+    Numbers that start again from 1 may be those of the next office, so the row must also be written differently.
+    """
+    own = node.head.number.strip("().")
     if not own or node.is_below:
         return False
-    if all(number.startswith(f"{own}.") for number in numbers):
+    if all(part.head.number.strip("().").startswith(f"{own}.") for part in node.parts):
         return True
-    counts_anew = numbers[1:] and numbers == [str(count) for count in range(1, len(numbers) + 1)]
-    return bool(counts_anew) and node.section == node.far_section
+    return len(node.parts) > 1 and numbering_restarts(node) and (is_emphasised(node) or is_bare(node))
+
+
+def numbering_restarts(node: Node) -> bool:
+    """Tell whether the row has a number and the parts below it are numbered anew from 1."""
+    if not node.head.number or node.is_below or node.section != node.far_section:
+        return False
+    return all(part.head.number.strip("().") == str(count) for count, part in enumerate(node.parts, 1))
+
+
+def numbering_may_resume(node: Node) -> bool:
+    """Tell whether the parts are numbered anew, and the row's own sequence goes on or ends after them."""
+    return numbering_restarts(node) and (not node.next_number or _follows(node.next_number, node.head.number))
+
+
+def resumed_rows(nodes: Sequence[Node]) -> set[int]:
+    """Return the rows whose parts are numbered anew within a sequence that clearly goes on after them: 1, 1, 2, 2."""
+    rows: set[int] = set()
+    for siblings in (nodes, *(subtotal.parts for node in nodes for subtotal in node.subtotals())):
+        runs: list[list[Node]] = []
+        for node in siblings:
+            if not (node.parts and numbering_restarts(node)):
+                runs.append([])
+            elif runs and runs[-1] and _follows(node.head.number, runs[-1][-1].head.number):
+                runs[-1].append(node)
+            else:
+                runs.append([node])
+        rows.update(node.head.row for run in runs if any(map(_resumes, run)) for node in run)
+    return rows
+
+
+def _resumes(node: Node) -> bool:
+    return _follows(node.next_number, node.head.number) and not _follows(node.next_number, node.parts[-1].head.number)
+
+
+def _follows(number: str, earlier: str) -> bool:
+    """Tell whether a running number is the next after another."""
+    (prefix, _dot, last), (earlier_prefix, _dot, earlier_last) = (
+        text.strip("().").rpartition(".") for text in (number, earlier)
+    )
+    are_counts = last.isdecimal() and earlier_last.isdecimal()
+    return prefix == earlier_prefix and are_counts and int(last) == int(earlier_last) + 1
 
 
 def numbering_continues(node: Node) -> bool:
     """Tell whether the row and its nearest part are neighbours in one sequence of running numbers."""
-    own, other = (row.number.strip("().").rpartition(".") for row in (node.head, node.parts[0].head))
-    if own[0] != other[0] or not (own[2].isdecimal() and other[2].isdecimal()):
-        return False
-    return int(other[2]) - int(own[2]) == (-1 if node.is_below else 1)
+    own, other = node.head.number, node.parts[0].head.number
+    return _follows(own, other) if node.is_below else _follows(other, own)
+
+
+def wording_agrees(node: Node) -> bool:
+    """Tell whether the names put the row above all of its parts, as a project is above its activities."""
+    rank = rank_of(node.head.name)
+    return all(rank < rank_of(part.head.name) for part in node.parts)
+
+
+def rank_changes(nodes: Sequence[Node], *, below: bool) -> int:
+    """Count the rows whose names put them above the neighbour that would be their nearest part."""
+    ranks = [rank_of(node.head.name) for node in nodes]
+    return sum(rank < following for rank, following in pairwise(ranks[::-1] if below else ranks))
 
 
 def is_emphasised(node: Node) -> bool:
@@ -37,8 +92,12 @@ def is_emphasised(node: Node) -> bool:
 
 def is_bare(node: Node) -> bool:
     """Tell whether the row stands above its parts without the office, code or place that they all have."""
-    lacks_details = all(node.head.details < part.head.details for part in node.parts)
-    return lacks_details and not node.is_below and not numbering_continues(node)
+    return lacks_details(node) and not node.is_below and not numbering_continues(node)
+
+
+def lacks_details(node: Node) -> bool:
+    """Tell whether all parts have an office, code or place that the row has not."""
+    return all(node.head.details < part.head.details for part in node.parts)
 
 
 def stands_out(node: Node) -> bool:
@@ -52,8 +111,7 @@ def stands_out(node: Node) -> bool:
         return False
     if all(row.number_shape != part.number_shape for part in parts) or all(row.level < part.level for part in parts):
         return True
-    lacks_details = all(row.details < part.details for part in parts)
-    return lacks_details or (not node.is_below and all(row.details > part.details for part in parts))
+    return lacks_details(node) or (not node.is_below and all(row.details > part.details for part in parts))
 
 
 def subtotal_looks(rows: Sequence[Node], matched: Sequence[Node]) -> set[Hashable]:
@@ -79,6 +137,8 @@ def other_columns_agree(node: Node, step: int) -> bool:
 def chance(node: Node) -> float:
     """Estimate how probable it is that an item equals such a sum by accident. Round amounts often do."""
     amounts = [part.head.amount for part in node.parts]
+    if len(amounts) == 1:
+        return _chance_of_pair(node)
     result = _chance(node.head.amount, amounts)
     independent = (
         _chance(whole, parts)
@@ -87,6 +147,19 @@ def chance(node: Node) -> float:
         and any(part * node.head.amount != amount * whole for part, amount in zip(parts, amounts, strict=True))
     )
     return result * min(independent, default=1)
+
+
+def _chance_of_pair(node: Node) -> float:
+    """Two rows share a precise amount by accident only if they are the same work at a standard price."""
+    row, part = node.head, node.parts[0].head
+    if are_variants(row.name, part.name) or rank_of(row.name) > rank_of(part.name):
+        return 1
+    shared = [whole for whole, (other,) in _other_columns(node) if 0 < whole == other]
+    if numbering_continues(node):  # It outweighs the amount, but not an equal payment of only a part of it.
+        shared = [amount for amount in shared if amount < row.amount and len(row.others) == 1]
+    else:
+        shared.append(row.amount)
+    return min((1 / int(str(amount).rstrip("0")) for amount in shared), default=1)
 
 
 def _chance(whole: int, parts: Sequence[int]) -> float:

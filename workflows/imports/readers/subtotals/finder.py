@@ -1,8 +1,8 @@
 """Decides which matching rows are subtotals, and asks where the file does not tell.
 
 A row that equals the sum of its neighbours is their subtotal if numbering, formatting or a stated total agrees. It is
-an item if a stated total, its running number or another column contradicts that, or if chance explains the match in a
-long list of round amounts. Any other match is a question.
+an item if a stated total contradicts that, or if chance explains the match and nothing else supports it. Any other
+match is a question.
 """
 
 from __future__ import annotations
@@ -10,6 +10,7 @@ from __future__ import annotations
 from collections import Counter, defaultdict
 from collections.abc import Callable, Collection, Hashable, Iterable, Sequence
 from dataclasses import replace
+from itertools import groupby
 from math import gcd
 from typing import Final
 
@@ -28,6 +29,8 @@ _NO_ACCIDENT: Final = 0.02
 _MOSTLY: Final = 2 / 3  # of the rows
 _NEARLY_ALL: Final = 0.9
 _SMALLEST_WHOLE_LIST: Final = 4  # rows
+_MOST_ALIKE: Final = 3  # rows with one amount, which is a standard price beyond that
+_OFTEN: Final = 0.25  # of the rows whose names rank above their neighbour's
 _THOUSAND: Final = 1_000
 
 
@@ -43,7 +46,9 @@ def find_subtotals(
 
 def may_have_subtotals(amounts: Sequence[int], scale: int) -> bool:
     """Tell quickly whether the search is worth its preparation."""
-    return _begins_with_near_total(amounts) or has_match(amounts, _rounding_step(gcd(*amounts), scale))
+    if _begins_with_near_total(amounts) or _begins_with_near_total(amounts[::-1]):
+        return True
+    return has_match(amounts, _rounding_step(gcd(*amounts), scale))
 
 
 def _begins_with_near_total(amounts: Sequence[int]) -> bool:
@@ -67,6 +72,8 @@ class _Finder:
             if row.amount:
                 self._stated[section].add(row.amount)
         self._totals = {amount for amounts in self._stated.values() for amount in amounts}
+        self._has_restarts = any(node.head.number.strip("().") == "1" for node in self._items[1:])
+        self._prices = Counter(node.head.amount for node in self._items)
         self._step = _rounding_step(gcd(*(node.head.amount for node in self._items)), scale)
 
     def roots(self) -> list[Node]:
@@ -78,24 +85,48 @@ class _Finder:
                 return roots  # The total also adds up the subtotals. Its check fails and becomes a question.
             counted = {node.section for node in self._items}
         roots, looks = self._by_form(self._items, counted)
-        with_differing = self._with_differing(roots, looks, counted)
+        with_differing = roots
+        for below in (False, True):
+            with_differing = self._with_differing(with_differing, looks[below], counted, below=below)
         if len(with_differing) < len(roots):
             roots, looks = self._by_form(with_differing, counted)
         if self._is_total(roots):
             return roots
-        roots = self._by_amounts(roots, counted | self._confirmed_sections(roots))
-        return roots if self._is_total(roots) else self._with_outdated_total(roots)
+        counted |= self._confirmed_sections(roots)
+        roots = self._by_amounts(roots, counted)
+        for below in (False, True):
+            if not self._is_total(roots):
+                roots = self._with_outdated_subtotals(roots, counted, below=below)
+                roots = self._with_outdated_total(roots, below=below)
+        return roots
 
-    def _with_outdated_total(self, roots: list[Node]) -> list[Node]:
-        """Ask about a first row that looks like a total and is nearly the sum of all others."""
-        first, *others = roots
-        if first.parts or first.head.is_heading or not first.head.may_be_subtotal:
+    def _with_outdated_subtotals(self, roots: list[Node], counted: Collection[int], *, below: bool) -> list[Node]:
+        """In a list that is mostly groups, ask about a row that is nearly the sum of the rows left between them."""
+        groups = [node for node in roots if node.parts and node.is_below is below]
+        if 2 * sum(node.size for node in groups) < len(self._items):
             return roots
-        if not _begins_with_near_total([node.head.amount for node in roots]):
+        looks = {subtotal.head.look for node in groups for subtotal in node.subtotals()}
+        result: list[Node] = []
+        for (is_group, section), members in groupby(roots, lambda node: (bool(node.parts), node.section)):
+            run = list(members)
+            first, *others = run[::-1] if below else run
+            is_near = _begins_with_near_total([node.head.amount for node in (first, *others)])
+            if is_near and not is_group and section not in counted and _is_free(first) and first.head.look in looks:
+                result.append(Node(first.head, section, others, adds_up=False))
+            else:
+                result += run
+        differing = _new(result, roots)
+        return result if differing and self._ask("subtotals_differ", differing, proposes=True) else roots
+
+    def _with_outdated_total(self, roots: list[Node], *, below: bool) -> list[Node]:
+        """Ask about a first or last row that looks like a total and is nearly the sum of all others."""
+        first, *others = roots[::-1] if below else roots
+        if not (_is_free(first) and _begins_with_near_total([node.head.amount for node in (first, *others)])):
             return roots
         items = [Node(item, first.section) for node in others for item in node.items()]
         compared = Node(first.head, first.section, items)
-        if not (evidence.is_bare(compared) or evidence.is_emphasised(compared)):
+        is_bare = evidence.lacks_details(compared) and not evidence.numbering_continues(compared)
+        if not (is_bare or evidence.is_emphasised(compared)):
             return roots
         total = Node(first.head, first.section, others, adds_up=False)
         return [total] if self._ask("subtotals_differ", [total], proposes=True) else roots
@@ -120,15 +151,16 @@ class _Finder:
             and all(node.far_section == section for node in members)
         }
 
-    def _by_form(self, nodes: Sequence[Node], counted: Collection[int]) -> tuple[list[Node], set[Hashable]]:
-        """Collapse the subtotals that numbering or formatting shows. Also return the looks of the upper ones."""
-        above, looks = self._one_side_by_form(nodes, counted, below=False)
-        below, _looks = self._one_side_by_form(nodes, counted, below=True)
+    def _by_form(self, nodes: Sequence[Node], counted: Collection[int]) -> tuple[list[Node], dict[bool, set[Hashable]]]:
+        """Collapse the subtotals that numbering or formatting shows. Also return their looks, by `is_below`."""
+        above, upper_looks = self._one_side_by_form(nodes, counted, below=False)
+        below, lower_looks = self._one_side_by_form(nodes, counted, below=True)
+        roots = above
         if len(below) < len(above):
-            return self._one_side_by_form(below, counted, below=False)
-        if len(above) < len(nodes):
-            above, _looks = self._one_side_by_form(above, counted, below=True)
-        return above, looks
+            roots, upper_looks = self._one_side_by_form(below, counted, below=False)
+        elif len(above) < len(nodes):
+            roots, lower_looks = self._one_side_by_form(above, counted, below=True)
+        return roots, {False: upper_looks, True: lower_looks}
 
     def _one_side_by_form(
         self, nodes: Sequence[Node], counted: Collection[int], *, below: bool
@@ -143,67 +175,133 @@ class _Finder:
             return node.section not in counted and evidence.numbering_agrees(node)
 
         trial = self._collapse(nodes, lambda node: is_numbered(node) or differs(node), below=below)
-        if len(trial) == len(nodes):
+        resumed = set() if below else self._resumed_rows(nodes, counted)
+        if len(trial) == len(nodes) and not resumed:
             return trial, set()
         looks = evidence.subtotal_looks(nodes, [node for node in _new(trial, nodes) if differs(node)])
 
         def accepts(node: Node) -> bool:
-            return is_numbered(node) or (node.head.look in looks and differs(node))
+            is_resumed = node.head.row in resumed and evidence.numbering_restarts(node)
+            return is_resumed or is_numbered(node) or (node.head.look in looks and differs(node))
 
         return self._collapse(nodes, accepts, below=below), looks
 
-    def _with_differing(self, roots: list[Node], looks: Collection[Hashable], counted: Collection[int]) -> list[Node]:
-        """Ask about the rows that are written like the list's subtotals, but are not the sum of the rows below them."""
+    def _resumed_rows(self, nodes: Sequence[Node], counted: Collection[int]) -> set[int]:
+        def restarts(node: Node) -> bool:
+            is_numbered = evidence.numbering_restarts(node) or evidence.numbering_agrees(node)
+            return is_numbered and node.section not in counted
+
+        return evidence.resumed_rows(self._collapse(nodes, restarts, below=False)) if self._has_restarts else set()
+
+    def _with_differing(
+        self, roots: list[Node], looks: Collection[Hashable], counted: Collection[int], *, below: bool
+    ) -> list[Node]:
+        """Ask about the rows that are written like the list's subtotals, but are not the sum of their neighbours."""
         result: list[Node] = []
-        for node in reversed(roots):
-            row = node.head
+        for node in roots if below else reversed(roots):
             parts: list[Node] = []
-            is_free = row.may_be_subtotal and not (node.parts or row.is_heading or node.section in counted)
-            while is_free and row.look in looks and result and _may_be_part(result[-1], node):
+            is_alike = _is_free(node) and node.section not in counted and node.head.look in looks
+            while is_alike and result and _may_be_part(result[-1], node):
                 parts.append(result.pop())
-            result.append(Node(row, node.section, parts, adds_up=False) if parts else node)
-        differing = _new(result[::-1], roots)
-        return result[::-1] if differing and self._ask("subtotals_differ", differing, proposes=True) else roots
+            result.append(Node(node.head, node.section, parts, adds_up=False) if parts else node)
+        result = result if below else result[::-1]
+        differing = _new(result, roots)
+        return result if differing and self._ask("subtotals_differ", differing, proposes=True) else roots
 
     def _by_amounts(self, roots: list[Node], counted: Collection[int]) -> list[Node]:
         """Collapse the rows that look like their parts."""
-        readings = [self._readings(roots, counted, below=below) for below in (False, True)]
-        for reading in (reading for side in readings for reading in side):
+        known = set(roots)
+        sides = [self._readings(roots, counted, below=below, is_strict=False) for below in (False, True)]
+        strict = [self._readings(roots, counted, below=below, is_strict=True) for below in (False, True)]
+        for reading in (reading for side in strict for reading in side):
             if self._is_total(reading) or _has_own_total(reading):
                 return reading
-        plain, *with_singles = min(readings, key=lambda side: len(side[0]) if side else len(roots)) or [roots]
-        known = set(roots)
-        reading = next((one for one in with_singles if self._is_regular(one, roots)), plain)
+        for reading in (reading for side in sides for reading in side):
+            if self._is_total(reading):
+                return reading
+        if not any(sides):
+            return roots
+        plain, with_singles = min(filter(None, sides), key=lambda side: self._weakness(side[0], roots))
+        reading = with_singles if self._is_regular(with_singles, roots) else plain
         matches = [node for node in reading if node not in known]
         confirmed = self._confirmed_sections(reading)
-        accepted = {node for node in matches if node.section in confirmed or _is_shown_by_head(node, known)}
-        is_pattern = self._is_pattern(matches)
-        doubtful = [node for node in matches if node not in accepted]
-        likely = [node for node in doubtful if is_pattern or self._is_likely(node)]
-        possible = [node for node in doubtful if not is_pattern and self._is_possible(node)]
-        for group, proposes in ((likely, True), (possible, False)):
+        accepted = {node for node in matches if node.section in confirmed or self._is_shown_by_head(node, known)}
+        is_pattern = self._is_pattern(matches) and 2 * sum(map(self._columns_agree, matches)) >= len(matches)
+        worded = self._worded(reading, roots)
+
+        def is_likely(node: Node) -> bool:
+            return is_pattern or node in worded or self._is_likely(node)
+
+        def is_kept(node: Node) -> bool:
+            return node in known or node in accepted or is_likely(node) or self._is_possible(node)
+
+        reading = [kept for node in reading for kept in _undone(node, is_kept)]
+        doubtful = [node for node in reading if node.parts and node not in known and node not in accepted]
+        for proposes in (True, False):
+            group = [node for node in doubtful if is_likely(node) is proposes]
             if group and self._ask("subtotals", _new(group, roots), proposes=proposes):
                 accepted.update(group)
-        return [kept for node in reading for kept in ([node] if node in accepted else _undone(node, known))]
+        known |= accepted
+        return [kept for node in reading for kept in _undone(node, known.__contains__)]
 
-    def _readings(self, roots: list[Node], counted: Collection[int], *, below: bool) -> list[list[Node]]:
-        """Return the list with its sums of several rows collapsed, and also with groups of a single row."""
+    def _readings(
+        self, roots: list[Node], counted: Collection[int], *, below: bool, is_strict: bool
+    ) -> list[list[Node]]:
+        """Return the list with its sums collapsed, first without and then with equal neighbours that nothing explains.
+
+        A strict reading lacks the pairs of equal rows that names or chance suggest, and the sums that a further column
+        contradicts. A stated total may agree only without them.
+        """
 
         def fits(node: Node) -> bool:
             is_whole = node.section == node.far_section or node.is_closed
-            return node.section not in counted and is_whole and evidence.other_columns_agree(node, self._step)
+            return node.section not in counted and is_whole and (not is_strict or self._columns_agree(node))
 
         def is_group(node: Node) -> bool:
-            return (len(node.parts) > 1 or (evidence.is_bare(node) and node.section == node.far_section)) and fits(node)
+            if len(node.parts) > 1:
+                return fits(node)
+            is_telling = evidence.is_bare(node) or (not is_strict and self._is_telling_pair(node))
+            return is_telling and node.section == node.far_section and fits(node)
 
         def is_single(node: Node) -> bool:
             return len(node.parts) == 1 and not node.parts[0].parts and fits(node)
 
-        plain = self._collapse(roots, is_group, below=below)
+        def is_evident(node: Node) -> bool:
+            return (evidence.wording_agrees(node) or self._is_likely(node)) and is_group(node)
+
+        # Evident sums go first, so that a match by chance cannot take their rows.
+        evident = roots if is_strict else self._collapse(roots, is_evident, below=below)
+        plain = self._collapse(evident, is_group, below=below)
         if len(plain) == len(roots):
             return []
         with_singles = self._collapse(plain, is_single, below=below)
         return [plain, self._collapse(with_singles, is_group, below=below)]
+
+    def _columns_agree(self, node: Node) -> bool:
+        return evidence.other_columns_agree(node, self._step)
+
+    def _is_telling_pair(self, node: Node) -> bool:
+        """Neighbours often have the same amount, so a row with a single part needs further evidence."""
+        if evidence.is_emphasised(node) or evidence.wording_agrees(node):
+            return True
+        return evidence.numbering_may_resume(node) or self._is_precise(node)
+
+    def _weakness(self, reading: Sequence[Node], roots: Sequence[Node]) -> tuple[int, int]:
+        """Order the readings with subtotals above and below: first by their evident matches, then by all."""
+        evident = self._worded(reading, roots).union(filter(self._is_likely, _new(reading, roots)))
+        return -sum(len(node.parts) for node in evident), len(reading)
+
+    def _worded(self, reading: Sequence[Node], roots: Sequence[Node]) -> set[Node]:
+        """Return the matches that the names support, unless the list mixes such names freely."""
+        worded = [node for node in _new(reading, roots) if evidence.wording_agrees(node)]
+        is_often = worded and len(worded) >= _OFTEN * evidence.rank_changes(roots, below=worded[0].is_below)
+        return set(worded) if is_often else set()
+
+    def _is_shown_by_head(self, node: Node, known: Collection[Node]) -> bool:
+        """A row that stands out confirms the matches among its parts, because it adds up only with them."""
+        has_matches = len(node.parts) > 1 and any(part not in known for part in node.parts)
+        is_shown = evidence.numbering_agrees(node) or evidence.stands_out(node)
+        return has_matches and node.is_closed and is_shown and self._columns_agree(node)
 
     def _is_regular(self, reading: Sequence[Node], roots: Sequence[Node]) -> bool:
         """Tell whether groups, some of them of a single row, make up nearly the whole list."""
@@ -220,29 +318,42 @@ class _Finder:
             return covered == 1 and matches[0].size >= _SMALLEST_WHOLE_LIST
         return covered >= _MOSTLY
 
+    def _is_precise(self, node: Node) -> bool:
+        is_standard_price = len(node.parts) == 1 and self._prices[node.head.amount] > _MOST_ALIKE
+        return not is_standard_price and evidence.chance(node) * len(self._items) < _NO_ACCIDENT
+
     def _is_likely(self, node: Node) -> bool:
-        return evidence.is_emphasised(node) or evidence.chance(node) * len(self._items) < _NO_ACCIDENT
+        return evidence.is_emphasised(node) or (len(node.parts) > 1 and self._is_precise(node))
 
     def _is_possible(self, node: Node) -> bool:
-        if self._is_likely(node) or evidence.numbering_continues(node):
+        if evidence.numbering_may_resume(node) or self._is_precise(node):
+            return True
+        if evidence.numbering_continues(node) and not (evidence.lacks_details(node) or evidence.wording_agrees(node)):
             return False
         if node.section != node.far_section and not evidence.stands_out(node):
             return False
         return len(self._items) <= _SHORT_LIST or evidence.chance(node) * len(self._items) < _RARE
 
     def _ask(self, reason: str, subtotals: Sequence[Node], *, proposes: bool) -> bool:
-        """Ask one question for several rows, and return whether they count as subtotals."""
-        rows = sorted(node.head.row for node in subtotals)
-        proposal = Choice(
-            aspect=Aspect.SUBTOTALS,
-            subject=str(rows[0]),
-            sheet=self._sheet,
-            value="skip" if proposes else "read",
-            origin=Origin.ASSUMED,
-            source=CellRef(self._sheet, rows[0]),
-            options=VALUES[Aspect.SUBTOTALS],
-        )
-        return self._interpreter.ask(proposal, reason, text=listed([str(row) for row in rows])).value == "skip"
+        rows = [node.head.row for node in subtotals]
+        return ask_about_subtotals(self._interpreter, self._sheet, rows, reason, proposes=proposes)
+
+
+def ask_about_subtotals(
+    interpreter: Interpreter, sheet: str | None, rows: Iterable[int], reason: str, *, proposes: bool
+) -> bool:
+    """Ask one question for several rows, and return whether they count as subtotals."""
+    ordered = sorted(rows)
+    proposal = Choice(
+        aspect=Aspect.SUBTOTALS,
+        subject=str(ordered[0]),
+        sheet=sheet,
+        value="skip" if proposes else "read",
+        origin=Origin.ASSUMED,
+        source=CellRef(sheet, ordered[0]),
+        options=VALUES[Aspect.SUBTOTALS],
+    )
+    return interpreter.ask(proposal, reason, text=listed([str(row) for row in ordered])).value == "skip"
 
 
 def _rounding_step(divisor: int, scale: int) -> int:
@@ -259,12 +370,17 @@ def _new(nodes: Iterable[Node], earlier: Iterable[Node]) -> list[Node]:
     return [subtotal for node in nodes for subtotal in node.subtotals() if subtotal not in known]
 
 
-def _undone(node: Node, known: Collection[Node]) -> list[Node]:
-    """Return a match as the rows that it was made of."""
-    if node in known:
+def _undone(node: Node, is_kept: Callable[[Node], bool]) -> list[Node]:
+    """Return a match as the rows that it was made of, except for the matches to keep."""
+    if not node.parts or is_kept(node):
         return [node]
-    rows = [replace(node, parts=()), *(row for part in node.parts for row in _undone(part, known))]
+    rows = [replace(node, parts=()), *(row for part in node.parts for row in _undone(part, is_kept))]
     return sorted(rows, key=lambda row: row.head.row)
+
+
+def _is_free(node: Node) -> bool:
+    """Tell whether a row is still an item, and may become a subtotal."""
+    return node.head.may_be_subtotal and not (node.parts or node.head.is_heading)
 
 
 def _may_be_part(part: Node, node: Node) -> bool:
@@ -274,9 +390,3 @@ def _may_be_part(part: Node, node: Node) -> bool:
 def _has_own_total(reading: Sequence[Node]) -> bool:
     """A row that adds up all others, among them several subtotals, is the file's total."""
     return len(reading) == 1 and sum(bool(part.parts) for part in reading[0].parts) > 1
-
-
-def _is_shown_by_head(node: Node, known: Collection[Node]) -> bool:
-    """A row that stands out confirms the matches among its parts, because it adds up only with them."""
-    has_matches = any(part not in known for part in node.parts)
-    return has_matches and node.is_closed and (evidence.numbering_agrees(node) or evidence.stands_out(node))

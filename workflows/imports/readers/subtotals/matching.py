@@ -120,5 +120,7 @@ def _first_part(sums: Sequence[int], end: int, amount: int, step: int) -> int | 
 def _subtotal(node: Node, nodes: Sequence[Node], first: int, end: int) -> Node:
     last = nodes[first]
     beyond = nodes[first - 1] if first else None
-    is_closed = beyond is None or beyond.section != last.far_section or beyond.head.look != last.head.look
-    return Node(node.head, node.section, nodes[first:end][::-1], is_closed)
+    parts = nodes[first:end][::-1]
+    if beyond is None or beyond.section != last.far_section:
+        return Node(node.head, node.section, parts, is_closed=True)
+    return Node(node.head, node.section, parts, beyond.head.look != last.head.look, next_number=beyond.head.number)

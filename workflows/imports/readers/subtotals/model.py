@@ -18,6 +18,7 @@ class AmountRow:
     amount: int
     others: Sequence[int | None] = ()
     """Further amounts that a subtotal also adds up, such as payments or single years."""
+    name: str = ""
     number: str = ""
     is_bold: bool = False
     indent: int = 0
@@ -58,6 +59,8 @@ class Node:
     """No further row of the same kind follows its last part."""
     adds_up: bool = True
     """False for a row that is written like a subtotal but has another amount."""
+    next_number: str = ""
+    """The number of the row beyond its last part."""
     size: int = field(init=False)
     """The number of its rows, including itself."""
     far_section: int = field(init=False)

@@ -27,6 +27,7 @@ from workflows.imports.readers.values.areas import Areas
 from workflows.plans.content.project_reader import headings as heads
 from workflows.plans.content.project_reader.drafts import Draft
 from workflows.plans.content.project_reader.layout import Layout
+from workflows.plans.content.project_reader.leading_activities import with_projects_first
 from workflows.plans.content.project_reader.outline import Outline
 from workflows.plans.content.project_reader.printed_lines import mark_printed_lines
 from workflows.plans.content.project_reader.record_starts import mark_starts
@@ -145,6 +146,7 @@ class SheetReader:
     def _drafts(self, entries: Sequence[Entry], layout: Layout) -> list[Draft]:
         ask_for_money_column(layout)
         ask_about_rows(entries)
+        entries = with_projects_first(entries, layout.proposals)
         self._findings += mark_subtotals(entries, layout, self._interpreter.checks)
         is_numbered = mark_starts(entries, layout.proposals)
         drafts = self._collect(entries, layout)

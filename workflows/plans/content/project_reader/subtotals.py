@@ -13,6 +13,7 @@ from workflows.imports.readers.interpretation.model import Check, CheckKind, Row
 from workflows.imports.readers.sheets import shown
 from workflows.imports.readers.subtotals.finder import may_have_subtotals
 from workflows.imports.readers.subtotals.model import AmountRow, Divider, Node
+from workflows.imports.readers.subtotals.wording import Rank, rank_of
 from workflows.plans.content.project_reader import headings as heads
 from workflows.plans.content.project_reader.layout import Layout
 from workflows.plans.content.project_reader.record_starts import is_sub_item, mark_breakdowns
@@ -103,6 +104,7 @@ def _row(record: Sequence[Entry], layout: Layout) -> AmountRow | Divider | None:
         others=[
             sum(entry.money.years.get(year) or 0 for entry in paid) or None for year in layout.year_at.values() if year
         ],
+        name=head.name,
         number=head.number or "",
         is_bold=at in layout.proposals.table.sheet.bold_rows,
         indent=(len(name) - len(name.lstrip())) // 2,
@@ -114,9 +116,13 @@ def _row(record: Sequence[Entry], layout: Layout) -> AmountRow | Divider | None:
 
 
 def _is_project(subtotal: Node, lines: Lines) -> bool:
-    """A row with a number or details that its parts lack is their project, unless they are called projects."""
+    """A row is the project of parts that are called activities, or that lack its number or details."""
     row, parts = subtotal.head, [part.head for part in subtotal.parts]
-    if subtotal.is_below or any(part.number for part in parts):
+    if subtotal.is_below:
+        return False
+    if Rank.GROUP < rank_of(row.name) < Rank.MAIN_ACTIVITY <= min(rank_of(part.name) for part in parts):
+        return True
+    if any(part.number for part in parts):
         return False
     if not row.details and all(CALLED_PROJECT.match(lines[part.row][0].name) for part in parts):
         return False

@@ -15,7 +15,7 @@ from workflows.imports.readers.interpretation.interpreter import Interpreter
 from workflows.imports.readers.interpretation.model import Question, RowRole
 from workflows.imports.readers.pipeline.layouts import refine_columns
 from workflows.imports.readers.sheets import shown
-from workflows.imports.readers.subtotals.finder import find_subtotals
+from workflows.imports.readers.subtotals.finder import ask_about_subtotals, find_subtotals
 from workflows.imports.readers.subtotals.model import AmountRow, Divider, Node
 from workflows.imports.readers.tables import Column, Table
 from workflows.imports.readers.values.amounts import says_nothing
@@ -112,6 +112,10 @@ class Proposals:
     def subtotals(self, rows: Sequence[AmountRow | Divider], scale: int) -> list[Node]:
         """Return the rows that add up others. Doubtful ones become a question."""
         return find_subtotals(rows, self._interpreter, self._sheet, scale)
+
+    def are_subtotals(self, rows: Sequence[int]) -> bool:
+        """Ask whether some rows add up their neighbours, and propose that they do."""
+        return ask_about_subtotals(self._interpreter, self._sheet, rows, "subtotals", proposes=True)
 
     def refine(self, meanings: Mapping[int, str]) -> None:
         """Record the meanings that the columns have after their cells were considered."""

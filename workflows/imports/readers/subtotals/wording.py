@@ -1,0 +1,56 @@
+"""What the names of rows say about a sum. Names can raise a question, but they never decide alone."""
+
+from __future__ import annotations
+
+import re
+from enum import IntEnum
+from itertools import takewhile
+from typing import Final
+
+
+class Rank(IntEnum):
+    """The place in a plan that a name claims, from the top down. A name that claims none counts as a project's."""
+
+    WHOLE = 0
+    GROUP = 1
+    MAIN_PROJECT = 2
+    PROJECT = 3
+    SUBPROJECT = 4
+    MAIN_ACTIVITY = 5
+    ACTIVITY = 6
+    SUBACTIVITY = 7
+
+
+_KINDS: Final = {
+    "โครงการหลัก": Rank.MAIN_PROJECT,
+    "โครงการย่อย": Rank.SUBPROJECT,
+    "โครงการ": Rank.PROJECT,
+    "กิจกรรมหลัก": Rank.MAIN_ACTIVITY,
+    "กิจกรรมย่อย": Rank.SUBACTIVITY,
+    "กิจกรรม": Rank.ACTIVITY,
+    **dict.fromkeys(("แผนงาน", "ประเด็น", "ยุทธศาสตร์", "แนวทาง", "ชุดโครงการ", "ด้าน"), Rank.GROUP),
+}  # A word stands before the shorter words that it begins with.
+_KIND: Final = re.compile(rf"[-•\d.() ]*({'|'.join(_KINDS)})?\s*")
+_WHOLE: Final = re.compile(r"(?:งบ|วงเงิน|ยอด|ภาพรวม|ทุก|ทั้ง|รวม|สรุป).{0,30}(?:ทั้ง(?:สิ้น|หมด|จังหวัด|อำเภอ|แผน|ปี)|รวม)|ภาพรวม")
+_SHARED_START: Final = 6  # characters
+
+
+def rank_of(name: str) -> Rank:
+    """Return the rank that a name claims."""
+    kind, rest = _split(name)
+    if kind:
+        return _KINDS[kind]
+    return Rank.WHOLE if _WHOLE.match(rest) else Rank.PROJECT
+
+
+def are_variants(name: str, other: str) -> bool:
+    """Tell whether two names begin alike and then differ, as the same work in two villages does."""
+    (_kind, first), (_other_kind, second) = _split(name), _split(other)
+    shared = sum(1 for _pair in takewhile(lambda pair: pair[0] == pair[1], zip(first, second, strict=False)))
+    return _SHARED_START <= shared < min(len(first), len(second))
+
+
+def _split(name: str) -> tuple[str | None, str]:
+    """Return the word for a row's kind, if its name begins with one, and the rest of the name."""
+    found = _KIND.match(name)
+    return (found[1], name[found.end() :]) if found else (None, name)
