@@ -212,7 +212,7 @@ class _Finder:
         """Collapse the rows that look like their parts."""
         known = set(roots)
         sides = [self._readings(roots, counted, below=below, is_strict=False) for below in (False, True)]
-        strict = [self._readings(roots, counted, below=below, is_strict=True) for below in (False, True)]
+        strict = (self._readings(roots, counted, below=below, is_strict=True) for below in self._total_sides(roots))
         for reading in (reading for side in strict for reading in side):
             if self._is_total(reading) or _has_own_total(reading):
                 return reading
@@ -243,6 +243,12 @@ class _Finder:
                 accepted.update(group)
         known |= accepted
         return [kept for node in reading for kept in _undone(node, known.__contains__)]
+
+    def _total_sides(self, roots: Sequence[Node]) -> list[bool]:
+        """Return the values of `is_below` for which a stated total, or the largest row, can confirm a reading."""
+        largest = max(node.head.amount for node in roots)
+        ends = ((False, roots[0]), (True, roots[-1]))
+        return [below for below, end in ends if self._totals or end.head.amount == largest]
 
     def _readings(
         self, roots: list[Node], counted: Collection[int], *, below: bool, is_strict: bool

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from enum import IntEnum
+from functools import lru_cache
 from itertools import takewhile
 from typing import Final
 
@@ -35,6 +36,7 @@ _WHOLE: Final = re.compile(r"(?:งบ|วงเงิน|ยอด|ภาพร
 _SHARED_START: Final = 6  # characters
 
 
+@lru_cache(maxsize=256)  # The search asks about the same few neighbours repeatedly.
 def rank_of(name: str) -> Rank:
     """Return the rank that a name claims."""
     kind, rest = _split(name)
