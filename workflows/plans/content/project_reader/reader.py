@@ -14,6 +14,7 @@ from typing import Final
 
 from workflows.core.money import to_baht
 from workflows.core.thai import tidy
+from workflows.data.imports.garbage_collection import collector_paused
 from workflows.imports.readers.columns import Said
 from workflows.imports.readers.errors import no_table
 from workflows.imports.readers.figures import NUMBER, YEAR, figures_kind, read_figures
@@ -135,11 +136,12 @@ def read_projects(
         FileUnreadable: It is no such list; `reason` says why.
     """
     areas = Areas(province, members)
-    opened = open_file(content) if isinstance(content, bytes) else content
-    if not choices and not said and is_budget_extract(opened):
-        raise no_table("projects", (), looks_like="budget")
-    found = interpret(opened, with_said(opened, TABLE_KIND, said, choices), partial(_read, areas=areas))
-    return ProjectList(found.lines, [*found.findings, *pairs(found.lines, areas)], found.interpretation)
+    with collector_paused():
+        opened = open_file(content) if isinstance(content, bytes) else content
+        if not choices and not said and is_budget_extract(opened):
+            raise no_table("projects", (), looks_like="budget")
+        found = interpret(opened, with_said(opened, TABLE_KIND, said, choices), partial(_read, areas=areas))
+        return ProjectList(found.lines, [*found.findings, *pairs(found.lines, areas)], found.interpretation)
 
 
 def _are_numbered_across_sheets(drafts: Sequence[Draft]) -> bool:
