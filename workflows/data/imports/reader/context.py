@@ -244,15 +244,15 @@ class SheetContext:
         found, source = max(named, key=lambda one: [*Level].index(one[0].level or Level.NATION))
         if source in offices:  # A publisher can report on other areas than its own.
             found, source = next((claim for claim in claims if _differ(found, claim[0])), (found, source))
-        if found.area:
+        if code := found.area:
             of_cells = None if source in offices else self._rival_in_cells(layout, found)
             rival = of_cells or next((area for area, _source in claims if _differ(found, area)), None)
             if rival and rival.area:
-                options = (rival.area, found.area) if of_cells else (found.area, rival.area)
+                options = (rival.area, code) if of_cells else (code, rival.area)
                 found = self._file.location(self._settled_area(options, table, source))
                 self._moved = {of_cells: found} if of_cells and _differ(of_cells, found) else {}
             else:
-                found = self._file.location(self._stated(Aspect.AREA, found.area, table, source))
+                found = self._file.location(self._stated(Aspect.AREA, code, table, source))
         self._before = found
         return found
 

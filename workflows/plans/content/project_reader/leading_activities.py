@@ -53,7 +53,8 @@ def with_projects_first(entries: Sequence[Entry], proposals: Proposals) -> Seque
     are_numbered = all(
         project.number and not any(entry.number for entry in activities) for project, activities in projects.values()
     )
-    is_shown = downwards > 1 and (are_numbered or projects.keys() <= proposals.table.sheet.bold_rows)
+    are_bold = all(row in proposals.table.sheet.bold_rows for row in projects)
+    is_shown = downwards > 1 and (are_numbered or are_bold)
     if not projects or not (is_shown or proposals.are_subtotals(list(projects))):
         return entries
     return _reordered(entries, list(projects.values()))
