@@ -384,3 +384,18 @@ def test_the_comparisons_grow_with_the_rows(monkeypatch):
         return sum(compared)
 
     assert 0 < work(10_000) < 13 * work(1_000)
+
+
+@pytest.mark.parametrize(("years", "asked"), [((4_500 * K, 3_000 * K), []), ((3_600 * K, 3_900 * K), ["subtotals"])])
+def test_a_budget_that_is_a_sum_asks_nothing_if_its_years_are_not_sums(years, asked):
+    content = workbook(
+        ["ชื่อโครงการ", "งบประมาณ 2566", "งบประมาณ 2567"],
+        ["ปรับปรุงฝายเพื่อการเกษตร", *years],
+        ["ยกระดับผลิตภัณฑ์เซรามิก", 2_400 * K, 2_400 * K],
+        ["สร้างแนวกันไฟป่าชุมชน", 1_200 * K, 1_500 * K],
+    )
+
+    found = read_projects(content, province="TH-52").interpretation
+
+    assert [question.reason for question in found.questions] == asked
+    assert asked or found.outcome.baht == 15_000 * K

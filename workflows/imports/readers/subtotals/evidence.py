@@ -134,6 +134,12 @@ def other_columns_agree(node: Node, step: int) -> bool:
     return all(is_sum(whole, sum(parts), len(parts), step) for whole, parts in _other_columns(node))
 
 
+def years_contradict(node: Node, step: int) -> bool:
+    """Tell whether the row's amount is divided into years that are not sums. One outdated cell cannot explain that."""
+    years = [amount for amount in node.head.others if amount]
+    return len(years) > 1 and sum(years) == node.head.amount and not other_columns_agree(node, step)
+
+
 def chance(node: Node) -> float:
     """Estimate how probable it is that an item equals such a sum by accident. Round amounts often do."""
     amounts = [part.head.amount for part in node.parts]

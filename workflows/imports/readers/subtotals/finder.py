@@ -336,7 +336,8 @@ class _Finder:
             return True
         if evidence.numbering_continues(node) and not (evidence.lacks_details(node) or evidence.wording_agrees(node)):
             return False
-        if node.section != node.far_section and not evidence.stands_out(node):
+        is_contradicted = node.section != node.far_section or evidence.years_contradict(node, self._step)
+        if is_contradicted and not evidence.stands_out(node):
             return False
         return len(self._items) <= _SHORT_LIST or evidence.chance(node) * len(self._items) < _RARE
 
