@@ -36,7 +36,9 @@ def _select_chains() -> Executable:
     columns = instance["id", "definition_id", "business_key", "parent_id", "parent_element_id"]
     starts = select(instance.id.label("start"), *columns).where(instance.id.in_(bindparam("ids", expanding=True)))
     chain = starts.cte("chain", recursive=True)
-    chain = chain.union_all(select(chain.c.start, *columns).where(instance.id == chain.c.parent_id))
+    # Subqueries always use the primary key. For a join, PostgreSQL may scan the whole table.
+    parent = (select(column).where(instance.id == chain.c.parent_id).scalar_subquery() for column in columns)
+    chain = chain.union_all(select(chain.c.start, *parent).where(chain.c.parent_id.is_not(None)))
     return select(chain, select(func.max(definition.id)).scalar_subquery())
 
 
