@@ -218,6 +218,15 @@ def _run(settings: Settings, listener: socket.socket) -> None:
             time.sleep(_PULSE)
     finally:
         demo_processes.stop(parts)
+    _merge_journal(settings)
+
+
+def _merge_journal(settings: Settings) -> None:
+    """Leave a SQLite database as one file. Two processes that close it at once each leave that to the other."""
+    from web.core.config.databases import revision_at, sqlite_file
+
+    if sqlite_file(settings.database_url) is not None:
+        revision_at(settings.database_url)  # the last connection to close merges the journal
 
 
 class _Asked:
