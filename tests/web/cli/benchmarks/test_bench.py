@@ -14,7 +14,7 @@ from sqlalchemy import make_url
 from web.benchmarks import stores
 from web.benchmarks.catalogue import MEASURES, SCENARIOS
 from web.benchmarks.engine import completion
-from web.benchmarks.rows import Row
+from web.benchmarks.rows import _BARS, Bar, Row
 from web.benchmarks.run import Run
 from web.benchmarks.throwaway_postgres import Postgres
 from web.cli import cli
@@ -30,7 +30,7 @@ def bench(*arguments: str) -> Result:
 
 @pytest.fixture
 def figures(monkeypatch: pytest.MonkeyPatch) -> dict[str, tuple[float, float]]:
-    """Let `completion` be measured at once, with figures of the test's own."""
+    """Let `completion` be measured at once, with figures and a target of the test's own."""
     told = {"sqlite": (4.0, 2.0), "postgresql": (9.0, 2.0)}
 
     def measure(run: Run) -> Iterator[Row]:
@@ -40,6 +40,7 @@ def figures(monkeypatch: pytest.MonkeyPatch) -> dict[str, tuple[float, float]]:
             yield run.row("completion/cpu", 1234.5678, None)
 
     monkeypatch.setattr(completion, "measure", measure)
+    monkeypatch.setitem(_BARS, ("completion", "sqlite"), Bar(5, 2.5))
     monkeypatch.setattr(stores, "find_binaries", lambda: None)
     return told
 
