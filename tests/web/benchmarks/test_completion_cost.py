@@ -60,7 +60,7 @@ def test_completing_a_task_takes_few_round_trips_to_postgresql(monkeypatch, post
     with installation.installed(postgres_url, "bench-approval") as engine:
         http.prepare(engine, [PLACE], 2)
         with in_this_process(postgres_url) as client:
-            for person, expected in ((installation.planner(PLACE), 8), (installation.governor(PLACE), 7)):
+            for person, expected in ((installation.planner(PLACE), 7), (installation.governor(PLACE), 6)):
                 browser = InProcess(0, client=client)
                 browser.sign_in(person.id.lower(), http._PASSWORD)
                 for task in http._open_tasks(engine, person.capacity, 2):  # the first one fills the caches
@@ -70,12 +70,12 @@ def test_completing_a_task_takes_few_round_trips_to_postgresql(monkeypatch, post
                 assert len(batches) == expected  # without the rollbacks that end the two read-only transactions
 
 
-def test_nearly_all_queries_of_a_task_page_are_prepared_on_postgresql(monkeypatch, postgres_url, tmp_path) -> None:
+def test_few_queries_of_a_task_page_are_unprepared_on_postgresql(monkeypatch, postgres_url, tmp_path) -> None:
     with closing(Product(postgres_url, tmp_path)) as product:
         key, clerks = drafted_plan(product, 2571, projects=3), Clerks(product, with_details=False)
         clerks.take(key, "draft")  # signs in
-        queries, unprepared = calls_of(monkeypatch, Connection, "execute"), calls_of(monkeypatch, Cursor, "execute")
+        unprepared = calls_of(monkeypatch, Cursor, "execute")
 
         clerks.take(key, "draft")
 
-        assert len(unprepared) < len(queries) / 5
+        assert len([sql for sql in unprepared if sql != ";"]) <= 6  # The pool tests a connection with ";".
