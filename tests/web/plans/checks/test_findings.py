@@ -10,10 +10,10 @@ from pathlib import Path
 import pytest
 from lxml import html
 from sqlalchemy import event, select, text
-from sqlalchemy.orm import Session
 from werkzeug.datastructures import MultiDict
 
 from tests.support.command import Command
+from tests.support.pages.crawl import traced_statements
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.plans.drafting import CYCLE
 from tests.support.plans.drafting import LAMPANG as PLAN
@@ -21,7 +21,6 @@ from tests.support.plans.writing import DESK, added, chapter
 from tests.support.product import Product
 from tests.support.web import Browser
 from tests.web.administration.test_audit_report import BASIS, LETTER, _skip
-from tests.web.benchmarks.test_completion_cost import calls_of
 from tests.web.plans.test_plan_files import send
 from tests.web.plans.test_plan_pages import LAMPANG, PLANNER
 from tests.web.plans.test_required_files import DRAFT_FORMS
@@ -172,16 +171,17 @@ def test_written_chapters_are_the_plan_book_and_who_signs_prints_them(drafting: 
     assert taken(drafting, CYCLE, "screen")[0].get(book).status_code == 200
 
 
-def test_the_task_of_a_plan_with_only_files_asks_nothing_about_content(drafting: Product, monkeypatch) -> None:
+def test_the_task_of_a_plan_with_only_files_asks_nothing_about_content(drafting: Product) -> None:
     send(drafting.browser(PLANNER))
     to_signature(drafting)
     governor, task = taken(drafting, PLAN, "sign_submission")
-    asked = calls_of(monkeypatch, Session, "execute"), calls_of(monkeypatch, Session, "scalar")
 
-    assert governor.get(f"/tasks/{task}").status_code == 200
+    with traced_statements() as statements:
+        assert governor.get(f"/tasks/{task}").status_code == 200
 
-    values = [value for way in asked for one in way for value in one.compile().params.values()]
-    assert (PLAN in str(values), "content" in values) == (True, False)
+    # The statement that loads the plan also finds that it has no content, and nothing asks again.
+    about_content = [sql for sql in statements if "'content'" in sql]
+    assert [f"'{PLAN}'" in sql for sql in about_content] == [True], "\n".join(about_content)
 
 
 def test_a_screeners_remark_is_pinned_and_leads_the_writer_to_its_object(drafting: Product) -> None:
