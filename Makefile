@@ -112,6 +112,13 @@ test: setup system ## set up, then run the checks and the core tests of every ar
 test-extended: setup system docs ## run all other tests (PostgreSQL, sweeps, packaging, faults) and build the manual
 	$(PYTEST) --suite extended
 
+# The developers' tools keep their locked versions, so that a failure points to a dependency of the product.
+.PHONY: test-newest
+test-newest: setup system ## run the core tests with the newest dependencies that pyproject.toml allows
+	$(MAKE) VENV=build/newest build/newest/.ready
+	build/newest/bin/python -m pip install --disable-pip-version-check --no-build-isolation --upgrade --upgrade-strategy eager -e '.[postgres,push]'
+	$(subst $(BIN),build/newest/bin,$(PYTEST)) --suite core
+
 .PHONY: screenshots
 screenshots: setup system ## regenerate the manual's pictures from a fresh demo
 	$(BIN)/python -m tests.screenshots

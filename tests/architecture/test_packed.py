@@ -3,9 +3,15 @@
 from __future__ import annotations
 
 import fnmatch
+import re
 import subprocess
+import sys
 import tomllib
+from importlib.metadata import packages_distributions
 from pathlib import Path
+
+from packaging.requirements import Requirement
+from packaging.utils import canonicalize_name
 
 ROOT = Path(__file__).resolve().parents[2]
 # Read while developing only: the front end's sources, and where texts are collected from.
@@ -28,3 +34,35 @@ def test_every_file_of_the_packages_is_packed() -> None:
 
     assert missing == []
     assert setup["package-data"]["web"] == ["static/dist/*"]  # built, so that git does not know it
+
+
+def test_every_imported_package_is_declared_with_bounds():
+    project = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["project"]
+    extras = project["optional-dependencies"]
+    shipped = [Requirement(text) for text in (*project["dependencies"], *extras["postgres"], *extras["push"])]
+    declared = {canonicalize_name(requirement.name) for requirement in shipped}
+    unshipped = [":!web/release", ":!web/frontend", ":!web/benchmarks/scenarios", ":!tests", ":!docs", ":!setup.py"]
+    search = [
+        "git",
+        "grep",
+        "-hE",
+        r"^ *(import [[:alnum:]_.]+( as .*| +#.*)?$|from [^ ]+ import )",
+        "--",
+        "*.py",
+        *unshipped,
+    ]
+    statements = subprocess.run(search, cwd=ROOT, capture_output=True, check=True, text=True).stdout
+    own = {"engine", "workflows", "web", "migrations", "saanphaen", "saanphaen_migrations", "_typeshed"}
+    imported = set(re.findall(r"^ *\w+ (\w+)", statements, re.MULTILINE)) - sys.stdlib_module_names - own
+    providers = packages_distributions()
+
+    undeclared = [name for name in imported if declared.isdisjoint(map(canonicalize_name, providers.get(name, [name])))]
+    unbounded = [
+        requirement.name
+        for requirement in shipped
+        if {bound.operator for bound in requirement.specifier} not in ({"=="}, {">=", "<"})
+    ]
+
+    assert "flask" in imported
+    assert undeclared == []
+    assert unbounded == ["tzdata"], "it holds only data, and its version is the year"

@@ -60,6 +60,7 @@ READ_IN_THE_TEXT: Final[Mapping[str, str]] = {
     "camunda-orchestration-sdk": "Apache-2.0",  # stated in its README
     "docutils": "BSD-2-Clause AND BSD-3-Clause",  # the rest is public domain; its one GPL file is not in the wheel
     "python-dateutil": "Apache-2.0 AND BSD-3-Clause",
+    "pypdfium2": "Apache-2.0 AND BSD-3-Clause",  # its wheel lists the licences of the libraries inside PDFium
     "pysqlite3": "Zlib",
     "xlrd": "BSD-3-Clause AND LicenseRef-Giffin",
     "xlwt": "BSD-3-Clause AND BSD-4-Clause AND LGPL-2.1-or-later",

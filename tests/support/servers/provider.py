@@ -11,7 +11,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
-from urllib.parse import parse_qs, urlencode, urlsplit
+from urllib.parse import parse_qs, unquote_plus, urlencode, urlsplit
 
 from joserfc import jwt
 from joserfc.jwk import ECKey
@@ -20,7 +20,7 @@ from typing_extensions import override
 from engine import SystemClock
 from web.core.config.providers import Provider
 
-CLIENT, SECRET = "saanphaen", "a secret of the client"
+CLIENT, SECRET = "saanphaen", "a secret+of/the%20client:1"
 
 
 class OpenIdProvider:
@@ -98,12 +98,13 @@ class OpenIdProvider:
         line.end_headers()
 
     def _token(self, line: BaseHTTPRequestHandler, sent: dict[str, str]) -> None:
-        known = base64.b64encode(f"{CLIENT}:{SECRET}".encode()).decode()
+        # RFC 6749, section 2.3.1: the client form-encodes its ID and its secret before it joins them.
+        credentials = base64.b64decode(line.headers["Authorization"].removeprefix("Basic ")).decode().split(":", 1)
         asked = self._codes.pop(sent.get("code", ""), None)  # a code counts once
         proof = hashlib.sha256(sent.get("code_verifier", "").encode()).digest()
         is_right = (
             asked is not None
-            and line.headers["Authorization"] == f"Basic {known}"
+            and [unquote_plus(part) for part in credentials] == [CLIENT, SECRET]
             and sent["redirect_uri"] == asked["redirect_uri"]
             and base64.urlsafe_b64encode(proof).decode().rstrip("=") == asked["code_challenge"]
         )
