@@ -221,6 +221,10 @@ def _made(
         where = _LINE.search(said["where"])
         raise NotPrinted(Trouble.TEMPLATE, said["error"][:_LONGEST_SAID], int(where[1]) if where else None)
     files = [*map(io.BytesIO(made).read, said["sizes"])]
+    if order.get("format", "pdf") == "pdf":
+        from workflows.plans.documents.rendering.searchable_text import with_searchable_text
+
+        files = [with_searchable_text(file) for file in files]
     return _Output(files, frozenset(said["missing"]), said.get("not_archival", ""))
 
 
