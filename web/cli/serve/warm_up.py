@@ -13,6 +13,7 @@ from flask_login import login_user
 
 from engine import Task
 from web.core.composition import PREFETCH_HEADER, Reading, composition, directory, reading
+from web.core.http.inner_requests import run_view
 from web.core.runtime.logs import log
 from web.core.users.current_user import SignedIn
 from workflows.organization.positions.capacities import holders_of_any
@@ -42,7 +43,7 @@ def _render_a_task(app: Flask, process_id: str) -> None:
     # As a prefetch, it can record nothing in the owner's name. No session is stored, and no request is logged.
     with app.test_request_context(path, headers={PREFETCH_HEADER: "1"}):
         login_user(owner)
-        app.dispatch_request()
+        run_view()
 
 
 def _owner_of(read: Reading, task: Task) -> SignedIn | None:

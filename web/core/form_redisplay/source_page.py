@@ -9,16 +9,13 @@ from __future__ import annotations
 from collections.abc import Iterator
 from contextlib import suppress
 from http import HTTPStatus
-from typing import Final
 from urllib.parse import quote
 
 import structlog
-from flask import Flask, Response, current_app, g, make_response, redirect, request, session, url_for
-from flask.ctx import RequestContext
+from flask import Flask, Response, current_app, make_response, redirect, request, url_for
 from flask_babel import lazy_gettext as _l
 from flask_login import current_user
 from werkzeug.exceptions import HTTPException
-from werkzeug.test import EnvironBuilder
 
 from engine import NotAuthorized, NotFound
 from web.core.error_pages.error_handlers import (
@@ -35,13 +32,12 @@ from web.core.error_pages.field_errors import refusal_of
 from web.core.error_pages.other_positions import fitting_positions, refused_page
 from web.core.form_redisplay.refill import WayOn, refilled
 from web.core.http.csrf_tokens import is_from_here, is_stale
+from web.core.http.inner_requests import inner_request, passes_guards, run_view
 from web.core.http.request_limits import LONG_FORM, ordinary_limit
 from web.core.http.submitted_forms import SentForm, bring_back, find_sent_form, is_unread, sent_from
 from web.core.permissions.access_expectations import expected_routes, routes_by_key
 from web.core.permissions.route_guards import Kind, access_of
 from workflows.core.errors import DomainError
-
-_THE_SAME: Final = ("REMOTE_ADDR", "HTTP_COOKIE")
 
 log = structlog.get_logger("web")
 _ENDED_UNREAD = ErrorText(
@@ -129,27 +125,13 @@ def _is_read(address: str) -> bool:
 def _opened(address: str) -> str:
     """Return a page as the person gets it, past the same guards; nothing where it is none, or leaves a trace."""
     with inner_request(address), suppress(HTTPException, NotAuthorized, NotFound, DomainError):
-        if not _is_read(address) or current_app.preprocess_request() is not None:
+        if not _is_read(address) or not passes_guards():
             return ""
-        with make_response(current_app.dispatch_request()) as answer:
+        with run_view() as answer:
             is_page = answer.status_code == HTTPStatus.OK and answer.mimetype == "text/html"
             page = answer.get_data(as_text=True) if is_page else ""
         return page if 'id="messages"' in page else ""
     return ""
-
-
-def inner_request(address: str) -> RequestContext:
-    """Return the context of a GET request for a URL of this site."""
-    known: dict[str, str] = {name: str(request.environ[name]) for name in _THE_SAME if name in request.environ}
-    environ = EnvironBuilder(
-        address.removeprefix(request.script_root),
-        request.url_root,
-        headers=[("X-Request-ID", str(g.get("request_id", "")))],
-        environ_base=known,
-    ).get_environ()
-    app: Flask = current_app._get_current_object()  # type: ignore[attr-defined]  # noqa: SLF001 (the proxy's own)
-    mine = session._get_current_object()  # type: ignore[attr-defined]  # noqa: SLF001
-    return RequestContext(app, environ, session=mine)  # messages for the reader go to the reader's session
 
 
 def most_sent() -> dict[str, tuple[int, str]]:

@@ -3,19 +3,18 @@
 from __future__ import annotations
 
 import hashlib
-from functools import cache, cached_property
 from typing import Any, Final
 
 import orjson
 from flask import Flask, Request, Response, has_request_context
 from flask.json.tag import TaggedJSONSerializer
 from flask.sessions import SecureCookieSession, SecureCookieSessionInterface, SessionMixin
-from itsdangerous import Signer, URLSafeTimedSerializer
-from itsdangerous.encoding import base64_encode
+from itsdangerous import URLSafeTimedSerializer
 from typing_extensions import override
 
 from web.core.config.settings import Settings
 from web.core.http.https_redirect import lead_to_https
+from web.core.http.inner_requests import OUTER_SESSION
 from web.core.http.public_site import is_of_public_site
 from web.core.permissions.route_guards import is_background
 from web.core.runtime.context_locals import present_request
@@ -23,7 +22,6 @@ from web.core.runtime.context_locals import present_request
 NAME = "saanphaen"
 # Browsers take a cookie of this name only when it is Secure, of the path / and of no wider domain.
 SECURE_NAME = f"__Host-{NAME}"
-_SHORT: Final = 1_000  # bytes, for which a smaller cookie is not worth the time of packing it
 _AS_FLASK: Final = orjson.OPT_SORT_KEYS | orjson.OPT_PASSTHROUGH_DATETIME | orjson.OPT_PASSTHROUGH_SUBCLASS
 
 
@@ -42,25 +40,6 @@ class _Tagged(TaggedJSONSerializer):
             return super().dumps(value)
 
 
-class _Signed(URLSafeTimedSerializer):
-    """Signs as Flask does, and reads the same cookies, but derives its keys once and packs only what is long."""
-
-    @cached_property
-    def _signer(self) -> Signer:
-        signer = super().make_signer()
-        signer.derive_key = cache(signer.derive_key)  # type: ignore[method-assign]
-        return signer
-
-    @override
-    def make_signer(self, salt: str | bytes | None = None) -> Signer:
-        return self._signer if salt in {None, self.salt} else super().make_signer(salt)
-
-    @override
-    def dump_payload(self, obj: Any) -> bytes:
-        plain = self.serializer.dumps(obj).encode()
-        return base64_encode(plain) if len(plain) <= _SHORT else super().dump_payload(obj)
-
-
 class Cookie(SecureCookieSessionInterface):
     """Sends the cookie over TLS only as soon as the site is reached over TLS, also where nobody set it so."""
 
@@ -73,14 +52,15 @@ class Cookie(SecureCookieSessionInterface):
 
     @override
     def get_signing_serializer(self, app: Flask) -> URLSafeTimedSerializer | None:
-        if self._signing is None and (made := super().get_signing_serializer(app)) is not None:
-            self._signing = _Signed(
-                made.secret_keys, salt=made.salt, serializer=self.serializer, signer_kwargs=made.signer_kwargs
-            )
+        if self._signing is None:
+            self._signing = super().get_signing_serializer(app)
         return self._signing
 
     @override
     def open_session(self, app: Flask, request: Request) -> SecureCookieSession | None:
+        outer: SecureCookieSession | None = request.environ.get(OUTER_SESSION)
+        if outer is not None:
+            return outer
         return self.session_class() if is_of_public_site(request) else super().open_session(app, request)
 
     @override

@@ -15,6 +15,7 @@ from flask_babel import LazyString
 from flask_babel import lazy_gettext as _l
 
 from engine import Task
+from web.core.http.inner_requests import template_variables
 from web.core.task_panels.briefing import MAX_FACTS, Concern, Fact, Severity
 
 DETAILS: Final = {
@@ -151,7 +152,7 @@ def fill_slots(
     slots = Slots(set(opened))
     calls = (slots.summary, slots.fact, slots.concern, slots.action, slots.attachments, slots.wait, slots.detail)
     variables: dict[str, Any] = {"task": task, "slots": slots, **{call.__name__: call for call in calls}, **shared}
-    current_app.update_template_context(variables)
+    variables = template_variables() | variables
     for contribution in contributions:
         template = current_app.jinja_env.get_template(contribution.template)
         template.render(variables, context=contribution.context, title=contribution.title, load=contribution.load)
