@@ -216,3 +216,44 @@ def test_every_address_is_checked(site, monkeypatch, way, allowed):
 
     assert failure_of(fetch, site, allowed=allowed, **fields) is Failure.ADDRESS_FORBIDDEN
     assert attempts == []
+
+
+def test_editing_a_dataset_does_not_make_an_old_link_the_newest_resource():
+    """CKAN's package/resource_read.html dates a resource by `last_modified`, or else by `created`."""
+    link = {"name": "ขยะ", "url": f"{SITE}/a.csv", "created": "2020-01-15T03:00:00", "last_modified": None}
+    upload = link | {"url": f"{SITE}/a.xlsx", "last_modified": "2026-10-01T03:00:00"}
+
+    def tables(*resources):
+        package = {"id": "d", "metadata_modified": "2026-11-15T03:00:00", "resources": list(resources)}
+        return [(table.format, table.modified_on) for table in read_dataset(SITE, package).tables]
+
+    assert tables(link, upload) == [("xlsx", dt.date(2026, 10, 1))]
+    assert tables(link) == [("csv", dt.date(2020, 1, 15))]
+
+
+@pytest.mark.parametrize(
+    ("of_dataset", "of_resource", "unit", "candidates"),
+    [
+        (["บาท"], ["", "ล้าน"], "ล้านบาท", ()),
+        (["บาท", "อื่นๆ", "ล้าน"], [], "ล้านบาท", ()),
+        (["บาท", "อื่นๆ", "ล้านบาท"], [], "ล้านบาท", ()),
+        (["บาท", "พัน"], ["บาท", "อื่นๆ", "1,000,000"], "ล้านบาท", ()),
+        (["บาท", "ล้าน"], ["ล้านบาท"], "ล้านบาท", ()),
+        (["บาท", "ล้าน"], ["บาท", "หน่วย"], "บาท", ()),
+        (["บาท", "ไม่ทราบ"], [], "บาท", ()),
+        (["ร้อยละ", "ร้อย"], [], "ร้อยละ", ()),
+        (["บาท", "ล้าน"], ["บาท"], "", ("ล้านบาท", "บาท")),
+        (["ล้านบาท", "พัน"], [], "", ("ล้านบาท", "พันล้านบาท")),
+        (["ฟอง", "อื่นๆ", "โหล"], [], "", ("ฟอง (โหล)", "ฟอง")),
+        (["", "ล้าน"], [], "", ("ล้าน",)),
+    ],
+)
+def test_units_and_multipliers_are_joined_unless_they_are_ambiguous(of_dataset, of_resource, unit, candidates):
+    """The fields and their choices are those of ckan_dataset.json in ckanext-thai_gdc."""
+    names = ("unit_of_measure", "unit_of_multiplier", "unit_of_multiplier_other")
+    resource = {f"resource_{name}": value for name, value in zip(names, of_resource, strict=False)}
+    package = {"id": "d", "resources": [{"url": f"{SITE}/a.csv", **resource}]}
+
+    (table,) = read_dataset(SITE, package | dict(zip(names, of_dataset, strict=False))).tables
+
+    assert (table.unit, table.unit_candidates) == (unit, candidates)

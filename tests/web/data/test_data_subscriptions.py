@@ -23,6 +23,7 @@ from workflows.data.subscriptions.errors import Failure, SubscriptionNotFound
 from workflows.data.subscriptions.job import SubscriptionRefresher
 from workflows.data.subscriptions.models import SubscribedTable, Subscription
 from workflows.imports import store
+from workflows.imports.errors import QuestionsOpen
 from workflows.imports.models import StoredImport
 from workflows.imports.reading import read_table
 from workflows.notifications.models import Notification
@@ -274,3 +275,23 @@ def test_the_pages_keep_input_and_show_causes(s):
 def test_every_failure_has_its_own_message(shared_product):
     with shared_product.app.test_request_context():
         assert len({failure_text(one, "empty") for one in Failure}) == len(Failure)
+
+
+def test_an_ambiguous_unit_is_asked_about_once(s):
+    def publish(table):
+        resource = s.site.resource("รายได้.csv", table, resource_unit_of_measure="บาท")
+        return s.site.publish("income", resource, title="รายได้", unit_of_measure="บาท", unit_of_multiplier="ล้าน")
+
+    table = "จังหวัด,ปี,รายได้จากการท่องเที่ยว\nลำปาง,2564,120\nลำปาง,2565,130\n"
+    with s.engine.unit_of_work(s.actor) as uow:
+        commands.subscribe(uow, "TH-52", publish(table), {"id-income": ""})
+    s.wait()
+    with pytest.raises(QuestionsOpen):
+        s.accept()
+    s.accept({"unit:none": "ล้านบาท"})
+
+    publish(table + "ลำปาง,2566,140\n")
+    s.wait(days=7)
+    s.accept()
+
+    assert (s.all(Measure.unit), s.all(Value.number)) == (["ล้านบาท"], [120, 130, 140])

@@ -3,6 +3,7 @@
 import csv
 import io
 import json
+import re
 from dataclasses import replace
 from decimal import Decimal
 
@@ -150,11 +151,46 @@ def test_the_catalogue_is_paged_and_has_the_required_fields(product, monkeypatch
         page = etree.fromstring(fetch(product, url).data)
         found.append([one.text for one in page.iterfind(".//dcat:Dataset/dct:title", page.nsmap)])
         url = page.findtext(".//hydra:nextPage", namespaces=page.nsmap)
-    assert found == [names[:2], names[2:]]
+    titles = [f"{name} (Lampang dataset {number})" for number, name in enumerate(names, 1)]
+    assert found == [titles[:2], titles[2:]]
     required = {etree.QName(one).localname: one.text for one in page.iterfind(".//gdc:*", page.nsmap) if one.text}
     assert (len(required), required["update_frequency_unit"], required["geo_coverage"]) == (13, "เดือน", "จังหวัด")
     files = page.xpath("//dcat:downloadURL/@rdf:resource", namespaces=page.nsmap)
     assert [fetch(product, one).mimetype for one in files] == ["text/csv", "application/json"]
+
+
+def ckan_accepts_tag(tag):
+    """Apply the rules of `tag_length_validator` and `tag_name_validator` in CKAN 2.12's logic/validators.py."""
+    return 2 <= len(tag) <= 100 and all(character.isalnum() or character in " -_." for character in tag)
+
+
+def ckan_name(title):
+    """Apply the rules of `munge_title_to_name` in CKAN 2.12's lib/munge.py to a short title."""
+    words = (re.sub(r"\W", "", word, flags=re.ASCII) for word in re.split(r"[ .:/-]", title.lower()))
+    return "-".join(filter(None, words))
+
+
+def test_a_standard_ckan_accepts_the_tags_and_derives_distinct_names(product):
+    keywords = ["จังหวัดลำปาง", "ขยะ", "PM2.5", "x", "R&D", "a" * 101]
+    release(product, record(product, {"2022": 10}, name="ป่า"), keywords=",".join(keywords))
+    release(product, record(product, {"2022": 10}, name="น้ำ"))
+
+    page = etree.fromstring(fetch(product, CATALOGUE).data)
+
+    def texts(path):
+        return page.xpath(f"//dcat:Dataset/{path}/text()", namespaces=page.nsmap)
+
+    assert all(map(ckan_accepts_tag, texts("dcat:keyword")))
+    assert set(texts("dcat:keyword")) == {*filter(ckan_accepts_tag, keywords), "Lampang"}
+    assert sorted(map(ckan_name, texts("dct:title"))) == ["lampang-dataset-1", "lampang-dataset-2"]
+    assert ["จังหวัดลำปาง" in description for description in texts("dct:description")] == [True, True]
+    assert ",".join(keywords) in texts("gdc:tag_string")
+
+
+def test_every_catalogue_has_the_one_publisher_that_dcat_ap_requires(product):
+    for query, name in (("", "ประเทศไทย"), ("?unit=TH-52", "จังหวัดลำปาง")):
+        page = etree.fromstring(fetch(product, CATALOGUE + query).data)
+        assert page.xpath("dcat:Catalog/dct:publisher/*/foaf:name/text()", namespaces=page.nsmap) == [name]
 
 
 def test_refusals_name_their_cause_and_keep_the_form(product, monkeypatch):

@@ -3,9 +3,11 @@
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 from typing import Final
 
 from flask import Response, render_template
+from sqlalchemy import select
 
 from web.core.composition import reading
 from web.core.pagination import offset_page
@@ -13,8 +15,13 @@ from web.core.permissions.route_guards import public
 from web.public.blueprint import blueprint, shared
 from web.public.data.views import requested_unit
 from workflows.data.releases.queries import count_releases, list_releases
+from workflows.organization.geography import NATION
+from workflows.organization.models import Unit
+from workflows.organization.structure.installation_scope import served
 
 PAGE_SIZE: Final = 100
+_CKAN_TAG: Final = re.compile(r"[\w .-]{2,100}")
+"""CKAN refuses a whole dataset for any other tag. Thai vowel and tone marks are not word characters."""
 _INVALID_IN_XML: Final = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\ufffe\uffff]")
 
 
@@ -27,5 +34,19 @@ def data_catalogue() -> Response:
         code = unit.code if unit else ""
         page = offset_page("page", count_releases(read.session, code), size=PAGE_SIZE)
         releases = list_releases(read.session, code, offset=page.offset, limit=page.size)
-        text = render_template("public/catalog.xml", unit=unit, releases=releases, page=page)
+        areas = select(Unit.code, Unit.name_en).where(Unit.code.in_({release.catalogue for release in releases}))
+        text = render_template(
+            "public/catalog.xml",
+            unit=unit,
+            releases=releases,
+            page=page,
+            owner=unit or read.session.get(Unit, served(read.session)),
+            nation=NATION,
+            english_names={area.code: area.name_en for area in read.session.execute(areas)},
+            ckan_tags=_ckan_tags,
+        )
     return shared(Response(_INVALID_IN_XML.sub("", text), mimetype="application/rdf+xml"))
+
+
+def _ckan_tags(keywords: Iterable[str]) -> list[str]:
+    return [keyword for keyword in dict.fromkeys(keywords) if _CKAN_TAG.fullmatch(keyword)]

@@ -2,25 +2,27 @@
 {% set xsd, authority = "http://www.w3.org/2001/XMLSchema#", "http://publications.europa.eu/resource/authority" %}
 {% set frequencies = {"year": "ANNUAL", "quarter": "QUARTERLY", "month": "MONTHLY", "day": "DAILY", "never": "NEVER"} %}
 {% macro page_url(number) %}{{ full_address(url_for("public.data_catalogue", unit=unit and unit.code, page=number)) }}{% endmacro %}
-{% macro publisher(code, name) %}<dct:publisher><foaf:Organization rdf:about="{{ full_address(url_for("public.status", unit=code)) }}"><foaf:name>{{ name }}</foaf:name></foaf:Organization></dct:publisher>{% endmacro %}
+{% macro publisher(code, name) %}<dct:publisher><foaf:Organization{% if code != nation %} rdf:about="{{ full_address(url_for("public.status", unit=code)) }}"{% endif %}><foaf:name>{{ name }}</foaf:name></foaf:Organization></dct:publisher>{% endmacro %}
 <rdf:RDF xmlns:rdf="http://www.w3.org/1999/02/22-rdf-syntax-ns#" xmlns:rdfs="http://www.w3.org/2000/01/rdf-schema#"
   xmlns:dcat="http://www.w3.org/ns/dcat#" xmlns:dct="http://purl.org/dc/terms/" xmlns:foaf="http://xmlns.com/foaf/0.1/"
   xmlns:vcard="http://www.w3.org/2006/vcard/ns#" xmlns:hydra="http://www.w3.org/ns/hydra/core#" xmlns:gdc="urn:saanphaen:gdcatalog:">
   <dcat:Catalog rdf:about="{{ full_address(url_for("public.datasets", unit=unit and unit.code)) }}">
     <dct:title>{{ _("Open data") }}{{ unit.name_th if unit }}</dct:title>
     <dct:description>{{ _("Statistics that anybody can read and download") }}</dct:description>
-    {{ publisher(unit.code, unit.name_th) if unit }}
+    {{ publisher(owner.code, owner.name_th) if owner }}
     {% for release in releases %}
       {% set about, url = release.description, full_address(url_for("public.dataset", measure_id=release.measure_id)) %}
       {% set contact = about.terms.contact_email|public_on_purpose("dataset_contact") %}
       {% set fields = about.catalog_fields() %}
+      {% set area = english_names.get(release.catalogue, release.catalogue) %}
       <dcat:dataset>
         <dcat:Dataset rdf:about="{{ url }}">
           <dct:identifier>{{ url }}</dct:identifier>
-          <dct:title>{{ about.title }}</dct:title>
-          <dct:description>{{ about.terms.notes }}</dct:description>
+          {# CKAN builds a dataset's name from the ASCII characters of its title. #}
+          <dct:title>{{ about.title }} ({{ area }} dataset {{ release.measure_id }})</dct:title>
+          <dct:description>{{ about.terms.notes }}&#10;&#10;{{ _("Keywords") }}: {{ about.terms.tags|join(", ") }}</dct:description>
           <dcat:landingPage rdf:resource="{{ url }}"/>
-          {% for tag in about.terms.tags %}<dcat:keyword>{{ tag }}</dcat:keyword>{% endfor %}
+          {% for tag in ckan_tags(about.terms.tags + [area]) %}<dcat:keyword>{{ tag }}</dcat:keyword>{% endfor %}
           <dct:modified rdf:datatype="{{ xsd }}dateTime">{{ release.recorded_at.isoformat() }}</dct:modified>
           <dct:language rdf:resource="{{ authority }}/language/THA"/>
           <dct:accessRights rdf:resource="{{ authority }}/access-right/PUBLIC"/>

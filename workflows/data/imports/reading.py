@@ -81,6 +81,7 @@ class DataReader(TableReader):
         from workflows.data.imports.naming import with_names
         from workflows.data.imports.reader import read_indicators
         from workflows.data.imports.reader.locations import members_of
+        from workflows.data.imports.unit_questions import with_unit_questions
 
         is_large = sum(len(sheet.rows) for sheet in source.sheets) > MOST_ROWS_IN_FULL
         listed = read_indicators(
@@ -91,7 +92,7 @@ class DataReader(TableReader):
             without_subject=without_subject,
             other_provinces="skip" if is_large else "read",
         )
-        return with_names(listed, self._options, choices)
+        return with_unit_questions(with_names(listed, self._options, choices), self._options)
 
 
 def read_file(

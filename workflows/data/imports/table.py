@@ -32,6 +32,7 @@ class DataOptions:
     published_on: str = ""
     how: str = Channel.IMPORT.value
     invented: bool = False
+    unit_candidates: Sequence[str] = ()  # The reviewer is asked about these if neither the file nor `unit` has a unit.
 
     @classmethod
     def of(cls, stored: Mapping[str, Any]) -> Self:

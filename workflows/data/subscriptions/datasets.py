@@ -5,12 +5,13 @@ from __future__ import annotations
 import datetime as dt
 import re
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any, Final
 from urllib.parse import quote, unquote
 
 from workflows.core.calendar import BANGKOK
 from workflows.data.subscriptions.errors import CatalogueFailed, Failure
+from workflows.data.subscriptions.units import FIELDS, published_unit
 from workflows.data.subscriptions.urls import LONGEST_ADDRESS
 
 FORMATS: Final = ("csv", "xlsx", "xls", "ods", "tsv", "xlsm")
@@ -24,7 +25,6 @@ _DICTIONARY: Final = re.compile(
 )
 _YEARS: Final = re.compile(r"(ประจำ)?(ปี(งบประมาณ)?)? ?(พ\.ศ\.)? ?\d{4}( ?[-–] ?\d{2,4})?")
 _UNSTORABLE: Final = re.compile(r"[\x00-\x1f\x7f\ud800-\udfff]")
-_MULTIPLIERS: Final = re.compile(r"(สิบ|ร้อย|พัน|หมื่น|แสน|ล้าน)+")
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -39,6 +39,8 @@ class Resource:
     has_datastore: bool
     modified_on: dt.date | None
     unit: str
+    unit_candidates: tuple[str, ...] = ()
+    """The possible units if the metadata is ambiguous. `unit` is then empty."""
 
     @property
     def subject(self) -> str:
@@ -76,7 +78,7 @@ def read_dataset(site: str, package: object) -> Dataset:
     name, modified_on = text_of(fields.get("name")) or key, _day(fields.get("metadata_modified"))
     organisation = "".join(text_of(one.get("title")) for one in objects_of([fields.get("organization")]))
     active = [one for one in objects_of(fields.get("resources")) if one.get("state") != "deleted"]
-    resources = {one.id: one for one in (_resource(each, modified_on, _unit(fields, "")) for each in active)}
+    resources = {one.id: one for one in (_resource(each, fields) for each in active)}
     tables = _select_tables(list(resources.values()))
     return Dataset(
         id=key,
@@ -84,7 +86,11 @@ def read_dataset(site: str, package: object) -> Dataset:
         url=f"{site}/dataset/{quote(name, safe='')}",
         publisher=text_of(fields.get("data_source")).strip("-") or organisation or site.partition("://")[2],
         modified_on=modified_on,
-        tables=tuple(one for one in resources.values() if one.id in tables),
+        tables=tuple(
+            replace(resource, modified_on=resource.modified_on or modified_on)
+            for resource in resources.values()
+            if resource.id in tables
+        ),
         skipped=tuple(one.name for one in resources.values() if one.id not in tables),
     )
 
@@ -99,21 +105,24 @@ def objects_of(value: object) -> list[dict[str, Any]]:
     return [one for one in value if isinstance(one, dict)] if isinstance(value, list) else []
 
 
-def _resource(fields: Mapping[str, object], modified_on: dt.date | None, unit: str) -> Resource:
+def _resource(fields: Mapping[str, object], dataset: Mapping[str, object]) -> Resource:
     url = text_of(fields.get("url"), LONGEST_ADDRESS + 1)
     file_name = text_of(unquote(url.partition("?")[0].rpartition("/")[2]))
     hints = (file_name, text_of(fields.get("format")), text_of(fields.get("mimetype")))
     words = (_ALIASES.get(word, word) for word in (re.split(r"\W", hint.lower())[-1] for hint in hints))
     found = next((word for word in words if word in (*FORMATS, "pdf", "zip")), "")
     is_datastore = fields.get("url_type") == "datastore"
+    unit = published_unit(_unit_fields(dataset, ""), _unit_fields(fields, "resource_"))
     return Resource(
         id=text_of(fields.get("id")) or url,
         name=text_of(fields.get("name")) or file_name,
         url=url,
         format=found if url and found in FORMATS and not is_datastore else "",
         has_datastore=is_datastore or str(fields.get("datastore_active")).lower() == "true",
-        modified_on=_day(fields.get("last_modified")) or modified_on,
-        unit=_unit(fields, "resource_") or unit,
+        # CKAN sets `last_modified` only for uploads. Its own pages show `created` for a link.
+        modified_on=_day(fields.get("last_modified")) or _day(fields.get("created")),
+        unit=unit.certain,
+        unit_candidates=unit.candidates,
     )
 
 
@@ -130,11 +139,8 @@ def _select_tables(resources: list[Resource]) -> set[str]:
     return selected
 
 
-def _unit(fields: Mapping[str, object], prefix: str) -> str:
-    """Join the Government Data Catalog's fields for a unit and its multiplier, as in ล้านบาท."""
-    unit = text_of(fields.get(f"{prefix}unit_of_measure")).strip("-")
-    multiplier = text_of(fields.get(f"{prefix}unit_of_multiplier"))
-    return multiplier + unit if unit and _MULTIPLIERS.fullmatch(multiplier) and multiplier not in unit else unit
+def _unit_fields(fields: Mapping[str, object], prefix: str) -> dict[str, str]:
+    return {name: text_of(fields.get(prefix + name)) for name in FIELDS}
 
 
 def _day(value: object) -> dt.date | None:

@@ -105,6 +105,7 @@ def _read(read: UnitOfWork, catalogue: str, dataset: Dataset, table: FetchedTabl
         source=answers.options.get("source", ""),
         measure=answers.options.get("measure", ""),
         unit=answers.options.get("unit", resource.unit),
+        unit_candidates=resource.unit_candidates,
         default_source=dataset.publisher,
         default_measure=answers.default_measure or dataset.measure_name(resource),
         url=dataset.url,

@@ -152,6 +152,9 @@ QUESTIONS: Final[Mapping[str, LazyString]] = {
         "%(label)s: your office entered “%(text)s” for an earlier table like this one, but this file does not say so. "
         "What is right for this file?"
     ),
+    "unit_ambiguous": _l(
+        "The file states no unit, and the publisher's description is ambiguous: %(text)s. What unit are the values in?"
+    ),
     "older_name": _l(
         "The catalogue has the measure “%(other)s”, whose name does not say what it is about. "
         "Is it the same as “%(text)s” in this file?"

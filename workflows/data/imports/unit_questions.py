@@ -1,0 +1,31 @@
+"""Asks for the unit of a table that states none, if its publisher describes the unit ambiguously."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import replace
+from typing import Final
+
+from workflows.data.imports.reader import IndicatorList
+from workflows.data.imports.table import DataOptions
+from workflows.imports.readers.interpretation.choices import Aspect, Origin
+from workflows.imports.readers.interpretation.model import Question
+from workflows.imports.readers.pipeline.validation import NONE
+
+_UNSTATED: Final = re.compile(rf"(\d+/)?{NONE}")
+"""The subject of the choice for all of a table's values without a unit."""
+
+
+def with_unit_questions(listed: IndicatorList, options: DataOptions) -> IndicatorList:
+    """Add a question for each table whose values still lack a unit."""
+    candidates = options.unit_candidates
+    if options.unit or not candidates:
+        return listed
+    sheets = {line.at.sheet for line in listed.lines if not line.unit}
+    questions = list(listed.interpretation.questions)
+    for choice in listed.interpretation.choices:
+        is_unstated = choice.aspect is Aspect.UNIT and _UNSTATED.fullmatch(choice.subject)
+        if is_unstated and choice.sheet in sheets and choice.origin is not Origin.USER:
+            proposal = replace(choice, value=candidates[0], options=tuple(candidates))
+            questions.append(Question(choice=proposal, reason="unit_ambiguous", facts={"text": " / ".join(candidates)}))
+    return replace(listed, interpretation=replace(listed.interpretation, questions=questions))

@@ -1,0 +1,54 @@
+"""Works out a table's unit from the fields of Thailand's Government Data Catalog.
+
+In the schema of ckanext-thai_gdc, the unit and its multiplier are separate optional fields of both the dataset and
+the resource.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Mapping
+from typing import Final, NamedTuple
+
+FIELDS: Final = ("unit_of_measure", "unit_of_multiplier", "unit_of_multiplier_other")
+_ONES: Final = "หน่วย"
+_OTHER: Final = "อื่นๆ"
+_UNSTATED: Final = frozenset({"-", "ไม่มี", "ไม่ทราบ"})
+_POWERS: Final = (_ONES, "สิบ", "ร้อย", "พัน", "หมื่น", "แสน", "ล้าน")
+_WORDS_BY_NUMBER: Final = {str(10**exponent): word for exponent, word in enumerate(_POWERS)}
+_MULTIPLIER: Final = re.compile(r"(สิบ|ร้อย|พัน(?!ธ)|หมื่น|แสน|ล้าน)+")
+
+
+class PublishedUnit(NamedTuple):
+    """Either the unit, or the candidates about which the reviewer is asked. Both are empty if nothing is stated."""
+
+    certain: str = ""
+    candidates: tuple[str, ...] = ()
+
+
+def published_unit(dataset: Mapping[str, str], resource: Mapping[str, str]) -> PublishedUnit:
+    """Join the unit and the multiplier, as in ล้านบาท. Both arguments have the keys in `FIELDS`."""
+    own_unit = resource["unit_of_measure"].strip("-")
+    unit = own_unit or dataset["unit_of_measure"].strip("-")
+    own_multiplier = _multiplier(resource, unit)
+    multiplier = own_multiplier or _multiplier(dataset, unit)
+    within_unit = _MULTIPLIER.search(unit)
+    if multiplier in {"", _ONES} or (within_unit and within_unit[0] == multiplier):
+        return PublishedUnit(unit)
+    if not unit:
+        return PublishedUnit(candidates=(multiplier,))
+    if not _MULTIPLIER.fullmatch(multiplier):
+        return PublishedUnit(candidates=(f"{unit} ({multiplier})", unit))
+    if within_unit:
+        return PublishedUnit(candidates=(unit, multiplier + unit))
+    if own_unit and not own_multiplier:  # The resource may repeat the dataset's unit, or replace its multiplier too.
+        return PublishedUnit(candidates=(multiplier + unit, unit))
+    return PublishedUnit(multiplier + unit)
+
+
+def _multiplier(fields: Mapping[str, str], unit: str) -> str:
+    """Return the selected or typed multiplier. Publishers type ล้าน, ล้านบาท or 1,000,000."""
+    text = fields["unit_of_multiplier"]
+    if text.replace(" ", "") == _OTHER:
+        text = fields["unit_of_multiplier_other"].removesuffix(unit).strip()
+    return "" if text in _UNSTATED else _WORDS_BY_NUMBER.get(text.replace(",", ""), text)
