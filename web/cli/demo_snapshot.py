@@ -31,7 +31,7 @@ _MANIFEST: Final = "manifest.json"
 _ROOT: Final = PREBUILT.parents[1]
 _PACKAGES: Final = ("engine", "workflows", "migrations", "saanphaen_migrations")
 """Any file of these can shape the data. Of `web`, only the modules that the replay has loaded count."""
-_LIBRARIES: Final = ("geothai", "holidays", "SpiffWorkflow", "typst")
+_LIBRARIES: Final = ("geothai", "SpiffWorkflow", "typst")
 _LOCAL_SITE: Final = re.compile(r"http://127\.0\.0\.1:\d+")
 _UNREADABLE: Final = (OSError, EOFError, KeyError, TypeError, ValueError, zipfile.BadZipFile, zlib.error)
 

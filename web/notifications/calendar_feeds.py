@@ -21,6 +21,7 @@ from web.core.text.formatting import bangkok_date, clock_time, weekday_date
 from web.core.text.template_texts import language
 from web.core.text.translated_names import load_translations, translated
 from workflows.core.calendar import end_of
+from workflows.core.calendar.icalendar_files import icalendar_bytes
 from workflows.deadlines.due_dates.revisions import Revision, revisions_of
 from workflows.notifications.models import Address
 from workflows.notifications.preference_commands import wishes_of
@@ -55,7 +56,7 @@ def feed(secret: str) -> Response:
             abort(404)
         person, entry_id, used = entry.person_id, entry.id, entry.used_at
         with force_locale(wishes_of(read.session, person).language):
-            content = calendar_of(read, person).to_ical()
+            content = icalendar_bytes(calendar_of(read, person))
         now = read.now
     if used is None or now - used >= _USED_EVERY:
         transact(lambda uow: _note_use(uow, entry_id), actor=SYSTEM)

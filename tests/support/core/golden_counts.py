@@ -40,7 +40,7 @@ BY_HAND = (
     # s. 193/3 and 193/8
     ("2026-04-09", 1, "calendar", "TH", "2026-04-10", "s. 193/3: the first day does not count"),
     ("2026-04-09", 4, "calendar", "TH", "2026-04-16", "s. 193/8: 13 April is Songkran, the 16th the next working day"),
-    ("2027-04-01", 30, "working", "TH-50", "2027-05-21", "the civil service works on Labour Day and its substitute"),
+    ("2027-04-01", 30, "working", "TH-50", "2027-05-24", "the civil service works on Labour Day and its substitute"),
     ("2021-03-25", 1, "working", "TH-50", "2021-03-29", "26 March 2564 was off in the North only"),
     ("2021-03-25", 1, "working", "TH-40", "2021-03-26", "and worked in the Northeast"),
 )

@@ -18,7 +18,7 @@ def test_thirty_working_days_across_songkran() -> None:
 
     told = found.as_json()
     assert told.keys() == {"due", "counted", "skipped"}
-    assert (told["due"], told["counted"]) == ("2027-05-21", 30)
+    assert (told["due"], told["counted"]) == ("2027-05-24", 30)
     skipped = {str(day.date): day for day in found.skipped}
     assert skipped["2027-04-03"].name == "วันเสาร์"
     assert skipped["2027-04-03"].source is None

@@ -8,9 +8,18 @@ from collections import Counter
 import pytest
 
 from workflows.core.calendar import Kind, SeedHoliday
-from workflows.core.calendar.shipped_holidays import FIRST_YEAR, LAST_YEAR, MOVED, RESOLVED, shipped_holidays
+from workflows.core.calendar.shipped_holidays import (
+    FIRST_YEAR,
+    LAST_YEAR,
+    UNCONFIRMED,
+    shipped_awaited,
+    shipped_holidays,
+)
+from workflows.deadlines.holidays.exports import as_csv, as_icalendar
+from workflows.deadlines.holidays.imports import read_holidays
 from workflows.organization.geography import regions
 
+FROM_LIBRARY = f"{UNCONFIRMED}: ข้อมูลจากไลบรารี holidays รุ่น 0.111"
 HOLIDAYS = shipped_holidays()
 NATIONAL = {holiday.date: holiday for holiday in HOLIDAYS if holiday.area == "TH"}
 
@@ -47,16 +56,17 @@ def test_the_substitute_of_labour_day_is_worked(day: str) -> None:
     assert on(day) is None
 
 
-@pytest.mark.parametrize("day", ["2017-05-12", "2018-05-14", "2023-05-17", "2025-05-09", "2026-05-13"])
-def test_the_ploughing_day_is_off_and_nobody_knows_by_what_source(day: str) -> None:
+@pytest.mark.parametrize("day", ["2017-05-12", "2018-05-14", "2023-05-17", "2025-05-09", "2026-05-13", "2027-05-10"])
+def test_the_ploughing_day_is_off_and_marked_as_unconfirmed(day: str) -> None:
     found = on(day)
 
     assert found is not None
-    assert (found.name, found.kind, found.source) == ("วันพืชมงคล", Kind.ANNUAL, None)
+    assert (found.name, found.kind, found.source) == ("วันพืชมงคล", Kind.ANNUAL, FROM_LIBRARY)
 
 
 def test_the_ploughing_days_of_coming_years_are_not_guessed() -> None:
-    assert not [holiday for holiday in HOLIDAYS if holiday.date.year > 2026 and "พืชมงคล" in holiday.name]
+    assert not [holiday for holiday in HOLIDAYS if holiday.date.year > 2027 and "พืชมงคล" in holiday.name]
+    assert [holiday.date.year for holiday in shipped_awaited()] == list(range(2028, LAST_YEAR + 1))
 
 
 @pytest.mark.parametrize(
@@ -73,7 +83,8 @@ def test_the_ploughing_days_of_coming_years_are_not_guessed() -> None:
         ("2026-06-01", Kind.SUBSTITUTION, "มติคณะรัฐมนตรีเมื่อวันที่ 1 พฤษภาคม 2544"),
         ("2026-10-23", Kind.ANNUAL, "ประกาศสำนักนายกรัฐมนตรี ลงวันที่ 24 พฤษภาคม 2562"),
         ("2018-10-23", Kind.ANNUAL, None),  # before that announcement
-        ("2017-10-26", Kind.SPECIAL, None),
+        ("2017-10-26", Kind.SPECIAL, FROM_LIBRARY),
+        ("2026-12-16", Kind.SPECIAL, FROM_LIBRARY),
     ],
 )
 def test_a_day_off_has_its_kind_and_source(day: str, kind: Kind, source: str | None) -> None:
@@ -83,15 +94,32 @@ def test_a_day_off_has_its_kind_and_source(day: str, kind: Kind, source: str | N
     assert (found.kind, found.source) == (kind, source)
 
 
-@pytest.mark.parametrize("moved", MOVED, ids=lambda moved: str(moved.rule))
-def test_a_day_that_cabinet_moved_is_worked_where_the_rule_put_it(moved: object) -> None:
-    assert moved.rule not in NATIONAL  # type: ignore[attr-defined]
-    assert moved.day in NATIONAL  # type: ignore[attr-defined]
+@pytest.mark.parametrize(
+    ("by_rule", "moved_to"), [("2020-12-07", "2020-12-11"), ("2021-10-25", "2021-10-22"), ("2024-01-02", "2023-12-29")]
+)
+def test_a_day_that_cabinet_moved_is_worked_where_the_rule_put_it(by_rule: str, moved_to: str) -> None:
+    assert on(by_rule) is None
+    assert on(moved_to) is not None
 
 
-def test_every_known_resolution_stands_behind_a_day_off() -> None:
-    assert set(RESOLVED) <= set(NATIONAL)
-    assert all(NATIONAL[day].source == source for day, (source, _on) in RESOLVED.items())
+def test_every_day_that_is_not_annual_cites_a_resolution_or_is_marked_as_unconfirmed() -> None:
+    for holiday in HOLIDAYS:
+        if holiday.kind is not Kind.ANNUAL:
+            assert (holiday.source or "").startswith(("มติคณะรัฐมนตรี", UNCONFIRMED)), holiday
+
+
+def test_the_import_reads_every_day_unchanged_so_that_an_upgrade_can_offer_it() -> None:
+    areas = {holiday.area: holiday.area for holiday in HOLIDAYS}
+
+    listed = read_holidays(as_csv(HOLIDAYS), area_of=areas.get, area="TH")
+
+    assert [(line.holiday, line.trouble) for line in listed.lines] == [(holiday, None) for holiday in HOLIDAYS]
+
+
+def test_an_export_without_holidays_has_the_component_that_rfc_5545_requires() -> None:
+    content = as_icalendar([], name="2600", now=dt.datetime(2026, 1, 1, tzinfo=dt.UTC))
+
+    assert b"BEGIN:VTIMEZONE" in content
 
 
 def test_the_regional_days_of_2564_belong_to_regions_of_the_country() -> None:

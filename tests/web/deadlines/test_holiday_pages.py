@@ -11,6 +11,7 @@ import pytest
 from openpyxl import Workbook
 
 from engine import Task
+from tests.support.deadlines.earlier_calendar import make_calendar_earlier
 from tests.support.engine.bpmn import process
 from tests.support.pages.edit_forms import OpenForm
 from tests.support.product import Product
@@ -77,7 +78,8 @@ def test_everybody_looks_days_off_up_and_only_administrators_change_them(draftin
 
     for page in (planner, admin):
         assert "วันอังคารที่ 13 เมษายน 2570" in page.text
-        assert "ยังไม่ประกาศ" in page.text
+        assert "ยังไม่ยืนยันวันที่" in page.text
+    assert "ยังไม่ประกาศ" in as_(drafting, PLANNER).get("/holidays?year=2571").text
     assert "/holidays/new" in admin.text
     assert "/holidays/new" not in planner.text
 
@@ -345,3 +347,24 @@ def test_a_file_whose_area_is_changed_is_shown_again_with_its_days_ticked(drafti
     assert again.status_code == 200
     assert ticked(again.text) == ["2027-03-03|TH-55|งานประจำปี"]
     assert "วันสงกรานต์" in again.text  # the nation has that day off already
+
+
+def test_the_holidays_of_an_upgrade_are_previewed_and_move_due_dates(drafting: Product) -> None:
+    drafting.clock.set("2026-12-08T09:00:00+07:00")
+    with drafting.engine.unit_of_work() as uow:
+        make_calendar_earlier(uow.session)
+    task = ask(drafting)
+    browser = as_(drafting, ADMIN)
+    assert 'id="new-holidays"' in browser.get("/holidays").text
+    assert 'id="new-holidays"' not in as_(drafting, PLANNER).get("/holidays").text
+
+    preview = browser.post("/holidays/import", {"act": "shipped"}).text
+    assert [key[:10] for key in ticked(preview)] == ["2026-12-16", "2027-05-10"]
+    assert due(drafting, task) == dt.date(2026, 12, 23)
+
+    (form,) = lxml.html.fromstring(preview).xpath("//form[.//input[@name='shown']]")
+    imported = browser.post("/holidays/import", dict(form.form_values()) | {"take": ticked(preview), "act": "confirm"})
+    assert imported.status_code == 303
+    assert due(drafting, task) == dt.date(2026, 12, 24)
+    assert 'id="new-holidays"' not in browser.get("/holidays").text
+    assert browser.post("/holidays/import", {"act": "shipped"}).status_code == 422

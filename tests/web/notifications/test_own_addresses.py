@@ -202,3 +202,20 @@ def test_one_address_too_many_is_refused_on_the_page_and_at_its_field(prepared: 
     assert re.search(rf'id="url-error".*{MOST_ADDRESSES}', answers[-1].text)
     assert f'value="{url}"' in answers[-1].text
     assert len(channels_of(prepared, person)) == MOST_ADDRESSES
+
+
+def test_a_feed_without_due_dates_has_a_component(browser: Browser, monkeypatch: pytest.MonkeyPatch) -> None:
+    """RFC 5545 requires a component in section 3.6, and these properties of a time zone in section 3.6.5."""
+    monkeypatch.setattr("web.notifications.calendar_feeds.MOST_DATES", 0)
+
+    feed = browser.get(new_feed(browser))
+
+    assert dates(feed.data) == []
+    assert set(feed.text.splitlines()) >= {
+        "BEGIN:VTIMEZONE",
+        "TZID:Asia/Bangkok",
+        "BEGIN:STANDARD",
+        "DTSTART:19700101T000000",
+        "TZOFFSETFROM:+0700",
+        "TZOFFSETTO:+0700",
+    }

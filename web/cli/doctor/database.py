@@ -35,6 +35,7 @@ from web.administration.operations.models import WorkerSign
 from web.administration.operations.restart_advice import NOBODY_IS_TOLD, how_to_start_a_worker
 from web.administration.operations.worker import LATE_AFTER
 from web.cli.doctor.allotments import allotment_letters
+from web.cli.doctor.calendar import holiday_calendar
 from web.cli.doctor.database_access import shut_out
 from web.cli.doctor.findings import Finding, Status, failing, good, warning
 from web.cli.doctor.providers import emergency_account, single_sign_on
@@ -111,6 +112,7 @@ def _look(settings: Settings, database: Engine) -> Iterator[Finding]:
             yield _second_person(read.session, read.now, settings)
             yield from chapter_images(read.session, settings)
             yield from allotment_letters(read.session)
+            yield from holiday_calendar(read.session, read.now)
             yield from single_sign_on(read.session, settings)
             if settings.emergency_account:
                 yield emergency_account(read.session, settings)

@@ -34,8 +34,10 @@ from web.imports import flow, pages
 from web.imports.importer import TABLE_ENDINGS, Page, TableImporter, own_office
 from workflows.core.calendar import Change, SeedHoliday
 from workflows.core.calendar.errors import HolidayRefused
+from workflows.core.calendar.gaps import new_shipped_holidays
 from workflows.core.calendar.queries import holidays_of
 from workflows.deadlines.holidays.commands import ChangeCalendar
+from workflows.deadlines.holidays.exports import as_csv
 from workflows.deadlines.holidays.imports import ReadLine, Trouble, decode, open_holidays, read_lines
 from workflows.deadlines.holidays.stored_imports import HolidayReader, load_holidays
 from workflows.deadlines.recalculation.commands import FIRST_DAY, LAST_DAY, LONGEST_NAME
@@ -246,6 +248,8 @@ def file_submit() -> tuple[str, int] | Response:
         is_unchanged = False
         if import_id and not flow.uploaded_file():
             import_id, is_unchanged = _update(importer, import_id)
+        elif request.form.get("act") == "shipped":
+            import_id = flow.store_file(importer, _shipped_file())
         else:
             import_id = flow.store_file(importer, flow.uploaded_file() or _typed(_("Text of the file")))
         if request.form.get("act") == "confirm" and (is_unchanged or "import_id" not in request.form):
@@ -295,6 +299,15 @@ def _from_stored_form(read: Reading, sent: StoredForm) -> ChangeCalendar:
     if not chosen(lines) or any(line.chosen and line.is_unseen for line in lines):
         raise RequestOutdated
     return ChangeCalendar(Change(add=chosen(lines)), _note(form))
+
+
+def _shipped_file() -> tuple[str, io.BytesIO]:
+    """Return the holidays that an upgrade has brought as a file to import. Raises `ReadingRefused` without any."""
+    with reading() as read:
+        holidays = new_shipped_holidays(read.session)
+    if not holidays:
+        raise flow.ReadingRefused(_("This version has no more new holidays to review."))
+    return _("New holidays in this version"), io.BytesIO(as_csv(holidays))
 
 
 def _typed(name: str) -> tuple[str, io.BytesIO]:

@@ -16,6 +16,7 @@ from web.core.permissions.route_guards import opens, signed_in
 from web.core.text.areas import area_name
 from web.core.text.formatting import bangkok_date
 from workflows.core.calendar import Kind, read_calendar, year_of
+from workflows.core.calendar.gaps import new_shipped_holidays
 from workflows.core.calendar.queries import HeldHoliday, holidays_of
 from workflows.core.calendar.shipped_holidays import FIRST_YEAR
 from workflows.core.fiscal_years import fiscal_year, to_buddhist_year
@@ -63,6 +64,7 @@ def index() -> str:
         found = holidays_of(read.session, wish.first, wish.last, wish.areas)
         calendar = read_calendar(read.session, areas_or_nation(wish.area or own_unit() or NATION))
         off = [holiday for holiday in found if holiday.kind is not Kind.AWAITED]
+        manages = opens("holidays.new")
         return render_template(
             "holidays/index.html",
             wish=wish,
@@ -77,7 +79,8 @@ def index() -> str:
             today=today,
             next_off=next((one for one in off if one.date > today), None) if wish.first <= today <= wish.last else None,
             area_name=area_name,
-            manages=opens("holidays.new"),
+            manages=manages,
+            offered=new_shipped_holidays(read.session) if manages else [],
         )
 
 

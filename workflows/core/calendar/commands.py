@@ -144,14 +144,19 @@ def _add(session: Session, holidays: Sequence[SeedHoliday], revision: int) -> No
 def awaited_among(session: Session, added: Sequence[SeedHoliday]) -> list[int]:
     """Return the numbers of what was awaited and has its day now; other programs say its name at greater length."""
     awaited = select(Holiday).where(Holiday.kind == str(Kind.AWAITED), Holiday.withdrawn_in.is_(None))
-    days = [(day.area, day.date, day.name) for day in added if day.until is None]
-    return [
-        row.id
-        for row in (session.scalars(awaited).all() if days else ())
-        if row.until is not None
-        for word in [row.name.removeprefix("วัน")]
-        if any(area == row.area and row.date <= date <= row.until and word in name for area, date, name in days)
-    ]
+    days = [day for day in added if day.until is None]
+    rows = session.scalars(awaited).all() if days else ()
+    return [row.id for row in rows if any(settles(day, row) for day in days)]
+
+
+def settles(holiday: Holiday | SeedHoliday, awaited: Holiday) -> bool:
+    """Tell whether a holiday gives an awaited one its date."""
+    return (
+        awaited.until is not None
+        and holiday.area == awaited.area
+        and awaited.date <= holiday.date <= awaited.until
+        and awaited.name.removeprefix("วัน") in holiday.name
+    )
 
 
 def _withdraw(session: Session, table: type[Holiday | WorkingHours], number: int, revision: int) -> None:

@@ -12,7 +12,7 @@ from sqlalchemy.orm import Session
 
 from workflows.core.calendar.errors import HolidayNotFound
 from workflows.core.calendar.models import CalendarRevision, Holiday, WorkingHours
-from workflows.core.calendar.shipped_holidays import Kind
+from workflows.core.calendar.shipped_holidays import UNCONFIRMED, Kind
 
 MOST: Final = 10_000
 
@@ -31,6 +31,11 @@ class HeldHoliday:
     announced_on: dt.date | None
     added_in: int
     withdrawn_in: int | None
+
+    @property
+    def is_unconfirmed(self) -> bool:
+        """Whether its source says that the date has not been compared with an official announcement."""
+        return (self.source or "").startswith(UNCONFIRMED)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -4,17 +4,20 @@ from __future__ import annotations
 
 import datetime as dt
 from collections.abc import Sequence
-from typing import Final
+from typing import Final, TypeVar
 
 from workflows.core import spreadsheets
+from workflows.core.calendar.icalendar_files import icalendar_bytes
 from workflows.core.calendar.queries import HeldHoliday
-from workflows.core.calendar.shipped_holidays import Kind
+from workflows.core.calendar.shipped_holidays import Kind, SeedHoliday
 from workflows.deadlines.holidays.icalendar import ANNOUNCED_ON, AREA, KIND
+
+_Holiday = TypeVar("_Holiday", bound=HeldHoliday | SeedHoliday)
 
 HEADS: Final = ("date", "name", "kind", "area", "source", "announced_on")
 
 
-def as_csv(holidays: Sequence[HeldHoliday]) -> bytes:
+def as_csv(holidays: Sequence[HeldHoliday | SeedHoliday]) -> bytes:
     """Return a CSV file in UTF-8 with its mark, which `read_lines` takes back as it stands."""
     rows = [(day.date, day.name, day.kind, day.area, day.source, day.announced_on) for day in _announced(holidays)]
     return spreadsheets.as_csv(spreadsheets.Sheet("holidays", HEADS, rows))
@@ -43,8 +46,8 @@ def as_icalendar(holidays: Sequence[HeldHoliday], *, name: str, now: dt.datetime
         if holiday.announced_on:
             event.add(ANNOUNCED_ON, holiday.announced_on.isoformat())
         calendar.add_component(event)
-    return bytes(calendar.to_ical())
+    return icalendar_bytes(calendar)
 
 
-def _announced(holidays: Sequence[HeldHoliday]) -> list[HeldHoliday]:
+def _announced(holidays: Sequence[_Holiday]) -> list[_Holiday]:
     return [holiday for holiday in holidays if holiday.kind is not Kind.AWAITED]

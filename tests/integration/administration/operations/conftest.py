@@ -25,6 +25,7 @@ from tests.support.engine.bpmn import process
 from tests.support.servers.hosts import nobody
 from web.administration.operations.worker import LifeSign
 from web.cli import cli
+from workflows.core.calendar import seed_holidays
 from workflows.install import open_engine
 
 
@@ -182,7 +183,12 @@ def running_pages() -> Iterator[str]:
 @pytest.fixture
 def healthy(installation: Installation, running_pages: str, tmp_path: Path) -> Installation:
     """An installation with everything it needs."""
-    open_engine(installation.url).close()
+    engine = open_engine(installation.url)
+    with engine.unit_of_work() as uow:  # The doctor uses the real date, so this calendar must never run out.
+        seed_holidays(uow.session, uow.now)
+        uow.session.execute(text("UPDATE cal_revision SET announced_until = '2099-12-31'"))
+        uow.session.execute(text("DELETE FROM cal_holiday WHERE kind = 'awaited'"))
+    engine.close()
     SigningKey.create(tmp_path / "anchors.pem")
     installation.environment |= {
         "SAANPHAEN_PORT": running_pages,

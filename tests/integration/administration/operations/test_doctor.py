@@ -34,7 +34,7 @@ def test_a_sound_installation_is_status_0(healthy: Installation, tmp_path: Path)
     assert answer.exit_code == 0, answer.output
     assert all(line.startswith("✓ ") for line in answer.stdout.splitlines())
     assert {line.split()[1].rstrip(":") for line in answer.stdout.splitlines()} >= {
-        "database", "migrations", "clock", "search", "worker", "oldest_job", "stuck", "secret_key", "data_dir", "disk", "mail", "anchors_key",
+        "database", "migrations", "clock", "search", "worker", "oldest_job", "stuck", "secret_key", "data_dir", "disk", "mail", "anchors_key", "calendar",
     }  # fmt: skip
     assert healthy.rows() == before
     assert json.loads(healthy("doctor", "--json").stdout)["status"] == "good"

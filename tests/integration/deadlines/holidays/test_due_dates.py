@@ -86,4 +86,4 @@ def test_lateness_is_told_in_working_days_of_the_unit(session: Session, start: s
 
 
 def test_a_period_is_explained_by_the_calendar_of_the_database(session: Session) -> None:
-    assert explain(session, dt.date(2027, 4, 1), 30, "working", "TH-50").due == dt.date(2027, 5, 21)
+    assert explain(session, dt.date(2027, 4, 1), 30, "working", "TH-50").due == dt.date(2027, 5, 24)

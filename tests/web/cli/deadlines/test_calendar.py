@@ -44,11 +44,11 @@ def test_what_one_installation_exports_another_imports(prepared: Command, tmp_pa
 
 
 def test_a_day_that_was_awaited_is_no_longer_so_once_it_is_known(prepared: Command) -> None:
-    across = ("clocks", "explain", "--start", "2027-05-10", "--days", "3", "--unit", "working")
-    prepared("calendar", "announced", "2027-12-31", "--note", "มติ ครม.")
+    across = ("clocks", "explain", "--start", "2028-05-10", "--days", "3", "--unit", "working")
+    prepared("calendar", "announced", "2028-12-31", "--note", "มติ ครม.")
 
     before = prepared(*across).stdout
-    prepared("calendar", "add", "--date", "2027-05-12", "--name", "วันพระราชพิธีพืชมงคลจรดพระนังคัล", "--note", "ประกาศ")
+    prepared("calendar", "add", "--date", "2028-05-12", "--name", "วันพระราชพิธีพืชมงคลจรดพระนังคัล", "--note", "ประกาศ")
 
     assert "Provisional" in before
     assert "Provisional" not in prepared(*across).stdout

@@ -16,7 +16,6 @@ HEAVY = {
     "cryptography",
     "docx",
     "geothai",
-    "holidays",
     "icalendar",
     "openpyxl",
     "prometheus_client",

@@ -1,0 +1,81 @@
+"""An upgrade offers its new holidays, and the doctor warns before the known ones run out."""
+
+import datetime as dt
+
+import pytest
+
+from tests.integration.deadlines.holidays.conftest import NOW
+from tests.support.deadlines.earlier_calendar import CREMATION, PLOUGHING, make_calendar_earlier
+from web.cli.doctor.calendar import holiday_calendar
+from workflows.core.calendar import Kind, SeedHoliday, add_holidays, seed_holidays, withdraw_holiday
+from workflows.core.calendar.gaps import new_shipped_holidays
+from workflows.core.calendar.queries import holidays_of
+
+AUTHOR = {"actor": "admin", "note": "ประกาศ", "now": NOW}
+
+
+@pytest.fixture
+def upgraded(session):
+    seed_holidays(session, NOW)
+    make_calendar_earlier(session)
+    return session
+
+
+def offered(session):
+    return [holiday.date for holiday in new_shipped_holidays(session)]
+
+
+def statuses(session, day):
+    now = dt.datetime.fromisoformat(f"{day}T09:00:00+07:00")
+    return {finding.check: finding.status for finding in holiday_calendar(session, now)}
+
+
+def test_a_new_installation_is_offered_nothing(session):
+    assert offered(session) == []
+    seed_holidays(session, NOW)
+    assert offered(session) == []
+
+
+def test_new_days_are_offered_until_they_are_imported(upgraded):
+    assert offered(upgraded) == [CREMATION, PLOUGHING]
+    assert statuses(upgraded, "2026-10-01") == {"calendar": "good", "new_holidays": "warning"}
+
+    add_holidays(upgraded, new_shipped_holidays(upgraded), **AUTHOR)
+
+    assert statuses(upgraded, "2026-10-01") == {"calendar": "good"}
+    assert Kind.AWAITED not in {holiday.kind for holiday in holidays_of(upgraded, CREMATION, PLOUGHING)}
+
+
+def test_a_withdrawn_day_is_not_offered_again(session):
+    seed_holidays(session, NOW)
+    (holiday,) = holidays_of(session, CREMATION, CREMATION)
+    withdraw_holiday(session, holiday.id, **AUTHOR)
+
+    assert offered(session) == []
+
+
+@pytest.mark.parametrize(
+    ("entered", "expected"),
+    [
+        (SeedHoliday(CREMATION, "วันหยุดพิเศษ", Kind.SPECIAL), [PLOUGHING]),
+        (SeedHoliday(CREMATION, "งานประจำปี", Kind.REGIONAL, area="NORTH"), [CREMATION, PLOUGHING]),
+        (SeedHoliday(dt.date(2027, 5, 12), "วันพระราชพิธีพืชมงคล", Kind.ANNUAL), [CREMATION]),
+    ],
+)
+def test_an_administrators_own_entry_takes_precedence_in_its_area(upgraded, entered, expected):
+    add_holidays(upgraded, [entered], **AUTHOR)
+
+    assert offered(upgraded) == expected
+
+
+@pytest.mark.parametrize(
+    ("announced_until", "last_good_day", "first_warning"),
+    [(dt.date(2026, 12, 31), "2026-11-01", "2026-11-02"), (dt.date(2028, 12, 31), "2028-03-01", "2028-03-02")],
+    ids=["announced period", "awaited Ploughing Day"],
+)
+def test_the_doctor_warns_sixty_days_ahead(session, announced_until, last_good_day, first_warning):
+    seed_holidays(session, NOW)
+    add_holidays(session, [], announced_until=announced_until, **AUTHOR)
+
+    assert statuses(session, last_good_day) == {"calendar": "good"}
+    assert statuses(session, first_warning) == {"calendar": "warning"}

@@ -1,0 +1,39 @@
+"""Checks that the calendar has the holidays that coming due dates depend on."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterator
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+from sqlalchemy.orm import Session
+
+from web.cli.doctor.findings import Finding, good, warning
+from workflows.core.calendar import day_of
+from workflows.core.calendar.gaps import known_until, new_shipped_holidays
+
+_NOTICE: Final = dt.timedelta(days=60)
+
+
+def holiday_calendar(session: Session, now: dt.datetime) -> Iterator[Finding]:
+    """Warn before the known holidays run out, and while those of an upgrade have not been imported."""
+    today = day_of(now)
+    last_day = known_until(session, today)
+    date = last_day.isoformat()
+    if last_day - today < _NOTICE:
+        message = _l(
+            "Holidays are known only until %(date)s, so later due dates are provisional. Ask an administrator to "
+            "enter the announced days on the Holidays page and to choose “Mark as announced”.",
+            date=date,
+        )
+        yield warning("calendar", message, known_until=date)
+    else:
+        yield good("calendar", _l("Holidays are known until %(date)s.", date=date), known_until=date)
+    if dates := [holiday.date.isoformat() for holiday in new_shipped_holidays(session)]:
+        message = _l(
+            "This version includes holidays that are not in the calendar: %(dates)s. Ask an administrator to "
+            "choose “Review new holidays” on the Holidays page.",
+            dates=", ".join(dates),
+        )
+        yield warning("new_holidays", message, dates=dates)

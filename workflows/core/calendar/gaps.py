@@ -1,0 +1,41 @@
+"""Finds what an installation's calendar lacks: the holidays of a newer release, and the dates not yet announced."""
+
+from __future__ import annotations
+
+import datetime as dt
+
+from sqlalchemy import func, select
+from sqlalchemy.orm import Session
+
+from workflows.core.calendar.commands import announced_until_now, settles
+from workflows.core.calendar.models import Holiday
+from workflows.core.calendar.shipped_holidays import SeedHoliday, shipped_holidays
+
+
+def new_shipped_holidays(session: Session) -> list[SeedHoliday]:
+    """Return the shipped holidays about which the administrators have never decided.
+
+    A day that was ever in the calendar is left out, even if it was withdrawn or has another name. So is an awaited
+    holiday that the administrators have withdrawn or given a date of their own.
+    """
+    areas = sorted({holiday.area for holiday in shipped_holidays()})
+    dated = select(Holiday.date, Holiday.area).where(Holiday.until.is_(None), Holiday.area.in_(areas)).distinct()
+    entered = {(row.date, row.area) for row in session.execute(dated)}
+    missing = [holiday for holiday in shipped_holidays() if (holiday.date, holiday.area) not in entered]
+    if not entered or not missing:  # An empty calendar gets all shipped holidays when it is seeded.
+        return []
+    awaited = session.scalars(select(Holiday).where(Holiday.until.is_not(None))).all()
+
+    def is_undecided(holiday: SeedHoliday) -> bool:
+        entries = [entry for entry in awaited if settles(holiday, entry)]
+        return not entries or any(entry.withdrawn_in is None for entry in entries)
+
+    return [holiday for holiday in missing if is_undecided(holiday)]
+
+
+def known_until(session: Session, today: dt.date) -> dt.date:
+    """Return the last day that lies both in the announced period and before the next awaited holiday."""
+    announced_until = announced_until_now(session)
+    awaited = select(func.min(Holiday.date)).where(Holiday.withdrawn_in.is_(None), Holiday.until >= today)
+    first_day = session.scalar(awaited)
+    return min(announced_until, first_day - dt.timedelta(days=1)) if first_day else announced_until
