@@ -176,7 +176,9 @@ def _lose_the_machine_and_begin_anew(site: Installation, backup: Path) -> Path:
 def _is_well(site: Installation, but=()) -> None:
     """Let the doctor find nothing but that site and backups are on this machine alone, where no timer is ours."""
     told = json.loads(site.run("saanphaen doctor --json", status=3))["checks"]
-    assert [one["check"] for one in told if one["status"] != "good"] == [*but, "backups", "site_url", "nightly"]
+    warnings = [finding["check"] for finding in told if finding["status"] != "good"]
+    # Whether the shipped holidays are about to run out depends on the day of the run; test_doctor.py covers that.
+    assert [check for check in warnings if check != "calendar"] == [*but, "backups", "site_url", "nightly"]
 
 
 def _set_a_forgotten_password(site: Installation, mail: PostOffice, address: str) -> None:

@@ -277,10 +277,10 @@ def test_every_failure_has_its_own_message(shared_product):
         assert len({failure_text(one, "empty") for one in Failure}) == len(Failure)
 
 
-def test_an_ambiguous_unit_is_asked_about_once(s):
-    def publish(table):
+def test_an_ambiguous_unit_is_asked_about_again_only_when_it_changes(s):
+    def publish(table, multiplier="ล้าน"):
         resource = s.site.resource("รายได้.csv", table, resource_unit_of_measure="บาท")
-        return s.site.publish("income", resource, title="รายได้", unit_of_measure="บาท", unit_of_multiplier="ล้าน")
+        return s.site.publish("income", resource, title="รายได้", unit_of_measure="บาท", unit_of_multiplier=multiplier)
 
     table = "จังหวัด,ปี,รายได้จากการท่องเที่ยว\nลำปาง,2564,120\nลำปาง,2565,130\n"
     with s.engine.unit_of_work(s.actor) as uow:
@@ -295,3 +295,8 @@ def test_an_ambiguous_unit_is_asked_about_once(s):
     s.accept()
 
     assert (s.all(Measure.unit), s.all(Value.number)) == (["ล้านบาท"], [120, 130, 140])
+
+    publish(table + "ลำปาง,2566,140\n", multiplier="พัน")
+    s.wait(days=7)
+    with pytest.raises(QuestionsOpen):
+        s.accept()

@@ -25,6 +25,7 @@ from workflows.imports.store import Parsed
 
 MAX_SECONDS: Final = 300.0
 MAX_TABLES: Final = 50
+_UNIT_QUESTION: Final = "unit:none"
 _SAME_TABLE: Final[tuple[Callable[[TableStatus, Resource], bool], ...]] = (
     lambda known, resource: known.table.resource == resource.id,
     lambda known, resource: replace(resource, name=known.table.name).subject == resource.subject,
@@ -96,7 +97,18 @@ def _match(known: list[TableStatus], resources: Sequence[Resource]) -> list[Fetc
             table.sha256, table.answers = status.table.sha256, answers_of(status)
             if status.is_expired:
                 table.sha256, table.answers = "", replace(table.answers, rejected=0)
+            if not table.is_ignored:
+                _forget_outdated_unit(table)
     return tables
+
+
+def _forget_outdated_unit(table: FetchedTable) -> None:
+    """Read a table again if its published unit has changed, without the owner's answer about the former one."""
+    answers = table.answers
+    if (answers.published_unit, *answers.unit_candidates) != (table.resource.unit, *table.resource.unit_candidates):
+        choices = {key: answer for key, answer in answers.choices.items() if key != _UNIT_QUESTION}
+        table.answers = replace(answers, choices=choices)
+        table.sha256 = ""
 
 
 def _read(read: UnitOfWork, catalogue: str, dataset: Dataset, table: FetchedTable, content: bytes) -> None:
@@ -123,7 +135,13 @@ def _read(read: UnitOfWork, catalogue: str, dataset: Dataset, table: FetchedTabl
     table.parsed = replace(parsed, sha256=table.sha256)
     table.fingerprint = hashlib.sha256("\n".join(sorted(lines)).encode()).hexdigest() if lines else ""
     table.answers = Answers(
-        dict(parsed.choices), answers.options, headings, options.default_measure, resource.unit, rejected
+        choices=dict(parsed.choices),
+        options=answers.options,
+        headings=headings,
+        default_measure=options.default_measure,
+        published_unit=resource.unit,
+        rejected=rejected,
+        unit_candidates=list(resource.unit_candidates),
     )
 
 

@@ -33,6 +33,8 @@ class Answers:
     published_unit: str = ""
     rejected: int = 0
     """The number of unreadable cells that the owner has been shown."""
+    unit_candidates: list[str] = field(default_factory=list)
+    """The units that the publisher's ambiguous description allowed."""
 
     def to_json(self) -> str:
         """Return the text to store."""

@@ -13,7 +13,8 @@ from typing import Final, NamedTuple
 FIELDS: Final = ("unit_of_measure", "unit_of_multiplier", "unit_of_multiplier_other")
 _ONES: Final = "หน่วย"
 _OTHER: Final = "อื่นๆ"
-_UNSTATED: Final = frozenset({"-", "ไม่มี", "ไม่ทราบ"})
+_UNSTATED: Final = frozenset({"-", "ไม่ทราบ"})
+_NONE: Final = "ไม่มี"
 _POWERS: Final = (_ONES, "สิบ", "ร้อย", "พัน", "หมื่น", "แสน", "ล้าน")
 _WORDS_BY_NUMBER: Final = {str(10**exponent): word for exponent, word in enumerate(_POWERS)}
 _MULTIPLIER: Final = re.compile(r"(สิบ|ร้อย|พัน(?!ธ)|หมื่น|แสน|ล้าน)+")
@@ -50,5 +51,8 @@ def _multiplier(fields: Mapping[str, str], unit: str) -> str:
     """Return the selected or typed multiplier. Publishers type ล้าน, ล้านบาท or 1,000,000."""
     text = fields["unit_of_multiplier"]
     if text.replace(" ", "") == _OTHER:
-        text = fields["unit_of_multiplier_other"].removesuffix(unit).strip()
+        text = fields["unit_of_multiplier_other"]
+    if text and text in {_NONE, unit} and not _MULTIPLIER.fullmatch(text):
+        return _ONES
+    text = text.removesuffix(unit).strip() or text
     return "" if text in _UNSTATED else _WORDS_BY_NUMBER.get(text.replace(",", ""), text)

@@ -12,6 +12,7 @@ from decimal import Decimal
 import pytest
 from lxml import etree
 from PIL import Image
+from pypdf import PdfReader
 
 from tests.support.plans.rich_chapter import MAP, frozen_blocks, numbered, paragraph, rich_blocks
 from tests.support.plans.word_chapter import map_png
@@ -81,7 +82,8 @@ def test_the_pdf_is_archival_and_has_the_image_and_the_link(files) -> None:
     pdf = files[BookFormat.PDF]
 
     assert b"<pdfaid:part>2</pdfaid:part>" in pdf
-    assert b"https://example.org/report" in pdf
+    links = [link.get_object() for page in PdfReader(io.BytesIO(pdf)).pages for link in page.annotations or ()]
+    assert "https://example.org/report" in [link["/A"].get("/URI") for link in links if "/A" in link]
     assert len(re.findall(rb"/Subtype\s*/Image", pdf)) == 2, "the map and the QR code"
 
 

@@ -38,6 +38,8 @@ _AT_END: Final = re.compile(
 _MEAN: Final = re.compile(r"(?:(?:ค่า|คะแนน)?เฉลี่ย|ภาพรวม)?")
 _RELATIVE: Final = re.compile(r"อันดับ|ลำดับ|เทียบ|(?:ต่อ|จาก|กว่า|ใน|นอก)$|^(?:สัดส่วน|ร้อยละ)$")
 """The start of a name such as "rank in the country", whose values are the table's own."""
+_LEVEL_OF_EVENT: Final = re.compile(r"(?:รางวัล|แข่งขัน|ประกวด|เหรียญ|มหกรรม|^(?:จำนวน)?(?:กิจกรรม|การประชุม|นักกีฬา)).*ระดับ")
+"""A name such as "awards at national level", which grades what the table's own area has won or held."""
 _NUMBERING: Final = re.compile(r"^(?:[-•]|\d[\d.]*\)?)[\s:-]*(?=[^\d.])|(?<=\D)\s*(?:\*+|\d/|\(\d\))$")
 _BILINGUAL: Final = re.compile(r"([^a-z]*[ก-๙][^a-z]*?)[\s(/:-]*([a-z][^ก-๙]*)", re.IGNORECASE)
 OF_ALL: Final = re.compile("สิ้น|หมด|ทุก|ยอด|grand", re.IGNORECASE)
@@ -152,12 +154,15 @@ def compared_areas(names: Collection[str]) -> dict[str, tuple[str, Location | No
     """
     found = {name: _split_area(name) for name in names}
     counts = Counter(measure for measure, _area in found.values())
-    zones = Counter(measure for measure, area in found.values() if area and re.match(r"เขต ?\d", area.place or ""))
+    zones = Counter(
+        measure for measure, area in found.values() if area and re.match(r"เขต(?:ที่)? ?\d", area.place or "")
+    )
     return {
         name: (measure, area)
         for name, (measure, area) in found.items()
         if measure != name
         and not _RELATIVE.search(measure)
+        and not _LEVEL_OF_EVENT.search(name)
         and (counts[measure] > 1 or (measure and _MEAN.fullmatch(measure)) or (area and name.startswith("ระดับ")))
         and not (zones[measure] > 1 and area and not area.area)  # Several numbered zones divide a province.
     }

@@ -138,7 +138,8 @@ def multiplier(unit: str | None) -> int:
 @lru_cache(maxsize=1_024)
 def own_unit(name: str, inherited: str | None) -> str | None:
     """Return the unit of a measure in a table that states one. Percentages, ratios and ranks do not share it."""
-    if RANK.match(name):
+    rank = RANK.match(name)
+    if rank and not re.match(r" ?\d{1,3}(?!\d)", name[rank.end() :]):  # "อันดับ 1 จีน" labels an ordinary value
         return None
     if inherited and not is_percentage(inherited):
         if is_percentage(name):
