@@ -125,7 +125,7 @@ screenshots: setup system ## regenerate the manual's pictures from a fresh demo
 
 .PHONY: system
 system: $(VENV)/.ready # Chromium, PostgreSQL and its pool for the tests: installed where this may be done, else said loudly
-	@$(BIN)/python tests/support/system_packages.py pgbouncer nginx systemd logrotate
+	@$(BIN)/python tests/support/system_packages.py pgbouncer nginx systemd logrotate poppler-utils
 
 .PHONY: check
 check: $(VENV)/.ready catalogues ## check formatting, lint, types, imports, spelling, templates and translations

@@ -34,7 +34,7 @@ def find_postgres() -> Path | None:
     return versions[-1].parent if versions else None
 
 
-_PROGRAM_OF = {"systemd": "systemd-analyze"}  # where a package has another name
+_PROGRAM_OF = {"systemd": "systemd-analyze", "poppler-utils": "pdfsig"}  # where a package has another name
 
 
 def find_program(name: str) -> str | None:

@@ -34,6 +34,7 @@ NOUNS: Final = {
     "demo": "web.cli.demo",
     "deploy": "web.cli.processes.deploy",
     "doctor": "web.cli.doctor.command",
+    "documents": "web.cli.administration.documents",
     "feel": "web.cli.processes.feel",
     "imports": "web.cli.importing.import_history",
     "init": "web.cli.init.command",

@@ -10,6 +10,7 @@ import signal
 import socket
 import tempfile
 import time
+from contextlib import closing
 from pathlib import Path
 from types import FrameType
 from typing import TYPE_CHECKING, Final
@@ -47,6 +48,7 @@ def command(*, port: int | None, fresh: bool, prepare: bool) -> None:
         click.echo("Preparing the demo …", err=True)
         make_folder(settings.database_url)
         _fill(settings, fresh=fresh)
+        _ensure_office_key(settings)
         _run(settings, listener)
 
 
@@ -103,6 +105,18 @@ def _fill(settings: Settings, *, fresh: bool) -> None:
     if not _restore(settings, loading, only_todays=fresh):
         _load(settings, f"sqlite:///{loading}")
     loading.replace(path)
+
+
+def _ensure_office_key(settings: Settings) -> None:
+    """Give each demo its own key, which is therefore not part of the snapshot."""
+    from engine import ProcessEngine
+    from web.core.demo_clock import DemoClock
+    from web.plans.seals.office_seal import office_seal
+
+    with closing(ProcessEngine.open(settings.database_url, clock=DemoClock(settings.demo_dir))) as engine:
+        seal = office_seal(engine, settings)
+        if seal.sealer() is None:
+            seal.create("Saanphaen demo")
 
 
 def _restore(settings: Settings, database: Path, *, only_todays: bool) -> bool:

@@ -128,18 +128,23 @@ def _runners(engine: ProcessEngine, settings: Settings, app: Callable[[], Flask]
     from web.core.composition import file_store
     from web.data.subscriptions.transport import CheckedTransport
     from web.participation.committees.worker import PackMaker
+    from web.plans.seals.office_seal import office_seal
     from workflows.data.imports.jobs import ImportRunner
     from workflows.data.subscriptions.job import SubscriptionRefresher
     from workflows.participation.documents.public_books import PublicBookPrinter
     from workflows.participation.opinions.classification.comparison_job import Comparer
     from workflows.plans.content.similarity.duplicate_search import Seeker
     from workflows.plans.documents.book_jobs import presses_of
+    from workflows.plans.exchange.print_job import ExchangePrinter
 
     return [
         _search_indexer(engine, settings),
         Deliveries(engine, settings),
-        *presses_of(engine, site=settings.site_on_paper, files=file_store(settings)),
+        *presses_of(
+            engine, site=settings.site_on_paper, files=file_store(settings), seal=office_seal(engine, settings)
+        ),
         PublicBookPrinter(engine, site=settings.site_on_paper, files=file_store(settings)),
+        ExchangePrinter(engine, office_seal(engine, settings), site=settings.site_on_paper, files=file_store(settings)),
         Seeker(engine),
         Comparer(engine),
         ImportRunner(engine),

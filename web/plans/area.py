@@ -29,6 +29,10 @@ from web.plans.documents.access import ROUTES as DOCUMENTS_ACCESS
 from web.plans.documents.error_messages import MESSAGES as DOCUMENTS_MESSAGES
 from web.plans.editions.measure_uses import citing_uses, measure_uses
 from web.plans.error_messages import MESSAGES as PLANS_MESSAGES
+from web.plans.exchange.access import ROUTES as EXCHANGE_ACCESS
+from web.plans.exchange.error_messages import MESSAGES as EXCHANGE_MESSAGES
+from web.plans.exchange.task_panel import exchange_slots
+from web.plans.exchange.views import blueprint as exchange_blueprint
 from web.plans.needs.access import ROUTES as NEEDS_ACCESS
 from web.plans.needs.views import blueprint as needs_blueprint
 from web.plans.panels.agendas import register as register_agendas
@@ -56,6 +60,9 @@ from web.plans.registration.error_messages import MESSAGES as REGISTRATION_MESSA
 from web.plans.required_files import blueprint as required_files_blueprint
 from web.plans.required_files.access import ROUTES as REQUIRED_FILES_ACCESS
 from web.plans.routes import blueprint as plans_blueprint
+from web.plans.seals.access import ROUTES as SEALS_ACCESS
+from web.plans.seals.error_messages import MESSAGES as SEALS_MESSAGES
+from web.plans.seals.views import blueprint as seals_blueprint
 from web.plans.search import SOURCES as SEARCH_SOURCES
 from web.plans.subpages import SUBPAGES
 from web.plans.writing import blueprint as writing_blueprint
@@ -77,6 +84,7 @@ def _install_plans_panels(panels: Panels) -> None:
     panels.contribute(posting_slots, order=2, details=[])
     panels.contribute(attached_slots, order=9, details=["documents"])
     panels.contribute(covering_letter_slots, order=9, details=["documents"])
+    panels.contribute(exchange_slots, order=1, details=[])
     panels.add_row_notes(dossier_rows)
 
 
@@ -90,11 +98,13 @@ AREA: Final = WebArea(
         sealed_projects_blueprint,
         checks_blueprint,
         documents_blueprint,
+        seals_blueprint,
         required_files_blueprint,
         data_requests_blueprint,
         references_blueprint,
         registration_blueprint,
         paper_records_blueprint,
+        exchange_blueprint,
     ),
     access=(
         Ordered(40, PLANS_ACCESS),
@@ -104,7 +114,9 @@ AREA: Final = WebArea(
         Ordered(130, DATA_REQUESTS_ACCESS),
         Ordered(290, CHECKS_ACCESS),
         Ordered(320, PAPER_RECORDS_ACCESS),
+        Ordered(323, EXCHANGE_ACCESS),
         Ordered(340, DOCUMENTS_ACCESS),
+        Ordered(343, SEALS_ACCESS),
         Ordered(420, PROJECTS_ACCESS),
         Ordered(460, REGISTRATION_ACCESS),
         Ordered(500, REQUIRED_FILES_ACCESS),
@@ -127,6 +139,7 @@ AREA: Final = WebArea(
                 "needs",
                 "objections",
                 "paper_records",
+                "plan_exchange",
                 "projects",
                 "proposals",
                 "ranking",
@@ -186,6 +199,16 @@ AREA: Final = WebArea(
             order=180,
             template="papers/index.html",
         ),
+        Place(
+            endpoint="seals.index",
+            label=_l("Office seals"),
+            icon="key",
+            key="",
+            about=_l("Our certificate and those of other offices"),
+            section=SETUP,
+            order=265,
+            template="seals/index.html",
+        ),
     ),
     task_panels=(
         Ordered(120, install_checks_panels),
@@ -198,6 +221,7 @@ AREA: Final = WebArea(
     ),
     error_messages=(
         PAPER_RECORDS_MESSAGES,
+        EXCHANGE_MESSAGES,
         PLANS_MESSAGES,
         DATA_REQUESTS_MESSAGES,
         CYCLES_MESSAGES,
@@ -206,6 +230,7 @@ AREA: Final = WebArea(
         PROJECTS_MESSAGES,
         CHECKS_MESSAGES,
         DOCUMENTS_MESSAGES,
+        SEALS_MESSAGES,
     ),
     provides=(MEASURE_USES.provided_by(measure_uses), CITING_USES.provided_by(citing_uses)),
     search=(*SEARCH_SOURCES, *SUBPAGES),

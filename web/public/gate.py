@@ -32,7 +32,7 @@ PUBLIC_ON_PURPOSE: Final = {
     "survey_options": "A respondent could not tell these options apart if they were masked.",
 }
 """The fields whose personal data stays, each with its reason."""
-PAGES_OF_AREAS: Final = frozenset({"papers.ask_code", "papers.check"})
+PAGES_OF_AREAS: Final = frozenset({"papers.ask_code", "papers.check", "papers.check_seal"})
 """Public pages outside the public site. They are listed here because an area may not import the gate."""
 PRIVATE_PAGES: Final = frozenset({"public.invitation", "public.answer_invitation"})
 """Pages behind a personal link, which name the invitee and the meeting's coordinator."""

@@ -28,11 +28,12 @@ from workflows.plans.content.storage.sealing import LIVE_BLOCK_RESOLVER
 from workflows.plans.data_requests.expiry_tasks import ExpiryTasks
 from workflows.plans.data_requests.process import PLAN_REQUESTS, UPDATE_REQUEST
 from workflows.plans.declarations import HandlerTable, PlanningArea
-from workflows.plans.documents.decision_books import order_book_for_decision
+from workflows.plans.documents.decision_books import order_book_for_decision, order_signed_book
 from workflows.plans.documents.form_commands import AddFormVersion
 from workflows.plans.documents.print_orders import Orders
 from workflows.plans.editions.generated_files import FILE_REFRESHERS, FILE_WRITERS
-from workflows.plans.editions.printed_documents import CONTENT_PRINTER
+from workflows.plans.editions.printed_documents import CONTENT_PRINTER, SIGNATURE_LISTENER
+from workflows.plans.exchange.importing import ImportSealedFile
 from workflows.plans.handover.file_copies import DRAFT_LISTENER
 from workflows.plans.handover.legacy_unsealed import seal_what_was_sent
 from workflows.plans.paper_records import external_decisions
@@ -54,6 +55,7 @@ from workflows.plans.review.remark_answers import keep_answers
 from workflows.plans.rules.letter_search import keep_letter_number
 from workflows.plans.rules.process_contracts import CLUSTER_PLAN
 from workflows.plans.schedule.contract import PLANNING_CYCLE
+from workflows.plans.seals.commands import RegisterCertificate, WithdrawCertificate
 from workflows.plans.search.content import DRAFTS, EDITIONS
 from workflows.plans.search.letters import LETTERS
 from workflows.plans.signing.authorship import authors_among
@@ -111,11 +113,14 @@ AREA: Final = PlanningArea(
     commands=(
         RecordDecisions,
         RecordClusterLetter,
+        ImportSealedFile,
         RecordReply,
         RecordSignature,
         RecordEarlierWork,
         RegisterPlan,
         AddFormVersion,
+        RegisterCertificate,
+        WithdrawCertificate,
         ChangeBlockingFindings,
         ChangeRequiredFiles,
         UndoContentImport,
@@ -131,6 +136,7 @@ AREA: Final = PlanningArea(
         FILE_REFRESHERS.provided_by({FileRole.CONTENT: refresh_draft}),
         LIVE_BLOCK_RESOLVER.provided_by(resolve_rows),
         CONTENT_PRINTER.provided_by(Orders()),
+        SIGNATURE_LISTENER.provided_by(order_signed_book),
     ),
     scheduled_jobs=_scheduled_jobs,
     start_up=(Ordered(10, seal_what_was_sent),),

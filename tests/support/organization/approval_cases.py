@@ -23,6 +23,9 @@ from workflows.organization.staffing.term_commands import EndTerm
 from workflows.plans.documents.form_commands import AddFormVersion
 from workflows.plans.editions.required_files import STEPS, Demand
 from workflows.plans.process.step_rule_commands import ChangeBlockingFindings, ChangeRequiredFiles, RuleChange
+from workflows.plans.seals.certificates import certificate_row
+from workflows.plans.seals.commands import RegisterCertificate
+from workflows.plans.seals.office_key import OfficeKey
 
 PLANNER = "demo-th52-planner"
 HOLIDAY = SeedHoliday(dt.date(2027, 12, 29), "วันหยุดพิเศษ", Kind.SPECIAL)
@@ -48,6 +51,10 @@ def new_address(uow):
     return CorrectPerson(governor.id, governor.name, "other@example.go.th", "x")
 
 
+def new_certificate(uow):
+    return RegisterCertificate("TH-55", certificate_row(OfficeKey.generate("x", uow.now).certificate, uow.now).pem)
+
+
 CASES = [
     ("enclosures", lambda _: ChangeRequiredFiles(relaxed("plan"), "x")),
     ("findings", lambda _: ChangeBlockingFindings(relaxed("open_comment"), "x")),
@@ -58,6 +65,7 @@ CASES = [
     ("forms", lambda _: AddFormVersion("", 2571, None, "arabic", "baht", "Sarabun", "", "", "", "x")),
     ("substitutes", lambda uow: ChangeSubstitutes("governor", Substitutes(), day_of(uow.now), 0, "x")),
     ("service_account", lambda uow: AddServiceAccount("x", "TH", ("read",), "x", day_of(uow.now))),
+    ("seal_certificate", new_certificate),
     ("lower_rule", lambda _: ChangeApprovalRule((), "x")),
     ("appoint", lambda uow: AppointPerson("nesdc@TH", PLANNER, day_of(uow.now))),
     ("dismiss", lambda uow: EndTerm(holding(uow, "province_strategy@TH-52").id, "x")),

@@ -52,7 +52,7 @@ _EVENTS: Final[Sequence[tuple[LazyString, _Column, _Column, _Column | None]]] = 
 )
 
 Row = TypeVar("Row", Holding, ActingOrder, ChangeRequest, Absence, Correction, ScopeChange)
-_OTHER_ACTS: Final = ("dismiss", "substitutes", "lower_rule")
+_OTHER_ACTS: Final = ("dismiss", "substitutes", "lower_rule", "seal_certificate")
 _KINDS: Final[Mapping[str, LazyString]] = {
     "appoint": _l("Appointment to a position"),
     "acting_order": _l("Order to act for another"),

@@ -34,6 +34,7 @@ from workflows.participation.partnerships import models as partnerships
 from workflows.plans import models as plans
 from workflows.plans.content import models as content
 from workflows.plans.data_requests import models as data_requests
+from workflows.plans.seals import models as seals
 from workflows.simulation.test_runs import models as trials
 
 ROOMS: Final = (
@@ -45,6 +46,7 @@ ROOMS: Final = (
     project_changes,
     partnerships,
     service_accounts,
+    seals,
 )  # fmt: skip
 """The modules whose import registers the tables."""
 

@@ -38,6 +38,7 @@ from web.cli.doctor.allotments import allotment_letters
 from web.cli.doctor.calendar import holiday_calendar
 from web.cli.doctor.database_access import shut_out
 from web.cli.doctor.findings import Finding, Status, failing, good, warning
+from web.cli.doctor.office_key import office_key
 from web.cli.doctor.providers import emergency_account, single_sign_on
 from web.cli.doctor.report_email import addresses_of_administrators
 from web.core.composition import file_store
@@ -110,6 +111,7 @@ def _look(settings: Settings, database: Engine) -> Iterator[Finding]:
             if settings.smtp_url:
                 yield _who_is_told(read.session, read.now)
             yield _second_person(read.session, read.now, settings)
+            yield office_key(read.session, read.now, settings)
             yield from chapter_images(read.session, settings)
             yield from allotment_letters(read.session)
             yield from holiday_calendar(read.session, read.now)

@@ -33,7 +33,9 @@ from web.core.config.system_user import acting_as, owner_of_first, unreadable_pr
 from web.core.outbound.host_resolution import opens_here_only
 from web.core.text.formatting import long_date
 from web.organization.accounts.credentials.one_time_links import address_of
+from web.plans.seals.office_seal import office_seal
 from workflows.install import deploy_missing
+from workflows.plans.seals.sealing import OfficeSeal
 from workflows.processes.shipped.commands import customised_versions
 
 _DATA: Final = Path("/var/lib/saanphaen")
@@ -65,7 +67,7 @@ def begin(path: Path, interview: Interview, *, account: str | None, units: str |
         settings = _settings_in(path)
         wishes = _wishes_of(settings)
         service = _service(account, path, wishes.data_dir)
-        _take_over([path, settings.audit_key], service)
+        _take_over([path, settings.audit_key, settings.office_key], service)
     _take_over(wishes.folders, service)
     for folder in wishes.folders:
         folders.ensure_usable(folder, service)
@@ -106,6 +108,7 @@ def _begin_work(
         with begun(settings.database_url) as engine:
             _tell(_("Database"), shown(settings.database_url), is_new=is_new)
             click.echo(describe_scope(apply_scope(engine, serves)))
+            _make_office_key(office_seal(engine, settings))
             deployed = deploy_missing(engine)
             if newcomer is not None:
                 make_administrator(engine, newcomer)
@@ -155,6 +158,13 @@ def _begin_work(
         _("Use this link to set the password. It is valid once, until %(day)s, and replaces earlier links:", day=until)
     )
     click.echo(address_of(admitted.token, site))
+
+
+def _make_office_key(seal: OfficeSeal) -> None:
+    is_new = not seal.key_file.exists()
+    if is_new:
+        seal.create()
+    _tell(_("Office key"), seal.key_file, is_new=is_new)
 
 
 def _service(name: str | None, path: Path, data_dir: Path) -> pwd.struct_passwd:

@@ -153,6 +153,15 @@ def _token_url(text: str) -> str:
         raise ValueError("the https:// URL of the provider's token endpoint") from error
 
 
+def _timestamp_url(text: str) -> str:
+    from web.core.outbound.http_client import AddressForbidden, check
+
+    try:
+        return text and check(text, {urlsplit(text).hostname or ""})
+    except (AddressForbidden, ValueError) as error:
+        raise ValueError("an http:// or https:// URL without a user name") from error
+
+
 def _line_id(text: str) -> str:
     if text and not re.fullmatch(r"@[a-z0-9._-]{2,30}", text):
         raise ValueError("the LINE ID of an official account, such as @123abcde")
@@ -248,6 +257,8 @@ READERS: dict[str, Callable[[str], object]] = {
     "push_hosts": _hosts,
     "metrics_token": _long_enough,
     "audit_key": _optional_path,
+    "office_key": _optional_path,
+    "timestamp_url": _timestamp_url,
     "audit_interval": _minutes,
     "audit_export_dir": _optional_path,
     "audit_mail_to": _addresses,

@@ -229,6 +229,13 @@ class Settings:
     audit_mail_to: tuple[str, ...] = ()
     """The addresses to which the worker emails every audit anchor."""
 
+    # --- Office seal
+    office_key: Path | None = None
+    """The file with the key that seals signed documents. If it is unset, `office-key.pem` in the data folder is used.
+    To create or replace the key, the service account must be able to write to the file's folder."""
+    timestamp_url: str = field(default="", repr=False)
+    """The URL of an RFC 3161 timestamp service that needs no sign-in. If it fails, a seal has no timestamp."""
+
     # --- Logging and metrics
     log_level: str = "INFO"
     """The lowest level that is logged: `DEBUG`, `INFO`, `WARNING` or `ERROR`."""
@@ -333,6 +340,13 @@ class Settings:
     def demo_dir(self) -> Path:
         """The folder with the demo's clock offset and mailbox."""
         return self.data_dir / "demo-state"
+
+    @property
+    def office_key_file(self) -> Path:
+        """Where the office key is, or would be created. Backups do not include it."""
+        if self.demo:  # The demo must never use or replace the key of a real office.
+            return self.data_dir / "demo-office-key.pem"
+        return self.office_key or self.data_dir / "office-key.pem"
 
     @property
     def largest_file(self) -> int:

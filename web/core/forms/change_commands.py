@@ -52,6 +52,7 @@ ACTS: Final[Mapping[str, LazyString]] = {
     "forms": _l("Put a new version of the forms in force"),
     "substitutes": _l("Change who may act for whom"),
     "service_account": _l("Add a service account"),
+    "seal_certificate": _l("Register or withdraw a seal certificate"),
     "lower_rule": _l("Reduce two-person approval requirements"),
 }
 """For what a second person can be asked, as the policy names it."""

@@ -62,7 +62,8 @@ ROUTES: Final = (
         Route("POST", "papers.save_letterhead", _l("Change the letterhead of a unit"), (
             *written_lines({Thing.OWN_PLAN: PLANNERS}, Thing.OWN_PLAN), *_OF_OTHERS,
         )),
-        Route("GET", "papers.ask_code", _l("Check a printed form"), page_lines(EVERYBODY)),
+        Route("GET", "papers.ask_code", _l("Check a document"), page_lines(EVERYBODY)),
+        Route("POST", "papers.check_seal", _l("Check the office seal"), page_lines(EVERYBODY, answer=Answer.CHECKED)),
         Route("GET", "papers.check", _l("Check a printed form by its code"), (
             line(Thing.KNOWN, EVERYBODY, Answer.UNKNOWN),
             line(Thing.UNKNOWN, EVERYBODY, Answer.UNKNOWN, answer=Answer.UNKNOWN),

@@ -42,6 +42,7 @@ from workflows.plans.editions.lifecycle import drafters_of, find_document
 from workflows.plans.editions.required_files import OPINING
 from workflows.plans.models import Document, PaperKind, PlanFile
 from workflows.plans.queries.provenance import provenance_in
+from workflows.plans.seals.register import own_certificate
 
 NAMES: Final[Mapping[LetterKind, LazyString]] = {
     LetterKind.DATA_REQUEST: _l("Data request letter"),
@@ -154,6 +155,7 @@ def letters_page(
         number_forms=number_forms,
         scans=[one for one in papers if one.kind not in {PaperKind.BEFORE_ADOPTION, PaperKind.AGENCY_REPLY}],
         writes=writes,
+        own_certificate=own_certificate(read.session, read.now),
         today=made_of_today(read.session, document, read.now) if writes else None,
         writers=position_title(read.session, drafters_of(document)) if my_reader(document) in KNOWS_ALL else "",
         form=form or LetterheadForm(read, document),

@@ -23,6 +23,7 @@ from web.plans.documents.page import trouble_words
 from web.plans.documents.reports import ONE_AT_A_TIME
 from web.plans.documents.views import blueprint
 from web.plans.plan_page.page import may_draft, visible_document
+from web.plans.seals.office_seal import office_seal
 from web.plans.working_copy import place_of
 from web.processes.tasks.form_drafts.store import find_draft
 from web.processes.tasks.page import read_form
@@ -152,8 +153,9 @@ def _as_typed(read: Reading, it: Occasion) -> Occasion:
 def _print(it: Occasion, *, replaces: int | None = None) -> int:
     with reading() as read:
         order = order_of(read, it, anew=replaces is not None, site=composition().settings.site_on_paper)
+    sealer = office_seal(composition().engine, composition().settings).sealer() if it.takes_seal else None
     with ONE_AT_A_TIME:
-        files, style = order.print(*SUFFIXES)
+        files, style = order.print(*SUFFIXES, sealer=sealer)
     return transact(lambda uow: keep_letter(uow, it, files, (style.version, order.letterhead), replaces=replaces))
 
 

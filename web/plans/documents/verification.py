@@ -1,18 +1,27 @@
-"""The public page to which the QR code of a paper leads."""
+"""The public page that checks a document by its printed code, or by the office seal on its file."""
 
 from __future__ import annotations
 
 import re
+import threading
+from typing import Final
 
-from flask import redirect, render_template, request, url_for
+from flask import abort, redirect, render_template, request, url_for
 from werkzeug.wrappers import Response
 
-from web.core.composition import reading
+from web.core.composition import composition, present_user, reading
+from web.core.http.request_limits import ordinary_limit, takes_files
 from web.core.permissions.route_guards import public
 from web.plans.documents.views import blueprint
+from web.plans.seals import labels as seal_labels
+from web.plans.seals.error_messages import MESSAGES
 from workflows.core.thai import canonical
 from workflows.plans.documents.print_orders import CODE
 from workflows.plans.documents.queries import checked
+from workflows.plans.seals.verification import LARGEST_PDF, check_file
+
+_ONE_FILE_AT_A_TIME: Final = threading.Lock()  # Anybody can send files, and a check may take much memory.
+_WAIT_SECONDS: Final = 3
 
 
 @blueprint.get("/check/", strict_slashes=False)
@@ -24,6 +33,40 @@ def ask_code() -> Response | tuple[str, int]:
     if re.fullmatch(r"[0-9A-Za-z]{1,64}", code):
         return redirect(url_for("papers.check", mark=code))
     return render_template("papers/check.html", found=(), typed=typed), 404 if typed else 200
+
+
+@blueprint.post("/check/", strict_slashes=False)
+@public
+@takes_files
+def check_seal() -> tuple[str, int]:
+    """Check the office seal on an uploaded PDF, which is not stored."""
+    upload = request.files.get("file")
+    if not _ONE_FILE_AT_A_TIME.acquire(timeout=_WAIT_SECONDS):
+        abort(429)
+    try:
+        with reading() as read:
+            sealed, refusal = check_file(read.session, upload.read(LARGEST_PDF + 1) if upload else b"", read.now)
+            is_ours = sealed is not None and sealed.is_own and refusal is None
+            page = render_template(
+                "papers/check.html",
+                found=checked(read.session, sealed.statement.edition_hash) if sealed and is_ours else (),
+                sealed=sealed,
+                refusal=refusal,
+                refusal_message=MESSAGES[refusal.code] if refusal else "",
+                seal_labels=seal_labels,
+                typed="",
+            )
+    finally:
+        _ONE_FILE_AT_A_TIME.release()
+    return page, 422 if refusal else 200
+
+
+@blueprint.app_template_global()
+def largest_checked_file() -> int:
+    """Return the size in bytes of the largest file that this visitor can check."""
+    if not present_user().is_authenticated:
+        return ordinary_limit()
+    return min(LARGEST_PDF, composition().settings.upload_limit)
 
 
 @blueprint.get("/check/<mark>")

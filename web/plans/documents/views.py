@@ -19,12 +19,20 @@ from web.plans.attachments.read_permissions import readable_content, readable_co
 from web.plans.documents.page import Shelf, shelf_of, trouble_words, troubles_of
 from web.plans.documents.reports import ONE_AT_A_TIME, requested_format
 from web.plans.plan_page.page import may_draft
+from web.plans.seals.office_seal import office_seal
 from workflows.core.calendar import day_of
 from workflows.plans.access.edition_access import Reader, reader_of
 from workflows.plans.content.errors import SealBroken
 from workflows.plans.documents import print_orders
 from workflows.plans.documents.annual_editions import AnnualPaper
-from workflows.plans.documents.book_jobs import Bindery, ask_for_book, book_beside, book_manuscript, kept_book
+from workflows.plans.documents.book_jobs import (
+    Bindery,
+    ask_for_book,
+    book_beside,
+    book_manuscript,
+    can_be_sealed,
+    kept_book,
+)
 from workflows.plans.documents.errors import NotPrinted
 from workflows.plans.documents.forms import MEDIA_TYPES, BookFormat, Format
 from workflows.plans.documents.models import BookPrinting
@@ -168,7 +176,8 @@ def ask_book(cycle: str, unit: str, file_id: int) -> Response:
     if request.form.get("act") == "now":
         with ONE_AT_A_TIME:
             app = composition()
-            Bindery(app.engine, site=app.settings.site_on_paper, files=app.files).print_due(file_id)
+            seal = office_seal(app.engine, app.settings)
+            Bindery(app.engine, site=app.settings.site_on_paper, files=app.files, seal=seal).print_due(file_id)
     else:
         transact(lambda uow: ask_for_book(uow, file))
     return redirect(back, code=303)
@@ -198,6 +207,13 @@ def book_of_file(file_id: int) -> BookPrinting | None:
     with reading_at_hand() as read:
         file = read.session.get(PlanFile, file_id)
         return book_beside(read.session, file) if file else None
+
+
+@blueprint.app_template_global()
+def book_can_be_sealed(file: PlanFile) -> bool:
+    """Tell whether printing a book again would give it the present office seal."""
+    with reading_at_hand() as read:
+        return can_be_sealed(read.session, file, read.now)
 
 
 def _page(cycle: str, unit: str, file_id: int, *, reason: str = "", problem: str = "") -> str:

@@ -41,8 +41,8 @@ FOR_TWO: Final = {
 The first four are those of the engine, as the policy is asked about them.
 """
 
-ALWAYS: Final = frozenset({"leave_out", "lower_rule", "service_account"})
-"""What no rule leaves to one person: skipping a body's decision, relaxing the rule, and adding a service account."""
+ALWAYS: Final = frozenset({"leave_out", "lower_rule", "service_account", "seal_certificate"})
+"""What no rule leaves to one person: skipping a body's decision, relaxing the rule, and trusting other systems."""
 
 _BY_ITSELF: Final = frozenset(act for act, asks in FOR_TWO.items() if asks)
 OF_HEADS: Final = frozenset({"appoint", "acting_order", "dismiss"})

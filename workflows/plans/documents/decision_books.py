@@ -1,4 +1,4 @@
-"""Orders a development plan's book when the plan reaches its committee or its signer."""
+"""Orders a plan's book when the plan reaches its committee or its signer, and again when it is signed."""
 
 from __future__ import annotations
 
@@ -7,11 +7,14 @@ import datetime as dt
 from sqlalchemy.orm import Session
 
 import engine
-from workflows.plans.content.storage.sealing import files_of_content
+from workflows.plans.content.storage.sealing import file_of, files_of_content
 from workflows.plans.documents.book_jobs import order_book
+from workflows.plans.documents.signatures import online_signature
 from workflows.plans.editions.lifecycle import find_document, has_content
 from workflows.plans.editions.required_files import COMMITTEE, SIGNING
 from workflows.plans.handover.seal_on_send import sent_last
+from workflows.plans.models import Edition
+from workflows.plans.seals.register import own_certificate
 
 
 def order_book_for_decision(session: Session, event: object, now: dt.datetime) -> None:
@@ -23,3 +26,11 @@ def order_book_for_decision(session: Session, event: object, now: dt.datetime) -
     edition = sent_last(session, document) if document and not document.is_action_plan else None
     if edition is not None and (file := files_of_content(session, {key: edition}).get(key)):
         order_book(session, file, now)
+
+
+def order_signed_book(session: Session, edition: Edition, now: dt.datetime) -> None:
+    """Print the book again with the signature on its cover, if the office can seal it."""
+    if own_certificate(session, now) is None or online_signature(session, edition) is None:
+        return
+    if (file := file_of(session, edition)) is not None:
+        order_book(session, file, now, again=True)

@@ -8,7 +8,7 @@ from sqlalchemy import ForeignKey, LargeBinary
 from sqlalchemy.orm import Mapped, mapped_column
 
 from engine import Base
-from workflows.core.database.columns import Key, Moment, Ref, Txt
+from workflows.core.database.columns import BIG, Key, Moment, Ref, Txt
 from workflows.core.database.running_command import FromRequest
 from workflows.core.jobs.models import LeasedRow
 
@@ -93,6 +93,7 @@ class BookPrinting(Job):
         ForeignKey("plan_file.id", ondelete="CASCADE"), primary_key=True, autoincrement=False
     )
     of_draft: Mapped[bool]
+    signature_id: Mapped[int | None] = mapped_column(BIG)  # the decision that its cover states
     content_sha256: Mapped[Txt]
     pdf_sha256: Mapped[Txt]
     docx_sha256: Mapped[Txt]

@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 import datetime as dt
-from collections.abc import Collection, Iterable, Mapping, Sequence
+from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from typing import Final, Protocol
 
 from sqlalchemy.orm import Session
 
 from workflows.core.database.read_cache import once_per_key
 from workflows.core.hooks import Hook
-from workflows.plans.models import PlanFile
+from workflows.plans.models import Edition, PlanFile
 from workflows.plans.states import FileRole
 
 StandIns = Mapping[int, Collection[FileRole]]
@@ -38,12 +38,19 @@ class Printer(Protocol):
 
 
 CONTENT_PRINTER: Final = Hook[Printer]("content printer")
+SIGNATURE_LISTENER: Final = Hook[Callable[[Session, Edition, dt.datetime], None]]("signature listener")
 
 
 def order_papers(session: Session, files: Iterable[PlanFile], now: dt.datetime) -> None:
     """Let the papers of an edition with these files be made; one without content has none."""
     for file in _printed(files):
         CONTENT_PRINTER.get().order(session, file, now)
+
+
+def print_signed(session: Session, edition: Edition, now: dt.datetime) -> None:
+    """Order the documents that state an edition's new signature."""
+    if (listener := SIGNATURE_LISTENER.find()) is not None:
+        listener(session, edition, now)
 
 
 def ensure_printed(session: Session, files: Iterable[PlanFile]) -> None:

@@ -14,6 +14,7 @@ from workflows.organization.bodies import Body, Outcome
 from workflows.plans.consultation.parties import Parties
 from workflows.plans.data_requests import inputs
 from workflows.plans.editions import lifecycle
+from workflows.plans.editions.printed_documents import print_signed
 from workflows.plans.editions.submission_package import package_of
 from workflows.plans.handover.ranked_list_sealing import resolved_edition
 from workflows.plans.models import Cycle, Document
@@ -155,6 +156,7 @@ class Handlers:
         signed = dict(mapping(signature)) | ({} if left_out else {"outcome": Outcome.SIGN})
         decisions.record(context.session, about, signed, actor=signer, now=context.now)
         lifecycle.submit(context.session, document, edition, signature, now=context.now)
+        print_signed(context.session, edition, context.now)
         if document.level == Level.CLUSTER:
             inputs.keep_what_came_after(context.session, document, now=context.now)
         return {"submission": {"edition": edition.number, "missing": list(package.missing), "unchanged": False}}

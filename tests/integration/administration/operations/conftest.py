@@ -27,6 +27,7 @@ from web.administration.operations.worker import LifeSign
 from web.cli import cli
 from workflows.core.calendar import seed_holidays
 from workflows.install import open_engine
+from workflows.plans.seals.office_key import OfficeKey
 
 
 @pytest.fixture(autouse=True)
@@ -190,9 +191,11 @@ def healthy(installation: Installation, running_pages: str, tmp_path: Path) -> I
         uow.session.execute(text("DELETE FROM cal_holiday WHERE kind = 'awaited'"))
     engine.close()
     SigningKey.create(tmp_path / "anchors.pem")
+    OfficeKey.generate("Office", SystemClock().now()).write(tmp_path / "office.pem")
     installation.environment |= {
         "SAANPHAEN_PORT": running_pages,
         "SAANPHAEN_SECRET_KEY": "k" * 40,
+        "SAANPHAEN_OFFICE_KEY": str(tmp_path / "office.pem"),
         "SAANPHAEN_AUDIT_KEY": str(tmp_path / "anchors.pem"),
     }
     beat(installation)

@@ -100,11 +100,13 @@ TABLES: Final = (
         "plain:unit,layout,letters,source,digits,money,font,capacity text:note person:actor",
         ("who changed the official forms", OFFICE, "administrators, auditors", ARCHIVED),
     ),
+    table("seal_certificate", Way.NONE, "plain:fingerprint,unit,pem,subject", NOTHING),
     table("paper_font", Way.NONE, "plain:sha256,family,body", NOTHING),
     table(
         "content_offer",
         Way.REPLACED,
-        "plain:province,uid,sha256,provinces,state,into_uid text:name,note,reason,into_name person:sent_by,answered_by",
+        "plain:province,uid,sha256,provinces,state,into_uid,reference text:name,note,reason,into_name "
+        "person:sent_by,answered_by",
         ("what a province offered to its cluster, and the answer", OFFICE, "the province; its cluster", ARCHIVED),
     ),
     table("content_image", Way.NONE, "plain:sha256,holder", NOTHING),

@@ -87,7 +87,7 @@ class AnnualPrinter:
         book = Book(
             forms=replace(self._forms, briefs=briefs),
             title=f"แผนปฏิบัติราชการ\nประจำ{self._year}",
-            cover=[lists.words.unit, style.number(f"ฉบับที่ {imprint.edition}"), *code],
+            cover=[lists.words.unit, style.number(f"ฉบับที่ {imprint.edition}"), *code, *imprint.signature],
             contents="สารบัญ",
             passages=[replace(one, landscape="chosen") for one in passages],
             appendices=[Appendix(f"ภาคผนวก {self._title(AnnualPaper.BRIEFS)}", briefs)] if briefs else [],
@@ -110,6 +110,10 @@ class PrintableEdition:
     def printer(self, imprint: Imprint, style: Style) -> AnnualPrinter:
         """Return the printer for a template version."""
         return AnnualPrinter(self.file, imprint, self.facts, style)
+
+    def reduced_to(self, file: bytes) -> PrintableEdition:
+        """Return a copy that prints a reduced content file, without the office's own checks and their authors."""
+        return PrintableEdition(file, AnnualFacts(checks={}, names={}, allowed=self.facts.allowed))
 
     def with_replies(self, session: Session, edition: Edition, today: dt.date) -> PrintableEdition:
         """Return a copy that includes the screening results and the ministries' answers."""

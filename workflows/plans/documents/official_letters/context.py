@@ -13,7 +13,7 @@ from workflows.organization.bodies import Body, Outcome
 from workflows.organization.positions.corrections import called
 from workflows.organization.positions.signature_blocks import posts_of
 from workflows.plans.consultation import consultations
-from workflows.plans.documents.rendering.letter_kinds import LetterKind, Said
+from workflows.plans.documents.rendering.letter_kinds import ENCLOSURES, LetterKind, Said
 from workflows.plans.documents.rendering.style import Digits, Style
 from workflows.plans.editions.required_files import INVITING, SIGNINGS
 from workflows.plans.editions.task_edition import editions_before, sent_until
@@ -69,6 +69,11 @@ class Occasion:
     def is_signed_online(self) -> bool:
         """Whether its signer completed the task in the system."""
         return not self.is_draft and self.by is not None and self.task.element_id in {INVITING, *SIGNINGS}
+
+    @property
+    def takes_seal(self) -> bool:
+        """Whether its PDF gets the office seal."""
+        return self.is_signed_online and self.kind not in ENCLOSURES
 
     @property
     def takes_number(self) -> bool:

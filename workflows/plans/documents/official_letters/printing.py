@@ -23,13 +23,23 @@ from workflows.plans.content.errors import SealBroken
 from workflows.plans.documents.form_versions import styles_for
 from workflows.plans.documents.forms import printed_letter
 from workflows.plans.documents.models import KeptLetter
-from workflows.plans.documents.official_letters.context import Occasion
+from workflows.plans.documents.official_letters.context import Occasion, edition_of
 from workflows.plans.documents.official_letters.facts import facts_of
 from workflows.plans.documents.official_letters.letterheads import letterhead_of
 from workflows.plans.documents.print_data import in_first_of
-from workflows.plans.documents.rendering.letter_kinds import SORTS, STEPS, Audience, LetterKind, Said, kinds_at
+from workflows.plans.documents.rendering.letter_kinds import (
+    ENCLOSURES,
+    SORTS,
+    STEPS,
+    Audience,
+    LetterKind,
+    Said,
+    kinds_at,
+)
 from workflows.plans.documents.rendering.letter_layout import Block, Facts, letter_of
 from workflows.plans.documents.rendering.style import Digits, Style
+from workflows.plans.documents.signatures import statement_of
+from workflows.plans.editions.lifecycle import find_edition
 from workflows.plans.editions.required_files import INVITING, MEETING, SIGNING
 from workflows.plans.models import Decision, Document, PaperKind, Step
 from workflows.plans.models.decision import STANDS
@@ -37,6 +47,8 @@ from workflows.plans.review.remark_answers import remarks_to_answer
 from workflows.plans.rules.paper_source import RECORDED_FROM_PAPER
 from workflows.plans.rules.registry_numbers import NUMBERED_IN, numbered_completions
 from workflows.plans.rules.steps import ANSWERS_POSTPONEMENT
+from workflows.plans.seals.sealing import Sealer
+from workflows.plans.seals.statement import EmbeddedData, Statement
 from workflows.plans.signing.document_evidence import LETTER_KEPT, PRINTED
 from workflows.plans.states import NATIONAL, StepState
 from workflows.plans.tracking.waiting_for import REVIEW
@@ -46,7 +58,6 @@ if TYPE_CHECKING:
 
 SUFFIXES: Final = ("pdf", "docx")
 _MOST: Final = 1_000
-_UNSIGNED: Final = (LetterKind.INVITED, LetterKind.AGENDA)
 _NO_RESOLUTIONS: Final = (Outcome.RECALLED, Outcome.SKIPPED, Outcome.OBJECT, Outcome.END)
 
 
@@ -57,14 +68,26 @@ class LetterOrder:
     facts: Facts
     styles: Sequence[Style]
     letterhead: int
+    statement: Statement | None = None  # only if it was signed online
 
-    def print(self, *suffixes: str) -> tuple[dict[str, bytes], Style]:
+    def print(
+        self, *suffixes: str, sealer: Sealer | None = None, data: EmbeddedData | None = None
+    ) -> tuple[dict[str, bytes], Style]:
         """Return its files in the first version that does not fail, and that version.
+
+        With a `sealer`, the PDF of a letter that was signed online gets the office seal and embeds the `data`.
 
         Raises:
             NotPrinted: All fail.
         """
-        return in_first_of(self.styles, lambda style: {one: printed_letter(one, self.facts, style) for one in suffixes})
+
+        def render(suffix: str, style: Style) -> bytes:
+            if suffix != "pdf" or sealer is None or self.statement is None:
+                return printed_letter(suffix, self.facts, style)
+            pdf = printed_letter(suffix, replace(self.facts, is_sealed=True), style)
+            return sealer.seal(pdf, self.statement, data)
+
+        return in_first_of(self.styles, lambda style: {suffix: render(suffix, style) for suffix in suffixes})
 
 
 def letters_in(read: UnitOfWork, document: Document, kind: LetterKind | None = None) -> list[Occasion]:
@@ -143,7 +166,7 @@ def letters_of_task(
     )
     if before is not None and before.kind == RECORDED_FROM_PAPER:  # the scan is the letter
         is_wet = mapping(before.details.get("paper")).get("kind") == PaperKind.WET_SIGNATURE
-        done, kinds = replace(done, by=None), [kind for kind in kinds if is_wet and kind in _UNSIGNED]
+        done, kinds = replace(done, by=None), [kind for kind in kinds if is_wet and kind in ENCLOSURES]
     if LetterKind.RESOLUTION in kinds:
         last = select(Decision).where(Decision.task_id == task.id).order_by(Decision.id.desc()).limit(1)
         if (one := read.session.scalar(last)) is not None:
@@ -182,7 +205,16 @@ def order_of(read: UnitOfWork, it: Occasion, *, anew: bool = False, site: str = 
     """Return what a letter is printed from: in the version and letterhead of its day, or `anew` of today."""
     at = read.now if anew else it.at
     head = letterhead_of(read.session, it.document, at)
-    return LetterOrder(facts_of(read, it, head, site), styles_for(read.session, it.document, at=at), head.id)
+    styles = styles_for(read.session, it.document, at=at)
+    return LetterOrder(facts_of(read, it, head, site), styles, head.id, _statement(read, it))
+
+
+def _statement(read: UnitOfWork, letter: Occasion) -> Statement | None:
+    if letter.by is None or not letter.takes_seal:
+        return None
+    number = edition_of(read, letter)
+    edition = find_edition(read.session, letter.document, number) if number else None
+    return statement_of(read.session, letter.document, edition, letter.by, letter.at)
 
 
 def wording_of(read: UnitOfWork, it: Occasion) -> tuple[Said, list[Block]]:

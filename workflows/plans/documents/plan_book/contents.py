@@ -71,6 +71,7 @@ def book_of(words: Wording, layout: Layout, forms: Forms) -> Book:
             *(line for (text,) in page[keys.COVER] for line in worded(text, plan).split("\n")),
             words.style.number(f"ฉบับที่ {imprint.edition}"),
             *([f"รหัสตรวจสอบ {imprint.code}"] if imprint.code else []),
+            *imprint.signature,
         ],
         contents=worded(page[keys.CONTENTS][0][0], plan),
         passages=without_stranded_lines(_passages(chapters, page, plan, ())),

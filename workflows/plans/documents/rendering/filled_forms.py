@@ -114,6 +114,7 @@ class Imprint:
     day: dt.date
     code: str = ""  # the start of the hash of sealed content; a working copy has none
     address: str = ""  # of the page that checks it
+    signature: tuple[str, ...] = ()  # the lines on the cover of a book that was signed online
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)

@@ -36,6 +36,10 @@ class LetterKind(StrEnum):
     COMMITTEE_CANCELLATION = "committee-cancellation"
 
 
+ENCLOSURES: Final = (LetterKind.INVITED, LetterKind.AGENDA)
+"""The documents that go with a signed invitation, and are not signed themselves."""
+
+
 class Audience(Enum):
     """Who reads a letter once its task is finished, beside its own unit, auditors and administrators."""
 

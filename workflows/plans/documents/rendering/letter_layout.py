@@ -26,8 +26,18 @@ from workflows.plans.documents.rendering.layout import (
     Rule,
     sections_of,
 )
-from workflows.plans.documents.rendering.letter_kinds import ALWAYS, EVERY, NUMBERED, SORTS, LetterKind, Said, Sort
+from workflows.plans.documents.rendering.letter_kinds import (
+    ALWAYS,
+    ENCLOSURES,
+    EVERY,
+    NUMBERED,
+    SORTS,
+    LetterKind,
+    Said,
+    Sort,
+)
 from workflows.plans.documents.rendering.style import Style, shipped_letters
+from workflows.plans.seals.statement import seal_note
 
 _SHAPES: Final = {
     "หัวหนังสือ": "head", "ครุฑ": "emblem", "วันที่": "date", TITLE: "title", "หัวข้อ": "heading", "ข้อความ": "text",
@@ -55,6 +65,7 @@ class Facts:
     is_draft: bool
     emblem: bytes = b""
     signed_on: dt.date | None = None  # only if it was signed in the system
+    is_sealed: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -127,16 +138,26 @@ def letter_of(facts: Facts, style: Style) -> Letter:
             blocks += [block for one in parts for block in _blocks(_SHAPES[key], one, facts.said, style)]
         elif facts.rows:
             blocks.append(_table(parts, facts, style))
-    if facts.signed_on is not None:  # This is not part of the layout, so an office's own wording has it too.
-        note = f"ลงนามทางอิเล็กทรอนิกส์เมื่อวันที่ {style.day(facts.signed_on)}"
-        for place, block in enumerate(blocks):
-            if isinstance(block, Block) and block.shape == "sign":
-                blocks[place] = replace(block, text=f"{block.text}\n{note}")
+    if facts.signed_on is not None:
+        _add_signature_note(blocks, facts, style.day(facts.signed_on), style)
     for place, (one, following) in enumerate(pairwise(blocks)):
         if isinstance(one, Block) and isinstance(following, Block) and following.shape in {"sign", "foot"}:
             blocks[place] = replace(one, stays=True)  # neither stands alone on a page
     imprint = Imprint(title=name, unit="", edition=0, day=facts.day, code="" if facts.is_draft else facts.kind)
     return Letter(Forms(imprint=imprint, foot=[""], summary=[], briefs=[]), blocks, facts.emblem)
+
+
+def _add_signature_note(blocks: list[Block | Table], facts: Facts, day: str, style: Style) -> None:
+    """State the signature and the seal. This is not part of the layout, so an office's own wording has it too."""
+    signer = [_filled(field, facts.said, style) for field in ("{ผู้ลงนาม}", "{ตำแหน่ง}")]
+    note = [f"ลงนามทางอิเล็กทรอนิกส์เมื่อวันที่ {day}", seal_note(is_sealed=facts.is_sealed)]
+    has_signature = any(isinstance(block, Block) and block.shape == "sign" for block in blocks)
+    if not has_signature and facts.kind not in ENCLOSURES:
+        blocks.append(Block("sign", ""))
+    for place, block in enumerate(blocks):
+        if isinstance(block, Block) and block.shape == "sign":
+            omitted = [line for line in signer if line not in block.text]
+            blocks[place] = replace(block, text="\n".join([block.text, *omitted, *note]))
 
 
 def _blocks(shape: str, parts: Sequence[str], said: Said, style: Style) -> Iterator[Block]:

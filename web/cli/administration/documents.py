@@ -1,0 +1,81 @@
+"""`saanphaen documents`: verify a sealed PDF, and manage the office key."""
+
+from __future__ import annotations
+
+import datetime as dt
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+import click
+
+from web.cli.administration.office_key import certificate_facts, key
+from web.cli.output import say, say_json
+
+if TYPE_CHECKING:
+    from workflows.plans.seals.errors import SealRefused
+    from workflows.plans.seals.verification import SealedDocument
+
+
+@click.group("documents", short_help="Verify sealed PDFs and manage the office key.", commands=[key])
+def command() -> None:
+    """Verify the office seal on a PDF, and manage the key that makes it."""
+
+
+@command.command("verify", short_help="Check the office seal on a PDF.")
+@click.argument("file", type=click.Path(exists=True, dir_okay=False, path_type=Path))
+@click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
+@click.option(
+    "--sealed-copy",
+    type=click.Path(dir_okay=False, path_type=Path),
+    help="Write the document as it was sealed, without later additions, to this new file.",
+)
+def verify(*, file: Path, as_json: bool, sealed_copy: Path | None) -> None:
+    """Check FILE against our own and the registered certificates, without contacting any other service.
+
+    The exit status is 1 unless the file is intact and sealed with one of them.
+    """
+    from web.cli.context import opened
+    from workflows.plans.seals.verification import LARGEST_PDF, check_file
+
+    with file.open("rb") as stream:
+        pdf = stream.read(LARGEST_PDF + 1)
+    with opened() as engine, engine.reading() as read:
+        document, refusal = check_file(read.session, pdf, read.now)
+        if as_json:
+            say_json(_report(document, refusal, read.now))
+        else:
+            _describe(document, refusal)
+    if document is not None and sealed_copy is not None:
+        with sealed_copy.open("xb") as copy:
+            copy.write(document.sealed_bytes)
+    if refusal is not None:
+        raise click.exceptions.Exit(1)
+
+
+def _report(document: SealedDocument | None, refusal: SealRefused | None, now: dt.datetime) -> dict[str, object]:
+    statement = document.statement if document else None
+    stated = ("signer", "capacity", "unit", "title", "edition", "edition_hash")
+    return {
+        "valid": refusal is None,
+        "code": refusal.code if refusal else None,
+        "message": refusal.message if refusal else None,
+        **{name: getattr(statement, name, None) for name in stated},
+        "signed_at": statement.signed_at.isoformat() if statement else None,
+        "sealed_at": document.sealed_at.isoformat() if document else None,
+        "attachment": document.data.name if document and document.data else None,
+        "later_changes": document.later_changes if document else None,
+        "key": certificate_facts(document.certificate, now) if document else None,
+    }
+
+
+def _describe(document: SealedDocument | None, refusal: SealRefused | None) -> None:
+    say(f"Not valid ({refusal.code}). {refusal.message}" if refusal else "The office seal is valid.")
+    if document is None:
+        return
+    statement = document.statement
+    certificate = document.certificate
+    say(f"Plan: {statement.title} ({statement.unit}), edition {statement.edition or '-'}")
+    say(f"Signed by: {statement.signer}, {statement.capacity}, at {statement.signed_at:%Y-%m-%d %H:%M} UTC")
+    say(f"Key: {document.key_state}, valid from {certificate.valid_from.date()} to {certificate.valid_until.date()}")
+    say(f"Fingerprint: {certificate.fingerprint}")
+    say(f"Later additions, which the seal does not cover: {document.later_changes}")

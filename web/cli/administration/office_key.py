@@ -1,0 +1,121 @@
+"""`saanphaen documents key`: create, replace and withdraw the office key."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+from typing import TYPE_CHECKING, Final
+
+import click
+
+from web.cli.output import say, say_json, table
+
+if TYPE_CHECKING:
+    from workflows.plans.seals.models import SealCertificate
+    from workflows.plans.seals.office_key import OfficeKey
+    from workflows.plans.seals.sealing import OfficeSeal
+
+_LARGEST_FILE: Final = 1024**2
+_replace_option = click.option("--replace", is_flag=True, help="Delete the present key. Its documents stay valid.")
+
+
+@click.group("key", short_help="Manage the key that seals signed documents.")
+def key() -> None:
+    """Manage the office key. A change takes effect without a restart."""
+
+
+@key.command("create", short_help="Create a key with a self-signed certificate.")
+@click.option("--name", default="", help="The name that PDF readers show, up to 64 Latin or 21 Thai letters.")
+@_replace_option
+def create(*, name: str, replace: bool) -> None:
+    """Create an office key with a self-signed certificate that is valid for ten years."""
+    with _seal_to_change(replace=replace) as seal:
+        _announce(seal, seal.create(name.strip()))
+
+
+@key.command("import", short_help="Use a key with a certification authority's certificate.")
+@click.argument("files", nargs=-1, required=True, type=click.Path(exists=True, dir_okay=False, path_type=Path))
+@click.option("--ask-password", is_flag=True, help="Ask for the password that protects the key.")
+@_replace_option
+def import_key(*, files: tuple[Path, ...], ask_password: bool, replace: bool) -> None:
+    """Use the key in FILES: one PKCS #12 file, or PEM files with the key, its certificate and its issuers."""
+    from workflows.plans.seals.office_key import OfficeKey
+
+    if any(path.stat().st_size > _LARGEST_FILE for path in files):
+        raise click.ClickException("Expected key and certificate files, but one is larger than 1 MB.")
+    password = click.prompt("Password", hide_input=True, err=True).encode() if ask_password else None
+    body = b"\n".join(path.read_bytes() for path in files)  # The service account may be unable to read them.
+    with _seal_to_change(replace=replace) as seal:
+        office_key = OfficeKey.parse(body, password)
+        seal.install(office_key)
+        _announce(seal, office_key)
+
+
+@key.command("list", short_help="List our own and the registered certificates.")
+@click.option("--json", "as_json", is_flag=True, help="Print the result as JSON.")
+def list_certificates(*, as_json: bool) -> None:
+    """List our own certificates and those of other offices, with their states."""
+    from web.cli.context import opened
+    from workflows.plans.seals.register import certificates
+
+    with opened() as engine, engine.reading() as read:
+        rows = [certificate_facts(row, read.now) for row in certificates(read.session)]
+    if as_json:
+        say_json(rows)
+        return
+    cells = ((row["unit"] or "own", row["state"], row["valid_until"], row["fingerprint"]) for row in rows)
+    table("", ("Unit", "State", "Valid until", "Fingerprint"), cells)
+
+
+@key.command("withdraw", short_help="Stop accepting a stolen key's seals.")
+@click.argument("fingerprint")
+@click.option("--yes", is_flag=True, help="Do not ask for confirmation.")
+def withdraw(*, fingerprint: str, yes: bool) -> None:
+    """Withdraw our own or another office's certificate for all its units. This cannot be undone."""
+    from web.cli.context import opened
+    from workflows.plans.seals.register import plain, withdraw_everywhere
+
+    with opened() as engine:
+        if not yes:
+            click.confirm("Every document with this seal becomes invalid here. Continue?", abort=True, err=True)
+        with engine.unit_of_work() as uow:
+            withdraw_everywhere(uow, plain(fingerprint))
+    say("The certificate is withdrawn. Tell the other offices that have registered it.")
+
+
+def certificate_facts(certificate: SealCertificate, now: dt.datetime) -> dict[str, object]:
+    """Return a certificate for JSON output. Our own has no unit."""
+    names = ("valid_from", "valid_until", "replaced_at", "withdrawn_at")
+    dates = {name: getattr(certificate, name) for name in names}
+    return {
+        "fingerprint": certificate.fingerprint,
+        "unit": certificate.unit or None,
+        "subject": certificate.subject,
+        "state": certificate.state(now),
+        **{name: date.isoformat() if date else None for name, date in dates.items()},
+    }
+
+
+@contextmanager
+def _seal_to_change(*, replace: bool) -> Iterator[OfficeSeal]:
+    from web.cli.context import become_service, opened, read_settings
+    from web.plans.seals.office_seal import office_seal
+
+    settings = read_settings()
+    become_service(settings)
+    with opened() as engine:
+        if settings.office_key_file.exists() and not replace:
+            raise click.ClickException(
+                f"The office key {settings.office_key_file} exists. Add --replace to replace it."
+            )
+        yield office_seal(engine, settings)
+
+
+def _announce(seal: OfficeSeal, office_key: OfficeKey) -> None:
+    from workflows.plans.seals.register import grouped
+
+    say(f"Office key: {seal.key_file}")
+    say(f"Fingerprint: {grouped(office_key.fingerprint)}")
+    say("Administrators download the certificate at /seals, and send it to the offices that receive your documents.")

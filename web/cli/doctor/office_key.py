@@ -1,0 +1,49 @@
+"""Checks that signed documents get the office seal."""
+
+from __future__ import annotations
+
+import datetime as dt
+import os
+from typing import Final
+
+from flask_babel import lazy_gettext as _l
+from sqlalchemy.orm import Session
+
+from web.cli.doctor.findings import Finding, good, warning
+from web.cli.doctor.permissions import shown_to_others
+from web.core.config.settings import Settings
+from workflows.plans.seals.certificates import certificate_row
+from workflows.plans.seals.errors import KeyRefused
+from workflows.plans.seals.models import OWN, KeyState, SealCertificate
+from workflows.plans.seals.office_key import OfficeKey
+
+_CHECK: Final = "office_key"
+_NOTICE: Final = dt.timedelta(days=60)
+
+
+def office_key(session: Session, now: dt.datetime, settings: Settings) -> Finding:
+    """Warn about a key that cannot seal or expires soon. People can sign without one."""
+    path = settings.office_key_file
+    if not os.access(path, os.F_OK):
+        message = _l("There is no office key, so signed documents are unsealed: run `saanphaen documents key create`.")
+        return warning(_CHECK, message, state="missing")
+    try:
+        key = OfficeKey.read(path)
+    except KeyRefused:
+        message = _l("The office key %(file)s cannot be read. Check its owner, or replace it.", file=str(path))
+        return warning(_CHECK, message, state="unreadable")
+    if finding := shown_to_others(_CHECK, path, mode=0o600):
+        return finding
+    certificate = session.get(SealCertificate, (key.fingerprint, OWN)) or certificate_row(key.certificate, now)
+    state = certificate.state(now)
+    if state not in {KeyState.ACTIVE, KeyState.REPLACED}:
+        message = _l(
+            "The office key is withdrawn or not valid today, so signed documents are unsealed: run"
+            " `saanphaen documents key create --replace`."
+        )
+        return warning(_CHECK, message, state=state)
+    if certificate.valid_until < now + _NOTICE:
+        day = certificate.valid_until.date().isoformat()
+        message = _l("The office key expires on %(day)s. Replace it, and send out the new certificate.", day=day)
+        return warning(_CHECK, message, state=state)
+    return good(_CHECK, _l("The office key can seal documents."), state=state, fingerprint=key.fingerprint)

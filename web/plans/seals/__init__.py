@@ -1,0 +1,1 @@
+"""The page of seal certificates, and the office seal that the settings describe."""

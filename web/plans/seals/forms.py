@@ -1,0 +1,84 @@
+"""The forms that register and withdraw a certificate."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from flask import request
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+from typing_extensions import override
+
+from web.core.composition import Reading
+from web.core.record_forms import Choice, Form, Text
+from web.core.text.areas import area_name
+from web.plans.seals.labels import FIELDS, unit_label
+from workflows.organization.geography import clusters, provinces
+from workflows.plans.seals.commands import RegisterCertificate, WithdrawCertificate
+from workflows.plans.seals.errors import CertificateRefused
+from workflows.plans.seals.models import SealCertificate
+from workflows.plans.seals.register import grouped, plain
+
+
+class RegisterForm(Form):
+    """Registers a certificate if its fingerprint is the one that the other office has stated.
+
+    The file store takes only documents, so a form that comes back carries the certificate itself.
+    """
+
+    unit = Choice[str](FIELDS["unit"])
+    fingerprint = Text(
+        FIELDS["fingerprint"],
+        limit=200,
+        hint=_l("Get it from that office by telephone or letter, not from the email that brought the file."),
+    )
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.certificate: SealCertificate | None = None
+        codes = (*sorted(provinces(), key=area_name), *clusters())
+        self.change("unit", choices={code: area_name(code) for code in codes})
+
+    def receive(self, read: Reading) -> None:
+        """Read the uploaded certificate, or the one that the form already had."""
+        from workflows.plans.seals.certificates import read_certificate  # The X.509 library loads slowly.
+
+        upload = request.files.get("certificate")
+        body = upload.read() if upload else request.form.get("pem", "").encode()
+        try:
+            self.certificate = read_certificate(body, read.now)
+        except CertificateRefused as error:
+            self.show_refusal(error)
+
+    @override
+    def check(self, _read: Reading, /) -> None:
+        if self.certificate is not None and plain(self.fingerprint) != self.certificate.fingerprint:
+            self.add_error("fingerprint", _("The file has another fingerprint. Check both with the sender."))
+
+    def command(self) -> RegisterCertificate:
+        """Return the command for a valid form."""
+        return RegisterCertificate(self.unit, self.certificate.pem if self.certificate else "")
+
+
+class WithdrawForm(Form):
+    """Withdraws one of the listed certificates."""
+
+    registration = Choice[str](
+        _l("Certificate to withdraw"),
+        hint=_l("Every document with its seal becomes invalid here, including old ones. This cannot be undone."),
+    )
+    reason = Text(_l("Reason"), limit=500)
+
+    def __init__(self, certificates: Sequence[SealCertificate]) -> None:
+        super().__init__()
+        self.in_use = {
+            f"{row.unit}:{row.fingerprint}": f"{unit_label(row.unit)} · {grouped(row.fingerprint[:12])}"
+            for row in certificates
+            if row.withdrawn_at is None
+        }
+        self.change("registration", choices=self.in_use)
+
+    def command(self) -> WithdrawCertificate:
+        """Return the command for a valid form."""
+        unit, fingerprint = self.registration.split(":")
+        return WithdrawCertificate(unit, fingerprint, self.reason)

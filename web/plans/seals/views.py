@@ -1,0 +1,94 @@
+"""The page on which administrators download our certificate, and register and withdraw those of other offices."""
+
+from __future__ import annotations
+
+from flask import Blueprint, flash, redirect, render_template, request, url_for
+from flask.typing import ResponseReturnValue
+from flask_babel import gettext as _
+from flask_babel import lazy_gettext as _l
+
+from web.core.composition import composition, reading
+from web.core.forms.change_commands import presents, value_kind
+from web.core.http.downloads import download
+from web.core.permissions.route_guards import oversees, requires_role
+from web.plans.seals import labels
+from web.plans.seals.forms import RegisterForm, WithdrawForm
+from web.plans.seals.office_seal import office_seal
+from workflows.organization.roles import ADMINISTRATOR
+from workflows.plans.seals.commands import RegisterCertificate, WithdrawCertificate
+from workflows.plans.seals.models import SealCertificate
+from workflows.plans.seals.register import certificates, grouped, own_certificate
+
+blueprint = Blueprint("seals", __name__, url_prefix="/seals")
+blueprint.add_app_template_filter(grouped, "grouped_fingerprint")
+
+_REGISTER = _l("Register a certificate")
+_WITHDRAW = _l("Withdraw a certificate")
+presents(
+    RegisterCertificate,
+    action=_REGISTER,
+    title=lambda _read, command: f"{_REGISTER}: {labels.unit_label(command.unit)}",
+)
+presents(
+    WithdrawCertificate,
+    action=_WITHDRAW,
+    title=lambda _read, command: f"{_WITHDRAW}: {labels.unit_label(command.unit)}",
+)
+value_kind("seal_field", lambda _read, field: labels.FIELDS[field])
+value_kind("seal_unit", lambda _read, unit: labels.unit_label(unit))
+
+
+@blueprint.get("")
+@oversees
+def index() -> ResponseReturnValue:
+    """List the certificates. With `format=pem`, send our own."""
+    if request.args.get("format") == "pem" and (own := _current_certificate()):
+        name = f"office-seal-{own.fingerprint[:8]}.pem"
+        return download(own.pem.encode(), name, "application/x-pem-file", ascii_name=name)
+    return _page()
+
+
+@blueprint.post("")
+@requires_role(ADMINISTRATOR)
+def add() -> ResponseReturnValue:
+    """Ask a second administrator to approve another office's certificate."""
+    form = RegisterForm()
+    with reading() as read:
+        form.receive(read)
+    if not form.submit_change(form.command):
+        return _page(register_form=form), form.status
+    flash(_("The certificate is registered."), "done")
+    return redirect(url_for(".index"), code=303)
+
+
+@blueprint.post("/withdraw")
+@requires_role(ADMINISTRATOR)
+def withdraw() -> ResponseReturnValue:
+    """Ask a second administrator to approve a withdrawal."""
+    with reading() as read:
+        form = WithdrawForm(certificates(read.session))
+    if not form.submit_change(form.command):
+        return _page(withdraw_form=form), form.status
+    flash(_("The certificate is withdrawn."), "done")
+    return redirect(url_for(".index"), code=303)
+
+
+def _current_certificate() -> SealCertificate | None:
+    if office_seal(composition().engine, composition().settings).sealer() is None:
+        return None
+    with reading() as read:
+        return own_certificate(read.session, read.now)
+
+
+def _page(*, register_form: RegisterForm | None = None, withdraw_form: WithdrawForm | None = None) -> str:
+    own = _current_certificate()
+    with reading() as read:
+        rows = certificates(read.session)
+        return render_template(
+            "seals/index.html",
+            own=own,
+            others=[(row, row.state(read.now)) for row in rows if own is None or row.fingerprint != own.fingerprint],
+            seal_labels=labels,
+            register_form=register_form or RegisterForm(),
+            withdraw_form=withdraw_form or WithdrawForm(rows),
+        )

@@ -1,0 +1,86 @@
+"""The commands with which two administrators register and withdraw certificates."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, ClassVar
+
+from typing_extensions import override
+
+from workflows.core.calendar import day_of
+from workflows.organization.approvals.commands import ChangeCommand, require_valid
+from workflows.organization.approvals.differences import Difference, Value, day, text
+from workflows.organization.geography import clusters, provinces
+from workflows.plans.seals import register
+from workflows.plans.seals.models import SealCertificate
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+
+@dataclass(frozen=True, slots=True)
+class RegisterCertificate(ChangeCommand[None]):
+    """Accept the seals that another installation makes for a province or cluster."""
+
+    kind: ClassVar[str] = "register_certificate"
+    covers: ClassVar[tuple[str, ...]] = (register.ACTION,)
+
+    unit: str
+    pem: str
+
+    @override
+    def validate(self, _uow: UnitOfWork) -> None:
+        require_valid(unit=self.unit in {*provinces(), *clusters()})
+
+    @override
+    def differences(self, uow: UnitOfWork) -> Sequence[Difference]:
+        certificate = self._certificate(uow.now)
+        register.ensure_new(uow.session, certificate.fingerprint, self.unit)
+        return [Difference((field,), (), (value,)) for field, value in _details(self.unit, certificate)]
+
+    @override
+    def apply(self, uow: UnitOfWork) -> None:
+        register.add_certificate(uow, self.unit, self._certificate(uow.now))
+
+    def _certificate(self, now: dt.datetime) -> SealCertificate:
+        from workflows.plans.seals.certificates import read_certificate  # The X.509 library loads slowly.
+
+        return read_certificate(self.pem.encode(), now)
+
+
+@dataclass(frozen=True, slots=True)
+class WithdrawCertificate(ChangeCommand[None]):
+    """Stop accepting a certificate's seals for a unit."""
+
+    kind: ClassVar[str] = "withdraw_certificate"
+    covers: ClassVar[tuple[str, ...]] = (register.ACTION,)
+
+    unit: str
+    fingerprint: str
+    reason: str
+
+    @override
+    def validate(self, _uow: UnitOfWork) -> None:
+        require_valid(reason=self.reason.strip())
+
+    @override
+    def differences(self, uow: UnitOfWork) -> Sequence[Difference]:
+        certificate = register.certificate_in_use(uow.session, self.fingerprint, self.unit)
+        return [Difference((field,), (value,), ()) for field, value in _details(self.unit, certificate)]
+
+    @override
+    def apply(self, uow: UnitOfWork) -> None:
+        register.withdraw_certificate(uow, self.fingerprint, self.unit)
+
+
+def _details(unit: str, certificate: SealCertificate) -> list[tuple[Value, Value]]:
+    values = {
+        "unit": Value("seal_unit", unit),
+        "subject": text(certificate.subject),
+        "fingerprint": text(register.grouped(certificate.fingerprint)),
+        "valid_from": day(day_of(certificate.valid_from)),
+        "valid_until": day(day_of(certificate.valid_until)),
+    }
+    return [(Value("seal_field", name), value) for name, value in values.items()]

@@ -1,0 +1,42 @@
+"""Finds out what was appended to a PDF after its seal."""
+
+from __future__ import annotations
+
+import subprocess
+import sys
+from enum import StrEnum
+from importlib.util import find_spec
+from pathlib import Path
+from typing import Final
+
+_TIMEOUT_SECONDS: Final = 40
+
+
+class LaterChanges(StrEnum):
+    """What follows the sealed revision."""
+
+    NONE = "none"
+    SIGNATURE = "signature"  # only signatures, which are not verified
+    ATTACHMENT = "attachment"
+    OTHER = "other"  # anything else, including what cannot be read
+
+
+def later_changes(pdf: bytes, sealed_length: int) -> LaterChanges:
+    """Compare a file with its first `sealed_length` bytes."""
+    if not pdf[sealed_length:].strip():  # Some mail programs add a line break.
+        return LaterChanges.NONE
+    spec = find_spec("pypdf")
+    packages = Path(spec.origin).parents[1] if spec and spec.origin else ""
+    try:
+        process = subprocess.run(  # noqa: S603 (our own script; the file goes to its standard input)
+            [sys.executable, "-IS", Path(__file__).with_name("revision_process.py"), str(sealed_length), packages],
+            input=pdf,
+            stdout=subprocess.PIPE,
+            stderr=subprocess.DEVNULL,
+            env={},
+            timeout=_TIMEOUT_SECONDS,
+            check=True,
+        )
+    except subprocess.SubprocessError:
+        return LaterChanges.OTHER
+    return LaterChanges(process.stdout.decode())

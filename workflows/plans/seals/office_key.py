@@ -1,0 +1,126 @@
+"""The office key: one PEM file that holds the private key, its certificate and the issuers' certificates."""
+
+from __future__ import annotations
+
+import datetime as dt
+import os
+import tempfile
+from collections.abc import Sequence
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Final
+
+from cryptography import x509
+from cryptography.exceptions import UnsupportedAlgorithm
+from cryptography.hazmat.primitives import hashes
+from cryptography.hazmat.primitives.asymmetric import ec
+from cryptography.hazmat.primitives.asymmetric.types import PrivateKeyTypes
+from cryptography.hazmat.primitives.serialization import (
+    Encoding,
+    NoEncryption,
+    PrivateFormat,
+    load_pem_private_key,
+    pkcs12,
+)
+
+from workflows.plans.seals.certificates import can_seal
+from workflows.plans.seals.errors import KeyRefused
+
+LIFETIME: Final = dt.timedelta(days=3653)
+_CLOCK_DIFFERENCE: Final = dt.timedelta(days=1)  # A recipient's clock may be behind ours.
+_LONGEST_NAME: Final = 64  # bytes of a common name
+_SIGNING_ONLY: Final = x509.KeyUsage(
+    digital_signature=True,
+    content_commitment=True,
+    key_encipherment=False,
+    data_encipherment=False,
+    key_agreement=False,
+    key_cert_sign=False,
+    crl_sign=False,
+    encipher_only=False,
+    decipher_only=False,
+)
+
+
+@dataclass(frozen=True, slots=True)
+class OfficeKey:
+    """A private key with its certificate."""
+
+    private_key: PrivateKeyTypes
+    certificate: x509.Certificate
+    issuers: Sequence[x509.Certificate] = ()
+
+    @classmethod
+    def generate(cls, name: str, now: dt.datetime, lifetime: dt.timedelta = LIFETIME) -> OfficeKey:
+        """Create a key with a self-signed certificate."""
+        private_key = ec.generate_private_key(ec.SECP256R1())
+        common_name = name.encode()[:_LONGEST_NAME].decode(errors="ignore")
+        subject = x509.Name([x509.NameAttribute(x509.NameOID.COMMON_NAME, common_name)])
+        builder = x509.CertificateBuilder(
+            issuer_name=subject,
+            subject_name=subject,
+            public_key=private_key.public_key(),
+            serial_number=x509.random_serial_number(),
+        )
+        builder = builder.not_valid_before(now - _CLOCK_DIFFERENCE).not_valid_after(now + lifetime)
+        builder = builder.add_extension(_SIGNING_ONLY, critical=True)
+        return cls(private_key, builder.sign(private_key, hashes.SHA256()))
+
+    @classmethod
+    def parse(cls, body: bytes, password: bytes | None = None) -> OfficeKey:
+        """Read PEM or PKCS #12.
+
+        Raises:
+            KeyRefused: The file cannot be read, or its key cannot seal documents.
+        """
+        try:
+            private_key, certificates = _contents(body, password)
+            public_key = private_key.public_key() if private_key else None
+            own = next((entry for entry in certificates if entry.public_key() == public_key), None)
+        except (ValueError, TypeError, UnsupportedAlgorithm) as error:
+            raise KeyRefused(
+                "Expected a private key and its certificate as PEM or PKCS #12. Check the file and its password."
+            ) from error
+        if private_key is None or own is None:
+            raise KeyRefused("Expected the certificate that belongs to the private key. Include both.")
+        if not can_seal(own):
+            raise KeyRefused("Expected a certificate for signatures, with at least a 2048-bit RSA or 256-bit EC key.")
+        return cls(private_key, own, [entry for entry in certificates if entry != own])
+
+    @classmethod
+    def read(cls, path: Path) -> OfficeKey:
+        """Read the key file.
+
+        Raises:
+            KeyRefused: It is missing, unreadable or damaged.
+        """
+        try:
+            return cls.parse(path.read_bytes())
+        except OSError as error:
+            raise KeyRefused(f"Expected to read the office key {path}, but: {error.strerror}.") from error
+
+    @property
+    def fingerprint(self) -> str:
+        """The SHA-256 hash of the certificate."""
+        return self.certificate.fingerprint(hashes.SHA256()).hex()
+
+    def write(self, path: Path) -> None:
+        """Replace the key file in one step. Only its owner can read it."""
+        path.parent.mkdir(parents=True, exist_ok=True)
+        descriptor, name = tempfile.mkstemp(prefix=f".{path.name}-", dir=path.parent)
+        try:
+            with os.fdopen(descriptor, "wb") as file:
+                file.write(self.private_key.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, NoEncryption()))
+                file.writelines(entry.public_bytes(Encoding.PEM) for entry in (self.certificate, *self.issuers))
+                file.flush()
+                os.fsync(file.fileno())
+            Path(name).replace(path)
+        finally:
+            Path(name).unlink(missing_ok=True)
+
+
+def _contents(body: bytes, password: bytes | None) -> tuple[PrivateKeyTypes | None, list[x509.Certificate]]:
+    if b"-----BEGIN" in body:
+        return load_pem_private_key(body, password), x509.load_pem_x509_certificates(body)
+    private_key, certificate, issuers = pkcs12.load_key_and_certificates(body, password)
+    return private_key, [certificate, *issuers] if certificate else issuers

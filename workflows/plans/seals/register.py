@@ -1,0 +1,106 @@
+"""Reads and changes the register of certificates."""
+
+from __future__ import annotations
+
+import datetime as dt
+from collections.abc import Sequence
+from typing import TYPE_CHECKING, Final
+
+from sqlalchemy import select, update
+from sqlalchemy.orm import Session
+
+from workflows.core.thai import arabic
+from workflows.organization.safeguards.last_administrator import take_turns
+from workflows.organization.safeguards.two_person_rule import guard
+from workflows.plans.seals.errors import CertificateKnown, CertificateNotFound
+from workflows.plans.seals.models import OWN, KeyState, SealCertificate
+
+if TYPE_CHECKING:
+    from engine import UnitOfWork
+
+ACTION: Final = "seal_certificate"
+_MOST_LISTED: Final = 1_000  # ten keys for every province and cluster
+
+
+def certificates(session: Session) -> Sequence[SealCertificate]:
+    """Return the register by unit, with our own certificates and the newest ones first."""
+    order = (SealCertificate.unit, SealCertificate.registered_at.desc(), SealCertificate.fingerprint)
+    return session.scalars(select(SealCertificate).order_by(*order).limit(_MOST_LISTED)).all()
+
+
+def registrations(session: Session, fingerprint: str) -> dict[str, SealCertificate]:
+    """Return a certificate's rows by unit. An installation that serves several units has one key for all."""
+    return {row.unit: row for row in session.scalars(select(SealCertificate).filter_by(fingerprint=fingerprint))}
+
+
+def own_certificate(session: Session, now: dt.datetime) -> SealCertificate | None:
+    """Return the certificate with which this installation seals, if it is active."""
+    row = session.scalar(select(SealCertificate).filter_by(unit=OWN, replaced_at=None))
+    return row if row is not None and row.state(now) is KeyState.ACTIVE else None
+
+
+def record_own(uow: UnitOfWork, certificate: SealCertificate) -> KeyState:
+    """Record the certificate of the key file as the current one, and return its state."""
+    take_turns(uow.session)
+    others = update(SealCertificate).where(SealCertificate.fingerprint != certificate.fingerprint)
+    uow.session.execute(others.filter_by(unit=OWN, replaced_at=None).values(replaced_at=uow.now))
+    row = uow.session.get(SealCertificate, (certificate.fingerprint, OWN)) or certificate
+    row.unit = OWN
+    row.replaced_at = None
+    uow.session.add(row)
+    return row.state(uow.now)
+
+
+def ensure_new(session: Session, fingerprint: str, unit: str) -> None:
+    """Raise `CertificateKnown` unless the certificate can be registered for the unit."""
+    rows = registrations(session, fingerprint)
+    if unit in rows or OWN in rows:
+        raise CertificateKnown(field="certificate")
+
+
+def add_certificate(uow: UnitOfWork, unit: str, certificate: SealCertificate) -> None:
+    """Accept another office's seals for a unit."""
+    guard(uow.session, uow.actor, ACTION)
+    take_turns(uow.session)
+    ensure_new(uow.session, certificate.fingerprint, unit)
+    certificate.unit = unit
+    uow.session.add(certificate)
+
+
+def certificate_in_use(session: Session, fingerprint: str, unit: str) -> SealCertificate:
+    """Return a certificate that has not been withdrawn, or raise `CertificateNotFound`."""
+    row = session.get(SealCertificate, (fingerprint, unit))
+    if row is None or row.withdrawn_at is not None:
+        raise CertificateNotFound(field="registration")
+    return row
+
+
+def withdraw_certificate(uow: UnitOfWork, fingerprint: str, unit: str) -> None:
+    """Stop accepting a certificate's seals, whenever they claim to have been made."""
+    guard(uow.session, uow.actor, ACTION)
+    certificate_in_use(uow.session, fingerprint, unit).withdrawn_at = uow.now
+
+
+def withdraw_everywhere(uow: UnitOfWork, fingerprint: str) -> None:
+    """Withdraw a certificate for all its units, or raise `CertificateNotFound`."""
+    units = [unit for unit, row in registrations(uow.session, fingerprint).items() if row.withdrawn_at is None]
+    if not units:
+        raise CertificateNotFound
+    for unit in units:
+        withdraw_certificate(uow, fingerprint, unit)
+
+
+def has_newer_key(session: Session, printed_at: dt.datetime, now: dt.datetime) -> bool:
+    """Tell whether the office got its present key after a document was printed."""
+    certificate = own_certificate(session, now)
+    return certificate is not None and certificate.registered_at > printed_at
+
+
+def plain(typed: str) -> str:
+    """Return a typed fingerprint as it is stored."""
+    return "".join(filter(str.isalnum, arabic(typed))).lower()
+
+
+def grouped(fingerprint: str) -> str:
+    """Return a fingerprint in groups of four, as people read it to each other."""
+    return " ".join(fingerprint[start : start + 4] for start in range(0, len(fingerprint), 4)).upper()

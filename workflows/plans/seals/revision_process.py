@@ -1,0 +1,92 @@
+"""Compares a PDF with its sealed revision, within limits: `revision_process.py LENGTH PACKAGES`.
+
+It reads the PDF from standard input and prints a value of `LaterChanges`. Anybody can append to a sealed file, so this
+runs in its own process and imports nothing of the product.
+"""
+
+from __future__ import annotations
+
+import io
+import resource
+import sys
+from contextlib import suppress
+from typing import Any, Final
+
+_LIMITS: Final = ((resource.RLIMIT_CPU, 10), (resource.RLIMIT_CORE, 0), (resource.RLIMIT_AS, 768 * 1024**2))
+_CHANGED_BY_SIGNING: Final = frozenset({"/AcroForm", "/DSS", "/Extensions", "/Metadata", "/Perms", "/Version"})
+
+
+def classify(pdf: bytes, sealed_length: int) -> str:
+    """Return what the bytes after the sealed revision change."""
+    from pypdf import PdfReader
+
+    sealed: Any = PdfReader(io.BytesIO(pdf[:sealed_length])).root_object
+    current: Any = PdfReader(io.BytesIO(pdf)).root_object
+    if not _are_equal(_attachments(sealed), _attachments(current)):
+        return "attachment"
+    form = current["/AcroForm"]
+    has_new_field = len(form["/Fields"]) > len(sealed["/AcroForm"]["/Fields"])
+    is_signed = has_new_field and all(map(_is_signature, form["/Fields"])) and "/XFA" not in form
+    return "signature" if is_signed and _are_equal(_document(sealed), _document(current)) else "other"
+
+
+def _resolved(value: Any) -> Any:
+    return value.get_object() if hasattr(value, "get_object") else value
+
+
+def _attachments(catalog: Any) -> list[Any]:
+    return [catalog.get("/AF"), _resolved(catalog.get("/Names", {})).get("/EmbeddedFiles")]
+
+
+def _document(catalog: Any) -> dict[str, Any]:
+    return {key: value for key, value in catalog.items() if key not in _CHANGED_BY_SIGNING}
+
+
+def _is_signature(reference: Any) -> bool:
+    field = _resolved(reference)
+    if field.get("/Subtype", "/Widget") != "/Widget":
+        return False
+    if "/FT" not in field and "/Parent" in field:
+        field = field["/Parent"]
+    return field.get("/FT") == "/Sig" and "/ByteRange" in _resolved(field.get("/V", {}))
+
+
+def _entries(dictionary: Any) -> dict[str, Any]:
+    """Return a dictionary's entries and stream data, without the signatures on a page."""
+    from pypdf.generic import StreamObject
+
+    entries = dict(dictionary.items())
+    entries["/Annots"] = [entry for entry in _resolved(entries.get("/Annots", [])) if not _is_signature(entry)]
+    if isinstance(dictionary, StreamObject):
+        entries["data"] = StreamObject.get_data(dictionary)
+    return entries
+
+
+def _are_equal(sealed: Any, current: Any) -> bool:
+    """Compare everything that can be reached from two objects."""
+    pending = [(sealed, current)]
+    compared = set()
+    while pending:
+        old, new = map(_resolved, pending.pop())
+        if isinstance(old, dict) and isinstance(new, dict):
+            if (id(old), id(new)) in compared:
+                continue
+            compared.add((id(old), id(new)))
+            old_entries = _entries(old)
+            new_entries = _entries(new)
+            if old_entries.keys() != new_entries.keys():
+                return False
+            pending.extend((value, new_entries[key]) for key, value in old_entries.items())
+        elif isinstance(old, list) and isinstance(new, list) and len(old) == len(new):
+            pending.extend(zip(old, new, strict=True))
+        elif old != new:
+            return False
+    return True
+
+
+if __name__ == "__main__":
+    for kind, limit in _LIMITS:
+        with suppress(ValueError, OSError):  # A lower limit is in force, or the system has no such limit.
+            resource.setrlimit(kind, (limit, limit))
+    sys.path.append(sys.argv[2])
+    sys.stdout.write(classify(sys.stdin.buffer.read(), int(sys.argv[1])))

@@ -1,0 +1,105 @@
+"""Seals PDFs with the office key. The cryptographic libraries load only if there is a key."""
+
+from __future__ import annotations
+
+import datetime as dt
+import logging
+import os
+from collections.abc import Callable
+from dataclasses import dataclass
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+from workflows.organization.structure.installation_scope import served
+from workflows.plans.seals.errors import KeyRefused
+from workflows.plans.seals.models import KeyState
+from workflows.plans.seals.register import own_certificate, record_own
+from workflows.plans.seals.statement import EmbeddedData, Statement
+
+if TYPE_CHECKING:
+    from engine import ProcessEngine
+    from workflows.plans.seals.office_key import OfficeKey
+
+log = logging.getLogger("workflows.seals")
+
+TimestampService = Callable[[bytes], bytes]
+"""Answers an RFC 3161 request, or raises `OSError`."""
+
+
+@dataclass(frozen=True, slots=True)
+class Sealer:
+    """An office key that was active at `now`."""
+
+    key: OfficeKey
+    now: dt.datetime
+    timestamps: TimestampService | None = None
+
+    def seal(self, pdf: bytes, statement: Statement, data: EmbeddedData | None = None) -> bytes:
+        """Embed the data, if any, and seal the PDF. If the timestamp service fails, the seal has no timestamp."""
+        from workflows.plans.seals import pades
+        from workflows.plans.seals.embedding import embed
+
+        if data is not None:
+            pdf = embed(pdf, data, self.now)
+        if self.timestamps is not None:
+            try:
+                return pades.sign(pdf, statement, self.key, self.now, self.timestamps)
+            except pades.TIMESTAMP_ERRORS as error:
+                log.warning("timestamp_failed", extra={"reason": type(error).__name__})
+        return pades.sign(pdf, statement, self.key, self.now)
+
+
+@dataclass(frozen=True, slots=True)
+class OfficeSeal:
+    """An installation's key file. Its methods open their own transactions."""
+
+    engine: ProcessEngine
+    key_file: Path
+    timestamps: TimestampService | None = None
+
+    def sealer(self) -> Sealer | None:
+        """Return the sealer, or None if the key is missing, damaged, expired or withdrawn."""
+        if not os.access(self.key_file, os.F_OK):
+            return None
+        from workflows.plans.seals.certificates import certificate_row
+        from workflows.plans.seals.office_key import OfficeKey
+
+        try:
+            key = OfficeKey.read(self.key_file)
+        except KeyRefused:
+            log.warning("office_key_unusable", extra={"reason": "unreadable"})
+            return None
+        with self.engine.reading() as read:
+            now = read.now
+            current = own_certificate(read.session, now)
+            if current is not None and current.fingerprint == key.fingerprint:
+                return Sealer(key, now, self.timestamps)
+        with self.engine.unit_of_work() as uow:  # A restored database may be older than the key.
+            state = record_own(uow, certificate_row(key.certificate, now))
+        if state is not KeyState.ACTIVE:
+            log.warning("office_key_unusable", extra={"reason": state})
+            return None
+        return Sealer(key, now, self.timestamps)
+
+    def create(self, name: str = "") -> OfficeKey:
+        """Install a new self-signed key. Its default name states the unit that the installation serves."""
+        from workflows.plans.seals.office_key import OfficeKey
+
+        with self.engine.reading() as read:
+            key = OfficeKey.generate(name or f"Saanphaen office seal {served(read.session)}", read.now)
+        self.install(key)
+        return key
+
+    def install(self, key: OfficeKey) -> None:
+        """Seal with this key from now on. The previous key is deleted, and its certificate stays in the register.
+
+        Raises:
+            KeyRefused: Its certificate is not valid today, or has been withdrawn.
+        """
+        from workflows.plans.seals.certificates import certificate_row
+
+        with self.engine.unit_of_work() as uow:
+            state = record_own(uow, certificate_row(key.certificate, uow.now))
+            if state is not KeyState.ACTIVE:
+                raise KeyRefused(f"Expected a certificate that is valid today, but this one is {state}.")
+            key.write(self.key_file)
